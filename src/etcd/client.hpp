@@ -78,8 +78,8 @@ struct Credentials {
 };
 
 /// The auth token of a cluster, shared by the clients of all its members, because each login is a
-/// raft proposal. Logs in again when a member rejects the token; after a rejected login it waits at
-/// least 30 s.
+/// raft proposal. Logs in again when a member rejects the token, or answers only without it;
+/// after a rejected login it waits at least 30 s.
 ///
 /// Threads: the loop only.
 class TokenSource;

@@ -105,15 +105,20 @@ void ClusterConnection::discard_token() {
   logged_in_ = false;
 }
 
-Task<Result<void>> ClusterConnection::log_in(rpc::Connection& connection, Deadline deadline) {
-  if (!tokens_ || logged_in_) co_return Result<void>{};
-  if (tokens_->current().empty() || tokens_->current() == refused_token_) {
+Task<Result<bool>> ClusterConnection::log_in(rpc::Connection& connection, Deadline deadline) {
+  if (!tokens_) co_return true;
+  bool is_usable = true;
+  if (!logged_in_ && (tokens_->current().empty() || tokens_->current() == refused_token_)) {
     auto token = co_await tokens_->renew(connection, refused_token_, deadline);
     if (!token) co_return std::move(token).error();
+  } else {
+    // Before the call: a stream has no deadline, and a change that times out cannot be repeated.
+    if (!connection.up()) tokens_->suspect(connection);
+    if (tokens_->needs_check(connection)) is_usable = co_await tokens_->check(connection, deadline);
   }
   logged_in_ = true;
   refused_token_.clear();
-  co_return Result<void>{};
+  co_return is_usable;
 }
 
 Task<Result<std::string>> ClusterConnection::attempt(Endpoint& endpoint,
@@ -203,6 +208,8 @@ Task<Result<std::unique_ptr<rpc::MessageStream>>> ClusterConnection::open(Stream
   for (std::size_t left = endpoints_.size(); left > 0; --left) {
     auto& connection = endpoints_[current_]->connection;
     auto logged_in = co_await log_in(connection, options.deadline);
+    if (logged_in && !*logged_in)
+      logged_in = Error{ErrorCode::kUnavailable, "the member does not accept the auth token yet"};
     if (logged_in) {
       rpc::Metadata metadata;
       if (tokens_ && !tokens_->current().empty())

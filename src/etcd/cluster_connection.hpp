@@ -104,7 +104,8 @@ class ClusterConnection {
  private:
   struct Endpoint;
 
-  Task<Result<void>> log_in(rpc::Connection& connection, Deadline deadline);
+  /// False: the member blocks calls with the token, which could not be replaced.
+  Task<Result<bool>> log_in(rpc::Connection& connection, Deadline deadline);
   Task<Result<std::string>> attempt(Endpoint& endpoint, const UnaryRequest& request,
                                     Deadline deadline, bool& sent);
   void log_call(std::string_view path, const net::Endpoint& endpoint,

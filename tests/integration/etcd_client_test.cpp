@@ -9,9 +9,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "async/timeout.hpp"
 #include "async/when_all.hpp"
 #include "etcd/endpoint_connection.hpp"
+#include "etcd/kv.hpp"
 #include "etcd/permissions.hpp"
+#include "etcd/watch.hpp"
+#include "kit/blocking_client.hpp"
 #include "kit/certificates.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/loop_thread.hpp"
@@ -19,6 +23,8 @@
 #include "kit/run.hpp"
 #include "kit/temp_dir.hpp"
 #include "net/resolver.hpp"
+#include "wire/rpc.pb.h"
+#include "wire/watch.pb.h"
 
 namespace etcdmon::etcd {
 namespace {
@@ -353,6 +359,65 @@ TEST_P(EtcdClient, OneTokenServesManyCallsAndARestartCostsOneMore) {
     EXPECT_TRUE(reply) << (reply ? "" : reply.error().message);
   const int logins = calls_handled(cluster.endpoint(0), "Authenticate") - again;
   EXPECT_EQ(logins, GetParam().at_least(3, 5) ? 1 : 0);
+}
+
+// A token from a raft index that a new cluster has not reached, as after a restore.
+std::shared_ptr<TokenSource> token_of_longer_log(const kit::EtcdVersion& version) {
+  EtcdCluster old({.version = version, .members = 1});
+  Asker ask(old.endpoint(0), make_token_source(login("root", "root-password")));
+  for (int n = 0; n < 100; ++n) EXPECT_TRUE(ask(ask->put({.key = "k", .value = "v"}, soon())));
+  old.enable_auth("root-password");
+  auto tokens = make_token_source(login("root", "root-password"));
+  Asker logged_in(old.endpoint(0), tokens);
+  EXPECT_TRUE(logged_in(logged_in->range(one_key("key"), soon())));
+  return tokens;
+}
+
+TEST_P(EtcdClient, ReplacesATokenThatAMemberWaitsFor) {
+  EtcdCluster cluster(options(1));
+  cluster.enable_auth("root-password");
+  Asker ask(cluster.endpoint(0), token_of_longer_log(GetParam()));
+  const auto read = [&ask] {
+    return ask(ask->range(one_key("key"), std::chrono::steady_clock::now() + 1s));
+  };
+  const auto first = read();
+  ASSERT_FALSE(first) << "etcd rejects the token, so this proves nothing";
+  EXPECT_EQ(first.error().code, ErrorCode::kDeadlineExceeded) << first.error().message;
+  EXPECT_TRUE(kit::eventually([&] { return read().has_value(); }, 30s));
+}
+
+TEST_P(EtcdClient, ChecksTheTokenBeforeTheFirstCallOrStreamOfAConnection) {
+  EtcdCluster cluster(options(1));
+  cluster.enable_auth("root-password");
+  const auto with_old_token = [&] {
+    return ClusterConnectionOptions{.endpoints = {*net::parse_endpoint(cluster.endpoint(0))},
+                                    .tokens = token_of_longer_log(GetParam())};
+  };
+  kit::BlockingClient writer(with_old_token());
+  const auto put = writer(Kv(writer.connection()).put({.key = "k", .value = "v"}, soon() + 20s));
+  EXPECT_TRUE(put) << put.error().message;
+
+  kit::BlockingClient watcher(with_old_token());
+  Watch watch(watcher.connection(), {.range = KeyRange::one("k")});
+  const auto created = watcher(async::with_deadline(watch.next(), soon() + 20s));
+  ASSERT_TRUE(created && *created);
+  EXPECT_TRUE((*created)->created());
+}
+
+TEST_P(EtcdClient, KeepsTheTokenIfCallsTimeOutForLackOfAQuorum) {
+  EtcdCluster cluster(options(3));
+  cluster.enable_auth("root-password");
+  const auto tokens = make_token_source(login("root", "root-password"));
+  Asker ask(cluster.endpoint(0), tokens);
+  ASSERT_TRUE(ask(ask->range(one_key("key"), soon())));
+  const auto logins = calls_handled(cluster.endpoint(0), "Authenticate");
+  cluster.kill(1);
+  cluster.kill(2);
+  for (int n = 0; n < 2; ++n)
+    EXPECT_FALSE(ask(ask->range(one_key("key"), std::chrono::steady_clock::now() + 2s)));
+  EXPECT_TRUE(ask(ask->range(one_key("key", Consistency::kSerializable), soon())));
+  EXPECT_EQ(calls_handled(cluster.endpoint(0), "Authenticate"), logins);
+  EXPECT_FALSE(last_login_error(*tokens));
 }
 
 TEST_P(EtcdClient, AuthSwitchedOnWhileRunning) {

@@ -1,10 +1,12 @@
 #include "etcd/detail/token_source.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "etcd/cluster_connection.hpp"
 #include "etcd/detail/paths.hpp"
 #include "wire/auth.pb.h"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::etcd {
 
@@ -18,6 +20,52 @@ constexpr std::chrono::seconds kRefusedWait{30};
 constexpr async::RetryPolicy kLoginBackoff{.base = std::chrono::seconds(2),
                                            .cap = std::chrono::seconds(60),
                                            .floor = std::chrono::seconds(1)};
+
+// A member that lags behind also blocks a new token, so replacing it again soon does not help.
+constexpr async::RetryPolicy kReplacementBackoff{.base = std::chrono::seconds(1),
+                                                 .cap = std::chrono::seconds(30),
+                                                 .floor = std::chrono::seconds(1)};
+constexpr std::chrono::minutes kReplacementsForgotten{1};
+constexpr std::chrono::seconds kProbeTimeout{1};
+constexpr std::chrono::seconds kReplacementTimeout{5};
+
+// A share of the time until `deadline`.
+Deadline part_of(Deadline deadline, int parts, Duration at_most) {
+  const auto now = std::chrono::steady_clock::now();
+  return now + std::min<Duration>((deadline - now) / parts, at_most);
+}
+
+enum class Probe : std::uint8_t { kAnswered, kTimedOut, kNotReached };
+
+// Every version of etcd checks the token for a local read, and learners serve it too. A rejection
+// is an answer.
+Task<Probe> probe(rpc::Connection& connection, std::string token, Deadline deadline) {
+  wire::RangeRequest request;
+  request.set_key("health");
+  request.set_serializable(true);
+  request.set_keys_only(true);
+  rpc::Metadata metadata;
+  if (!token.empty()) metadata.emplace_back("token", std::move(token));
+  bool sent = false;
+  rpc::Call call{path::kRange, request.SerializeAsString(), deadline, &metadata};
+  call.sent = &sent;
+  const auto response = co_await connection.unary(std::move(call));
+  if (response) co_return Probe::kAnswered;
+  if (sent && has_expired(response.error(), deadline)) co_return Probe::kTimedOut;
+  co_return response.error().cause == Cause::kNone ? Probe::kAnswered : Probe::kNotReached;
+}
+
+Task<bool> blocks_token(rpc::Connection& connection, std::string token, Deadline deadline) {
+  const auto with_token =
+      co_await probe(connection, std::move(token), part_of(deadline, 4, kProbeTimeout));
+  if (with_token != Probe::kTimedOut) co_return false;
+  const auto without = co_await probe(connection, {}, part_of(deadline, 3, kProbeTimeout));
+  co_return without == Probe::kAnswered;
+}
+
+std::string address_of(const rpc::Connection& connection) {
+  return connection.options().endpoint.authority();
+}
 
 // Marks a login as in progress, until it ends or is cancelled.
 class LoginInProgress {
@@ -36,6 +84,14 @@ class LoginInProgress {
 };
 
 }  // namespace
+
+// When the deadline that it was sent has passed, etcd ends a blocked call with "invalid auth
+// token", which may arrive just before the client's own timeout.
+bool has_expired(const Error& error, Deadline deadline) {
+  constexpr std::chrono::milliseconds kRounding{5};
+  if (error.cause == Cause::kTimeout || error.code == ErrorCode::kDeadlineExceeded) return true;
+  return is_unknown_token(error) && std::chrono::steady_clock::now() + kRounding >= deadline;
+}
 
 std::shared_ptr<TokenSource> make_token_source(Credentials credentials) {
   return std::make_shared<TokenSource>(std::move(credentials));
@@ -60,13 +116,10 @@ std::optional<Error> last_login_error(const TokenSource& tokens) {
 
 Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::string refused,
                                              Deadline deadline) {
-  while (busy_) {
-    idle_.reset();
-    const bool woken = co_await idle_.wait_until(deadline);
-    if (!woken) {
-      co_return Error{ErrorCode::kDeadlineExceeded, "timed out while another login was in progress",
-                      Cause::kTimeout};
-    }
+  const bool is_idle = co_await wait_for_login(deadline);
+  if (!is_idle) {
+    co_return Error{ErrorCode::kDeadlineExceeded, "timed out while another login was in progress",
+                    Cause::kTimeout};
   }
   if (!token_.empty() && token_ != refused) co_return token_;
   if (fixed_) co_return Error{ErrorCode::kUnauthenticated, "etcdserver: invalid auth token"};
@@ -79,10 +132,74 @@ Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::s
     on_failure(token.error(), std::chrono::steady_clock::now());
     co_return token.error();
   }
+  on_login(*token);
+  co_return std::move(*token);
+}
+
+void TokenSource::suspect(const rpc::Connection& connection) {
+  if (!fixed_ && !token_.empty()) suspects_.insert(address_of(connection));
+}
+
+bool TokenSource::needs_check(const rpc::Connection& connection) const {
+  if (replacements_.learner_waits && std::chrono::steady_clock::now() >= replacements_.not_before)
+    return true;
+  return !suspects_.empty() && suspects_.contains(address_of(connection));
+}
+
+Task<bool> TokenSource::check(rpc::Connection& connection, Deadline deadline) {
+  const auto token = token_;
+  const auto address = address_of(connection);
+  bool is_blocked = false;
+  if (suspects_.contains(address)) is_blocked = co_await blocks_token(connection, token, deadline);
+  if (is_blocked || replacements_.learner_waits) {
+    const auto limit = part_of(deadline, is_blocked ? 1 : 2, kReplacementTimeout);
+    const bool is_replaced = co_await replace(connection, token, limit);
+    is_blocked = is_blocked && !is_replaced;
+  }
+  if (!is_blocked) suspects_.erase(address);
+  co_return !is_blocked;
+}
+
+// A failure is no login error: the old token may still work, for example if the member was only
+// busy with a defragmentation.
+Task<bool> TokenSource::replace(rpc::Connection& connection, std::string token, Deadline deadline) {
+  const bool is_idle = co_await wait_for_login(deadline);
+  if (token_ != token) co_return true;
+  const auto now = std::chrono::steady_clock::now();
+  if (!is_idle || now < std::max(not_before_, replacements_.not_before)) co_return false;
+  const LoginInProgress login(busy_, idle_);
+  const auto renewed = co_await authenticate(connection, deadline);
+  if (!renewed && is_unsupported_for_learner(renewed.error())) {
+    replacements_.learner_waits = true;
+    co_return false;
+  }
+  if (now - replacements_.not_before > kReplacementsForgotten) replacements_.recent = 0;
+  replacements_.not_before = now + *kReplacementBackoff.next(++replacements_.recent, random_);
+  replacements_.learner_waits = false;
+  if (renewed) on_login(*renewed);
+  // The password has changed, or the restored cluster has an older one.
+  if (!renewed && is_not_authorised(renewed.error())) {
+    token_.clear();
+    on_failure(renewed.error(), now);
+    co_return true;
+  }
+  co_return renewed.has_value();
+}
+
+Task<bool> TokenSource::wait_for_login(Deadline deadline) {
+  while (busy_) {
+    idle_.reset();
+    const bool woken = co_await idle_.wait_until(deadline);
+    if (!woken) co_return false;
+  }
+  co_return true;
+}
+
+void TokenSource::on_login(std::string token) {
   failures_ = 0;
   last_error_.reset();
-  token_ = *token;
-  co_return std::move(*token);
+  replacements_.learner_waits = false;
+  token_ = std::move(token);
 }
 
 Task<Result<std::string>> TokenSource::authenticate(rpc::Connection& connection,
@@ -108,8 +225,11 @@ Task<Result<std::string>> TokenSource::authenticate(rpc::Connection& connection,
 }
 
 void TokenSource::on_failure(const Error& error, SteadyTime now) {
-  // Learners reject all logins.
-  if (is_unsupported_for_learner(error)) return;
+  // Learners reject all logins. One that joined from a snapshot does not know older tokens.
+  if (is_unsupported_for_learner(error)) {
+    replacements_.learner_waits = !token_.empty();
+    return;
+  }
   last_error_ = error;
   // A connection error is no reason to wait: another member may accept the login.
   if (error.cause != Cause::kNone && error.cause != Cause::kTimeout) return;

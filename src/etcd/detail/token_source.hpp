@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "async/event.hpp"
@@ -10,8 +11,15 @@
 
 namespace etcdmon::etcd {
 
+/// Whether a call has failed because its deadline passed.
+bool has_expired(const Error& error, Deadline deadline);
+
 /// Authenticate is a raft proposal. So a token is requested only after a member rejected a call, by
 /// one coroutine at a time, and not again until a back-off has passed after a failure.
+///
+/// A member does not reject every token that it cannot use. A simple token contains the raft index
+/// of its login, and the member waits until it has applied that index. After a restore, the indexes
+/// start again, so calls with an old token block: check() finds and replaces such a token.
 class TokenSource {
  public:
   explicit TokenSource(Credentials credentials) : credentials_(std::move(credentials)) {}
@@ -26,10 +34,29 @@ class TokenSource {
   Task<Result<std::string>> renew(rpc::Connection& connection, std::string refused,
                                   Deadline deadline);
 
+  /// The member may block calls with the token: one has timed out, or the member has restarted.
+  void suspect(const rpc::Connection& connection);
+  bool needs_check(const rpc::Connection& connection) const;
+  /// Replaces the token if the member answers only without it, or if a learner has rejected it.
+  /// Costs a local read, and a second one if the first times out. Leaves the caller some of the
+  /// time until `deadline`. Returns false if the member still blocks the token.
+  Task<bool> check(rpc::Connection& connection, Deadline deadline);
+
   const std::optional<Error>& last_error() const { return last_error_; }
 
  private:
+  /// Limits the logins that no member has asked for by rejecting the token.
+  struct Replacements {
+    SteadyTime not_before{};
+    int recent = 0;
+    bool learner_waits = false;  ///< it has rejected the token, and accepts no login itself
+  };
+
+  Task<bool> replace(rpc::Connection& connection, std::string token, Deadline deadline);
   Task<Result<std::string>> authenticate(rpc::Connection& connection, Deadline deadline) const;
+  /// False: another login is still in progress at `deadline`.
+  Task<bool> wait_for_login(Deadline deadline);
+  void on_login(std::string token);
   void on_failure(const Error& error, SteadyTime now);
 
   Credentials credentials_;
@@ -41,6 +68,8 @@ class TokenSource {
   async::Random random_{std::random_device{}()};
   bool busy_ = false;
   async::Event idle_;
+  std::set<std::string> suspects_;  ///< addresses of members
+  Replacements replacements_;
 };
 
 }  // namespace etcdmon::etcd

@@ -1,6 +1,9 @@
 #include "etcd/detail/unary.hpp"
 
 #include <utility>
+#include <vector>
+
+#include "async/when_all.hpp"
 
 namespace etcdmon::etcd {
 
@@ -29,6 +32,21 @@ Task<Result<std::string>> call_once(rpc::Connection& connection, rpc::Call call,
   return call_in_pieces(connection, std::move(call), outputs.rest);
 }
 
+Task<> check_token(rpc::Connection& connection, TokenSource& tokens, Deadline deadline) {
+  static_cast<void>(co_await tokens.check(connection, deadline));
+}
+
+// Concurrently, so that the check takes no time from a call to a member that is only slow.
+Task<Result<std::string>> call_and_check(rpc::Connection& connection, TokenSource& tokens,
+                                         rpc::Call call, UnaryOutputs outputs) {
+  std::optional<Result<std::string>> response;
+  std::vector<Task<>> both;
+  both.push_back(check_token(connection, tokens, call.deadline));
+  both.push_back(async::keep_value(call_once(connection, std::move(call), outputs), response));
+  co_await async::when_all(std::move(both));
+  co_return *std::move(response);
+}
+
 }  // namespace
 
 Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
@@ -45,7 +63,16 @@ Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
   std::string token = tokens->current();
   if (!token.empty()) metadata.emplace_back("token", token);
   rpc::Call first{method, request, deadline, &metadata};
-  auto response = co_await call_once(connection, std::move(first), outputs);
+  auto attempt = tokens->needs_check(connection)
+                     ? call_and_check(connection, *tokens, std::move(first), outputs)
+                     : call_once(connection, std::move(first), outputs);
+  auto response = co_await std::move(attempt);
+  if (!response && has_expired(response.error(), deadline)) {
+    if (token == tokens->current()) tokens->suspect(connection);
+    if (!is_unknown_token(response.error())) co_return response;
+    co_return Error{ErrorCode::kDeadlineExceeded, "the member did not check the auth token in time",
+                    Cause::kTimeout};
+  }
   if (response || !is_not_authorised(response.error())) co_return response;
   // The token was accepted: the user lacks the permission, and a new token would not add it.
   if (response.error().code == ErrorCode::kPermissionDenied && !token.empty()) co_return response;

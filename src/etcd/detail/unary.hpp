@@ -21,7 +21,8 @@ struct UnaryOutputs {
 };
 
 /// Makes a call with the current token. If the member rejects the token, renews it and repeats the
-/// call once, which is safe: a rejected call changed nothing.
+/// call once, which is safe: a rejected call changed nothing. After a timeout, the next
+/// call to this member also checks the token: see TokenSource::check().
 Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
                                            std::shared_ptr<TokenSource> tokens,
                                            std::string_view method, std::string request,
