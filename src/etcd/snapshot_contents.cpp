@@ -136,8 +136,10 @@ class NewestEntries {
     return found != entries_.end() && found->second == revision;
   }
   std::size_t size() const { return entries_.size(); }
+  bool has_bump_marker() const { return entries_.contains({}); }
   void visit_keys(const KeyVisitor& visit) const {
-    for (const auto& [key, revision] : entries_) visit(key);
+    for (const auto& [key, revision] : entries_)
+      if (!key.empty()) visit(key);
   }
 
  private:
@@ -198,7 +200,8 @@ class ContentsReader {
 
   SnapshotContents take(std::uint64_t size) {
     contents_.hash = crc_.sum();
-    contents_.keys = static_cast<std::int64_t>(newest_.size());
+    contents_.has_bump_marker = newest_.has_bump_marker();
+    contents_.keys = static_cast<std::int64_t>(newest_.size()) - int{contents_.has_bump_marker};
     contents_.size = static_cast<std::int64_t>(size);
     std::ranges::sort(contents_.members, {}, &model::MemberEntry::name);
     return std::move(contents_);

@@ -36,6 +36,8 @@ struct SnapshotContents {
   std::vector<model::MemberEntry> members{};
   bool has_kubernetes_keys = false;
   bool has_authentication = false;  ///< enabled
+  /// An entry without a key, which a restore with --bump-revision leaves. No client can read it.
+  bool has_bump_marker = false;
 
   /// The revision of a member that starts with this database: 1 if it is empty. A compaction may
   /// have deleted the newest entry.

@@ -160,6 +160,18 @@ TEST(SnapshotContents, AreCounted) {
   EXPECT_THAT(contents->members, testing::ElementsAre(infra1));
 }
 
+TEST(SnapshotContents, MarkerOfARaisedRevisionIsNoKey) {
+  const auto bytes = file_of({leaf(3, {{"key", header(4), true}}),
+                              leaf(4, {{revision(2), pair("a")}, {revision(100), ""}})});
+  std::vector<std::string> keys;
+  const auto contents = read_snapshot(bytes, [&](std::string_view key) { keys.emplace_back(key); });
+  ASSERT_TRUE(contents) << contents.error().message;
+  EXPECT_EQ(contents->keys, 1);
+  EXPECT_THAT(keys, testing::ElementsAre("a"));
+  EXPECT_EQ(contents->revision(), 100);
+  EXPECT_TRUE(contents->has_bump_marker);
+}
+
 TEST(SnapshotContents, VisitsTheKeysThatExist) {
   std::vector<std::string> keys;
   ASSERT_TRUE(read_snapshot(database(), [&keys](std::string_view key) { keys.emplace_back(key); }));

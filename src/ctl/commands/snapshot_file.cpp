@@ -72,11 +72,13 @@ Exit run_restore(std::vector<std::string> words) {
   return {static_cast<ExitCode>(status->code)};
 }
 
-// The tools up to 3.5 count every entry of every bucket, those from 3.6 on only existing keys.
+// The tools up to 3.5 count every entry of every bucket, those from 3.6 on only existing keys,
+// among them the marker of a raised revision.
 SnapshotFile as_printed(const etcd::SnapshotContents& contents, Compat compat) {
   return {.hash = contents.hash,
           .revision = contents.newest_entry,
-          .total_keys = compat >= Compat::k3_6 ? contents.keys : contents.entries,
+          .total_keys = compat >= Compat::k3_6 ? contents.keys + int{contents.has_bump_marker}
+                                               : contents.entries,
           .total_size = contents.size,
           .version = contents.storage_version};
 }
