@@ -260,6 +260,7 @@ Task<> Collector::check_health() {
   health_checks_.last_start = steady_clock::now();
   co_await async::when_all(std::move(checks));
   co_await check_members(*health_checks_.last_start);
+  co_await rivals_.run(watches_.list(), membership_.facts(), *health_checks_.last_start);
   co_await identify_by_metrics();
   if (alarms_.is_due(watches)) co_await check_alarms();
   if (context_.options.monitoring.write_probe) co_await latencies_.write_puts(watches);
@@ -339,6 +340,7 @@ model::Observation Collector::observe(Now now) const {
   for (const auto& watch : watches) observation.members.push_back(watch->facts());
   observation.membership = membership_.facts();
   observation.endpoints = membership_.endpoints();
+  observation.rivals = rivals_.found();
   alarms_.describe(observation);
   observation.pulse_rounds = pulses_.completed;
   observation.pulse_on = context_.options.monitoring.pulse_interval.count() > 0;

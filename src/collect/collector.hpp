@@ -14,6 +14,7 @@
 #include "collect/membership_tracker.hpp"
 #include "collect/options.hpp"
 #include "collect/pause_watch.hpp"
+#include "collect/rival_check.hpp"
 #include "collect/schedule.hpp"
 #include "model/cluster_view.hpp"
 #include "model/observation.hpp"
@@ -110,6 +111,7 @@ class Collector {
   MembershipTracker membership_;
   MemberWatches watches_;
   MemberListCheck member_list_{membership_};
+  RivalCheck rivals_;
   AlarmCheck alarms_;
   HashCheck hashes_;
   LatencyProbes latencies_;

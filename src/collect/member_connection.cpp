@@ -105,13 +105,17 @@ void MemberConnection::try_next_url() {
 
 Task<Result<model::StatusSample>> MemberConnection::status_on_new_connection(std::string url,
                                                                              Deadline deadline) {
-  auto endpoint = endpoint_of(url);
-  if (!endpoint) co_return std::move(endpoint).error();
-  const auto connection = make(std::move(*endpoint));
-  closing_.push_back(connection);
-  auto status = co_await connection->client().status(deadline);
-  co_await close_one(connection);
+  const auto connection = open_another(url);
+  if (!connection) co_return connection.error();
+  auto status = co_await (*connection)->client().status(deadline);
+  co_await close_one(*connection);
   co_return status;
+}
+
+Result<MemberConnection::Ptr> MemberConnection::open_another(const std::string& url) {
+  if (closed_) return Error{ErrorCode::kCancelled, "no longer monitored", Cause::kLocal};
+  ETCDMON_TRY(auto endpoint, endpoint_of(url));
+  return closing_.emplace_back(make(std::move(endpoint)));
 }
 
 void MemberConnection::update_facts(const etcd::ConnectionEvent& event) {

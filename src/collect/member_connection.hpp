@@ -41,13 +41,16 @@ class MemberConnection {
   /// Calls Status on a new connection to `url`, which is closed afterwards. Errors: also
   /// kInvalidArgument for an unusable URL.
   Task<Result<model::StatusSample>> status_on_new_connection(std::string url, Deadline deadline);
+  /// A further connection, until close_one() or close(). Errors: kInvalidArgument; kCancelled: it
+  /// is closed.
+  Result<Ptr> open_another(const std::string& url);
+  Task<> close_one(Ptr connection);
 
  private:
   Result<net::Endpoint> endpoint_of(const std::string& url) const;
   Ptr make(net::Endpoint endpoint) const;
   void open();
   void reopen();
-  Task<> close_one(Ptr connection);
   void update_facts(const etcd::ConnectionEvent& event);
 
   WatchContext& context_;
@@ -58,7 +61,7 @@ class MemberConnection {
   std::size_t url_index_ = 0;
   SteadyTime url_chosen_at_;
   Ptr current_;
-  std::vector<Ptr> closing_;  ///< also those that status_on_new_connection() uses
+  std::vector<Ptr> closing_;  ///< also those of open_another()
   bool closed_ = false;
 };
 

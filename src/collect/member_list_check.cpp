@@ -60,6 +60,10 @@ Task<bool> MemberListCheck::confirm(std::vector<WatchPtr> watches, SteadyTime si
     const auto reply = co_await watch->quorum_members(steady_clock::now() + seconds(2));
     if (!reply) continue;
     if (known.cluster_id && reply->header.cluster_id != *known.cluster_id) continue;
+    // A second cluster with the same id must not take the place of this one.
+    if (!have_common_member(reply->members, known.members) &&
+        has_answering_voter(facts_of(watches)))
+      continue;
     if (refused) {
       lists.push_back(std::make_shared<const std::vector<model::MemberEntry>>(reply->members));
       continue;

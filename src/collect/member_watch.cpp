@@ -45,6 +45,16 @@ Error no_connection() {
 
 }  // namespace
 
+Task<bool> reads_with_quorum(etcd::Client& client, Deadline deadline) {
+  etcd::RangeRequest request{.key = std::string(kProbeKey),
+                             .limit = 1,
+                             .consistency = etcd::Consistency::kLinearizable,
+                             .keys_only = true};
+  const auto reply = co_await client.range(std::move(request), deadline);
+  // etcd checks the permission after it has found the quorum.
+  co_return reply || etcd::is_not_authorised(reply.error());
+}
+
 MemberWatch::MemberWatch(WatchContext& context, WatchTarget target)
     : context_(context),
       connection_(context, facts_, std::move(target.urls)),
@@ -234,13 +244,7 @@ Task<> MemberWatch::linearizable_read() {
 Task<bool> MemberWatch::works_with_quorum(Deadline deadline) {
   const auto connection = connection_.current();
   if (!connection) co_return false;
-  etcd::RangeRequest request{.key = std::string(kProbeKey),
-                             .limit = 1,
-                             .consistency = etcd::Consistency::kLinearizable,
-                             .keys_only = true};
-  const auto reply = co_await connection->client().range(std::move(request), deadline);
-  // etcd checks the permission after it has found the quorum.
-  co_return reply || etcd::is_not_authorised(reply.error());
+  co_return co_await reads_with_quorum(connection->client(), deadline);
 }
 
 Duration MemberWatch::read_timeout() const {

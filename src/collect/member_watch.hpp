@@ -25,6 +25,9 @@ enum class WriteProbe : std::uint8_t {
   kPut,    ///< a Put whose condition is never true: needs permission for its key, and space
 };
 
+/// Whether a linearizable read finds a quorum.
+Task<bool> reads_with_quorum(etcd::Client& client, Deadline deadline);
+
 /// Watches a member, or an endpoint whose member is not known yet. Each request has its own
 /// deadline; of each kind at most one is running.
 ///
@@ -66,6 +69,7 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   Task<Result<etcd::AlarmReply>> alarms(Deadline deadline);
 
   const model::MemberFacts& facts() const { return facts_; }
+  MemberConnection& connections() { return connection_; }
   MemberId id() const { return facts_.entry.id; }
   bool has_url() const { return !connection_.urls().empty(); }
   const std::string& url() const { return connection_.url(); }

@@ -9,10 +9,6 @@ namespace etcdmon::collect {
 
 namespace {
 
-bool is_listed(const model::MembershipFacts& list, MemberId id) {
-  return std::ranges::find(list.members, id, &model::MemberEntry::id) != list.members.end();
-}
-
 // From another machine, such an address does not lead to the member.
 bool is_local(const std::string& host) {
   return net::is_loopback(host) || host == "0.0.0.0" || host == "::";
@@ -42,7 +38,58 @@ bool differs_in_scheme(const std::string& endpoint, const std::string& advertise
   return left && right && !left->scheme_given && right->tls == plain_by_default;
 }
 
+// The client URL of the other members, at the host of its peer URL. nullopt: they use different
+// ports, or the address is that of another member.
+std::optional<std::string> likely_client_url(const model::MemberEntry& unstarted,
+                                             const std::vector<model::MemberEntry>& members) {
+  if (unstarted.peer_urls.empty()) return std::nullopt;
+  const auto peer = net::parse_endpoint(unstarted.peer_urls.front());
+  std::optional<net::Endpoint> likely;
+  for (const auto& member : members) {
+    if (!peer || member.client_urls.empty()) continue;
+    const auto client = net::parse_endpoint(member.client_urls.front());
+    if (!client || client->host == peer->host || (likely && likely->port != client->port))
+      return std::nullopt;
+    likely = *client;
+    likely->host = peer->host;
+  }
+  return likely ? std::optional(likely->url()) : std::nullopt;
+}
+
 }  // namespace
+
+bool is_listed(const model::MembershipFacts& list, MemberId id) {
+  return std::ranges::find(list.members, id, &model::MemberEntry::id) != list.members.end();
+}
+
+bool have_common_member(const std::vector<model::MemberEntry>& a,
+                        const std::vector<model::MemberEntry>& b) {
+  constexpr auto kId = &model::MemberEntry::id;
+  return std::ranges::find_first_of(a, b, {}, kId, kId) != a.end();
+}
+
+bool has_answering_voter(const std::vector<const model::MemberFacts*>& watched) {
+  return std::ranges::any_of(watched, [](const model::MemberFacts* facts) {
+    return !facts->entry.id.none() && !facts->entry.learner && facts->pulse && facts->pulse->ok() &&
+           facts->answered_by.none();
+  });
+}
+
+std::vector<std::string> unlisted_addresses(const model::MembershipFacts& list,
+                                            const std::vector<const model::MemberFacts*>& watched) {
+  std::vector<std::string> urls;
+  const auto add = [&urls](const std::string& url) {
+    const auto is_same = [&url](const std::string& known) { return same_authority(known, url); };
+    if (std::ranges::none_of(urls, is_same)) urls.push_back(url);
+  };
+  for (const auto* facts : watched)
+    if (facts->pulse && facts->pulse->ok() && finds_new_member(list, *facts)) add(facts->endpoint);
+  for (const auto& member : list.members) {
+    if (!member.client_urls.empty()) continue;
+    if (const auto url = likely_client_url(member, list.members)) add(*url);
+  }
+  return urls;
+}
 
 bool same_authority(const std::string& a, const std::string& b) {
   const auto left = net::parse_endpoint(a);

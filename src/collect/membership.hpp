@@ -58,6 +58,15 @@ bool same_member(const model::MemberEntry& a, const model::MemberEntry& b);
 /// Takes the names and client URLs that `members` lacks from `known`.
 void add_missing_attributes(std::vector<model::MemberEntry>& members,
                             const std::vector<model::MemberEntry>& known);
+bool is_listed(const model::MembershipFacts& list, MemberId id);
+bool have_common_member(const std::vector<model::MemberEntry>& a,
+                        const std::vector<model::MemberEntry>& b);
+/// True if a voter of the member list has answered its last pulse.
+bool has_answering_voter(const std::vector<const model::MemberFacts*>& watched);
+/// The addresses at which a server with the cluster's id answers that is not in the list, and the
+/// likely client URLs of members that were added but have not joined.
+std::vector<std::string> unlisted_addresses(const model::MembershipFacts& list,
+                                            const std::vector<const model::MemberFacts*>& watched);
 /// True if a member that is not in the list answers there.
 bool finds_new_member(const model::MembershipFacts& list, const model::MemberFacts& member);
 /// True if answers of a member since `list` was confirmed show another role, or other peers.

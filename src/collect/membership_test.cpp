@@ -230,5 +230,40 @@ TEST(FillUrlPattern, Table) {
             "http://[fd00::1]:9100/metrics");
 }
 
+TEST(MemberList, SaysWhereASecondClusterMayAnswer) {
+  const auto unstarted = [](const std::string& peer) {
+    return model::MemberEntry{.id = MemberId{9}, .peer_urls = {peer}};
+  };
+  const auto answering = [](std::uint64_t id, std::uint64_t cluster) {
+    model::MemberFacts facts{.endpoint = "https://x:2379", .pulse = model::ProbeOutcome{}};
+    facts.status = model::StatusSample{.cluster_id = ClusterId{cluster}, .member_id = MemberId{id}};
+    return facts;
+  };
+  const auto first = member(1, {"https://a:2379"});
+  const struct {
+    const char* name;
+    std::vector<model::MemberEntry> members;
+    model::MemberFacts watched;
+    std::vector<std::string> urls;
+  } table[] = {
+      {"a listed member", {first}, answering(1, 7), {}},
+      {"another cluster id", {first}, answering(5, 8), {}},
+      {"an unlisted member", {first}, answering(5, 7), {"https://x:2379"}},
+      {"one that has not joined", {first, unstarted("https://c:2380")}, {}, {"https://c:2379"}},
+      {"its host is known twice",
+       {first, unstarted("https://x:2380")},
+       answering(5, 7),
+       {"https://x:2379"}},
+      {"on the host of another", {first, unstarted("https://a:2480")}, {}, {}},
+      {"no common port",
+       {first, member(2, {"https://b:4001"}), unstarted("https://c:2380")},
+       {},
+       {}}};
+  for (const auto& [name, members, watched, urls] : table)
+    EXPECT_EQ(unlisted_addresses({.members = members, .cluster_id = ClusterId{7}}, {&watched}),
+              urls)
+        << name;
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

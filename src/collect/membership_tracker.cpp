@@ -102,7 +102,7 @@ bool MembershipTracker::read_pages(const std::vector<const model::MemberFacts*>&
 }
 
 bool MembershipTracker::is_listed(MemberId id) const {
-  return std::ranges::find(facts_.members, id, &model::MemberEntry::id) != facts_.members.end();
+  return collect::is_listed(facts_, id);
 }
 
 std::optional<ClusterId> MembershipTracker::find_successor(

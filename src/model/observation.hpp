@@ -45,6 +45,15 @@ struct MembershipFacts {
   std::optional<ClusterId> restored_as;
 };
 
+/// A server that has the id of the cluster and serves linearizable reads, but is not in the member
+/// list: it belongs to a second cluster.
+struct RivalServer {
+  std::string url;
+  std::string name;    ///< its id if it has none
+  std::string leader;  ///< of its cluster, named in the same way
+  std::int64_t revision = 0;
+};
+
 /// Lists are sorted by member id; unidentified endpoints come last.
 struct Observation {
   std::string cluster;  ///< the configured name
@@ -53,6 +62,7 @@ struct Observation {
   std::vector<MemberFacts> members;
   MembershipFacts membership;
   std::vector<EndpointFacts> endpoints;
+  std::vector<RivalServer> rivals{};  ///< as of the last health check
 
   std::optional<std::vector<AlarmEntry>> alarms;  ///< from the Alarm RPC; nullopt: never answered
   std::optional<SteadyTime> alarms_at;

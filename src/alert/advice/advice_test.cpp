@@ -399,6 +399,11 @@ const std::vector<StepCase> kSteps = {
      "$ \n"
      "()",
      "s3 client url"},
+    {"BackupFailing", "", as_it_is,
+     "Fix the cause that the alert names. The monitor retries by itself; `etcd-monitor backup now` "
+     "tries at once.\n"
+     "$ \n"
+     "()"},
     {"PrefixGrowth", "", as_it_is,
      "See which part of it grows, and stop the client that writes there. Deleting keys by hand can "
      "break the applications that use them.\n"

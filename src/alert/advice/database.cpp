@@ -188,6 +188,11 @@ Advice save_both_leaders(const AdviceCase& about) {
   for (const auto& member : about.facts.members) {
     if (member.claims_leadership) lines.push_back(save_command(about, member));
   }
+  for (auto rival : about.facts.rivals) {
+    // The first cluster may have a member with the same name.
+    rival.name += "-second-cluster";
+    lines.push_back(save_command(about, rival));
+  }
   const auto* const leaders = lines.size() > 2 ? "all" : "both";
   // A leader may not answer at this moment.
   if (lines.empty()) lines.push_back(etcdctl_for_all(about) + " endpoint status -w table");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 
 #include "alert/advice/command.hpp"
 #include "alert/rule.hpp"
@@ -119,6 +120,13 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
   std::ranges::sort(facts.members, {}, &AdvisedMember::name);
   for (const auto& member : seen.members) {
     if (member.grpc_proxy) facts.grpc_proxies.push_back(member.endpoint);
+  }
+  std::set<std::string_view> rival_leaders;
+  for (const auto& rival : seen.rivals) {
+    if (!rival_leaders.insert(rival.leader).second) continue;
+    auto& server = facts.rivals.emplace_back();
+    server.name = printable_line(rival.name);
+    server.url = rival.url;
   }
   for (const auto& endpoint : seen.endpoints) {
     facts.endpoints.push_back(endpoint.url);

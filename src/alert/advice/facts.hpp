@@ -75,6 +75,8 @@ struct AdviceFacts {
   std::vector<std::pair<MemberId, MemberId>> slow_links;
   std::vector<std::string> tls_faults;    ///< endpoints at which TLS fails
   std::vector<std::string> grpc_proxies;  ///< endpoints at which etcd's gRPC proxy answers
+  /// One server of each second cluster that has the id of this one; only name and URL are known.
+  std::vector<AdvisedMember> rivals{};
   Filling filling{};
   std::optional<Slowdown> slowdown{};  ///< nullopt: nothing is slow, or it is unknown why
   bool leader_is_slow = false;         ///< its own linearizable reads are slow

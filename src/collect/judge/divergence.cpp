@@ -94,6 +94,30 @@ void report_separate_clusters(const CheckContext& context, VerdictCollector& ver
                 entry.since});
 }
 
+void report_rivals(const CheckContext& context, VerdictCollector& verdicts) {
+  const auto& input = context.input;
+  const auto& rivals = input.observation.rivals;
+  if (rivals.empty()) return;
+  std::vector<std::string> others;
+  for (const auto& rival : rivals) others.push_back(fmt::format("{} at {}", rival.name, rival.url));
+  std::vector<std::string> members;
+  for (const auto& subject : input.subjects)
+    if (subject.identified && subject.voter) members.push_back(subject.label);
+  verdicts.add(
+      {Check::kSplitBrain,
+       Severity::kCritical,
+       {},
+       {},
+       fmt::format("The cluster {} has split in two: {} | {}. Each side has its own leader and "
+                   "data.",
+                   input.cluster(), join_names(members), join_names(others)),
+       fmt::format("Both sides have the same cluster id but different members. The second one is "
+                   "led by {} and is at revision {}. This happens when a member starts without its "
+                   "data and with the --initial-cluster that created the cluster.",
+                   rivals.front().leader, rivals.front().revision),
+       {}});
+}
+
 std::string list_difference(const CheckContext& context, const std::vector<MemberEntry>& own,
                             const std::vector<MemberEntry>& reference) {
   std::vector<std::string> parts;
@@ -310,6 +334,7 @@ std::vector<std::vector<std::string>> separate_clusters(const JudgeInput& input)
 
 void report_divergence(const CheckContext& context, VerdictCollector& verdicts) {
   report_separate_clusters(context, verdicts);
+  report_rivals(context, verdicts);
   report_cluster_ids(context, verdicts);
   report_member_lists(context, verdicts);
   report_leader_views(context, verdicts);

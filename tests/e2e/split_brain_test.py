@@ -1,0 +1,99 @@
+#!/usr/bin/env python3
+"""split_brain_test.py ETCD_MONITOR: the first member of a cluster is replaced, and starts without data but with its old flags, as kubeadm's
+manifest makes it do. It then leads a second cluster with the same id."""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any, Dict, List
+
+if os.environ.get("IN_NAMESPACE") != "yes":
+    os.environ["IN_NAMESPACE"] = "yes"
+    os.execvp("unshare", ["unshare", "--net", sys.executable, "-B", *sys.argv])
+
+sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
+from driver import etcds  # noqa: E402
+from driver.machine import Http, Program, wait_for  # noqa: E402
+
+MONITOR = sys.argv.pop(1)
+ETCD = Path(etcds.versions()[-1].etcd)
+
+
+def url(number: int, port: int = 2379) -> str:
+    return f"http://127.0.0.1{number}:{port}"
+
+
+def ctl(number: int, *arguments: str) -> subprocess.CompletedProcess:
+    return subprocess.run([ETCD.with_name("etcdctl"), f"--endpoints={url(number)}", *arguments], capture_output=True, text=True)
+
+
+class SplitBrain(unittest.TestCase):
+    def start(self, *argv: str, log: str) -> Program:
+        program = Program(list(argv), self.folder / f"{log}.log")
+        self.addCleanup(program.stop)
+        return program
+
+    def start_member(self, number: int) -> Program:
+        initial = ",".join(f"cp{each}={url(each, 2380)}" for each in range(1, number + 1))
+        member = self.start(
+            str(ETCD), f"--name=cp{number}", f"--data-dir={self.folder}/cp{number}", f"--listen-client-urls={url(number)}",
+            f"--advertise-client-urls={url(number)}", f"--listen-peer-urls={url(number, 2380)}", f"--initial-advertise-peer-urls={url(number, 2380)}",
+            f"--initial-cluster={initial}", f"--initial-cluster-state={'new' if number == 1 else 'existing'}", log=f"cp{number}")
+        self.insist(number, "endpoint", "health")
+        return member
+
+    def insist(self, number: int, *arguments: str) -> None:
+        """etcd refuses some requests for seconds after members have started or left."""
+        wait_for(lambda: ctl(number, *arguments).returncode == 0, 40, " ".join(arguments), pause=0.3)
+
+    def alerts(self) -> List[Dict[str, Any]]:
+        return [each for each in Http("127.0.0.1", 8080).json("/api/v1/alerts")["alerts"] if each["rule"] == "SplitBrain"]
+
+    def check(self, *numbers: int) -> Dict[str, Any]:
+        done = subprocess.run([MONITOR, "check", "-w=json", "--endpoints=" + ",".join(map(url, numbers))], capture_output=True, text=True)
+        return {"code": done.returncode, "checks": [each["check"] for each in json.loads(done.stdout)["verdicts"]]}
+
+    def test_an_empty_twin_is_critical(self) -> None:
+        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
+        self.addCleanup(scratch.cleanup)
+        self.folder = Path(scratch.name)
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        first = self.start_member(1)
+        old_id = json.loads(ctl(1, "endpoint", "status", "-w=json").stdout)[0]["Status"]["header"]["member_id"]
+        # The address of the twin is not among the endpoints.
+        self.start(MONITOR, f"--endpoints={url(2)}", "--api-host=127.0.0.1", "--health-check-interval=5s", f"--storage-directory={self.folder}/state",
+                   log="monitor")
+        for number in (2, 3):
+            self.insist(1, "member", "add", f"cp{number}", f"--peer-urls={url(number, 2380)}")
+            self.start_member(number)
+        first.stop()
+        self.insist(2, "member", "remove", f"{old_id:x}")
+        self.insist(2, "member", "add", "cp1", "--learner", f"--peer-urls={url(1, 2380)}")
+        self.assertNotIn("SplitBrain", self.check(1, 2, 3)["checks"])
+        self.assertEqual(self.alerts(), [])
+
+        shutil.rmtree(self.folder / "cp1")
+        twin = self.start_member(1)
+        wait_for(self.alerts, 40, "the alert", pause=0.3)
+        alert = self.alerts()[0]
+        self.assertEqual((alert["severity"], alert["state"]), ("critical", "firing"))
+        self.assertIn(f"cp1 at {url(1)}", alert["summary"])
+        subprocess.run(["bash", "-ec", alert["next"]["command"]], cwd=self.folder, check=True, capture_output=True,
+                       env={"PATH": f"{ETCD.parent}:{os.environ['PATH']}"})
+        self.assertEqual(len(list(self.folder.glob("*.db"))), 2, "the next step saves both sides")
+        for numbers in ((1, 2, 3), (2, 3, 1), (3,)):
+            result = self.check(*numbers)
+            self.assertEqual((result["code"], result["checks"][0]), (1, "SplitBrain"), numbers)
+
+        twin.stop()
+        self.assertNotIn("SplitBrain", self.check(1, 2, 3)["checks"])
+        wait_for(lambda: "SplitBrain" not in json.dumps(Http("127.0.0.1", 8080).json("/api/v1/cluster/status")["verdicts"]), 30, "the end", pause=0.3)
+
+
+if __name__ == "__main__":
+    unittest.main(warnings="ignore")
