@@ -26,14 +26,13 @@ const EventCase kCases[] = {
     {"MemberDies",
      &lose_a_member,
      {"Warning: u3 of users is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: u3 is no longer a member of users. This problem lasted 1 h 2 min."},
-     1,
-     {"Warning: u3 of users is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: u3 of users is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: u3 is no longer a member of users. This problem lasted 1 h 2 min."}},
+      "Resolved: u3 is no longer a member of users. This problem lasted 1 h 2 min."},
+     1},
     {"SlowDisk",
      &write_to_a_slow_disk,
      {"Warning: l2 of ledger is slow: half of all reads take over 0.18 s (limit 0.1 s).",
+      "CRITICAL: the disk of l2 of ledger is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
       "Resolved: l2 of ledger is fast again. It was slow for 40 min."},
      1,
      {"CRITICAL: the disk of l2 of ledger is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
@@ -54,24 +53,12 @@ const EventCase kCases[] = {
       "database grows.",
       "Acknowledged by ann: the database of shop is 80 % full: 1.7 GB of 2.1 GB. It will probably "
       "be full in 2 to 5 hours.",
-      "Resolved: the cluster shop was compacted. That was overdue for 8 h 1 min.",
-      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. Space was short for 3 h 9 "
-      "min."},
-     2,
-     {"Warning: the cluster shop has not been compacted for over 2 hours, so its database grows.",
-      "Reminder (4 h): the cluster shop has not been compacted for over 2 hours, so its database "
-      "grows.",
-      "Warning: the database of shop is 75 % full: 1.6 GB of 2.1 GB. It will probably be full in 2 "
-      "to 7 hours.",
-      "Acknowledged by ann: the cluster shop has not been compacted for over 2 hours, so its "
-      "database grows.",
-      "Acknowledged by ann: the database of shop is 80 % full: 1.7 GB of 2.1 GB. It will probably "
-      "be full in 2 to 5 hours.",
       "CRITICAL: the database of shop is 85 % full: 1.8 GB of 2.1 GB. It will probably be full in "
       "1 to 4 hours. Ann is working on it.",
       "Resolved: the cluster shop was compacted. That was overdue for 8 h 1 min.",
       "Resolved: the database of shop has space again: 300 MB of 2.1 GB. Space was short for 3 h 9 "
-      "min."}},
+      "min."},
+     2},
     {"TwoClustersLoseAMember",
      &lose_members_of_two_clusters,
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",

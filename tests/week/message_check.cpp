@@ -52,6 +52,12 @@ std::string subject_of(const Statement& statement) {
   return subject;
 }
 
+bool reports_lost_member(const Statement& statement) {
+  if (statement.claim == nullptr) return false;
+  const auto pattern = statement.claim->pattern;
+  return pattern == "{m} of {c} (is|are) down" || pattern.starts_with("{m} of {c} hangs");
+}
+
 }  // namespace
 
 MessageCheck::MessageCheck(const Truth& truth, std::vector<Team> teams) : truth_(truth) {
@@ -117,8 +123,11 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
   const bool is_emergency = first.claim != nullptr && first.claim->level >= Level::kWritesFail;
   if (is_emergency && !known->second.named.contains(subject_of(first))) return true;
   if (paragraph.level() > known->second.level) return true;
-  // A pager wakes its user only for critical incidents.
-  if (is_pager && paragraph.severity > known->second.severity) return true;
+  if (reports_lost_member(first) && !known->second.known.contains(subject_of(first))) return true;
+  // A rise to critical is news everywhere. At a pager, each severity may decide who is woken.
+  if (paragraph.severity > known->second.severity &&
+      (is_pager || paragraph.severity == model::Severity::kCritical))
+    return true;
   const auto last = known->second.last_message;
   if (message.kind == NotificationKind::kRepeat) return message.created_at - last >= kReminder;
   const auto acknowledged = acknowledged_at_.find(paragraph.cluster);

@@ -108,7 +108,6 @@ struct OverlapCase {
   std::string name;
   void (*happen)(Simulation& week);
   std::vector<std::string> messages;
-  std::vector<std::string> to_pager{};  ///< empty: the same
 };
 
 const OverlapCase kOverlapCases[] = {
@@ -135,21 +134,11 @@ const OverlapCase kOverlapCases[] = {
      &stop_a_member_beside_a_slow_disk,
      {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: s1 of shop answers again. It was down for 10 min.",
-      "Resolved: s2 of shop is fast again. It was slow for 5 min."},
-     {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
-      "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
       "Resolved: s1 of shop answers again. It was down for 10 min.",
       "Resolved: s2 of shop is fast again. It was slow for 5 min."}},
     {"AnotherDiskIsSlowAfterASlowMemberDied",
      &slow_a_disk_after_a_slow_member_died,
-     {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
-      "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "CRITICAL: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
-      "Resolved: s1 of shop is fast again. It was slow for 1 h 1 min. s2 of shop is still down.",
-      "Resolved: s2 of shop answers again. It was down for 3 h 20 min.",
-      "Resolved: s2 of shop is fast again. It was slow for 16 min."},
      {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
@@ -164,14 +153,6 @@ const OverlapCase kOverlapCases[] = {
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: the database of shop has space again: 300 MB of 2.1 GB. Space was short for 30 "
       "min.",
-      "CRITICAL: the database of shop is 90 % full: 1.9 GB of 2.1 GB.",
-      "Resolved: s3 of shop answers again. It was down for 3 h 41 min.",
-      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. Space was short for 29 "
-      "min."},
-     {"CRITICAL: the database of shop is 90 % full: 1.9 GB of 2.1 GB.",
-      "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. Space was short for 30 "
-      "min.",
       "CRITICAL: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the database of shop is 90 % full: 1.9 GB of 2.1 GB.",
       "Resolved: s3 of shop answers again. It was down for 3 h 41 min.",
@@ -179,12 +160,6 @@ const OverlapCase kOverlapCases[] = {
       "min."}},
     {"SlowMemberStops",
      &stop_a_slow_member,
-     {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
-      "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Reminder (4 h): s2 of shop is down. The cluster still works, but stops if one more member "
-      "fails.",
-      "Resolved: s2 of shop answers again. It was down for 6 h.",
-      "Resolved: s2 of shop is fast again. It was slow for 5 min 20 s."},
      {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: s2 of shop is down. The cluster still works, but stops if one more member fails.",
@@ -199,10 +174,9 @@ class Overlap : public testing::TestWithParam<OverlapCase> {};
 TEST_P(Overlap, CausesTheseMessages) {
   Simulation week;
   GetParam().happen(week);
-  const auto& [name, happen, messages, to_pager] = GetParam();
+  const auto& [name, happen, messages] = GetParam();
   EXPECT_THAT(week.inbox().shown_on("slack"), ElementsAreArray(messages)) << week.inbox().report();
-  EXPECT_THAT(week.inbox().shown_on("pagerduty"),
-              ElementsAreArray(to_pager.empty() ? messages : to_pager));
+  EXPECT_THAT(week.inbox().shown_on("pagerduty"), ElementsAreArray(messages));
   EXPECT_THAT(week.mistakes(), IsEmpty()) << week.inbox().report();
   EXPECT_THAT(week.inbox().services().still_open(), IsEmpty());
 }

@@ -27,6 +27,12 @@ bool is_only_info(Severity known, const model::Alert& alert) {
   return known == Severity::kInfo && alert.severity > Severity::kInfo;
 }
 
+// Once the monitor works again, what it finds is a fact about the cluster.
+bool is_trouble_of_monitor(std::string_view rule) {
+  const auto* const known = find_rule(rule);
+  return known != nullptr && (known->relations.mutes & Muted::kWhileMonitorIsInTrouble) != Muted{};
+}
+
 // `later`: from the beginning of the cause to that of the effect.
 bool began_in_time(Joins joins, Duration later) {
   using enum Joins;
@@ -209,6 +215,7 @@ IncidentBook::Entry* IncidentBook::explained_by(const model::Alert& alert, Joins
       // What a member that hangs reported of the cluster still holds.
       const bool is_same = part.rule == alert.rule && ends_for_cluster(alert.rule);
       if (part.hidden && !is_same) continue;
+      if (!part.fires && is_trouble_of_monitor(part.rule)) continue;
       if (!relation.concerns(part.subject, alert.subject)) continue;
       if (is_only_info(part.severity, alert)) continue;
       if (relation.joins != joins ||

@@ -23,6 +23,14 @@ constexpr std::chrono::minutes kEmergencyIsOver{1};
 // How soon it is known whether a problem that has just ended returns.
 constexpr std::chrono::seconds kRecheckReturning{10};
 
+// Its text names all members that do not work.
+constexpr std::string_view kNamesLostMembers = "QuorumAtRisk";
+
+bool has_sign(const model::NotifiedAlert& alert, Sign sign) {
+  const auto* const rule = find_rule(alert.rule);
+  return rule != nullptr && rule->relations.sign == sign;
+}
+
 // What a channel knows about an incident.
 struct KnownIncident {
   bool fires = false;                         ///< at least one alert that the channel may show
@@ -31,6 +39,9 @@ struct KnownIncident {
   bool holds = false;                   ///< the problem of at least one of them was found just now
   bool is_open = false;                 ///< on this channel
   Severity severity = Severity::kInfo;  ///< the highest in the last messages
+  bool is_critical = false;             ///< as far as the channel knows
+  std::set<std::string_view> lost_members;      ///< that do not work, as far as the channel knows
+  WallTime losses_listed_at = WallTime::min();  ///< by a message about kNamesLostMembers
   Impact impact = Impact::kNone;        ///< the worst in the last messages, while it is open
   std::optional<SteadyTime> closed_at;  ///< the newest resolved message
   /// Alerts that have ended and of whose end the channel was not notified.
@@ -40,6 +51,7 @@ struct KnownIncident {
   Impact ended_impact = Impact::kNone;     ///< the worst of `ended`
   bool has_notified_alert = false;         ///< that still fires, and was not only listed
   bool has_muted_alert = false;            ///< as before, but it is muted now
+  bool has_critical_alert = false;         ///< that still fires, and that a message has shown
   std::set<std::string_view> muted_rules;  ///< of alerts that the channel knows
 };
 
@@ -63,6 +75,7 @@ class NewsFinder {
       else if (is_shown(entry))
         add_firing(entry);
     }
+    for (auto* const entry : lost_members_) add_lost_member(*entry);
     return std::move(news_);
   }
 
@@ -129,6 +142,7 @@ class NewsFinder {
       incident.holds = incident.holds || holds;
       incident.firing_rules.insert(entry.alert.rule);
       if (holds && is_followed && !sent->joined) incident.has_notified_alert = true;
+      if (holds && is_followed && sent->shown_critical) incident.has_critical_alert = true;
     }
     if (sent == nullptr) return;
     if (entry.alert.resolved && context.returns && sent->is_firing())
@@ -141,7 +155,11 @@ class NewsFinder {
     if (sent->is_firing()) {
       // What only joined another incident, which has ended, opens none.
       incident.is_open = incident.is_open || !sent->joined;
+      incident.is_critical = incident.is_critical || sent->shown_critical;
+      if (has_sign(entry.alert, Sign::kMissing)) incident.lost_members.insert(entry.alert.subject);
       if (!sent->joined) {
+        if (entry.alert.rule == kNamesLostMembers)
+          incident.losses_listed_at = std::max(incident.losses_listed_at, sent->at.wall);
         incident.impact = std::max(incident.impact, sent->impact);
         incident.notified_rules.insert(entry.alert.rule);
       }
@@ -157,6 +175,18 @@ class NewsFinder {
            (entry.alert.severity > incident.severity && find_rule(entry.alert.rule) == nullptr);
   }
 
+  static bool is_new_loss(const model::NotifiedAlert& alert, const KnownIncident& incident) {
+    return has_sign(alert, Sign::kMissing) && !incident.lost_members.contains(alert.subject) &&
+           alert.starts_at >= incident.losses_listed_at;
+  }
+
+  // A rise to critical is news for every channel. At a pager, each severity may decide who is
+  // woken.
+  bool raises_severity(Severity severity, const KnownIncident& incident) const {
+    if (severity == Severity::kCritical) return !incident.is_critical;
+    return view_.filter.keeps_incidents && severity > incident.severity;
+  }
+
   // Whether the end of an alert is news although others of its incident fire: applications can do
   // more again, or the channel was notified of both.
   bool is_recovery(const GroupEntry& entry, const KnownIncident& incident) const {
@@ -170,6 +200,7 @@ class NewsFinder {
     // "Requests to s2 succeed again" after "requests to s1 fail", if s1 is down now.
     const bool is_known = !sent.joined || (works_again && incident.notified_rules.contains(rule));
     if (works_again || !is_known) return is_known;
+    if (incident.has_critical_alert && has_sign(entry.alert, Sign::kMissing)) return true;
     // "The database has space again" is no news while it is full.
     const bool is_explained =
         ends_for_cluster(rule) && std::ranges::any_of(incident.firing_rules, [&](auto cause) {
@@ -188,9 +219,7 @@ class NewsFinder {
     }
     // "s1 is fast again" is not known while it is down.
     const auto& context = contexts_.at(entry.alert.id);
-    const auto* const rule = find_rule(entry.alert.rule);
-    const bool is_doubtful =
-        context.is_missing && rule != nullptr && rule->relations.sign == Sign::kUnsteady;
+    const bool is_doubtful = context.is_missing && has_sign(entry.alert, Sign::kUnsteady);
     if (context.returns || is_doubtful) {
       delay(view_.now.steady + kRecheckReturning);
       return;
@@ -230,8 +259,10 @@ class NewsFinder {
     // Requests that are slow or fail after a worse problem are news only if they last.
     const auto fades = fades_until(group_, entry.alert, view_.now.wall, view_.dedup_window);
     const auto delay_fading = [&] { delay(view_.now.steady + (*fades - view_.now.wall)); };
-    const bool gets_louder =
-        is_present && view_.filter.keeps_incidents && !gets_worse && severity > incident.severity;
+    const bool is_more_severe =
+        is_present && !gets_worse && entry.handed_to.empty() && raises_severity(severity, incident);
+    const bool gets_louder = is_more_severe && !fades;
+    if (is_more_severe && fades) delay_fading();
     if (sent != nullptr && sent->is_firing()) {
       news_.known.push_back(&entry);
       if (gets_louder) news_.louder.push_back(&entry);
@@ -248,7 +279,7 @@ class NewsFinder {
     if (!entry.handed_to.empty() || !is_present) return;
     if (incident.is_open && !gets_worse) {
       if (gets_louder) news_.louder.push_back(&entry);
-      news_.joined.push_back(&entry);
+      (is_new_loss(entry.alert, incident) ? lost_members_ : news_.joined).push_back(&entry);
       return;
     }
     // So is the same problem again, unless applications notice it.
@@ -263,6 +294,16 @@ class NewsFinder {
     if (incident.is_open) news_.raises = true;
   }
 
+  // A member that stops working is news, whatever its incident is. A message about a recovery
+  // already lists the members that are still down.
+  void add_lost_member(GroupEntry& entry) {
+    const bool is_listed = std::ranges::any_of(news_.resolved, [&](const GroupEntry* resolved) {
+      return incident_of(*resolved) == incident_of(entry);
+    });
+    (is_listed ? news_.joined : news_.fresh).push_back(&entry);
+    news_.raises = news_.raises || !is_listed;
+  }
+
   void delay(SteadyTime until) {
     news_.delayed_until = std::min(news_.delayed_until.value_or(until), until);
   }
@@ -271,6 +312,7 @@ class NewsFinder {
   const ChannelView& view_;
   const std::map<std::string, AlertContext>& contexts_;
   ChannelNews news_;
+  ChannelNews::Entries lost_members_;  ///< new to the channel, in incidents that it knows
   std::map<std::string, KnownIncident> incidents_;  ///< by their keys
 };
 

@@ -23,8 +23,8 @@ struct ChannelNews {
   Entries fresh;         ///< fire, and open an incident on this channel or make it worse
   Entries resolved;      ///< with their incident, or with what it meant for applications
   bool raises = false;   ///< `fresh` makes an open incident worse
-  /// More severe than a pager knows, which then wakes its user. They are also in `joined` or
-  /// `changed`.
+  /// Make their incident critical, or more severe than a pager knows. They are also in another
+  /// list.
   Entries louder;
 
   // No reason to notify: the incident is known and gets no worse.

@@ -74,7 +74,7 @@ TEST(NotificationRouter, EscalationCountsFromTheCriticalSeverity) {
   scene.step();
   EXPECT_THAT(scene.run(15min), IsEmpty());
   scene.fire("QuorumAtRisk", "", Severity::kCritical);
-  EXPECT_THAT(scene.run(9min), IsEmpty());
+  EXPECT_THAT(scene.run(9min), ElementsAre("slack firing changed: QuorumAtRisk/"));
   EXPECT_THAT(scene.run(2min), ElementsAre("email firing escalated: QuorumAtRisk/"));
 }
 

@@ -100,6 +100,7 @@ class GroupStepper {
   static std::set<std::string> named_alerts(const model::Notification& message);
   void record(const ChannelNews& news, const model::Notification& message);
   void note_recovery(const ChannelNews& news, std::string_view incident);
+  void note_critical_alerts(const model::Notification& message);
   void record_updates(const ChannelNews& news);
   void mark_firing(GroupEntry& entry, const std::string& channel, bool joined) const;
   static std::set<std::string_view> ended_incidents(const ChannelNews& news);
@@ -370,7 +371,9 @@ void GroupStepper::note_recovery(const ChannelNews& news, std::string_view incid
     if (known == entry.sent.end() || entry.alert.incident != incident) continue;
     auto& sent = known->second;
     sent.impact = std::min(sent.impact, context_of(entry).incident_impact);
-    if (entry.alert.resolved || !is_listed(entry, news)) sent.joined = true;
+    if (!entry.alert.resolved && is_listed(entry, news)) continue;
+    sent.joined = true;
+    if (entry.alert.resolved || fades_after_cause(entry.alert.rule)) sent.shown_critical = false;
   }
 }
 
@@ -418,6 +421,14 @@ void GroupStepper::record(const ChannelNews& news, const model::Notification& me
     for (auto* entry : *entries)
       entry->sent.at(channel).acknowledgement_shown =
           context_of(*entry).acknowledged_by.has_value();
+  }
+  note_critical_alerts(message);
+}
+
+void GroupStepper::note_critical_alerts(const model::Notification& message) {
+  for (const auto& alert : message.alerts) {
+    if (!alert.resolved && alert.severity == Severity::kCritical)
+      group_.entries.at(alert.id).sent.at(message.channel).shown_critical = true;
   }
 }
 

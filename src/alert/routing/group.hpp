@@ -37,6 +37,8 @@ struct SentAlert {
   bool joined = false;
   /// Its incident had ended a short time before: the next end is sent when it lasts.
   bool returned = false;
+  /// A message listed it as critical, and no later one has implied that it is over.
+  bool shown_critical = false;
   bool end_shown = false;  ///< resolved, which an update has shown; the incident is still open
   bool acknowledgement_shown = false;  ///< not saved
 

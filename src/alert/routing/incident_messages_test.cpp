@@ -14,14 +14,18 @@ using testing::IsEmpty;
 using testing::SizeIs;
 using testing::UnorderedElementsAre;
 
-TEST(IncidentMessages, OnlyAWorseImpactNotifiesAgain) {
+TEST(IncidentMessages, OnlyAWorseImpactOrARiseToCriticalNotifiesAgain) {
   RouterScene scene;
   scene.fire("QuotaSteps", "a");
   EXPECT_THAT(scene.step(), ElementsAre("slack firing new: QuotaSteps/a"));
   scene.advance(1min);
   scene.fire("QuotaSteps", "b");
   scene.fire("DatabaseSize", "a");
+  EXPECT_THAT(scene.run(1h), IsEmpty());
   scene.fire("QuotaSteps", "b", Severity::kCritical);
+  EXPECT_THAT(scene.step(),
+              ElementsAre(testing::StartsWith("slack firing changed: QuotaSteps/b ")));
+  scene.fire("QuotaSteps", "a", Severity::kCritical);
   EXPECT_THAT(scene.run(1h), IsEmpty());
   scene.fire("AlarmNospace", "", Severity::kCritical);
   EXPECT_THAT(scene.step(), ElementsAre("slack firing changed: AlarmNospace/ QuotaSteps/a "
@@ -92,8 +96,9 @@ TEST(IncidentMessages, AreNamedByWhatApplicationsNotice) {
   scene.step();
   scene.advance(1min);
   scene.fire("etcdHighFsyncDurations", "a", Severity::kCritical);
-  EXPECT_THAT(scene.run(4h),
-              ElementsAre("slack firing repeat: HighLatency/ etcdHighFsyncDurations/a"));
+  EXPECT_THAT(scene.run(4h + 1min),
+              ElementsAre("slack firing changed: etcdHighFsyncDurations/a HighLatency/",
+                          "slack firing repeat: HighLatency/ etcdHighFsyncDurations/a"));
   for (const auto& alert : scene.last.notifications.at(0).alerts) EXPECT_EQ(alert.incident, first);
 }
 
@@ -135,7 +140,8 @@ TEST(IncidentMessages, AnAcknowledgementCoversConsequences) {
   scene.fire("QuorumAtRisk", "");
   EXPECT_THAT(scene.run(24h), IsEmpty()) << "no reminders either";
   scene.fire("QuorumAtRisk", "", Severity::kCritical);
-  EXPECT_THAT(scene.run(24h), IsEmpty());
+  EXPECT_THAT(scene.run(24h),
+              ElementsAre("slack firing changed: QuorumAtRisk/ MemberUnreachable/a"));
   scene.fire("QuorumLost", "", Severity::kCritical);
   EXPECT_THAT(scene.run(1min), ElementsAre("slack firing changed: QuorumLost/"));
 }
@@ -163,7 +169,7 @@ RoutingOptions chat_beside_pager() {
   return options;
 }
 
-TEST(IncidentMessages, AHigherSeverityWakesOnlyTheUsersOfPagers) {
+TEST(IncidentMessages, ARiseToCriticalReachesChatAndPager) {
   RouterScene scene(chat_beside_pager());
   scene.fire("MemberUnreachable", "a");
   EXPECT_THAT(scene.step(), SizeIs(2));
@@ -172,7 +178,68 @@ TEST(IncidentMessages, AHigherSeverityWakesOnlyTheUsersOfPagers) {
   EXPECT_THAT(scene.run(1min), IsEmpty());
   scene.fire("QuorumAtRisk", "", Severity::kCritical);
   EXPECT_THAT(scene.run(1min),
-              ElementsAre("pagerduty firing changed: QuorumAtRisk/ MemberUnreachable/a"));
+              UnorderedElementsAre("pagerduty firing changed: QuorumAtRisk/ MemberUnreachable/a",
+                                   "slack firing changed: QuorumAtRisk/ MemberUnreachable/a"));
+  EXPECT_THAT(scene.run(1h), IsEmpty());
+}
+
+TEST(IncidentMessages, AFullDatabaseIsSentAfterAWarningAboutItsGrowth) {
+  RouterScene scene;
+  scene.fire("PrefixGrowth", "/registry/events/");
+  EXPECT_THAT(scene.step(), SizeIs(1));
+  scene.advance(10min);
+  scene.fire("QuotaSteps", "a", Severity::kCritical);
+  EXPECT_THAT(scene.run(1min),
+              ElementsAre(testing::StartsWith("slack firing changed: QuotaSteps/a")));
+}
+
+TEST(IncidentMessages, BecomeCriticalAgainAfterARecovery) {
+  RouterScene scene;
+  scene.fire("MemberUnreachable", "a");
+  scene.fire("QuorumLost", "", Severity::kCritical);
+  scene.step();
+  scene.fire("etcdHighNumberOfFailedGRPCRequests", "b", Severity::kCritical);
+  scene.run(10min);
+  scene.resolve("QuorumLost", "");
+  EXPECT_THAT(scene.run(2min), SizeIs(1));
+  scene.resolve("etcdHighNumberOfFailedGRPCRequests", "b");
+  scene.run(1h);
+  scene.fire("QuorumAtRisk", "", Severity::kCritical);
+  EXPECT_THAT(scene.run(1min),
+              ElementsAre("slack firing changed: QuorumAtRisk/ MemberUnreachable/a"));
+}
+
+TEST(IncidentMessages, AMemberThatStopsWorkingIsAlwaysNews) {
+  // What fires, and what has ended since, when the member fails.
+  const struct {
+    std::vector<std::string> rules;
+    std::string ended;
+  } table[] = {{{"HighLatency", "MonitorIsolated"}, "MonitorIsolated"},
+               {{"HighLatency", "MonitorStalled"}, "MonitorStalled"},
+               {{"QuorumAtRisk"}, ""},
+               {{"AvailableNodes"}, ""}};
+  for (const auto& [rules, ended] : table) {
+    for (const std::string loss : {"MemberUnreachable", "MemberHung", "CrashLoop"}) {
+      SCOPED_TRACE(loss + " after " + rules.back());
+      RouterScene scene;
+      for (const auto& rule : rules) {
+        scene.fire(rule, "");
+        scene.run(1min);
+      }
+      if (!ended.empty()) scene.resolve(ended, "");
+      scene.run(2min);
+      scene.fire(loss, "a");
+      EXPECT_THAT(scene.run(1min), ElementsAre(testing::HasSubstr(": " + loss + "/a")));
+    }
+  }
+}
+
+TEST(IncidentMessages, AMemberThatIsKnownToBeLostIsNoNews) {
+  RouterScene scene;
+  scene.fire("MemberHung", "a");
+  EXPECT_THAT(scene.run(1min), SizeIs(1));
+  scene.fire("MemberUnreachable", "a");
+  scene.resolve("MemberHung", "a");
   EXPECT_THAT(scene.run(1h), IsEmpty());
 }
 

@@ -117,7 +117,8 @@ Json encode(const GroupEntry& entry) {
                      {"severity", model::name_of(state.severity)},
                      {"highest", model::name_of(state.highest)},
                      {"impact", model::name_of(state.impact)},
-                     {"at", count_of(state.at.wall)}};
+                     {"at", count_of(state.at.wall)},
+                     {"shown_critical", state.shown_critical}};
     if (state.end_shown) sent[channel]["end_shown"] = true;
     if (state.joined) sent[channel]["joined"] = true;
     if (state.returned) sent[channel]["returned"] = true;
@@ -142,6 +143,7 @@ void decode_0_1_0(const Json& state, Names channels, Now now, const alert::Routi
                  .impact = alert::impact_of(entry.alert.rule, entry.alert.subject),
                  .at = moment_of(state.at("at"), now)};
   sent.highest = std::max(sent.severity, store::parse_severity(state.value("worst", "info")));
+  sent.shown_critical = sent.severity == model::Severity::kCritical;
   if (resolved) channels.clear();
   for (auto& channel : state.value("awaited_by", Names())) channels.push_back(std::move(channel));
   for (const auto& channel : channels) {
@@ -159,14 +161,18 @@ GroupEntry decode_entry(const Json& json, const Names& channels, Now now,
   entry.handed_to = json.value("handed_to", Names());
   if (const auto sent = json.find("sent"); sent != json.end()) {
     for (const auto& [channel, state] : sent->items()) {
-      entry.sent.emplace(channel, SentAlert{.state = state_named(state.at("state")),
-                                            .severity = severity_in(state, "severity"),
-                                            .highest = severity_in(state, "highest"),
-                                            .impact = impact_in(state, entry.alert),
-                                            .at = moment_of(state.at("at"), now),
-                                            .joined = state.value("joined", false),
-                                            .returned = state.value("returned", false),
-                                            .end_shown = state.value("end_shown", false)});
+      // Up to 0.3.0, only the severity was saved.
+      const bool was_critical = severity_in(state, "severity") == model::Severity::kCritical;
+      entry.sent.emplace(channel,
+                         SentAlert{.state = state_named(state.at("state")),
+                                   .severity = severity_in(state, "severity"),
+                                   .highest = severity_in(state, "highest"),
+                                   .impact = impact_in(state, entry.alert),
+                                   .at = moment_of(state.at("at"), now),
+                                   .joined = state.value("joined", false),
+                                   .returned = state.value("returned", false),
+                                   .shown_critical = state.value("shown_critical", was_critical),
+                                   .end_shown = state.value("end_shown", false)});
     }
   } else if (const auto shared = json.find(kSharedState); shared != json.end()) {
     decode_0_1_0(*shared, channels, now, options, entry);

@@ -36,7 +36,8 @@ alert::NotificationGroup group() {
                          .impact = model::Impact::kSlow,
                          .at = kThen,
                          .joined = true,
-                         .returned = true};
+                         .returned = true,
+                         .shown_critical = true};
   entry.sent["pagerduty"] = {
       .state = SentState::kClosed, .highest = Severity::kCritical, .at = kThen};
   return group;
