@@ -391,8 +391,9 @@ void Engine::found(Slot& slot, Finding finding, Now now, Events& events) {
   if (fixed && !slot.active.rule->measures()) finding.severity = *fixed;
   const auto severity = finding.severity;
   auto& record = record_of(slot, finding, now, events);
+  const bool may_fire = !finding.stays_pending || record.alert.state == AlertState::kFiring;
   renew(record, std::move(finding));
-  hold(slot, record, severity, now, events, severity);
+  hold(slot, record, severity, now, events, may_fire ? std::optional(severity) : std::nullopt);
 }
 
 void Engine::renew(AlertRecord& record, Finding finding) {

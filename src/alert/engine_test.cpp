@@ -50,6 +50,21 @@ TEST(Engine, PendingThenFiringThenResolved) {
   EXPECT_TRUE(engine.active()->empty());
 }
 
+TEST(Engine, AFindingWithTooLittleEvidenceStaysPending) {
+  auto scene = Scene::of(3);
+  Engine engine("prod");
+  const auto step_with = [&](bool stays_pending) {
+    scene.reported["BackupFailing"] = {{.summary = "It failed.", .stays_pending = stays_pending}};
+    scene.advance(1h);
+    return event_names(engine.step(scene.now, scene.input()));
+  };
+  for (int hour = 0; hour < 2; ++hour) EXPECT_THAT(step_with(true), testing::IsEmpty());
+  ASSERT_EQ(engine.active()->size(), 1U);
+  EXPECT_EQ(engine.active()->front()->state, model::AlertState::kPending);
+  EXPECT_THAT(step_with(false), testing::ElementsAre("firing BackupFailing "));
+  EXPECT_THAT(step_with(true), testing::IsEmpty()) << "it continues";
+}
+
 TEST(Engine, SaysWhenItWillHaveSomethingToTell) {
   auto scene = Scene::of(3);
   Engine engine("prod");

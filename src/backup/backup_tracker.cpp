@@ -1,6 +1,7 @@
 #include "backup/backup_tracker.hpp"
 
 #include <charconv>
+#include <sstream>
 #include <string_view>
 #include <utility>
 
@@ -15,9 +16,21 @@ namespace {
 // Before the name of a cluster, which has no slash.
 constexpr std::string_view kInDirectory = "directory/";
 constexpr std::string_view kMade = "made/";
+constexpr std::string_view kFailures = "failures/";
 
 store::Record record_of(std::string key, WallTime at) {
   return {store::Kind::kBackup, std::move(key), fmt::format("{}", at.time_since_epoch().count())};
+}
+
+// "2 1797933600000000000 the disk is full". Earlier releases ignore what is not a single number.
+ScheduleState parse_failures(const std::string& body) {
+  std::istringstream fields(body);
+  ScheduleState state;
+  std::int64_t time = 0;
+  if (!(fields >> state.failures >> time)) return {};
+  state.last_failure = WallTime(Duration(time));
+  std::getline(fields >> std::ws, state.why);
+  return state;
 }
 
 }  // namespace
@@ -38,6 +51,10 @@ Result<void> BackupTracker::start() {
     const bool is_made = record.key.starts_with(kMade);
     const auto slash = record.key.find('/');
     const auto cluster = clusters_.find(record.key.substr(slash + 1));
+    if (cluster != clusters_.end() && record.key.starts_with(kFailures)) {
+      cluster->second.failures = parse_failures(record.body);
+      continue;
+    }
     std::int64_t time = 0;
     const auto* const end = record.body.data() + record.body.size();
     const bool valid = std::from_chars(record.body.data(), end, time).ptr == end;
@@ -101,11 +118,22 @@ Task<> BackupTracker::save_last_valid(std::string name) {
 }
 
 // Otherwise a restart would make a monitor whose backups always fail as good as new.
-Task<> BackupTracker::save_last_made(std::string name, WallTime last) {
-  store::Change change;
-  change.put.push_back(record_of(std::string(kMade) + name, last));
+Task<> BackupTracker::save(store::Change change) {
   // After an error, the next backup tries again.
   (void)co_await store_.commit(std::move(change));
+}
+
+ScheduleState BackupTracker::failures(const std::string& name) const {
+  const auto found = clusters_.find(name);
+  return found == clusters_.end() ? ScheduleState() : found->second.failures;
+}
+
+void BackupTracker::set_failures(const std::string& name, const ScheduleState& state) {
+  const auto time = state.last_failure.value_or(WallTime()).time_since_epoch().count();
+  store::Change change;
+  change.put.push_back({store::Kind::kBackup, std::string(kFailures) + name,
+                        fmt::format("{} {} {}", state.failures, time, state.why)});
+  scope_.spawn("failed backups", save(std::move(change)));
 }
 
 void BackupTracker::set_made(const std::string& name, model::BackupFacts facts) {
@@ -118,7 +146,9 @@ void BackupTracker::set_made(const std::string& name, model::BackupFacts facts) 
   cluster.made = std::move(facts);
   if (last != cluster.last_made) {
     cluster.last_made = last;
-    scope_.spawn("last backup", save_last_made(name, *last));
+    store::Change change;
+    change.put.push_back(record_of(std::string(kMade) + name, *last));
+    scope_.spawn("last backup", save(std::move(change)));
   }
   publish(name, cluster);
 }

@@ -10,6 +10,7 @@
 
 #include "async/blocking_pool.hpp"
 #include "async/task_scope.hpp"
+#include "backup/schedule.hpp"
 #include "backup/snapshot_directory.hpp"
 #include "base/log.hpp"
 #include "store/state_store.hpp"
@@ -45,6 +46,9 @@ class BackupTracker {
 
   /// The backups that this monitor makes.
   void set_made(const std::string& cluster, model::BackupFacts facts);
+  /// The failed attempts of the schedule, which survive a restart. `newest` is not saved.
+  ScheduleState failures(const std::string& cluster) const;
+  void set_failures(const std::string& cluster, const ScheduleState& state);
   /// After backups were disabled.
   void forget_made(const std::string& cluster);
 
@@ -57,12 +61,13 @@ class BackupTracker {
     std::optional<model::BackupFacts> made;
     /// Time of the last usable backup of this monitor, or since when there is known to be none.
     std::optional<WallTime> last_made;
+    ScheduleState failures;  ///< at the start
   };
 
   Task<> scan_directories();
   Task<> correct_reported(std::string name);
   Task<> save_last_valid(std::string name);
-  Task<> save_last_made(std::string name, WallTime last);
+  Task<> save(store::Change change);
   void publish(const std::string& name, const Cluster& cluster) const;
 
   store::StateStore& store_;

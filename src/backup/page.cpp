@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "backup/data_loss.hpp"
 #include "backup/summary.hpp"
 
 namespace etcdmon::backup {
@@ -28,8 +29,12 @@ std::optional<Duration> recovery_point(const std::vector<BackupRecord>& backups,
 
 std::string to_json_text(const BackupsPage& page, WallTime now) {
   auto backups = nlohmann::json::array();
-  for (const auto& backup : page.backups)
-    backups.push_back(nlohmann::json::parse(to_json_text(backup)));
+  const auto losses = find_losses(page.backups);
+  for (const auto& backup : page.backups) {
+    auto& item = backups.emplace_back(nlohmann::json::parse(to_json_text(backup)));
+    const auto loss = std::ranges::find(losses, backup.name, &DataLoss::backup);
+    if (loss != losses.end()) item["loss_after"] = loss->what;
+  }
   const nlohmann::json value = {
       {"cluster", page.cluster},
       {"location", text_or_null(page.location)},

@@ -78,10 +78,14 @@ Verification verification_of(const json& value) {
   return out;
 }
 
+std::uint64_t id_of(const json& value) {
+  const auto id = parse_hex(value.get<std::string>());
+  if (!id) throw std::invalid_argument("not an id");
+  return *id;
+}
+
 model::MemberEntry member_of(const json& value) {
-  const auto id = parse_hex(value.at("id").get<std::string>());
-  if (!id) throw std::invalid_argument("not a member id");
-  return {.id = MemberId{*id},
+  return {.id = MemberId{id_of(value.at("id"))},
           .name = value.at("name"),
           .peer_urls = value.at("peer_urls").get<std::vector<std::string>>(),
           .client_urls = value.at("client_urls").get<std::vector<std::string>>(),
@@ -105,6 +109,11 @@ BackupRecord record_of(const json& value) {
                       .has_authentication = value.at("authentication"),
                       .verification = verification_of(value.at("verification"))};
   if (value.contains("distribution")) record.distribution = value.at("distribution");
+  if (value.contains("namespaces")) record.has_namespaces = value.at("namespaces").get<bool>();
+  if (value.contains("newest_entry"))
+    record.newest_entry = value.at("newest_entry").get<std::int64_t>();
+  if (value.contains("cluster_id")) record.cluster_id = ClusterId{id_of(value.at("cluster_id"))};
+  if (value.contains("loss_after")) record.loss_after = value.at("loss_after");
   if (value.contains("corrected_time")) record.corrected_time = time_of(value.at("corrected_time"));
   if (value.contains("uptime")) {
     const auto& uptime = value.at("uptime");
@@ -121,6 +130,11 @@ BackupRecord record_of(const json& value) {
 }
 
 }  // namespace
+
+bool Verification::has_failed() const {
+  if (state != State::kNotVerified) return state == State::kFailed;
+  return why != kVerificationIsOff && !why.starts_with(kNeedsEtcd);
+}
 
 std::string_view name_of(State state) {
   switch (state) {
@@ -197,6 +211,10 @@ std::string to_json_text(const BackupRecord& record) {
                 {"authentication", record.has_authentication},
                 {"verification", to_json(record.verification)}};
   if (!record.distribution.empty()) value["distribution"] = record.distribution;
+  if (record.has_namespaces) value["namespaces"] = *record.has_namespaces;
+  if (record.newest_entry) value["newest_entry"] = *record.newest_entry;
+  if (record.cluster_id) value["cluster_id"] = to_hex(*record.cluster_id);
+  if (!record.loss_after.empty()) value["loss_after"] = record.loss_after;
   if (record.corrected_time) value["corrected_time"] = to_rfc3339(*record.corrected_time);
   if (!record.uptime.boot.empty()) value["uptime"] = to_json(record.uptime);
   if (record.encryption) value["encryption"] = to_json(*record.encryption);
@@ -234,10 +252,14 @@ Result<BackupRecord> inspect_snapshot(const std::string& path) {
                       .bytes = file.bytes().size(),
                       .sha256 = detail::sha256_hex(file.bytes()),
                       .revision = contents->revision(),
+                      .newest_entry = contents->newest_entry == contents->revision()
+                                          ? std::nullopt
+                                          : std::optional(contents->newest_entry),
                       .keys = contents->keys,
                       .members = std::move(contents->members),
                       .has_kubernetes_keys = contents->has_kubernetes_keys,
                       .distribution = std::string(distribution.name()),
+                      .has_namespaces = distribution.has_namespaces(),
                       .has_authentication = contents->has_authentication};
 }
 

@@ -29,8 +29,13 @@ struct Verification {
   /// From the start of the restore until etcd answered the first read.
   std::optional<Duration> restore_time{};
 
+  /// It failed, or was begun and could not be finished. False if it is not set up.
+  bool has_failed() const;
   bool operator==(const Verification&) const = default;
 };
+/// The reasons of kNotVerified that are no failure. The version follows the second one.
+inline constexpr std::string_view kVerificationIsOff = "`backup.verify.enabled` is false";
+inline constexpr std::string_view kNeedsEtcd = "needs etcd ";
 std::string_view name_of(Verification::State state);  ///< "pending", "restored", "not_verified", …
 /// "restored", "not verified: needs etcd 3.5", "failed: …".
 std::string to_string(const Verification& verification);
@@ -57,13 +62,20 @@ struct BackupRecord {
   std::uint64_t bytes = 0;        ///< size of the snapshot
   std::string sha256{};           ///< of the snapshot, as printed by sha256sum
   std::int64_t revision = 0;
+  /// Of the newest stored change, if a compaction has deleted the one with `revision`.
+  std::optional<std::int64_t> newest_entry{};
   std::int64_t keys = 0;
+  std::optional<ClusterId> cluster_id{};
   std::vector<model::MemberEntry> members{};
   bool has_kubernetes_keys = false;
   std::string distribution{};  ///< of Kubernetes, see distributions(); empty: unknown
+  /// Whether it has the namespaces of Kubernetes: an etcd for events or leases does not. nullopt:
+  /// unknown.
+  std::optional<bool> has_namespaces{};
   bool has_authentication = false;
   Verification verification{};
   std::optional<Encryption> encryption{};  ///< nullopt: the snapshot is not encrypted
+  std::string loss_after{};  ///< what happened to the cluster afterwards: see find_losses()
 
   /// Name and size of the file that is stored.
   std::string file_name() const { return encryption ? name + ".age" : name; }

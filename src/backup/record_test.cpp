@@ -28,6 +28,10 @@ TEST(BackupRecordText, IsReadAgain) {
   EXPECT_EQ(parse_record(to_json_text(record)).value_or(BackupRecord()), record);
   record.verification = {
       .state = Verification::State::kRestored, .at = test::kNow + 1h, .restore_time = 250ms};
+  record.newest_entry = 5;
+  record.cluster_id = ClusterId{0xcdf818194e3a8c32};
+  record.has_namespaces = false;
+  record.loss_after = "the revision fell from 7 to 1";
   record.uptime = {.boot = "9c1b", .time = 90s};
   record.encryption = Encryption{.recipients = {"age1"}, .bytes = 24'900, .sha256 = "cd34"};
   EXPECT_EQ(parse_record(to_json_text(record)).value_or(BackupRecord()), record);

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "backup/data_loss.hpp"
+
 namespace etcdmon::backup {
 
 namespace {
@@ -23,6 +25,30 @@ Error damaged_backup(const Records& backups, const BackupRecord& backup) {
                         : fmt::format("The newest good backup is {}", better->name);
   return {ErrorCode::kDataLoss,
           fmt::format("{} is damaged: {}. {}", backup.name, backup.verification.why, hint)};
+}
+
+std::string contents_of(const BackupRecord& backup) {
+  return fmt::format("{} ({} keys, revision {})", backup.name, backup.keys, backup.revision);
+}
+
+// Returns a note about the last loss of data before `chosen`; empty: there was none.
+Result<std::string> compare_with_earlier(const Records& backups, const BackupRecord& chosen) {
+  std::string note;
+  for (const auto& loss : find_losses(backups)) {
+    const auto& before = *std::ranges::find(backups, loss.backup, &BackupRecord::name);
+    if (before.order_time() >= chosen.order_time()) continue;
+    if (lacks_data_of(chosen, before)) {
+      return Error{
+          ErrorCode::kFailedPrecondition,
+          fmt::format("the cluster seems to have lost data: {}. The last backup before that is "
+                      "{}, and the newest is {}. Name the one to restore: `backup restore-plan {}`",
+                      loss.what, contents_of(before), contents_of(chosen), before.name)};
+    }
+    if (note.empty())
+      note = fmt::format("After the backup {}, {}. To restore that earlier state, name its backup.",
+                         contents_of(before), loss.what);
+  }
+  return note;
 }
 
 }  // namespace
@@ -47,6 +73,8 @@ Result<RestoreChoice> choose_for_restore(const Records& backups, const std::stri
                           "verify {}` first.",
                           newer->name, newer->name));
   }
+  ETCDMON_TRY(auto loss, compare_with_earlier(backups, *found));
+  if (!loss.empty()) choice.notes.push_back(std::move(loss));
   return choice;
 }
 

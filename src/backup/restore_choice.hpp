@@ -10,12 +10,13 @@ namespace etcdmon::backup {
 
 struct RestoreChoice {
   BackupRecord backup{};
-  std::vector<std::string> notes{};  ///< newer backups that are not used, and why
+  std::vector<std::string> notes{};  ///< other backups to consider
 };
 
 /// The newest backup that was restored in a test or could not be tested, else the newest one that
 /// is not damaged. `backups`: the newest first; `name`: of a certain one, or empty.
-/// Errors: kNotFound; kDataLoss: it is damaged, with the name of the newest good one.
+/// Errors: kNotFound; kDataLoss: it is damaged, with the name of the newest good one;
+///         kFailedPrecondition: it lacks data of an earlier one, so the user must name one.
 Result<RestoreChoice> choose_for_restore(const std::vector<BackupRecord>& backups,
                                          const std::string& name);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -15,7 +16,7 @@ namespace etcdmon::backup {
 namespace {
 
 // As etcd's documentation recommends: more than a week of 1,500 writes a second.
-constexpr std::uint64_t kKubernetesBump = 1'000'000'000;
+constexpr std::int64_t kUnseenRevisions = 1'000'000'000;
 
 // Its programs have all flags, and those of 3.6 take the same ones.
 constexpr std::string_view kAssumedRelease = "3.5.16";
@@ -28,9 +29,8 @@ std::string client_url_of(const model::MemberEntry& member) {
   return endpoint->url();
 }
 
-std::string check_command(const CheckAccess& access,
-                          const std::vector<model::MemberEntry>& voters) {
-  std::string command = "etcd-monitor check";
+std::string check_flags(const CheckAccess& access, const std::vector<model::MemberEntry>& voters) {
+  std::string command;
   const auto add = [&command](std::string_view flag, const std::string& value) {
     if (!value.empty()) command += fmt::format(" --{}={}", flag, shell_word(value));
   };
@@ -51,15 +51,40 @@ std::string check_command(const CheckAccess& access,
   return command;
 }
 
-const Distribution* choose_distribution(const BackupRecord& backup, const std::string& wanted,
-                                        std::vector<std::string>& notes) {
-  if (!wanted.empty()) return find_distribution(wanted);
-  if (!backup.has_kubernetes_keys) return find_distribution("systemd");
-  if (const auto* const found = find_distribution(backup.distribution)) return found;
-  notes.emplace_back(
-      "The backup is of Kubernetes, but does not show how it was installed. This plan is for "
-      "kubeadm; choose another one with --distribution.");
-  return find_distribution("kubeadm");
+std::optional<bool> is_main_etcd(const BackupRecord& backup) {
+  if (!backup.distribution.empty()) return true;
+  return backup.has_kubernetes_keys ? backup.has_namespaces : false;
+}
+
+Result<const Distribution*> choose_distribution(const BackupRecord& backup, std::string wanted) {
+  if (wanted.empty()) wanted = backup.has_kubernetes_keys ? backup.distribution : "systemd";
+  if (const auto* const found = find_distribution(wanted)) return found;
+  if (!wanted.empty())
+    return Error{ErrorCode::kInvalidArgument, fmt::format("unknown distribution \"{}\"", wanted)};
+  return Error{
+      ErrorCode::kFailedPrecondition,
+      is_main_etcd(backup) == false
+          ? fmt::format("{} is from a separate etcd of Kubernetes, for example for events, whose "
+                        "hosts may also run the main one. Set clusters[].data_dir, and say how it "
+                        "is run: --distribution=systemd or --distribution=kops",
+                        backup.name)
+          : fmt::format("{} is from Kubernetes, but does not show how that was installed. Say it "
+                        "with --distribution",
+                        backup.name)};
+}
+
+// The time in microseconds. No cluster makes a million changes a second, so this is above the
+// revisions that followed an earlier restore, even if nothing remembers them.
+std::int64_t safe_revision(std::int64_t last_known, WallTime now) {
+  const auto clock = std::chrono::floor<std::chrono::microseconds>(now.time_since_epoch()).count();
+  return clock > last_known ? clock : last_known + kUnseenRevisions;
+}
+
+// It decides the cluster id, with which the new members reject those of the old cluster.
+std::string new_token(WallTime now) {
+  const auto time = std::chrono::system_clock::to_time_t(
+      std::chrono::time_point_cast<std::chrono::system_clock::duration>(now));
+  return fmt::format("restored-{:%Y%m%dT%H%M%SZ}", fmt::gmtime(time));
 }
 
 // Other users of this machine must not read the data.
@@ -99,6 +124,17 @@ std::string shell_word(std::string_view text) {
   return quoted + "'";
 }
 
+std::vector<std::string> as_one_command(const std::vector<std::string>& lines) {
+  if (lines.size() < 2) return lines;
+  std::vector<std::string> joined;
+  for (const auto& line : lines) {
+    const bool is_list = line.find("||") != std::string::npos;
+    joined.push_back(fmt::format("{}{}", is_list ? "{ " + line + "; }" : line,
+                                 &line == &lines.back() ? "" : " &&"));
+  }
+  return joined;
+}
+
 Result<std::vector<model::MemberEntry>> parse_initial_cluster(std::string_view text) {
   std::vector<model::MemberEntry> members;
   while (!text.empty()) {
@@ -122,11 +158,11 @@ Result<std::vector<model::MemberEntry>> parse_initial_cluster(std::string_view t
 
 Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOptions& options) {
   RestorePlan plan;
-  const auto* const distribution = choose_distribution(backup, options.distribution, plan.notes);
-  if (distribution == nullptr) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("unknown distribution \"{}\"", options.distribution)};
-  }
+  ETCDMON_TRY(const auto* const distribution, choose_distribution(backup, options.distribution));
+  const auto newest_entry = backup.newest_entry.value_or(backup.revision);
+  const auto last_revision = std::max(options.last_revision, backup.revision);
+  const auto safe_bump =
+      static_cast<std::uint64_t>(safe_revision(last_revision, options.now) - newest_entry);
   PlanFacts facts{
       .backup = backup.name,
       .taken_at = backup.taken_at,
@@ -136,7 +172,14 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
       .data_dir = options.data_dir,
       .etcd_version = options.etcd_version.empty() ? backup.etcd_version : options.etcd_version,
       .is_kubernetes = backup.has_kubernetes_keys,
-      .bump = options.bump_revision.value_or(backup.has_kubernetes_keys ? kKubernetesBump : 0)};
+      .is_main_etcd = is_main_etcd(backup),
+      .revision = backup.revision,
+      .newest_entry = newest_entry,
+      .keys = backup.keys,
+      .bump = options.bump_revision.value_or(backup.has_kubernetes_keys ? safe_bump : 0),
+      .safe_bump = safe_bump,
+      .last_revision = last_revision,
+      .token = new_token(options.now)};
   for (const auto& member : options.members.empty() ? backup.members : options.members) {
     if (member.name.empty() || member.peer_urls.empty()) continue;
     if (member.learner) {
@@ -150,7 +193,7 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
                  "no voting member with a name and a peer URL is known; name the members with "
                  "--initial-cluster=NAME=PEER_URL,..."};
   }
-  facts.check = check_command(options.check, facts.voters);
+  facts.check_flags = check_flags(options.check, facts.voters);
   compare_releases(backup.etcd_version, facts.etcd_version, plan.notes);
   if (facts.etcd_version.empty()) {
     facts.etcd_version = kAssumedRelease;
@@ -161,7 +204,7 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
   plan.distribution = distribution->name;
   plan.documentation = distribution->documentation;
   plan.is_rehearsed = distribution->is_rehearsed;
-  plan.steps = distribution->steps(facts);
+  ETCDMON_TRY(plan.steps, distribution->steps(facts));
   if (!facts.download.empty()) plan.steps.push_back(delete_download_step(facts.snapshot));
   return plan;
 }

@@ -24,9 +24,11 @@ struct RestorePlanOptions {
   std::string snapshot{};  ///< path of the file on the machine that runs the first commands
   std::string download{};  ///< command that creates this file; empty: it exists
   std::string data_dir{};  ///< of all members
-  /// Added to the revision, so that clients with caches notice the restore; nullopt: a billion if
-  /// the backup has Kubernetes' keys, else 0.
+  /// Added to the revision, so that clients with caches notice the restore. nullopt: enough to pass
+  /// any earlier revision if the backup has Kubernetes' keys, else 0.
   std::optional<std::uint64_t> bump_revision{};
+  std::int64_t last_revision = 0;  ///< the highest one that the cluster is known to have had
+  WallTime now{};
   std::vector<model::MemberEntry> members{};  ///< of the new cluster; empty: those of the backup
   std::string etcd_version{};  ///< of the programs on the hosts; empty: that of the backup
   std::string distribution{};  ///< its name; empty: that of the backup
@@ -41,6 +43,8 @@ struct PlanCommands {
 
   bool operator==(const PlanCommands&) const = default;
 };
+/// The lines as one command of a shell, which ends at the first line that fails.
+std::vector<std::string> as_one_command(const std::vector<std::string>& lines);
 
 struct PlanStep {
   std::string title{};
@@ -59,7 +63,8 @@ struct RestorePlan {
 /// Restores all members from the same file: members that were restored from different files, or
 /// one restored member among old ones, would have different data.
 /// Errors: kInvalidArgument: no voting member with a name and a peer URL, or an unknown
-/// distribution.
+/// distribution; kFailedPrecondition: the plan might replace the wrong data, with what it needs to
+/// know.
 Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOptions& options);
 
 /// The value of etcd's --initial-cluster: "m1=http://10.0.0.1:2380,m2=...". Errors:

@@ -14,8 +14,15 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
 
+constexpr WallTime kPlanned{std::chrono::seconds(1'797'933'600)};
+
 BackupRecord three_members(const std::string& version) {
-  BackupRecord backup{.name = "prod-r7.db", .etcd_version = version, .sha256 = "ab12"};
+  BackupRecord backup{.name = "prod-r7.db",
+                      .etcd_version = version,
+                      .sha256 = "ab12",
+                      .revision = 7,
+                      .keys = 3,
+                      .has_namespaces = true};
   for (std::uint64_t i = 1; i <= 3; ++i) {
     backup.members.push_back({.id = MemberId{i},
                               .name = fmt::format("infra{}", i),
@@ -28,13 +35,14 @@ BackupRecord three_members(const std::string& version) {
 RestorePlan plan_of(const BackupRecord& backup, RestorePlanOptions options = {}) {
   options.snapshot = "/backups/prod-r7.db";
   options.data_dir = "/var/lib/etcd";
+  if (options.now == WallTime()) options.now = kPlanned;
   const auto plan = restore_plan(backup, options);
-  EXPECT_TRUE(plan);
-  return plan.value_or(RestorePlan{.steps = std::vector<PlanStep>(6)});
+  EXPECT_TRUE(plan) << plan.error().message;
+  return plan.value_or(RestorePlan{.steps = std::vector<PlanStep>(7)});
 }
 
 std::string restore_command_of(const RestorePlan& plan) {
-  return plan.steps.at(2).commands.at(0).lines.at(2);
+  return plan.steps.at(1).commands.at(0).lines.at(5);
 }
 
 TEST(RestorePlan, HasEveryCommandForEveryMember) {
@@ -42,39 +50,47 @@ TEST(RestorePlan, HasEveryCommandForEveryMember) {
   EXPECT_EQ(plan.distribution, "systemd");
   EXPECT_THAT(plan.notes, IsEmpty());
   const auto& steps = plan.steps;
-  ASSERT_EQ(steps.size(), 6U);
+  ASSERT_EQ(steps.size(), 7U);
   EXPECT_THAT(steps[0].commands[0].lines,
               ElementsAre("scp /backups/prod-r7.db 10.0.0.1:/var/tmp/prod-r7.db",
                           "scp /backups/prod-r7.db 10.0.0.2:/var/tmp/prod-r7.db",
                           "scp /backups/prod-r7.db 10.0.0.3:/var/tmp/prod-r7.db"));
-  EXPECT_THAT(steps[0].commands[1].lines,
-              ElementsAre("echo 'ab12  /var/tmp/prod-r7.db' | sha256sum --check"));
-  EXPECT_THAT(steps[1].commands,
-              ElementsAre(PlanCommands{"infra1", "10.0.0.1", {"systemctl stop etcd"}},
-                          PlanCommands{"infra2", "10.0.0.2", {"systemctl stop etcd"}},
-                          PlanCommands{"infra3", "10.0.0.3", {"systemctl stop etcd"}}));
-  ASSERT_EQ(steps[2].commands.size(), 3U);
+  for (const auto step : {1U, 2U, 3U, 4U, 6U}) ASSERT_EQ(steps[step].commands.size(), 3U) << step;
+  EXPECT_EQ(steps[1].commands[1].member + " " + steps[1].commands[1].host, "infra2 10.0.0.2");
   EXPECT_THAT(
-      steps[2].commands[1].lines,
+      steps[1].commands[1].lines,
       ElementsAre(
+          "echo 'ab12  /var/tmp/prod-r7.db' | sha256sum --check", HasSubstr("command -v etcdutl"),
           "[ -d /var/lib/etcd ] || install -d -m 700 -o \"$(systemctl show --property=User --value "
           "etcd | grep . || echo root)\" /var/lib/etcd",
-          "rm -rf /var/lib/etcd/restored",
+          HasSubstr("command -v flock"),
+          "rm -rf /var/lib/etcd/restoring /var/lib/etcd/restored-20261222T100000Z",
           "etcdutl snapshot restore /var/tmp/prod-r7.db --name=infra2 "
-          "--data-dir=/var/lib/etcd/restored "
+          "--data-dir=/var/lib/etcd/restoring "
           "--initial-cluster=infra1=https://10.0.0.1:2380,infra2=https://10.0.0.2:2380,"
           "infra3=https://10.0.0.3:2380 "
-          "--initial-cluster-token=restored-from-prod-r7 "
+          "--initial-cluster-token=restored-20261222T100000Z "
           "--initial-advertise-peer-urls=https://10.0.0.2:2380",
-          "chown -R --reference=/var/lib/etcd /var/lib/etcd/restored",
-          "[ ! -e /var/lib/etcd/member ] || mv -T --backup=numbered /var/lib/etcd/member "
-          "/var/lib/etcd/member.before-restore",
-          "mv /var/lib/etcd/restored/member /var/lib/etcd/member && rmdir /var/lib/etcd/restored"));
-  EXPECT_EQ(steps[3].commands.size(), 3U);
-  EXPECT_THAT(steps[4].commands[0].lines,
-              ElementsAre("etcd-monitor check --endpoints=https://10.0.0.1:2379,"
-                          "https://10.0.0.2:2379,https://10.0.0.3:2379"));
-  EXPECT_THAT(steps[5].commands[2].lines, ElementsAre("rm -f /var/tmp/prod-r7.db"));
+          "chown -R --reference=/var/lib/etcd /var/lib/etcd/restoring",
+          "mv /var/lib/etcd/restoring /var/lib/etcd/restored-20261222T100000Z"));
+  const auto is_prepared = HasSubstr("[ -d /var/lib/etcd/restored-20261222T100000Z/member ] ||");
+  EXPECT_THAT(steps[2].commands[1].lines, ElementsAre(is_prepared, "systemctl stop etcd"));
+  EXPECT_THAT(
+      steps[3].commands[1].lines,
+      ElementsAre(is_prepared, HasSubstr("flock -w 60 /var/lib/etcd/member/snap/db true"),
+                  "[ ! -e /var/lib/etcd/member ] || mv -T --backup=numbered "
+                  "/var/lib/etcd/member /var/lib/etcd/member.before-restore",
+                  "mv /var/lib/etcd/restored-20261222T100000Z/member /var/lib/etcd/member"));
+  EXPECT_THAT(steps[4].commands[1].lines,
+              ElementsAre(HasSubstr("was not switched"), "systemctl start --no-block etcd"));
+  EXPECT_THAT(
+      steps[5].commands[0].lines,
+      ElementsAre(testing::StartsWith(
+          "etcd-monitor check restore --endpoints=https://10.0.0.1:2379,https://10.0.0.2:2379,"
+          "https://10.0.0.3:2379 --revision=7 --keys=3 --cluster-id=")));
+  EXPECT_THAT(
+      steps[6].commands[2].lines,
+      ElementsAre("rm -f /var/tmp/prod-r7.db", "rm -rf /var/lib/etcd/restored-20261222T100000Z"));
 }
 
 TEST(RestorePlan, KeepsADownloadedBackupPrivateAndDeletesIt) {
@@ -101,8 +117,8 @@ TEST(RestorePlan, RestoresTheMembersOfToday) {
   const auto plan = plan_of(three_members("3.5.16"), {.members = members});
   EXPECT_THAT(restore_command_of(plan), HasSubstr(" --initial-cluster=infra1=https://10.0.0.1:2380,"
                                                   "infra9=https://10.0.0.9:2380 "));
-  EXPECT_THAT(plan.steps[4].commands[0].lines[0],
-              testing::EndsWith(" --endpoints=https://10.0.0.1:2379,https://10.0.0.9:2379"))
+  EXPECT_THAT(plan.steps[5].commands[0].lines[0],
+              HasSubstr(" --endpoints=https://10.0.0.1:2379,https://10.0.0.9:2379 "))
       << "the usual port, if the client URL is unknown";
 }
 
@@ -122,8 +138,8 @@ TEST(RestorePlan, ChecksTheClusterWithCertificatesAndLogin) {
   auto backup = three_members("3.5.16");
   backup.members.resize(1);
   for (const auto& [access, flags] : table)
-    EXPECT_EQ(plan_of(backup, {.check = access}).steps[4].commands[0].lines[0],
-              "etcd-monitor check " + flags);
+    EXPECT_THAT(plan_of(backup, {.check = access}).steps[5].commands[0].lines[0],
+                testing::StartsWith("etcd-monitor check restore " + flags + " --revision="));
 }
 
 TEST(RestorePlan, RaisesTheRevisionForClientsWithCaches) {
@@ -134,21 +150,21 @@ TEST(RestorePlan, RaisesTheRevisionForClientsWithCaches) {
     std::string flag;  // empty: none
     std::string why;
   } table[] = {
-      {"3.6.1", true, {}, " --bump-revision=1000000000 --mark-compacted", "caches"},
-      {"3.5.10", true, {}, " --bump-revision=1000000000 --mark-compacted", "caches"},
+      {"3.6.1", true, {}, " --bump-revision=1797933599999993 --mark-compacted", "caches"},
+      {"3.5.10", true, {}, " --bump-revision=1797933599999993 --mark-compacted", "caches"},
       {"3.5.9", true, {}, "", "3.5.10 or newer"},
-      {"3.4.27", true, {}, " --bump-revision=1000000000 --mark-compacted", "caches"},
+      {"3.4.27", true, {}, " --bump-revision=1797933599999993 --mark-compacted", "caches"},
       {"3.4.26", true, {}, "", "3.4.27 or newer"},
-      {"3.4.26", false, {}, "", "The old data"},
-      {"3.5.16", true, 0, "", "The old data"},
-      {"3.5.16", false, {}, "", "The old data"},
-      {"3.5.16", false, 500, " --bump-revision=500 --mark-compacted", "caches"},
+      {"3.4.26", false, {}, "", "The new revision is 7"},
+      {"3.5.16", true, 0, "", "The new revision is 7"},
+      {"3.5.16", false, {}, "", "The new revision is 7"},
+      {"3.5.16", false, 500, " --bump-revision=500 --mark-compacted", "The new revision is 507"},
   };
   for (const auto& [version, kubernetes, bump, flag, why] : table) {
     auto backup = three_members(version);
     backup.has_kubernetes_keys = kubernetes;
     const auto plan = plan_of(backup, {.bump_revision = bump, .distribution = "systemd"});
-    EXPECT_THAT(plan.steps[2].why, HasSubstr(why)) << version;
+    EXPECT_THAT(plan.steps[1].why, HasSubstr(why)) << version;
     const auto command = restore_command_of(plan);
     if (flag.empty()) {
       EXPECT_THAT(command, Not(HasSubstr("bump"))) << version;
@@ -185,7 +201,7 @@ TEST(RestorePlan, LeavesOutLearners) {
   backup.members[2].learner = true;
   const auto plan = plan_of(backup);
   EXPECT_EQ(plan.steps[1].commands.size(), 2U);
-  EXPECT_THAT(plan.steps[4].why, HasSubstr("infra3 was a learner: add it again"));
+  EXPECT_THAT(plan.steps[5].why, HasSubstr("infra3 was a learner: add it again"));
 }
 
 TEST(RestorePlan, NeedsAMemberAndAKnownDistribution) {
@@ -201,9 +217,72 @@ TEST(RestorePlan, IsForTheDistributionOfTheBackup) {
   EXPECT_EQ(plan_of(backup).distribution, "k3s");
   EXPECT_EQ(plan_of(backup, {.distribution = "talos"}).distribution, "talos");
   backup.distribution.clear();
-  const auto assumed = plan_of(backup);
-  EXPECT_EQ(assumed.distribution, "kubeadm");
-  EXPECT_THAT(assumed.notes.at(0), HasSubstr("--distribution"));
+  const auto unknown = restore_plan(backup, {});
+  ASSERT_FALSE(unknown) << "a guess might replace the wrong data";
+  EXPECT_THAT(unknown.error().message, HasSubstr("--distribution"));
+}
+
+// The first restore raises the revision, so a fixed amount is not enough for the second one.
+TEST(RestorePlan, RaisesTheRevisionAboveThatOfAnEarlierRestore) {
+  auto backup = three_members("3.6.1");
+  backup.has_kubernetes_keys = true;
+  const auto revision_after = [&backup](RestorePlanOptions options) {
+    options.distribution = "systemd";
+    const auto command = restore_command_of(plan_of(backup, std::move(options)));
+    constexpr std::string_view kFlag = "--bump-revision=";
+    return backup.revision + std::stoll(command.substr(command.find(kFlag) + kFlag.size()));
+  };
+  const auto first = revision_after({});
+  const auto seen = first + std::int64_t{50'000} * 60;
+  const auto later = kPlanned + std::chrono::minutes(1);
+  EXPECT_GT(revision_after({.now = later}), seen) << "no member answers";
+  EXPECT_GT(revision_after({.last_revision = seen, .now = later}), seen);
+  EXPECT_GT(revision_after({.last_revision = seen, .now = later - std::chrono::hours(1)}), seen)
+      << "the clock is behind";
+  EXPECT_LT(first, std::int64_t{1} << 53) << "exact in JSON and in Prometheus";
+}
+
+TEST(RestorePlan, NeverReplacesTheMainEtcdWithAnotherOne) {
+  const struct {
+    std::string distribution;
+    std::optional<bool> has_namespaces;
+    int peer_port;
+    bool is_refused;
+    std::string text;  // in the error, or in the commands
+  } table[] = {{"", false, 2380, true, "from a separate etcd of Kubernetes"},
+               {"kubeadm", false, 2382, true, "replaces the main etcd"},
+               {"kubeadm", std::nullopt, 2380, true, "pass the path of the file"},
+               {"k3s", false, 2380, true, "replaces the main etcd"},
+               {"rke2", false, 2380, true, "replaces the main etcd"},
+               {"talos", false, 2380, true, "replaces the main etcd"},
+               {"openshift", false, 2380, true, "replaces the main etcd"},
+               {"systemd", false, 2382, false, R"(systemctl stop "${ETCD_SERVICE:?}")"},
+               {"kops", true, 2380, false, "/backups/etcd/main"},
+               {"kops", false, 2381, false, "/backups/etcd/events"},
+               {"kops", false, 2382, false, "/backups/etcd/cilium"},
+               {"kops", std::nullopt, 2383, false, "/backups/etcd/leases"},
+               {"kops", false, 2380, true, "has no namespaces"},
+               {"kops", true, 2381, true, "has the namespaces"},
+               {"kops", std::nullopt, 2380, true, "pass the path of the file"},
+               {"kops", true, 12380, true, "cannot tell which cluster"}};
+  for (const auto& [distribution, has_namespaces, peer_port, is_refused, text] : table) {
+    auto backup = three_members("3.6.1");
+    backup.has_kubernetes_keys = true;
+    backup.has_namespaces = has_namespaces;
+    backup.members = {{.name = "a", .peer_urls = {fmt::format("https://a:{}", peer_port)}}};
+    const auto plan = restore_plan(backup, {.distribution = distribution});
+    ASSERT_EQ(!plan, is_refused) << distribution << ": " << text;
+    std::string all = plan ? "" : plan.error().message;
+    const auto steps = plan.value_or(RestorePlan()).steps;
+    for (const auto& step : steps)
+      for (const auto& line : step.commands.front().lines) all += line;
+    EXPECT_THAT(all, HasSubstr(text));
+  }
+}
+
+TEST(RestorePlan, JoinsTheLinesOfABlock) {
+  EXPECT_THAT(as_one_command({"a || b"}), ElementsAre("a || b"));
+  EXPECT_THAT(as_one_command({"a", "b || c", "d"}), ElementsAre("a &&", "{ b || c; } &&", "d"));
 }
 
 TEST(InitialCluster, IsReadAsByEtcd) {

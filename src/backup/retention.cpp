@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "backup/data_loss.hpp"
+
 namespace etcdmon::backup {
 
 namespace {
@@ -72,9 +74,18 @@ std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
   std::size_t kept = 0;
   std::size_t bad = 0;
   bool good_kept = false;
+  const auto losses = find_losses(backups);
+  bool lacks_good_before_loss = false;
   for (std::size_t i = 0; i < backups.size(); ++i) {
     const auto& backup = backups[i];
     const auto age = ages[i];
+    const bool is_before_loss =
+        !backup.loss_after.empty() ||
+        std::ranges::find(losses, backup.name, &DataLoss::backup) != losses.end();
+    if (is_before_loss || (lacks_good_before_loss && backup.is_good())) {
+      lacks_good_before_loss = !backup.is_good();
+      continue;
+    }
     if (backup.is_bad()) {
       ++bad;
       // Without a limit, a test that always fails would fill the disk.

@@ -16,7 +16,8 @@ struct Retention {
 
 /// The backups to delete, of those of one cluster. Keeps the newest one that was restored, and the
 /// newest one that is not known to be bad. Bad ones do not count, and are deleted once there is a
-/// newer good one or `keep_count` newer bad ones.
+/// newer good one or `keep_count` newer bad ones. The last one before a loss of data (see
+/// find_losses()) is always kept, as is the last good one until then; neither counts.
 ///
 /// The time between two backups is that of the machine's uptime, or, after a restart of the
 /// machine, that of the clock. Of the latter, unusually long ones count like the others: they may

@@ -14,12 +14,27 @@ WallTime next_backup(const ScheduleState& state, Duration interval, WallTime now
   // Times from the future, after the clock was set back, must not stop the schedule.
   const bool has_backup = state.newest && !is_from_future(*state.newest, now);
   auto due = has_backup ? *state.newest + interval : now;
-  if (state.failures > 0 && state.last_failure && !is_from_future(*state.last_failure, now)) {
+  if (state.failures > 0 && !state.retries_at_once && state.last_failure &&
+      !is_from_future(*state.last_failure, now)) {
     const auto wait = std::min({kFirstRetry * (1 << std::min(state.failures - 1, kMaxDoublings)),
                                 kLongestRetry, interval});
     due = std::max(due, *state.last_failure + wait);
   }
   return std::max(due, now);
+}
+
+Failures failures_in_a_row(const ScheduleState& state, const std::vector<BackupRecord>& backups) {
+  Failures failures{.count = state.failures, .why = state.failures > 0 ? state.why : ""};
+  for (const auto& backup : backups) {
+    const auto& verification = backup.verification;
+    // It does not count until its verification has ended.
+    if (&backup == &backups.front() && verification.state == Verification::State::kPending)
+      continue;
+    if (!verification.has_failed()) break;
+    if (++failures.count == 1)
+      failures.why = "the verification of " + backup.name + " failed: " + verification.why;
+  }
+  return failures;
 }
 
 const BackupRecord* next_repeated_verification(const std::vector<BackupRecord>& backups,

@@ -15,7 +15,17 @@ struct ScheduleState {
   std::optional<WallTime> newest{};  ///< when the newest backup was taken, by any process
   int failures = 0;                  ///< consecutive failed attempts
   std::optional<WallTime> last_failure{};
+  std::string why{};             ///< of the last failure
+  bool retries_at_once = false;  ///< the monitor was restarted since, perhaps with a fix
 };
+
+/// Failed backups and verifications since the last backup that worked.
+struct Failures {
+  int count = 0;
+  std::string why{};  ///< of the last one
+};
+/// `backups`: the newest first.
+Failures failures_in_a_row(const ScheduleState& state, const std::vector<BackupRecord>& backups);
 
 /// The wall time is used, so that a restart of the monitor neither adds nor skips a backup. After a
 /// failure the next attempt follows in 5 minutes, then in 10, up to an hour.

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "backup/testing/records.hpp"
+
 namespace etcdmon::backup {
 namespace {
 
@@ -33,6 +35,8 @@ INSTANTIATE_TEST_SUITE_P(
                 {.newest = kNoon - 7h, .failures = 1, .last_failure = kNoon + 72h},
                 0h},
         DueCase{"FirstRetry", {.newest = kNoon - 7h, .failures = 1, .last_failure = kNoon}, 5min},
+        DueCase{
+            "AfterARestart", {.failures = 3, .last_failure = kNoon, .retries_at_once = true}, 0h},
         DueCase{"SecondRetry", {.failures = 2, .last_failure = kNoon - 1min}, 9min},
         DueCase{"LaterRetries", {.failures = 50, .last_failure = kNoon}, 1h},
         DueCase{"FailureWithAYoungBackup",
@@ -65,6 +69,36 @@ TEST(RepeatedVerification, TakesTheOneThatWasVerifiedTheLongestAgo) {
   EXPECT_EQ(next({"old"}, 48h), "") << "\"again\" was verified again within 48 hours";
   backups.push_back(verified("other", 200, 20));
   EXPECT_EQ(next({}, 24h), "") << "one a day";
+}
+
+TEST(FailuresInARow, CountAttemptsAndVerifications) {
+  using State = Verification::State;
+  const auto good = test::record(9, State::kRestored);
+  const auto bad = test::record(2, State::kFailed, "damaged");
+  const struct {
+    int attempts;
+    std::vector<BackupRecord> backups;
+    int count;
+    std::string why;
+  } table[] = {{0, {}, 0, ""},
+               {2, {good}, 2, "no space"},
+               {0, {good, bad}, 0, ""},
+               {0, {bad, good}, 1, "the verification of 2h.db failed: damaged"},
+               {1, {bad, good}, 2, "no space"},
+               {0,
+                {test::record(1, State::kPending), bad, bad},
+                2,
+                "the verification of 2h.db failed: damaged"},
+               {0,
+                {test::record(1, State::kNotVerified, "no room"), bad},
+                2,
+                "the verification of 1h.db failed: no room"},
+               {0, {test::record(1, State::kNotVerified, "needs etcd 3.5"), bad}, 0, ""},
+               {0, {test::record(1, State::kNotVerified, std::string(kVerificationIsOff))}, 0, ""}};
+  for (const auto& [attempts, backups, count, why] : table) {
+    const auto failures = failures_in_a_row({.failures = attempts, .why = "no space"}, backups);
+    EXPECT_EQ(std::pair(failures.count, failures.why), std::pair(count, why));
+  }
 }
 
 }  // namespace

@@ -82,6 +82,7 @@ Result<SourceMember> choose_source(const model::ClusterView& view) {
                       .version = status.version,
                       .db_size = status.db_size,
                       .revision = status.revision,
+                      .cluster_id = status.cluster_id,
                       .is_leader = best.is_leader(),
                       .members = seen.membership.members};
   if (!best.is_healthy()) {

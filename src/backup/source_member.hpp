@@ -16,6 +16,7 @@ struct SourceMember {
   std::string version{};   ///< "3.5.16"
   std::uint64_t db_size = 0;
   std::int64_t revision = 0;  ///< at the last Status call
+  ClusterId cluster_id{};
   bool is_leader = false;
   std::vector<model::MemberEntry> members{};  ///< of the cluster; empty: unknown
   /// Why it is not a healthy follower; empty: it is one.

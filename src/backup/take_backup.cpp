@@ -53,6 +53,7 @@ Task<Result<BackupRecord>> take_backup(etcd::ClusterConnection& connection,
   record->uptime = uptime;
   record->took = SystemClock{}.now().steady - started.steady;
   record->member = source.name;
+  record->cluster_id = source.cluster_id;
   // Those in the snapshot may lack names and URLs.
   if (!source.members.empty()) record->members = source.members;
   record->etcd_version = source.version;

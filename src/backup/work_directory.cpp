@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
@@ -36,8 +37,11 @@ void remove_leftovers(const fs::path& directory) {
        entry.increment(ignored)) {
     const auto name = entry->path().filename().string();
     std::error_code gone;
-    if (name.starts_with(kSnapshotPrefix) || name.starts_with(kRecordPrefix))
-      fs::remove(entry->path(), gone);
+    // `backup verify` writes a record without the lock.
+    const bool is_old_record =
+        name.starts_with(kRecordPrefix) &&
+        fs::file_time_type::clock::now() - std::chrono::hours(1) > entry->last_write_time(gone);
+    if (name.starts_with(kSnapshotPrefix) || is_old_record) fs::remove(entry->path(), gone);
   }
 }
 
@@ -105,13 +109,14 @@ Result<std::optional<WorkDirectory>> WorkDirectory::claim(const fs::path& path) 
   const int lock = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (lock < 0) return file_error("opening", file, errno);
   give_to_owner_of_parent(file);
-  WorkDirectory claimed(path, lock);
   if (::flock(lock, LOCK_EX | LOCK_NB) != 0) {
-    if (errno == EWOULDBLOCK) return std::optional<WorkDirectory>();
-    return file_error("locking", file, errno);
+    const int number = errno;
+    ::close(lock);
+    if (number == EWOULDBLOCK) return std::optional<WorkDirectory>();
+    return file_error("locking", file, number);
   }
   remove_leftovers(path);
-  return std::optional(std::move(claimed));
+  return std::optional(WorkDirectory(path, lock));
 }
 
 WorkDirectory::~WorkDirectory() {

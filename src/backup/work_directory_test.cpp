@@ -43,5 +43,21 @@ TEST(WorkDirectory, OfRootBelongsToTheOwnerOfItsParent) {
   fs::remove_all(service);
 }
 
+TEST(WorkDirectory, InUseKeepsItsFiles) {
+  const auto path = fs::path(testing::TempDir()) / ("in-use-" + std::to_string(::getpid()));
+  {
+    const auto first = WorkDirectory::claim(path);
+    ASSERT_TRUE(first && *first);
+    ASSERT_TRUE(write_atomically((*first)->snapshot(), "data", path));
+    ASSERT_TRUE(write_atomically(path / "record.json.of-a-verification", "{}", path));
+    const auto second = WorkDirectory::claim(path);
+    EXPECT_TRUE(second && !*second);
+    EXPECT_TRUE(fs::exists((*first)->snapshot()));
+  }
+  EXPECT_FALSE(fs::exists(path / "snapshot.db"));
+  EXPECT_TRUE(fs::exists(path / "record.json.of-a-verification"));
+  fs::remove_all(path);
+}
+
 }  // namespace
 }  // namespace etcdmon::backup

@@ -44,8 +44,10 @@ const Usage& backup_usage() {
       .line = "etcd-monitor backup list|now|verify [BACKUP]|restore-plan [BACKUP] [flags]",
       .about =
           "list: prints the backups, the data that would be lost (RPO) and the time of a restore "
-          "(RTO).\nnow: takes a snapshot from a healthy follower, checks it and deletes expired "
-          "backups.\nverify: restores a backup into a temporary directory, starts etcd with it on "
+          "(RTO).\nnow: takes a snapshot from a healthy follower, verifies it if it can, and "
+          "deletes "
+          "expired backups.\nverify: restores a backup into a temporary directory, starts etcd "
+          "with it on "
           "loopback, and compares\nrevision, keys and hash.\nrestore-plan: prints the commands "
           "that create the cluster from a backup, for every member. Runs nothing.\n\nBACKUP is a "
           "name from `list` or the path of a snapshot; without it, the newest one is used. A "
@@ -67,9 +69,14 @@ const Usage& backup_usage() {
 std::vector<config::FlagSpec> backup_flags() {
   return {
       {"cluster", "name", "Only this cluster. Default: all that are configured.", "", "", "Backup"},
+      {"no-verify", "",
+       "now: leave the verification to the monitor or to `verify`. An encrypted backup is still "
+       "verified, since that is not possible later.",
+       "", "", "Backup"},
       {"bump-revision", "number",
        "restore-plan: how much to raise the revision, so that clients with caches read "
-       "everything again. Default: 1000000000 for Kubernetes, else 0.",
+       "everything again. Default: for Kubernetes, above any revision that a client can have "
+       "seen; else 0.",
        "", "", "Backup"},
       {"distribution", "name",
        fmt::format("restore-plan: how etcd is run: {}. Default: found from the backup.",
@@ -91,7 +98,8 @@ std::optional<std::uint64_t> parse_bump(const std::string& text) {
 }
 
 std::vector<config::Issue> check_backup_flags(const config::ParsedFlags& flags) {
-  constexpr std::array kOnlySome{SubcommandFlag{"bump-revision", "restore-plan"},
+  constexpr std::array kOnlySome{SubcommandFlag{"no-verify", "now"},
+                                 SubcommandFlag{"bump-revision", "restore-plan"},
                                  SubcommandFlag{"distribution", "restore-plan"},
                                  SubcommandFlag{"initial-cluster", "restore-plan"}};
   std::vector<config::Issue> issues;
@@ -219,6 +227,7 @@ int run_backup(const std::vector<std::string>& arguments) {
                         .settings = settings,
                         .backup = words.size() > 1 ? words[1] : std::string(),
                         .json = wants_json(flags),
+                        .verifies = !flags.is_on("no-verify"),
                         .start_up = &*start};
   if (const auto* const bump = flags.last("bump-revision"))
     request.bump_revision = parse_bump(*bump);

@@ -116,19 +116,11 @@ Result<backup::BackupRecord> receive_backup(Loop& loop, const app::ClusterSettin
                       "took longer than `backup.timeout`; nothing was stored"};
 }
 
-// Verifies the snapshot before, since the monitor cannot read it afterwards. Returns the path of
-// the encrypted file, in `target`.
-Result<std::string> encrypt_backup(const BackupRequest& request,
-                                   const app::ClusterSettings& cluster,
-                                   const backup::WorkDirectory& work,
+// Returns the path of the encrypted file, in `target`.
+Result<std::string> encrypt_backup(const BackupRequest& request, const backup::WorkDirectory& work,
                                    const backup::WorkDirectory& target,
                                    backup::BackupRecord& record, const std::atomic<bool>& stop) {
   const auto& settings = request.settings.backup;
-  if (settings.verify.enabled) {
-    auto result = verify_snapshot(request, cluster, record, work.snapshot(), stop);
-    if (!result) return interrupted();
-    record.verification = *std::move(result);
-  }
   auto file = target.encrypted_snapshot();
   auto encryption = run_interruptible(
       request.loop, backup::encrypt_file(settings.encryption.recipients, work.snapshot(), file),
@@ -188,7 +180,7 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
     }
   }
   std::vector<std::string> warnings;
-  ETCDMON_TRY(const auto view, inspect_cluster(settings, cluster, stop, warnings));
+  ETCDMON_TRY(const auto view, inspect_cluster(settings, as_root(cluster), stop, warnings));
   ETCDMON_TRY(auto source, backup::choose_source(*view));
   for (const auto& warning : warnings) fmt::print(stderr, "etcd-monitor backup: {}\n", warning);
   if (!source.caveat.empty())
@@ -203,16 +195,22 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
   backup::TakeBackupOptions options{.cluster = cluster.name, .source = std::move(source)};
   if (!settings.backup.verify.enabled) {
     options.verification = {.state = backup::Verification::State::kNotVerified,
-                            .why = "`backup.verify.enabled` is false"};
+                            .why = std::string(backup::kVerificationIsOff)};
   }
   ETCDMON_TRY(auto record, receive_backup(loop, cluster, work, std::move(options), stop, deadline));
   auto file = work.snapshot();
-  auto store_until = deadline;
-  if (encryption.enabled) {
-    ETCDMON_TRY(file,
-                encrypt_backup(request, cluster, work, target ? *target : work, record, stop));
-    store_until = steady_clock::now() + settings.backup.timeout;
+  // An encrypted backup cannot be verified later.
+  if (settings.backup.verify.enabled && (request.verifies || encryption.enabled)) {
+    auto verification = verify_snapshot(request, cluster, record, file, stop);
+    if (!verification) return interrupted();
+    record.verification = *std::move(verification);
   }
+  if (encryption.enabled) {
+    ETCDMON_TRY(file, encrypt_backup(request, work, target ? *target : work, record, stop));
+  }
+  const auto store_until = request.verifies || encryption.enabled
+                               ? steady_clock::now() + settings.backup.timeout
+                               : deadline;
   ETCDMON_TRY(result.record, store_backup(request, *storage, std::move(record), std::move(file),
                                           stop, store_until));
   deleted = delete_expired(loop, *storage, settings.backup, stop, store_until);
@@ -231,10 +229,10 @@ void print_backup(const BackupResult& result) {
              result.location, record.file_name(), human_bytes(record.bytes), record.member,
              human_duration(record.took), human_number(static_cast<double>(record.revision)),
              human_number(static_cast<double>(record.keys)));
-  if (record.encryption) {
-    fmt::print("  {}; encrypted for {}\n", to_string(record.verification),
-               fmt::join(record.encryption->recipients, ", "));
-  }
+  fmt::print("  {}{}", record.is_good() ? "verified: " : "", to_string(record.verification));
+  if (record.encryption)
+    fmt::print("; encrypted for {}", fmt::join(record.encryption->recipients, ", "));
+  fmt::print("\n");
   for (const auto& name : result.deleted) fmt::print("  deleted the expired {}\n", name);
   if (!result.notice.empty()) fmt::print("  {}\n", result.notice);
 }
@@ -255,6 +253,12 @@ int make_backups(const BackupRequest& request) {
     if (!result->deletion_error.empty()) {
       fmt::print(stderr, "etcd-monitor backup: {}: an expired backup was not deleted: {}\n",
                  cluster->name, result->deletion_error);
+    }
+    // The monitor reads the result of a verification from the record.
+    if (result->record.is_bad() && request.verifies) {
+      code =
+          backup_failed(cluster->name, {ErrorCode::kDataLoss, "the backup cannot be restored: " +
+                                                                  result->record.verification.why});
     }
     if (request.json) {
       if (!result->notice.empty())

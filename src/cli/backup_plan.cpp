@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "async/run_on.hpp"
@@ -32,6 +33,7 @@ struct PlannedBackup {
   std::vector<std::string> notes{};
   // Of the newest backup: newer than those of an older one.
   std::vector<model::MemberEntry> last_members{};
+  std::int64_t last_revision = 0;  // the highest one of all backups
 };
 
 // Reads the whole file, so that the plan does not begin with a damaged one. `known`: its record.
@@ -41,8 +43,11 @@ Result<BackupRecord> inspect_file(const std::string& path, const BackupRecord* k
   if (!known->sha256.empty() && known->sha256 != found.sha256)
     return Error{ErrorCode::kDataLoss, "it has changed since it was written: its SHA-256 differs"};
   auto record = *known;
+  record.keys = found.keys;
   record.has_kubernetes_keys = found.has_kubernetes_keys;
   record.distribution = found.distribution;
+  record.has_namespaces = found.has_namespaces;
+  record.newest_entry = found.newest_entry;
   return record;
 }
 
@@ -76,9 +81,11 @@ Result<PlannedBackup> use_stored(const BackupRequest& request, const std::string
     auto choice = backup::choose_for_restore(backups, request.backup);
     if (!choice) return with_context(std::move(choice).error(), storage->location());
     const auto copy = "/var/tmp/" + choice->backup.name;
-    PlannedBackup planned{.download = storage->download_command(choice->backup, copy),
-                          .notes = std::move(choice->notes),
-                          .last_members = backups.front().members};
+    PlannedBackup planned{
+        .download = storage->download_command(choice->backup, copy),
+        .notes = std::move(choice->notes),
+        .last_members = backups.front().members,
+        .last_revision = std::ranges::max(backups, {}, &BackupRecord::revision).revision};
     planned.record = std::move(choice->backup);
     const auto stored = storage->location() + "/" + planned.record.file_name();
     planned.file = planned.download.empty() ? stored : copy;
@@ -134,7 +141,10 @@ json to_json(const backup::RestorePlan& plan) {
     auto commands = json::array();
     for (const auto& [member, host, lines] : step.commands) {
       commands.push_back(
-          {{"member", text_value(member)}, {"host", text_value(host)}, {"commands", lines}});
+          {{"member", text_value(member)},
+           {"host", text_value(host)},
+           {"commands", lines},
+           {"script", fmt::format("{}\n", fmt::join(backup::as_one_command(lines), "\n"))}});
     }
     steps.push_back({{"title", step.title}, {"why", text_value(step.why)}, {"run", commands}});
   }
@@ -153,6 +163,8 @@ void print_plan(const std::string& cluster, const BackupRecord& record,
     fmt::print("All changes after {} are lost.\n", to_rfc3339(record.taken_at));
   fmt::print("This plan is for {}, after {}{}\n", plan.distribution, plan.documentation,
              plan.is_rehearsed ? "" : "\nNot rehearsed: compare it with that page first.");
+  fmt::print(
+      "Paste each block as a whole. It stops at its first error: fix that, and paste it again.\n");
   for (const auto& note : plan.notes) fmt::print("- {}\n", note);
   int number = 0;
   for (const auto& step : plan.steps) {
@@ -164,7 +176,7 @@ void print_plan(const std::string& cluster, const BackupRecord& record,
       } else {
         fmt::print("\n   On {} ({}):\n", member, host);
       }
-      for (const auto& line : lines) fmt::print("     {}\n", line);
+      for (const auto& line : backup::as_one_command(lines)) fmt::print("     {}\n", line);
     }
   }
 }
@@ -180,16 +192,18 @@ Result<backup::RestorePlan> make_plan(const BackupRequest& request,
   }
   if (!current.note.empty()) planned.notes.push_back(current.note);
   const auto* const distribution = request.start_up->loaded.flags.last("distribution");
-  ETCDMON_TRY(auto plan,
-              backup::restore_plan(planned.record,
-                                   {.snapshot = planned.file,
-                                    .download = planned.download,
-                                    .data_dir = cluster.data_dir,
-                                    .bump_revision = request.bump_revision,
-                                    .members = std::move(current.members),
-                                    .etcd_version = std::move(current.etcd_version),
-                                    .distribution = distribution != nullptr ? *distribution : "",
-                                    .check = access_for_check(*request.start_up, cluster)}));
+  ETCDMON_TRY(auto plan, backup::restore_plan(
+                             planned.record,
+                             {.snapshot = planned.file,
+                              .download = planned.download,
+                              .data_dir = cluster.data_dir,
+                              .bump_revision = request.bump_revision,
+                              .last_revision = std::max(planned.last_revision, current.revision),
+                              .now = SystemClock{}.now().wall,
+                              .members = std::move(current.members),
+                              .etcd_version = std::move(current.etcd_version),
+                              .distribution = distribution != nullptr ? *distribution : "",
+                              .check = access_for_check(*request.start_up, cluster)}));
   plan.notes.insert(plan.notes.begin(), planned.notes.begin(), planned.notes.end());
   return plan;
 }

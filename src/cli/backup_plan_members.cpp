@@ -29,6 +29,7 @@ CurrentMembers members_of(const model::ClusterView& view) {
   CurrentMembers current{.members = view.observation.membership.members};
   std::optional<model::Release> oldest;
   for (const auto& member : view.observation.members) {
+    if (member.status) current.revision = std::max(current.revision, member.status->revision);
     const auto release =
         member.status ? model::parse_release(member.status->version) : std::nullopt;
     if (!release || (oldest && *oldest <= *release)) continue;
@@ -63,7 +64,7 @@ Result<CurrentMembers> find_members(const BackupRequest& request,
                                     const app::ClusterSettings& cluster) {
   const std::atomic<bool> stop = false;
   std::vector<std::string> warnings;
-  const auto view = inspect_cluster(request.settings, cluster, stop, warnings);
+  const auto view = inspect_cluster(request.settings, as_root(cluster), stop, warnings);
   auto current = view ? members_of(**view) : CurrentMembers{};
   if (const auto* const list = request.start_up->loaded.flags.last("initial-cluster")) {
     ETCDMON_TRY(current.members, backup::parse_initial_cluster(*list));

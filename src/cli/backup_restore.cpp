@@ -209,6 +209,7 @@ std::optional<Verification> check_file(RestoreTest& test) {
   if (!test.backup.sha256.empty() && found->sha256 != test.backup.sha256)
     return restore_failed(test.file + " has changed since it was written: its SHA-256 differs");
   test.backup.bytes = found->bytes;
+  test.backup.keys = found->keys;  // records of 0.3.0 may count the marker of a raised revision
   // A snapshot without a record, for example one that was decrypted.
   if (test.backup.etcd_version.empty()) test.backup.etcd_version = found->cluster_version;
   return std::nullopt;
@@ -246,7 +247,7 @@ Task<Verification> restore_and_compare(RestoreTest test, Deadline deadline) {
   const auto version = model::minor_release(test.backup.etcd_version);
   if (version.empty()) co_return not_verified("the version of its etcd is unknown");
   const auto tools = co_await find_restore_tools(test.etcd_dirs, version, deadline);
-  if (!tools) co_return not_verified("needs etcd " + version);
+  if (!tools) co_return not_verified(std::string(backup::kNeedsEtcd) + version);
   if (auto full = check_scratch_space(test)) co_return *std::move(full);
   co_return co_await start_and_compare(test, *tools, deadline);
 }

@@ -9,6 +9,7 @@
 
 #include "app/demo/scratch_dir.hpp"
 #include "async/run_on.hpp"
+#include "backup/data_loss.hpp"
 #include "backup/directory_storage.hpp"
 #include "backup/encryption.hpp"
 #include "backup/page.hpp"
@@ -176,6 +177,8 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
     if (has_encrypted) rows.back().push_back(keys_of(backup));
   }
   fmt::print("{}", columns(std::move(rows)));
+  for (const auto& loss : backup::find_losses(page.backups))
+    fmt::print("\n{} is exempt from retention: after it, {}.\n", loss.backup, loss.what);
 }
 
 }  // namespace

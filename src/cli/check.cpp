@@ -33,12 +33,14 @@ using std::chrono::steady_clock;
 
 const Usage& check_usage() {
   static const Usage kUsage{
-      .line = "etcd-monitor check [permissions|upgrade] [flags]",
+      .line = "etcd-monitor check [permissions|restore|upgrade] [flags]",
       .about =
           "Checks each configured cluster once and prints the result. With --down, prints what "
           "would still work without these members.\n\npermissions: calls every RPC that the "
           "monitor uses, and prints which ones its logins may call and how to allow the "
-          "others.\nupgrade: prints what prevents or endangers an upgrade of etcd, and the "
+          "others.\nrestore: the last step of `backup restore-plan`. Waits for all members, and "
+          "first compares revision and keys with the backup.\nupgrade: prints what prevents or "
+          "endangers an upgrade of etcd, and the "
           "fix.\n\nExit code 0: healthy (--down: writes would work; permissions: all are allowed; "
           "upgrade: ready); 1: not; 2: unknown.",
       .examples =
@@ -48,7 +50,7 @@ const Usage& check_usage() {
           "  etcd-monitor check upgrade --endpoints=localhost:2379 --to=3.6\n"
           "  etcd-monitor check permissions --endpoints=localhost:2379 --user=monitor "
           "--password-file=/run/secret\n",
-      .words = {"permissions", "upgrade"},
+      .words = {"permissions", "restore", "upgrade"},
       .settings = {"Connection", "Monitoring", "Alert thresholds", "Logging"}};
   return kUsage;
 }
@@ -57,11 +59,15 @@ std::vector<config::FlagSpec> check_flags() {
   return {
       {"w", "format", "Output format: simple or json.", "simple", "", "Check"},
       {"write-out", "format", "Same as -w.", "simple", "", "Check"},
-      {"timeout", "duration", "Maximum time for the check.", "15s", "", "Check"},
+      {"timeout", "duration", "Maximum time for the check. restore: 5m.", "15s", "", "Check"},
       {"cluster", "name", "Only this cluster. Default: all that are configured.", "", "", "Check"},
       {"down", "members",
        "Names or ids, separated by commas: print what would still work without them.", "", "",
        "Check"},
+      {"revision", "number", "restore: the revision with which the restored cluster started.", "",
+       "", "Check"},
+      {"keys", "number", "restore: the number of keys in the backup.", "", "", "Check"},
+      {"cluster-id", "id", "restore: the id that the restore gave the cluster.", "", "", "Check"},
       {"to", "release", "upgrade: the release to upgrade to, such as 3.6 or 3.6.14.", "", "",
        "Check"},
       {"snapshot", "file",
@@ -298,8 +304,14 @@ Task<> check_all(CheckedClusters& checked, Loop& loop, const app::Settings& sett
   loop.stop();
 }
 
-int check_clusters(const app::Settings& settings, const CheckOptions& options,
-                   const Logger& logger) {
+json to_json(const RestoreResult& result) {
+  return {{"succeeded", result.exit == kUsage ? json() : json(result.exit == kOk)},
+          {"text", result.text}};
+}
+
+// `restore`: becomes a field of the JSON output.
+int check_clusters(const app::Settings& settings, const CheckOptions& options, const Logger& logger,
+                   const RestoreResult* restore = nullptr) {
   const auto started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   Loop loop(1);
   // Not stopped properly, since the process ends now.
@@ -330,6 +342,7 @@ int check_clusters(const app::Settings& settings, const CheckOptions& options,
     code = std::max(code, exit_code_of(view));
     if (options.json_output) {
       all.push_back(to_json(view, checked.silent[i], started));
+      if (restore != nullptr) all.back()["restore"] = to_json(*restore);
     } else {
       print(view, checked.silent[i], started);
     }
@@ -339,9 +352,27 @@ int check_clusters(const app::Settings& settings, const CheckOptions& options,
   return code;
 }
 
+// A cluster with the wrong data is not called healthy.
+int check_restored_cluster(const app::Settings& settings, const CheckOptions& options,
+                           const Logger& logger) {
+  const auto* const cluster = find_cluster(settings, nullptr, "check");
+  if (cluster == nullptr) return kUsage;
+  const auto result = check_restore(*cluster, *options.restored, options.timeout);
+  if (!options.json_output) fmt::print("{}: {}\n", cluster->name, printable_line(result.text));
+  if (result.exit != kUnhealthy) {
+    const int health = check_clusters(settings, options, logger, &result);
+    return health == kOk ? result.exit : health;
+  }
+  if (options.json_output)
+    fmt::print("{}\n", json{{"cluster", cluster->name}, {"restore", to_json(result)}}.dump(2));
+  return kUnhealthy;
+}
+
 std::vector<config::Issue> check_subcommand_flags(const config::ParsedFlags& flags) {
-  constexpr std::array kOnlySome{SubcommandFlag{"down", "check"}, SubcommandFlag{"to", "upgrade"},
-                                 SubcommandFlag{"snapshot", "upgrade"}};
+  constexpr std::array kOnlySome{
+      SubcommandFlag{"down", "check"},       SubcommandFlag{"to", "upgrade"},
+      SubcommandFlag{"snapshot", "upgrade"}, SubcommandFlag{"revision", "restore"},
+      SubcommandFlag{"keys", "restore"},     SubcommandFlag{"cluster-id", "restore"}};
   return ignored_flags(flags, flags.arguments.empty() ? "check" : flags.arguments[0], kOnlySome);
 }
 
@@ -355,6 +386,16 @@ std::optional<CheckOptions> parse_check_options(const config::ParsedFlags& flags
     return std::nullopt;
   }
   options.json_output = format != nullptr && *format == "json";
+  if (!flags.arguments.empty() && flags.arguments[0] == "restore") {
+    const auto restored = parse_restored_state(flags);
+    if (!restored) {
+      fmt::print(stderr, "etcd-monitor check: {}\n", restored.error().message);
+      return std::nullopt;
+    }
+    options.restored = *restored;
+    // A kubelet may need minutes to start etcd.
+    options.timeout = std::chrono::minutes(5);
+  }
   if (const auto* timeout = flags.last("timeout")) {
     const auto parsed = parse_duration(*timeout);
     if (!parsed || parsed->count() <= 0) {
@@ -387,10 +428,11 @@ int run_check(const std::vector<std::string>& arguments) {
   if (!options) return kUsage;
   const auto& words = flags.arguments;
   const auto subcommand = words.empty() ? std::string() : words[0];
-  const bool is_known = words.empty() || subcommand == "permissions" || subcommand == "upgrade";
+  const bool is_known = words.empty() || std::ranges::count(check_usage().words, subcommand) > 0;
   if (words.size() > 1 || !is_known) {
     fmt::print(stderr,
-               "etcd-monitor check: unknown argument \"{}\"; use `check`, `check permissions` or "
+               "etcd-monitor check: unknown argument \"{}\"; use `check`, `check permissions`, "
+               "`check restore` or "
                "`check upgrade`\n",
                words.back());
     return kUsage;
@@ -405,6 +447,7 @@ int run_check(const std::vector<std::string>& arguments) {
       flags.last("log-level") == nullptr ? log::Level::kError : settings.logging.level;
   const auto logger = Logger(log::stderr_sink(level, settings.logging.format));
   const int code = subcommand == "permissions" ? check_permissions(settings, *options)
+                   : subcommand == "restore"   ? check_restored_cluster(settings, *options, logger)
                    : subcommand == "upgrade"   ? check_upgrade(settings, *options)
                                                : check_clusters(settings, *options, logger);
   std::_Exit(finish_output(code));

@@ -2,24 +2,45 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "app/settings.hpp"
 #include "async/task.hpp"
+#include "config/flags.hpp"
 #include "model/cluster_view.hpp"
 #include "net/resolver.hpp"
 
 namespace etcdmon::cli {
 
+/// What a restored cluster must have.
+struct RestoredState {
+  std::int64_t revision = 0;
+  std::int64_t keys = 0;                  ///< at that revision
+  std::optional<ClusterId> cluster_id{};  ///< nullopt: any
+};
+
 /// The flags of `check`.
 struct CheckOptions {
   bool json_output = false;
   std::chrono::nanoseconds timeout = std::chrono::seconds(15);
-  std::vector<std::string> down{};  ///< names of members
-  std::string to{};                 ///< upgrade: the release
-  std::string snapshot{};           ///< upgrade: path of a snapshot
+  std::vector<std::string> down{};          ///< names of members
+  std::string to{};                         ///< upgrade: the release
+  std::string snapshot{};                   ///< upgrade: path of a snapshot
+  std::optional<RestoredState> restored{};  ///< restore
 };
+
+struct RestoreResult {
+  int exit = 0;        ///< 0: as expected; 1: not; 2: unknown
+  std::string text{};  ///< a sentence
+};
+/// `check restore`: waits until all voters answer, and compares the cluster with `expected`.
+RestoreResult check_restore(const app::ClusterSettings& cluster, const RestoredState& expected,
+                            std::chrono::nanoseconds timeout);
+/// Errors: kInvalidArgument: --revision or --keys is missing, or a value is not a number.
+Result<RestoredState> parse_restored_state(const config::ParsedFlags& flags);
 
 /// `check permissions`: prints the permissions of each login, for each cluster. Returns the exit
 /// code.

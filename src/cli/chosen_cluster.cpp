@@ -30,6 +30,13 @@ etcd::Credentials root_login(const app::ClusterSettings& cluster) {
                            : etcd::Credentials{root.user, root.password};
 }
 
+app::ClusterSettings as_root(app::ClusterSettings cluster) {
+  auto login = root_login(cluster);
+  cluster.user = std::move(login.user);
+  cluster.password = std::move(login.password);
+  return cluster;
+}
+
 Result<etcd::ClusterConnectionOptions> root_connection(const app::ClusterSettings& cluster) {
   etcd::ClusterConnectionOptions options{.dial_timeout = cluster.dial_timeout};
   ETCDMON_TRY(options.endpoints, endpoints_of(cluster));

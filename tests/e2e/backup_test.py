@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""backup_test.py ETCD_MONITOR Restore|BadDays|Encryption|Bucket [TEST...]: backups of real clusters, restored as an operator would.
+"""backup_test.py ETCD_MONITOR Restore|Failures|BadDays|Encryption|Bucket [TEST...]: backups of real clusters, restored as an operator would.
 Bucket needs the folder of node_modules in $NODE_TOOLS."""
 
 import base64
@@ -75,6 +75,20 @@ class BackupCase(unittest.TestCase):
             body = json.dumps({"key": key, "value": value}).encode()
             urllib.request.urlopen(f"{self.cluster.urls}/v3/kv/put", body, timeout=20).close()
 
+    def start_monitor(self) -> Callable[[str], Dict[str, Any]]:
+        """Returns a function that requests a page; empty: it does not answer yet."""
+        port = free_port()
+        self.monitor = Program([MONITOR, f"--config={self.config}", "--api-host=127.0.0.1", f"--api-port={port}"],
+                               self.folder / "monitor.log")
+        self.addCleanup(self.monitor.stop)
+
+        def page(path: str) -> Dict[str, Any]:
+            try:
+                return Http("127.0.0.1", port).json(path)
+            except OSError:
+                return {}
+        return page
+
     def names(self) -> List[str]:
         return [each["name"] for each in self.backup_json("list")["backups"]]
 
@@ -100,14 +114,27 @@ class Restore(BackupCase):
             (self.folder / "hosts" / name / "etcd").mkdir(parents=True)
             (self.folder / name).symlink_to(self.folder / "hosts" / name / "etcd")
 
+    def test_the_privileged_login_is_enough(self) -> None:
+        """Some releases of etcd give their status only to root, so the ordinary login must not matter."""
+        self.start_cluster(1)
+        for words in ("user add root:secret", "user grant-role root root", "auth enable"):
+            self.cluster.ctl(*words.split())
+        settings = json.loads(self.config.read_text())
+        settings["clusters"][0].update(user="unknown", password="wrong", privileged={"user": "root", "password": "secret"})
+        self.config.write_text(json.dumps(settings))
+        done = self.backup("now")
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        self.assertIn("verified: restored", done.stdout)
+
     def test_the_plan_restores_a_cluster_that_lost_all_members(self) -> None:
         self.start_cluster(3)
         for number in range(20):
             self.cluster.ctl("put", f"/registry/pods/{number % 15}", str(number))
         self.cluster.ctl("del", "/registry/pods/3")
+        self.cluster.ctl("put", "/registry/namespaces/default", "1")
         made = self.backup_json("now")
         self.assertNotEqual(made["member"], self.cluster.leader())
-        self.assertEqual((made["keys"], made["verification"]["state"]), (14, "pending"))
+        self.assertEqual((made["keys"], made["verification"]["state"]), (15, "restored"))
         verified = self.backup_json("verify")["verification"]
         self.assertEqual(verified["state"], "restored", verified)
         listed = self.backup_json("list")
@@ -132,6 +159,29 @@ class Restore(BackupCase):
         self.assertEqual(len(status), 3)
         is_raised = status[0]["Status"]["header"]["revision"] > 1_000_000_000
         self.assertEqual(is_raised, self.version.minor != "3.4", "informers must notice the restore")
+
+
+class Failures(BackupCase):
+    def test_the_second_failure_in_a_row_is_an_alert(self) -> None:
+        self.start_cluster(1)
+        self.write_config(interval="1m")
+        self.backups.mkdir(parents=True)
+        (self.backups / ".unfinished").touch()
+
+        def state_after_start(wanted: Any) -> Dict[str, Any]:
+            """A start makes the next attempt at once."""
+            page = self.start_monitor()
+
+            def alert() -> Dict[str, Any]:
+                return next((each for each in page("/api/v1/alerts").get("alerts", []) if each["rule"] == "BackupFailing"), {})
+            wait_for(lambda: page("/health") and alert().get("state") == wanted, 40, f"the state {wanted}")
+            found = alert()
+            self.monitor.stop()
+            return found
+        state_after_start("pending")
+        self.assertRegex(state_after_start("firing")["summary"], r"^The last 2 backups of prod failed: .*\.unfinished")
+        (self.backups / ".unfinished").unlink()
+        state_after_start(None)
 
 
 class BadDays(BackupCase):
@@ -166,7 +216,7 @@ class BadDays(BackupCase):
 
     def test_without_the_programs_it_is_neither_good_nor_bad(self) -> None:
         self.start_cluster(1)
-        self.backup_json("now")
+        self.backup_json("now", "--no-verify")
         record = next(self.backups.glob("*.json"))
         record.write_text(record.read_text().replace(self.version.name, "3.9.1"))
         verification = self.backup_json("verify", code=2)["verification"]
@@ -208,7 +258,7 @@ class BadDays(BackupCase):
         self.put_megabytes(60)
         # The member stands still in the middle of the transfer. On a fast machine the first tries may come too late.
         for _ in range(20):
-            running = subprocess.Popen([MONITOR, "backup", "now", f"--config={self.config}"], stderr=subprocess.PIPE)
+            running = subprocess.Popen([MONITOR, "backup", "now", "--no-verify", f"--config={self.config}"], stderr=subprocess.PIPE)
             while running.poll() is None and not list((self.backups / ".unfinished").glob("*.part.*")):
                 time.sleep(0.001)
             self.cluster.programs["m1"].signal(signal.SIGSTOP)
@@ -221,20 +271,6 @@ class BadDays(BackupCase):
                 break
         self.assertEqual(running.returncode, 130)
         self.assertEqual(self.unfinished(), [])
-
-    def start_monitor(self) -> Callable[[str], Dict[str, Any]]:
-        """Returns a function that requests a page; empty: it does not answer yet."""
-        port = free_port()
-        monitor = Program([MONITOR, f"--config={self.config}", "--api-host=127.0.0.1", f"--api-port={port}"],
-                          self.folder / "monitor.log")
-        self.addCleanup(monitor.stop)
-
-        def page(path: str) -> Dict[str, Any]:
-            try:
-                return Http("127.0.0.1", port).json(path)
-            except OSError:
-                return {}
-        return page
 
     def test_a_killed_verification_is_cleaned_up_when_the_monitor_starts(self) -> None:
         self.start_cluster(1)
@@ -289,7 +325,7 @@ class Encryption(BackupCase):
         self.start_cluster(1)
         self.write_config(scratch_directory=str(self.folder / "scratch"), encryption={"enabled": True, "recipients": [self.recipient]})
         (self.folder / "scratch").mkdir()
-        self.cluster.ctl("put", "/registry/secrets/a", SECRET)
+        self.cluster.ctl("put", "/secrets/a", SECRET)
 
     def replace_age(self, script: str) -> None:
         """The program finds this script instead of age."""
@@ -451,15 +487,15 @@ class Bucket(BackupCase):
                           s3={"bucket": "backups", "endpoint": self.url, "access_key": "S3RVER", "secret_key": "S3RVER"})
         self.put_megabytes(20)
         Troubles.failures = 2
-        first = self.backup_json("now")
+        first = self.backup_json("now", "--no-verify")
         Troubles.failures, Troubles.delay = 1, 0.2
         self.assertEqual(self.backup_json("verify")["verification"]["state"], "restored")
         self.cluster.ctl("put", "a", "1")
-        second = self.backup_json("now")
+        second = self.backup_json("now", "--no-verify")
         self.assertEqual(self.names(), [second["name"], first["name"]], "the last good one stays")
         self.assertEqual(self.backup_json("verify")["verification"]["state"], "restored")
         self.cluster.ctl("put", "a", "2")
-        third = self.backup_json("now")
+        third = self.backup_json("now", "--no-verify")
         self.assertEqual(self.names(), [third["name"], second["name"]])
         Troubles.delay = 0
 
@@ -473,7 +509,7 @@ class Bucket(BackupCase):
 def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSuite:
     """Every test on every installed version of etcd."""
     suite = unittest.TestSuite()
-    chosen = {"Restore": Restore, "BadDays": BadDays, "Encryption": Encryption, "Bucket": Bucket}[SUITE]
+    chosen = {"Restore": Restore, "Failures": Failures, "BadDays": BadDays, "Encryption": Encryption, "Bucket": Bucket}[SUITE]
     for version in etcds.versions():
         suite.addTests(loader.loadTestsFromTestCase(
             type(f"Etcd{version.minor.replace('.', '_')}", (chosen,), {"version": version})))

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """restore_plan_test.py ETCD_MONITOR [--newest] [TEST...]: runs every command of `backup restore-plan` as it is printed, on hosts with directories of
-their own, in a network namespace. scp, systemctl, crictl and the kubelet are stand-ins; etcd and all other commands are real."""
+their own, in namespaces for the network and for processes. scp, systemctl, k3s and the kubelet are stand-ins; etcd and all other commands are real."""
 
 import json
 import os
@@ -8,14 +8,15 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import unittest
 from pathlib import Path
-from typing import Any, Dict, List
+from typing import Any, Dict, List, Optional
 
 if os.environ.get("IN_NAMESPACE") != "yes":
     os.environ["IN_NAMESPACE"] = "yes"
-    os.execvp("unshare", ["unshare", "--net", sys.executable, "-B", *sys.argv])
+    os.execvp("unshare", ["unshare", "--net", "--pid", "--kill-child", "--mount-proc", sys.executable, "-B", *sys.argv])
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
 from driver import etcds  # noqa: E402
@@ -51,6 +52,7 @@ case "$*" in
   "start --no-block etcd") etcd-service start;;
   "show --property=User --value etcd") echo "$USER_OF_ETCD";;
   "restart kubelet") kubelet;;
+  *k3s) echo "$*" >>"$HOST/k3s.log";;
   *) echo "unknown: $*" >&2; exit 1;;
 esac
 """,
@@ -60,10 +62,8 @@ manifest=/etc/kubernetes/manifests/etcd.yaml
 if [ -e $manifest ] && [ ! -e "$HOST/pid" ]; then etcd-service start; fi
 if [ ! -e $manifest ] && [ -e "$HOST/pid" ]; then etcd-service stop; fi
 """,
-    "crictl": """
-[ "$*" = "ps --name ^(etcd|kube-apiserver)$" ] || exit 1
-[ ! -e "$HOST/pid" ] || echo "0a1b registry.k8s.io/etcd Running etcd"
-kubelet
+    "k3s": """
+echo "$*" >>"$HOST/k3s.log"
 """}
 
 
@@ -151,12 +151,17 @@ class PlanCase(unittest.TestCase):
         self.assertEqual(done.returncode, 0, f"{command[-1]}\n{done.stdout}{done.stderr}")
         return done.stdout
 
-    def write_config(self, **cluster: Any) -> None:
+    def failure_of(self, command: List[str]) -> str:
+        done = subprocess.run(command, capture_output=True, text=True, timeout=60, env=self.environment)
+        self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def write_config(self, backup: Optional[Dict[str, Any]] = None, **cluster: Any) -> None:
         self.config = self.folder / "config.yaml"
         endpoints = [each.client_url() for each in self.members]
         self.config.write_text(json.dumps({
             "clusters": [{"name": "prod", "endpoints": endpoints, **cluster}, {"name": "other", "endpoints": ["10.1.0.99:2379"]}],
-            "backup": {"directory": str(self.folder / "backups")}, "api": {"host": "127.0.0.1", "port": 8080},
+            "backup": {"directory": str(self.folder / "backups"), **(backup or {})}, "api": {"host": "127.0.0.1", "port": 8080},
             "storage": {"directory": str(self.folder / "state")}}))
 
     def start(self, *flags: str) -> None:
@@ -186,22 +191,45 @@ class PlanCase(unittest.TestCase):
         for number in range(len(self.members)):
             self.retry_ctl("endpoint", "health", at=number)
 
+    def backup_command(self, *arguments: str) -> List[str]:
+        return ["etcd-monitor", "backup", *arguments, f"--config={self.config}", "--cluster=prod", "-w=json"]
+
     def backup(self, *arguments: str) -> Dict[str, Any]:
-        return json.loads(self.execute(["etcd-monitor", "backup", *arguments, f"--config={self.config}", "--cluster=prod", "-w=json"]))
+        return json.loads(self.execute(self.backup_command(*arguments)))
+
+    def paste(self, plan: Dict[str, Any]) -> Dict[str, str]:
+        """Pastes each block, as an operator who does not read the errors. Returns those of each step."""
+        hosts = {each.client: each for each in self.members}
+        failed: Dict[str, str] = {}
+        for step in plan["steps"]:
+            for part in step["run"]:
+                try:
+                    if part["member"]:
+                        hosts[part["host"]].run(part["script"])
+                    else:
+                        self.execute(["bash", "-c", part["script"]])
+                except AssertionError as error:
+                    failed[step["title"]] = failed.get(step["title"], "") + str(error).removeprefix(f"1 != 0 : {part['script']}")
+        return failed
 
     def follow(self, plan: Dict[str, Any]) -> None:
-        """Types each line, as an operator would."""
-        hosts = {each.client: each for each in self.members}
-        for step in plan["steps"]:
-            is_check = step["title"].startswith("Check")
-            if is_check:
-                self.await_health()
-            for part in step["run"]:
-                for line in part["commands"]:
-                    if part["member"]:
-                        hosts[part["host"]].run(line)
-                    else:
-                        self.execute(["bash", "-c", line])
+        self.assertEqual(self.paste(plan), {})
+
+    def start_monitor(self) -> None:
+        with open(self.folder / "monitor.log", "w") as log:
+            monitor = subprocess.Popen([MONITOR, f"--config={self.config}"], stdout=log, stderr=log, env=self.environment)
+        self.addCleanup(monitor.wait)
+        self.addCleanup(monitor.kill)
+
+    def page(self, path: str, field: str) -> Any:
+        try:
+            answer = Http("127.0.0.1", 8080).json(f"/api/v1/{path}{'&' if '?' in path else '?'}cluster=prod")
+        except OSError:
+            return []
+        return answer.get(field, [])
+
+    def restores(self) -> List[str]:
+        return [each["text"] for each in self.page("events?type=cluster_restored", "events")]
 
     def lose_disks(self) -> None:
         for each in self.members:
@@ -219,6 +247,7 @@ class Plain(PlanCase):
         self.assertEqual(plan["distribution"], "systemd")
         self.follow(plan)
         self.assertEqual(self.ctl("get", "a").split(), ["a", "old"])
+        self.assertEqual(self.members[0].run("ls /var/lib/etcd /var/tmp").split(), ["/var/lib/etcd:", "member", "member.before-restore", "/var/tmp:"])
         owner = self.members[0].run("stat -c %u /var/lib/etcd/member /var/lib/etcd/member/snap/db /var/lib/etcd/member.before-restore")
         self.assertEqual(set(owner.split()), {self.user})
         for each in self.members[1:]:
@@ -227,6 +256,49 @@ class Plain(PlanCase):
         self.assertEqual(plan["notes"], [], "the member that still answers knows the others")
         self.follow(plan)  # also with the old data of the first time
         self.assertEqual(self.ctl("get", "a").split(), ["a", "old"])
+
+    def test_a_failed_block_changes_nothing_and_fails_the_check(self) -> None:
+        self.write_config()
+        self.start()
+        self.ctl("put", "a", "old")
+        self.backup("now")
+        self.ctl("put", "a", "new")
+        plan = self.backup("restore-plan")
+        full_disk = self.folder / "bin/etcdutl"
+        full_disk.write_text("#!/bin/bash\nmkdir -p /var/lib/etcd/restoring/member; echo no space left on device >&2; exit 1\n")
+        full_disk.chmod(0o755)
+        etcdctl = self.folder / "bin/etcdctl"  # of 3.4
+        etcdctl.symlink_to(full_disk)
+        failed = self.paste(plan)
+        etcdctl.unlink()
+        self.assertEqual([title.split()[0] for title in failed], ["Prepare", "Stop", "Switch", "Start", "Check"])
+        self.assertIn("is not the restored one", failed["Check the new cluster, then start its clients"])
+        self.assertEqual(self.ctl("get", "a").split(), ["a", "new"])
+
+    def test_an_empty_cluster_neither_passes_the_check_nor_displaces_the_backup(self) -> None:
+        self.members = self.members[:1]
+        self.write_config(backup={"keep_count": 1})
+        self.start()
+        for key in "ab":
+            self.ctl("put", key, "old")
+        good = self.backup("now")
+        self.assertEqual(good["verification"]["state"], "restored")
+        self.lose_disks()
+        self.start()
+        check = ["etcd-monitor", "check", "restore", f"--config={self.config}", "--cluster=prod", "--revision=3", "--keys=2"]
+        self.assertIn("has revision 1 and 0 keys", self.failure_of(check))
+        self.backup("now")
+        self.assertIn(f"`backup restore-plan {good['name']}`", self.failure_of(self.backup_command("restore-plan")))
+        # Clients write again, so that no later backup shows the loss.
+        for _ in range(2):
+            for _ in range(2):
+                self.ctl("put", "c", "new")
+            self.backup("now")
+        self.assertIn("has 1 keys at revision 3", self.failure_of(check))
+        self.assertEqual([(each["keys"], each.get("loss_after")) for each in self.backup("list")["backups"]],
+                         [(1, None), (2, "the revision fell from 3 to 1")])
+        self.follow(self.backup("restore-plan", good["name"]))
+        self.assertEqual(self.ctl("get", "", "--prefix", "--keys-only").split(), ["a", "b"])
 
     def test_the_members_of_today_are_restored(self) -> None:
         self.write_config()
@@ -245,10 +317,7 @@ class Plain(PlanCase):
         self.await_health()
         self.ctl("put", "a", "2")
         # Only the monitor knows the new member when all have failed.
-        with open(self.folder / "monitor.log", "w") as log:
-            monitor = subprocess.Popen([MONITOR, f"--config={self.config}"], stdout=log, stderr=log, env=self.environment)
-        self.addCleanup(monitor.wait)
-        self.addCleanup(monitor.kill)
+        self.start_monitor()
         wait_for(lambda: new.name in [each["name"] for each in self.page("cluster/members", "members")], 30, "the new member")
         self.lose_disks()
         plan = self.backup("restore-plan")
@@ -260,17 +329,6 @@ class Plain(PlanCase):
         self.assertEqual([each for each in alerts if "another cluster" in each], [])
         names = {each["name"] for each in json.loads(self.ctl("member", "list", "-w", "json"))["members"]}
         self.assertEqual(names, {"m1", "m2", "m4"})
-
-
-    def page(self, path: str, field: str) -> List[Any]:
-        try:
-            answer = Http("127.0.0.1", 8080).json(f"/api/v1/{path}{'&' if '?' in path else '?'}cluster=prod")
-        except OSError:
-            return []
-        return answer.get(field, [])
-
-    def restores(self) -> List[str]:
-        return [each["text"] for each in self.page("events?type=cluster_restored", "events")]
 
     def test_a_snapshot_of_another_program(self) -> None:
         self.members = self.members[:1]
@@ -311,11 +369,13 @@ class Secured(PlanCase):
 
     def test_a_cluster_with_tls_and_authentication_that_lost_its_disks(self) -> None:
         tls = self.folder / "tls"
-        make_certificates(tls, [address for each in self.members for address in (each.client, each.peer)])
+        new = Host(self, 4)
+        make_certificates(tls, [address for each in [*self.members, new] for address in (each.client, each.peer)])
         files = [f"{tls}/ca.pem", f"{tls}/member.pem", f"{tls}/member.key"]
         self.login = [f"--cacert={files[0]}", f"--cert={files[1]}", f"--key={files[2]}"]
-        self.start("--client-cert-auth", "--peer-client-cert-auth", "--trusted-ca-file", files[0], "--cert-file", files[1], "--key-file",
-                   files[2], "--peer-trusted-ca-file", files[0], "--peer-cert-file", files[1], "--peer-key-file", files[2])
+        flags = ["--client-cert-auth", "--peer-client-cert-auth", "--trusted-ca-file", files[0], "--cert-file", files[1], "--key-file",
+                 files[2], "--peer-trusted-ca-file", files[0], "--peer-cert-file", files[1], "--peer-key-file", files[2]]
+        self.start(*flags)
         self.ctl("put", "a", "1")
         self.ctl("user", "add", "root:secret")
         self.ctl("user", "grant-role", "root", "root")
@@ -325,39 +385,116 @@ class Secured(PlanCase):
         self.write_config(tls={"ca_file": files[0], "cert_file": files[1], "key_file": files[2]}, user="root",
                           password_file=str(self.folder / "password"))
         self.backup("now")
+        # The token of the monitor gets a raft index that the restored cluster is far from.
+        self.execute(["bash", "-c", 'yes "put b 1" | head -n 300 | etcd-monitor ctl shell "$@"', "bash",
+                      f"--endpoints={self.members[0].client_url()}", *self.login])
+        self.start_monitor()
+        wait_for(lambda: self.page("cluster/status", "healthy"), 30, "the monitor")
         self.lose_disks()
         plan = self.backup("restore-plan")
-        self.assertIn("newest backup", plan["notes"][-1] + plan["notes"][0])
+        self.assertIn("the running monitor last saw", plan["notes"][0])
         self.follow(plan)
         self.assertEqual(self.ctl("get", "a").split(), ["a", "1"])
+        wait_for(lambda: self.restores() and self.page("cluster/status", "healthy"), 60, "the monitor to follow the restore")
         without_file = self.execute([
             "etcd-monitor", "backup", "restore-plan", f"--endpoints={self.members[0].client_url()}", f"--cacert={files[0]}",
             f"--cert={files[1]}", f"--key={files[2]}", "--user=root", f"--password-file={self.folder}/password",
             f"--backup-directory={self.folder}/backups", "--cluster-name=prod"])
         check = next(line.strip() for line in without_file.splitlines() if "etcd-monitor check" in line)
-        self.assertIn("healthy", self.execute(["bash", "-c", check]))
+        self.assertIn("healthy", self.execute(["bash", "-c", check.partition(" --cluster-id")[0]]))
+
+        # A member that joins a restored cluster receives a snapshot, and so knows no earlier token.
+        with subprocess.Popen([MONITOR, "member", "add", new.name, f"--peer-urls={new.peer_url()}", f"--config={self.config}", "--cluster=prod",
+                               "--yes", "--wait=40s"], stdout=subprocess.PIPE, text=True, env=self.environment) as adding:
+            assert adding.stdout
+            next(line for line in adding.stdout if line.startswith("[2/3]"))
+            new.install([*self.members, new], "existing", *flags)
+            new.run("systemctl start --no-block etcd")
+            self.assertIn("Done: 4 of 4 voters up", adding.stdout.read())
 
 
 class Kubernetes(PlanCase):
     user = "root"
 
-    def test_static_pods_of_kubeadm(self) -> None:
+    def run_kubelets(self) -> None:
+        """They stop a pod a moment after its manifest is gone."""
+        stopped = threading.Event()
+
+        def run() -> None:
+            while not stopped.wait(0.5):
+                for each in self.members:
+                    if not (each.folder / "etc/kubernetes/manifests/etcd.yaml").exists():
+                        each.run("kubelet")
+        thread = threading.Thread(target=run)
+        thread.start()
+        self.addCleanup(thread.join)
+        self.addCleanup(stopped.set)
+
+    def revision(self) -> int:
+        return json.loads(self.ctl("endpoint", "status", "-w", "json"))[0]["Status"]["header"]["revision"]
+
+    def test_static_pods_of_kubeadm_are_restored_twice(self) -> None:
         self.write_config()
         for each in self.members:
             each.run("mkdir -p /etc/kubernetes/manifests && cd /etc/kubernetes/manifests && "
                      "touch etcd.yaml kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml")
         self.start()
+        self.run_kubelets()
         self.ctl("put", "/registry/pods/kube-system/etcd-m1", "1")
+        # A compaction may delete the newest change, from which a restore raises the revision.
+        self.ctl("put", "gone", "1")
+        self.ctl("del", "gone")
+        self.ctl("compact", "--physical", str(self.revision()))
         self.backup("now")
-        self.ctl("del", "/registry/pods/kube-system/etcd-m1")
-        plan = self.backup("restore-plan")
-        self.assertEqual(plan["distribution"], "kubeadm")
-        self.follow(plan)
-        status = json.loads(self.ctl("endpoint", "status", "-w", "json"))[0]["Status"]
         release = [int(part) for part in self.version.name.split(".")]
         is_raised = release >= ([3, 5, 10] if release[1] == 5 else [3, 4, 27])
-        self.assertEqual(status["header"]["revision"] > 1_000_000_000, is_raised)
-        self.assertIn("/registry/pods/kube-system/etcd-m1", self.ctl("get", "/registry/pods", "--prefix", "--keys-only"))
+        for is_down in (False, True):
+            self.ctl("del", "/registry/pods/kube-system/etcd-m1")
+            seen = self.revision()
+            if is_down:
+                self.lose_disks()
+            plan = self.backup("restore-plan")
+            self.assertEqual(plan["distribution"], "kubeadm")
+            self.follow(plan)
+            self.assertEqual(self.revision() > seen, is_raised)
+            self.assertIn("/registry/pods/kube-system/etcd-m1", self.ctl("get", "/registry/pods", "--prefix", "--keys-only"))
+        again = self.backup("now")
+        self.assertEqual((again["keys"], again["verification"]["state"]), (1, "restored"))
+
+    def test_a_backup_of_events_leaves_the_main_etcd_alone(self) -> None:
+        self.members = self.members[:1]
+        self.write_config()
+        self.start()
+        self.ctl("put", "/registry/events/default/e", "1")
+        self.backup("now")
+        # From here on, this is the main etcd of the host.
+        self.ctl("put", "/registry/namespaces/kube-system", "1")
+        self.assertIn("separate etcd", self.failure_of(self.backup_command("restore-plan")))
+        self.assertIn("replaces the main etcd", self.failure_of(self.backup_command("restore-plan", "--distribution=kubeadm")))
+        plan = self.backup("restore-plan", "--distribution=systemd")
+        self.assertIn("Set ETCD_SERVICE", "".join(self.paste(plan).values()))
+        self.environment["ETCD_SERVICE"] = "etcd"
+        self.assertIn("belongs to the main etcd", "".join(self.paste(plan).values()))
+        self.assertEqual(self.ctl("get", "/registry/namespaces/kube-system", "--print-value-only"), "1\n")
+
+    def test_k3s_resets_and_joins_only_servers_that_can(self) -> None:
+        self.write_config()
+        self.start()
+        self.ctl("put", "/registry/k3s.cattle.io/addons/kube-system/coredns", "1")
+        self.backup("now")
+        members = ",".join(f"{each.name}=http://{each.client}:2380" for each in self.members)
+        plan = self.backup("restore-plan", f"--initial-cluster={members}")
+        plan["steps"] = [step for step in plan["steps"] if not step["title"].startswith(("Check the new", "Delete"))]
+
+        def paste_with(*settings: str) -> List[List[str]]:
+            """What each server has run."""
+            for each, text in zip(self.members, settings):
+                each.run(f"mkdir -p /etc/rancher/k3s; echo '{text}' >/etc/rancher/k3s/config.yaml; : >\"$HOST/k3s.log\"")
+            self.paste(plan)
+            return [[line.split()[0] for line in (each.folder / "k3s.log").read_text().splitlines()] for each in self.members]
+        joins = "server: https://10.1.0.2:6443"
+        self.assertEqual(paste_with(joins, "cluster-init: true", f"# {joins}"), [[], [], []])
+        self.assertEqual(paste_with(f"# {joins}", joins, '"server": "https://a:6443"'), [["stop", "server", "start"], *[["stop", "start"]] * 2])
 
 
 def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSuite:

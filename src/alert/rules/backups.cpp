@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
+#include "alert/rules/reported.hpp"
 #include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
@@ -48,6 +49,15 @@ std::vector<Rule> backup_rules() {
            .ended = {Condition::kNone,
                      "The cluster {cluster} has a new backup. That was overdue for {duration}."},
            .next = {&make_backup},
+           .relations = {.cause = kNoCause}},
+          {.name = kBackupFailing,
+           .help = "Two backups or verifications in a row have failed.",
+           .tuning = after(0s, 10s),
+           .meaning = {.headline = "Backups are failing."},
+           .ended = {Condition::kNone,
+                     "Backups of {cluster} are no longer failing. They failed for {duration}."},
+           .next = without_command("Fix the cause that the alert names. The monitor retries by "
+                                   "itself; `etcd-monitor backup now` tries at once."),
            .relations = {.cause = kNoCause}}};
 }
 

@@ -7,6 +7,7 @@
 namespace etcdmon::alert {
 
 inline constexpr std::string_view kAnomaly = "Anomaly";
+inline constexpr std::string_view kBackupFailing = "BackupFailing";
 /// Its subject is the objective: "availability" or "read latency".
 inline constexpr std::string_view kErrorBudget = "ErrorBudget";
 /// Its subject is the prefix: "/registry/pods/".

@@ -215,6 +215,12 @@ const std::vector<Case> kHealth = {
     {"BackupsUnknown", "BackupAge", [](Scene&) {}, kSilent},
     {"BackupFromTheFuture", "BackupAge", [](Scene& s) { s.last_backup = s.now.wall + 1h; }, kSilent,
      2min},
+    {"BackupsFail", "BackupFailing",
+     [](Scene& s) {
+       s.reported["BackupFailing"] = {{.summary = "The last 2 backups of prod failed."}};
+     },
+     kWarn, 1s},
+    {"BackupsWork", "BackupFailing", [](Scene&) {}, kSilent},
     {"BenchmarksGotWorse", "BenchmarkRegression",
      [](Scene& s) { s.benchmark = {52, "P99 6.12 ms, was 4.03 ms"}; }, kWarn, 1s},
     {"BenchmarksAreALittleWorse", "BenchmarkRegression",

@@ -107,6 +107,12 @@ const std::vector<TextCase> kTextCases = {
     {"BackupAge", [](Scene& s) { s.last_backup = s.now.wall - 40h; },
      [](Scene& s) { s.last_backup = s.now.wall; }, "The newest backup of prod is 40 h old.",
      "The cluster prod has a new backup. That was overdue for 30 min."},
+    {"BackupFailing",
+     [](Scene& s) {
+       s.reported["BackupFailing"] = {{.summary = "The last 2 backups of prod failed: no space."}};
+     },
+     [](Scene& s) { s.reported.clear(); }, "The last 2 backups of prod failed: no space.",
+     "Backups of prod are no longer failing. They failed for 30 min."},
     {"BenchmarkRegression", [](Scene& s) { s.benchmark = {52, "P99 6.12 ms, was 4.03 ms"}; },
      [](Scene& s) { s.benchmark = {0, ""}; },
      "The scheduled benchmark of prod is 52 % worse than before: P99 6.12 ms, was 4.03 ms.",

@@ -9,12 +9,14 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "alert/rules/reported.hpp"
 #include "app/cluster_options.hpp"
 #include "app/daemon/backup_command.hpp"
 #include "app/daemon/event_publisher.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "async/when_all.hpp"
 #include "backup/summary.hpp"
+#include "base/printable_text.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::app {
@@ -73,7 +75,12 @@ Backups::Backups(Executor executor, Parts parts, const Logger& logger)
 
 Result<void> Backups::start() {
   if (auto started = tracker_.start(); !started) return started;
-  for (const auto& [name, cluster] : clusters_) scope_.spawn("backups of " + name, serve(name));
+  for (auto& [name, cluster] : clusters_) {
+    cluster.schedule = tracker_.failures(name);
+    cluster.schedule.retries_at_once = true;
+    report_failures(name, failures_in_a_row(cluster.schedule, {}));
+    scope_.spawn("backups of " + name, serve(name));
+  }
   return {};
 }
 
@@ -110,10 +117,20 @@ Task<WallTime> Backups::step(std::string name) {
   if (!parts_.settings.backup.is_configured()) {
     cluster.page = {.cluster = name};
     tracker_.forget_made(name);
+    forget_failures(name, cluster);
+    report_failures(name, {});
     co_return later;
   }
-  const bool known = co_await read_backups(name);
-  if (!known) co_return later;
+  const Duration interval = parts_.settings.backup.interval;
+  if (interval == Duration(0)) forget_failures(name, cluster);
+  const auto known = co_await read_backups(name);
+  if (!known) {
+    if (interval == Duration(0)) co_return later;
+    const auto now = SystemClock{}.now().wall;
+    if (next_backup(cluster.schedule, interval, now) <= now)
+      note_failure(name, cluster, known.error().message);
+    co_return next_backup(cluster.schedule, interval, now);
+  }
   const auto& backups = cluster.page.backups;
   // If the file changes after its verification, it is verified again.
   if (!backups.empty() && backups.front().verification.state != Verification::State::kPending)
@@ -124,9 +141,8 @@ Task<WallTime> Backups::step(std::string name) {
     cluster.verified = backups.front().name;
     // The result is in the record of the backup.
     (void)co_await run(name, "verify");
-    co_await read_backups(name);
+    (void)co_await read_backups(name);
   }
-  const Duration interval = parts_.settings.backup.interval;
   const auto now = SystemClock{}.now().wall;
   cluster.page.next.reset();
   if (interval == Duration(0)) {
@@ -160,7 +176,7 @@ Task<> Backups::repeat_verification(std::string name) {
   const auto chosen = backup->name;
   cluster.repeated.insert(chosen);
   (void)co_await run(name, "verify", chosen);
-  const bool known = co_await read_backups(name);
+  const auto known = co_await read_backups(name);
   if (!known) co_return;
   const auto& backups = cluster.page.backups;
   const auto result = std::ranges::find(backups, chosen, &backup::BackupRecord::name);
@@ -170,25 +186,29 @@ Task<> Backups::repeat_verification(std::string name) {
   }
 }
 
-Task<bool> Backups::read_backups(std::string name) {
+Task<Result<void>> Backups::read_backups(std::string name) {
   auto& cluster = clusters_.at(name);
   const auto output = co_await run(name, "list");
   auto records = output ? records_in(*output) : output.error();
   if (!records) {
     cluster.page.last_error = "reading the backups: " + records.error().message;
     publish(name, cluster);
-    co_return false;
+    co_return Error{records.error().code, cluster.page.last_error};
   }
   cluster.page.backups = *std::move(records);
   cluster.page.location = location_in(*output);
   cluster.schedule.newest.reset();
   if (!cluster.page.backups.empty())
     cluster.schedule.newest = cluster.page.backups.front().taken_at;
-  if (cluster.schedule.failures == 0) cluster.page.last_error.clear();
+  // Also after `etcd-monitor backup now`.
+  if (cluster.schedule.newest > cluster.schedule.last_failure &&
+      !backup::is_from_future(*cluster.schedule.newest, SystemClock{}.now().wall))
+    forget_failures(name, cluster);
+  cluster.page.last_error = cluster.schedule.why;
   publish(name, cluster);
   log_wrong_clock(name, cluster);
   report_new_backup(name, cluster);
-  co_return true;
+  co_return Result<void>{};
 }
 
 void Backups::log_wrong_clock(const std::string& name, Cluster& cluster) const {
@@ -232,16 +252,46 @@ Task<> Backups::make_backup(std::string name) {
   auto& cluster = clusters_.at(name);
   const auto output = co_await run(name, "now");
   if (output) {
-    cluster.schedule.failures = 0;
-    cluster.page.last_error.clear();
+    forget_failures(name, cluster);
     logger_.info("backup made", {{"cluster", name}});
-    co_return;
+  } else {
+    note_failure(name, cluster, output.error().message);
   }
-  ++cluster.schedule.failures;
-  cluster.schedule.last_failure = SystemClock{}.now().wall;
-  cluster.page.last_error = output.error().message;
-  logger_.error("backup failed", {{"cluster", name}, {"why", output.error().message}});
+}
+
+void Backups::note_failure(const std::string& name, Cluster& cluster, const std::string& why) {
+  auto& schedule = cluster.schedule;
+  schedule = {.newest = schedule.newest,
+              .failures = schedule.failures + 1,
+              .last_failure = SystemClock{}.now().wall,
+              .why = why};
+  tracker_.set_failures(name, schedule);
+  cluster.page.last_error = why;
+  logger_.error("backup failed", {{"cluster", name}, {"why", why}});
   publish(name, cluster);
+}
+
+void Backups::forget_failures(const std::string& name, Cluster& cluster) {
+  if (cluster.schedule.failures == 0) return;
+  cluster.schedule = {.newest = cluster.schedule.newest};
+  cluster.page.last_error.clear();
+  tracker_.set_failures(name, cluster.schedule);
+}
+
+void Backups::report_failures(const std::string& name, const backup::Failures& failures) const {
+  auto* const monitor = parts_.clusters.find(name);
+  if (monitor == nullptr) return;
+  std::vector<alert::Finding> findings;
+  if (failures.count > 0) {
+    auto& finding = findings.emplace_back();
+    finding.summary = printable_line(
+        failures.count == 1 ? fmt::format("The last backup of {} failed: {}.", name, failures.why)
+                            : fmt::format("The last {} backups of {} failed: {}.", failures.count,
+                                          name, failures.why));
+    finding.value = failures.count;
+    finding.stays_pending = failures.count == 1;
+  }
+  monitor->set_findings(alert::kBackupFailing, std::move(findings));
 }
 
 Task<Backups::Output> Backups::run(std::string name, std::string subcommand, std::string backup) {
@@ -254,6 +304,8 @@ Task<Backups::Output> Backups::run(std::string name, std::string subcommand, std
   const int parts = settings.encryption.enabled && subcommand == "now" ? 4 : 1;
   const auto limit = steady_clock::now() + parts * Duration(settings.timeout) + kExtraTime;
   std::vector<std::string> arguments{subcommand};
+  // The verification is a step of its own, which a repair may interrupt without losing the backup.
+  if (subcommand == "now") arguments.emplace_back("--no-verify");
   if (!backup.empty()) arguments.push_back(std::move(backup));
   auto child = start_backup_command(executor_, std::move(arguments));
   if (!child) co_return std::move(child).error();
@@ -273,6 +325,7 @@ void Backups::publish(const std::string& name, const Cluster& cluster) {
   if (!cluster.page.last_error.empty())
     facts.trouble = "the last backup failed: " + cluster.page.last_error;
   tracker_.set_made(name, std::move(facts));
+  report_failures(name, failures_in_a_row(cluster.schedule, cluster.page.backups));
 }
 
 }  // namespace etcdmon::app

@@ -86,11 +86,14 @@ class Backups final : public api::BackupService {
   Task<> serve(std::string name);
   /// Returns when the next backup or verification may be due.
   Task<WallTime> step(std::string name);
-  Task<bool> read_backups(std::string name);
+  Task<Result<void>> read_backups(std::string name);
   Task<> make_backup(std::string name);
   /// Verifies an older backup again, if that is due.
   Task<> repeat_verification(std::string name);
   Task<Output> run(std::string name, std::string subcommand, std::string backup = {});
+  void note_failure(const std::string& name, Cluster& cluster, const std::string& why);
+  void forget_failures(const std::string& name, Cluster& cluster);
+  void report_failures(const std::string& name, const backup::Failures& failures) const;
   void publish(const std::string& name, const Cluster& cluster);
   /// Logs once that a backup has a time in the future.
   void log_wrong_clock(const std::string& name, Cluster& cluster) const;

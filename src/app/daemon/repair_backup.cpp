@@ -33,7 +33,7 @@ std::string find_backup_with(const Backups& backups, const std::string& cluster,
 
 // Returns why there is no backup; empty: it was made.
 Task<std::string> run_backup(Executor executor, BackupInput input, std::chrono::seconds limit) {
-  auto child = start_backup_command(executor, {"now"});
+  auto child = start_backup_command(executor, {"now", "--no-verify"});
   if (!child) co_return child.error().message;
   const auto deadline = std::chrono::steady_clock::now() + limit;
   const auto output = co_await finish_backup_command(*std::move(child), std::move(input), deadline);

@@ -1,7 +1,6 @@
 #include "backup/detail/digest.hpp"
 
 #include <array>
-#include <span>
 
 #include <fmt/format.h>
 
@@ -11,23 +10,35 @@
 
 namespace etcdmon::backup::detail {
 
-std::string sha256_hex(std::string_view bytes) {
-  std::array<unsigned char, EVP_MAX_MD_SIZE> sum{};
-  unsigned length = 0;
-  ETCDMON_ASSERT(
-      EVP_Digest(bytes.data(), bytes.size(), sum.data(), &length, EVP_sha256(), nullptr) == 1);
-  std::string text;
-  for (const auto byte : std::span(sum).first(length)) text += fmt::format("{:02x}", byte);
-  return text;
-}
+namespace {
 
-std::optional<std::string> md5_base64(std::string_view bytes) {
+std::optional<std::string> digest(const EVP_MD* algorithm, std::string_view bytes) {
   std::array<char, EVP_MAX_MD_SIZE> sum{};
   unsigned length = 0;
   auto* const out = reinterpret_cast<unsigned char*>(sum.data());
-  if (EVP_Digest(bytes.data(), bytes.size(), out, &length, EVP_md5(), nullptr) != 1)
+  if (EVP_Digest(bytes.data(), bytes.size(), out, &length, algorithm, nullptr) != 1)
     return std::nullopt;
-  return encode_base64(std::string_view(sum.data(), length), Base64::kPadded);
+  return std::string(sum.data(), length);
+}
+
+}  // namespace
+
+std::string sha256_hex(std::string_view bytes) {
+  const auto sum = digest(EVP_sha256(), bytes);
+  ETCDMON_ASSERT(sum.has_value());
+  std::string text;
+  for (const char byte : *sum) text += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+  return text;
+}
+
+std::optional<std::string> sha1(std::string_view bytes) {
+  return digest(EVP_sha1(), bytes);
+}
+
+std::optional<std::string> md5_base64(std::string_view bytes) {
+  const auto sum = digest(EVP_md5(), bytes);
+  if (!sum) return std::nullopt;
+  return encode_base64(*sum, Base64::kPadded);
 }
 
 }  // namespace etcdmon::backup::detail

@@ -8,6 +8,8 @@
 namespace etcdmon::backup::detail {
 
 std::string sha256_hex(std::string_view bytes);
+/// The 20 bytes. nullopt: this system does not allow SHA-1.
+std::optional<std::string> sha1(std::string_view bytes);
 /// As in the header Content-MD5. nullopt: this system does not allow MD5 (FIPS mode).
 std::optional<std::string> md5_base64(std::string_view bytes);
 

@@ -1,10 +1,12 @@
 #include "backup/distribution/common_steps.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "backup/detail/digest.hpp"
 #include "model/etcd_release.hpp"
 #include "net/endpoint.hpp"
 
@@ -19,25 +21,62 @@ std::string initial_cluster(const PlanFacts& facts) {
   return fmt::format("{}", fmt::join(members, ","));
 }
 
-// A new token, so that members of the old cluster are rejected.
-std::string token_of(const PlanFacts& facts) {
-  return "restored-from-" + facts.backup.substr(0, facts.backup.rfind('.'));
+std::uint64_t applied_bump(const PlanFacts& facts) {
+  return can_raise_revision(facts.etcd_version) ? facts.bump : 0;
 }
 
-std::string why_of_restore(const PlanFacts& facts, const std::string& program) {
-  auto old_data = fmt::format("The old data stays in {}/member.before-restore.", facts.data_dir);
-  if (facts.bump == 0) return old_data;
-  if (can_raise_revision(facts.etcd_version)) {
-    return old_data +
-           " --bump-revision makes clients with caches, such as Kubernetes' controllers, read "
-           "everything again.";
+std::string about_revision(const PlanFacts& facts, const std::string& program) {
+  const auto revision = expected_after_prepare(facts).revision;
+  if (facts.bump > 0 && !can_raise_revision(facts.etcd_version)) {
+    return fmt::format(
+        "{0} {1} cannot raise the revision. Clients with caches, such as Kubernetes' controllers "
+        "and kubelets, may miss changes: restart them all after the restore. Or use {0} {2} or "
+        "newer, and add --bump-revision={3} --mark-compacted.",
+        program, facts.etcd_version, is_before(facts.etcd_version, 5) ? "3.4.27" : "3.5.10",
+        facts.bump);
   }
-  return fmt::format(
-      "{} {} {} cannot raise the revision. Clients with caches, such as Kubernetes' controllers "
-      "and kubelets, may miss changes: restart them all after the restore. Or use {} {} or newer, "
-      "and add --bump-revision={} --mark-compacted.",
-      old_data, program, facts.etcd_version, program,
-      is_before(facts.etcd_version, 5) ? "3.4.27" : "3.5.10", facts.bump);
+  if (facts.bump >= facts.safe_bump) {
+    return "--bump-revision raises the revision above any that a client has seen, so that clients "
+           "with caches read everything again. To restore again later, print a new plan.";
+  }
+  const auto known = facts.last_revision > revision
+                         ? fmt::format(", but clients may have seen {}", facts.last_revision)
+                         : std::string(", and clients may have seen a higher one");
+  const auto raise =
+      can_raise_revision(facts.etcd_version)
+          ? fmt::format(", or print the plan with --bump-revision={}", facts.safe_bump)
+          : std::string();
+  return fmt::format("The new revision is {}{}. Restart clients that watch or cache keys{}.",
+                     revision, known, raise);
+}
+
+std::string in_data_dir(const PlanFacts& facts, std::string_view name) {
+  return shell_word(facts.data_dir + std::string(name));
+}
+
+// Named after the plan, so that data which an earlier plan has prepared does not count.
+std::string prepared_dir(const PlanFacts& facts, std::string_view name = {}) {
+  return in_data_dir(facts, fmt::format("/{}{}", facts.token, name));
+}
+
+// As etcd computes it: from the ids of the first members, and these from their peer URLs and the
+// token.
+std::optional<ClusterId> cluster_id_of(const PlanFacts& facts) {
+  std::vector<std::string> member_ids;
+  for (const auto& member : facts.voters) {
+    std::vector<std::string> urls(member.peer_urls.begin(), member.peer_urls.end());
+    std::ranges::sort(urls);
+    const auto hash = detail::sha1(fmt::format("{}{}", fmt::join(urls, ""), facts.token));
+    if (!hash) return std::nullopt;
+    member_ids.push_back(hash->substr(0, sizeof(MemberId::value)));
+  }
+  std::ranges::sort(member_ids);
+  const auto hash = detail::sha1(fmt::format("{}", fmt::join(member_ids, "")));
+  if (!hash) return std::nullopt;
+  ClusterId id;
+  for (const char byte : hash->substr(0, sizeof(id.value)))
+    id.value = id.value << 8U | static_cast<unsigned char>(byte);
+  return id;
 }
 
 }  // namespace
@@ -66,8 +105,37 @@ std::vector<PlanCommands> on_each(std::span<const model::MemberEntry> members,
   return commands;
 }
 
-PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> members,
-                   const std::string& then) {
+std::string require(std::string_view condition, std::string_view message) {
+  return fmt::format("{} || {{ echo {} >&2; false; }}", condition, shell_word(message));
+}
+
+std::string require_program(std::string_view program, std::string_view source) {
+  return require(fmt::format("command -v {} >/dev/null", program),
+                 fmt::format("Install {} from {}.", program, source));
+}
+
+std::string check_hash(const PlanFacts& facts, const std::string& file) {
+  if (facts.sha256.empty()) return "test -s " + shell_word(file);
+  return fmt::format("echo {} | sha256sum --check", shell_word(facts.sha256 + "  " + file));
+}
+
+Result<void> require_main_etcd(const PlanFacts& facts, std::string_view distribution) {
+  if (facts.is_main_etcd == true) return {};
+  const auto why =
+      facts.is_main_etcd
+          ? std::string(
+                "has no namespaces of Kubernetes. If it is from a separate etcd, for example for "
+                "events, use --distribution=systemd")
+          : fmt::format(
+                "may be from a separate etcd, for example for events: its record does not "
+                "say. Fetch it, and pass the path of the file instead of its name: {}",
+                facts.download);
+  return Error{ErrorCode::kFailedPrecondition,
+               fmt::format("the procedure of {} replaces the main etcd of Kubernetes, but {} {}",
+                           distribution, facts.backup, why)};
+}
+
+PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> members) {
   PlanStep step{.title = "Copy the backup to every member"};
   if (members.size() == 1) {
     step.title = "Copy the backup to " + members.front().name;
@@ -84,54 +152,85 @@ PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> m
         shell_word(fmt::format("{}:{}", is_v6 ? "[" + host + "]" : host, copy_of(facts)))));
   }
   step.commands.push_back(std::move(copies));
-  std::vector<std::string> lines;
-  if (!facts.sha256.empty()) {
-    lines.push_back(fmt::format("echo {} | sha256sum --check",
-                                shell_word(facts.sha256 + "  " + copy_of(facts))));
-  }
-  if (!then.empty()) lines.push_back(then);
-  if (lines.empty()) return step;
-  for (auto& commands : on_each(members, [&lines](const model::MemberEntry&) { return lines; })) {
-    step.commands.push_back(std::move(commands));
-  }
   return step;
 }
 
 // The data directory itself stays: it may be a mount point, and its owner is that of the new data.
-// The old data is moved only after the restore has succeeded.
-PlanStep restore_step(const PlanFacts& facts, const std::string& program,
-                      const std::string& create_directory) {
-  const auto path = [&facts](const char* name) { return shell_word(facts.data_dir + name); };
-  const auto bump = facts.bump > 0 && can_raise_revision(facts.etcd_version)
+// The new data gets its name only when it is complete.
+PlanStep prepare_step(const PlanFacts& facts, const std::string& program,
+                      const std::vector<std::string>& first) {
+  const auto unfinished = in_data_dir(facts, "/restoring");
+  const auto bump = applied_bump(facts) > 0
                         ? fmt::format(" --bump-revision={} --mark-compacted", facts.bump)
                         : std::string();
-  PlanStep step{.title = "Restore every member", .why = why_of_restore(facts, program)};
+  PlanStep step{.title = "Prepare the new data on every member",
+                .why = "etcd may keep running: its data is not changed yet. " +
+                       about_revision(facts, program)};
   step.commands = on_each(facts.voters, [&](const model::MemberEntry& member) {
-    return std::vector{
-        create_directory,
-        fmt::format("rm -rf {}", path("/restored")),
-        fmt::format("{}{} snapshot restore {} --name={} --data-dir={} --initial-cluster={} "
-                    "--initial-cluster-token={} --initial-advertise-peer-urls={}{}",
-                    program == "etcdctl" ? "ETCDCTL_API=3 " : "", program,
-                    shell_word(copy_of(facts)), shell_word(member.name), path("/restored"),
-                    shell_word(initial_cluster(facts)), shell_word(token_of(facts)),
-                    shell_word(fmt::format("{}", fmt::join(member.peer_urls, ","))), bump),
-        fmt::format("chown -R --reference={} {}", path(""), path("/restored")),
-        fmt::format("[ ! -e {0} ] || mv -T --backup=numbered {0} {1}", path("/member"),
-                    path("/member.before-restore")),
-        fmt::format("mv {} {} && rmdir {}", path("/restored/member"), path("/member"),
-                    path("/restored"))};
+    std::vector lines{check_hash(facts, copy_of(facts))};
+    lines.insert(lines.end(), first.begin(), first.end());
+    lines.insert(
+        lines.end(),
+        {require_program("flock", "util-linux"),
+         fmt::format("rm -rf {} {}", unfinished, prepared_dir(facts)),
+         fmt::format("{}{} snapshot restore {} --name={} --data-dir={} --initial-cluster={} "
+                     "--initial-cluster-token={} --initial-advertise-peer-urls={}{}",
+                     program == "etcdctl" ? "ETCDCTL_API=3 " : "", program,
+                     shell_word(copy_of(facts)), shell_word(member.name), unfinished,
+                     shell_word(initial_cluster(facts)), shell_word(facts.token),
+                     shell_word(fmt::format("{}", fmt::join(member.peer_urls, ","))), bump),
+         fmt::format("chown -R --reference={} {}", in_data_dir(facts, ""), unfinished),
+         fmt::format("mv {} {}", unfinished, prepared_dir(facts))});
+    return lines;
   });
   return step;
 }
 
-PlanStep check_step(const PlanFacts& facts, std::string why) {
+std::string require_prepared(const PlanFacts& facts) {
+  return require(fmt::format("[ -d {} ]", prepared_dir(facts, "/member")),
+                 "The new data is not prepared on this host.");
+}
+
+// etcd holds a lock on its database until its process ends.
+PlanStep switch_step(const PlanFacts& facts) {
+  const auto member = in_data_dir(facts, "/member");
+  const auto database = in_data_dir(facts, "/member/snap/db");
+  std::vector lines{require_prepared(facts),
+                    require(fmt::format("[ ! -e {0} ] || flock -w 60 {0} true", database),
+                            "etcd is still running."),
+                    fmt::format("[ ! -e {0} ] || mv -T --backup=numbered {0} {1}", member,
+                                in_data_dir(facts, "/member.before-restore")),
+                    fmt::format("mv {} {}", prepared_dir(facts, "/member"), member)};
+  return {.title = "Switch every member to the new data",
+          .why = fmt::format("The old data stays in {}/member.before-restore.", facts.data_dir),
+          .commands = on_each(facts.voters, [&lines](const model::MemberEntry&) { return lines; })};
+}
+
+// The directory is empty once its data was moved.
+std::string require_switched(const PlanFacts& facts) {
+  return require(
+      fmt::format("[ -d {} ] && [ ! -e {} ]", prepared_dir(facts), prepared_dir(facts, "/member")),
+      "This member was not switched to the new data.");
+}
+
+Expected expected_after_prepare(const PlanFacts& facts) {
+  const auto bump = static_cast<std::int64_t>(applied_bump(facts));
+  return {.revision = std::max(facts.revision, bump > 0 ? facts.newest_entry + bump : 0),
+          .cluster_id = cluster_id_of(facts)};
+}
+
+PlanStep check_step(const PlanFacts& facts, const Expected& expected, const std::string& why) {
+  auto command = fmt::format("etcd-monitor check restore{} --revision={} --keys={}",
+                             facts.check_flags, expected.revision, facts.keys);
+  if (expected.cluster_id) command += " --cluster-id=" + to_hex(*expected.cluster_id);
   PlanStep step{.title = "Check the new cluster, then start its clients",
-                .why = std::move(why),
-                .commands = {{.lines = {facts.check}}}};
+                .why =
+                    "The check waits for all members, and compares revision and keys with the "
+                    "backup.",
+                .commands = {{.lines = {std::move(command)}}}};
+  if (!why.empty()) step.why += " " + why;
   if (!facts.learners.empty()) {
-    if (!step.why.empty()) step.why += ' ';
-    step.why += fmt::format("{} {}: add {} again as new members.", fmt::join(facts.learners, ", "),
+    step.why += fmt::format(" {} {}: add {} again as new members.", fmt::join(facts.learners, ", "),
                             facts.learners.size() == 1 ? "was a learner" : "were learners",
                             facts.learners.size() == 1 ? "it" : "them");
   }
@@ -144,6 +243,12 @@ PlanStep delete_copies_step(const PlanFacts& facts, std::span<const model::Membe
           .commands = on_each(members, [&facts](const model::MemberEntry&) {
             return std::vector{fmt::format("rm -f {}", shell_word(copy_of(facts)))};
           })};
+}
+
+PlanStep clean_up_step(const PlanFacts& facts) {
+  auto step = delete_copies_step(facts, facts.voters);
+  for (auto& commands : step.commands) commands.lines.push_back("rm -rf " + prepared_dir(facts));
+  return step;
 }
 
 // etcd's changelogs name these releases.

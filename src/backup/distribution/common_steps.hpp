@@ -2,8 +2,10 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "backup/distribution/distribution.hpp"
@@ -20,16 +22,41 @@ using LinesOfMember = std::function<std::vector<std::string>(const model::Member
 std::vector<PlanCommands> on_each(std::span<const model::MemberEntry> members,
                                   const LinesOfMember& lines);
 
-/// Copies the snapshot to the hosts of these members, compares its hash there, and runs `then`.
-PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> members,
-                   const std::string& then = {});
-/// Restores every member with `program`, etcdutl or etcdctl. `create_directory` creates the data
-/// directory if the disk was lost.
-PlanStep restore_step(const PlanFacts& facts, const std::string& program,
-                      const std::string& create_directory);
-PlanStep check_step(const PlanFacts& facts, std::string why = {});
+/// A line that prints `message` and fails unless `condition` holds.
+std::string require(std::string_view condition, std::string_view message);
+/// `source`: "util-linux".
+std::string require_program(std::string_view program, std::string_view source);
+/// A line that fails unless `file` is the backup.
+std::string check_hash(const PlanFacts& facts, const std::string& file);
+/// For procedures that replace the main etcd of Kubernetes. Errors: kFailedPrecondition.
+Result<void> require_main_etcd(const PlanFacts& facts, std::string_view distribution);
+
+/// Copies the snapshot to the hosts of these members.
+PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> members);
+
+/// Restores every member with `program`, etcdutl or etcdctl, into a directory beside its data.
+/// `first`: lines that check the host, and create the data directory if the disk was lost.
+PlanStep prepare_step(const PlanFacts& facts, const std::string& program,
+                      const std::vector<std::string>& first);
+/// A line that fails unless prepare_step() has succeeded on this host.
+std::string require_prepared(const PlanFacts& facts);
+/// Replaces the data of every member with the prepared data, once etcd has stopped.
+PlanStep switch_step(const PlanFacts& facts);
+/// A line that fails unless switch_step() has succeeded on this host.
+std::string require_switched(const PlanFacts& facts);
+
+/// What the restored cluster must have.
+struct Expected {
+  std::int64_t revision = 0;
+  std::optional<ClusterId> cluster_id{};  ///< nullopt: the procedure chooses it
+};
+/// After prepare_step().
+Expected expected_after_prepare(const PlanFacts& facts);
+PlanStep check_step(const PlanFacts& facts, const Expected& expected, const std::string& why = {});
 /// The copies contain all data of the cluster.
 PlanStep delete_copies_step(const PlanFacts& facts, std::span<const model::MemberEntry> members);
+/// The same after prepare_step().
+PlanStep clean_up_step(const PlanFacts& facts);
 
 /// Whether the restore programs of this release have --bump-revision.
 bool can_raise_revision(const std::string& etcd_version);

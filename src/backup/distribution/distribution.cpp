@@ -17,7 +17,7 @@ constexpr std::array kDistributions{
         .is_rehearsed = false,
         .lacks = "OpenShift also needs static_kuberesources_*.tar.gz of the same time, which "
                  "/usr/local/bin/cluster-backup.sh saves on a control-plane node, and must run the "
-                 "same release as then.",
+                 "same release as then. The steps are for OpenShift 4.18 or newer.",
         .steps = &openshift_steps},
     Distribution{.name = "rke2",
                  .evidence = "/registry/helm.cattle.io/helmcharts/kube-system/rke2-",
@@ -46,7 +46,8 @@ constexpr std::array kDistributions{
         .evidence = "/registry/pods/kube-system/etcd-manager-",
         .documentation = "https://kops.sigs.k8s.io/operations/etcd_backup_restore_encryption/",
         .is_rehearsed = false,
-        .lacks = "kOps runs two clusters, `main` and `events`. Restore both to the same time.",
+        .lacks = "kOps runs several clusters, at least `main` and `events`. Restore all of them to "
+                 "the same time.",
         .steps = &kops_steps},
     Distribution{.name = "kubeadm",
                  .evidence = "/registry/pods/kube-system/etcd-",
@@ -77,6 +78,8 @@ const Distribution* find_distribution(std::string_view name) {
 
 void DistributionFinder::add(std::string_view key) {
   if (!key.starts_with('/')) return;
+  has_namespaces_ = has_namespaces_ || key.ends_with("/namespaces/kube-system") ||
+                    key.ends_with("/namespaces/default");
   for (std::size_t row = 0; row < row_; ++row) {
     if (key.starts_with(kDistributions[row].evidence)) row_ = row;
   }

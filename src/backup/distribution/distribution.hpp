@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -23,9 +24,20 @@ struct PlanFacts {
   std::string data_dir{};      ///< of all members
   std::string etcd_version{};  ///< of the programs on the hosts; empty: unknown
   bool is_kubernetes = false;
-  std::uint64_t bump = 0;  ///< added to the revision
-  std::string check{};     ///< command that checks the new cluster
+  /// It has the objects of Kubernetes, not only its events or leases. nullopt: unknown.
+  std::optional<bool> is_main_etcd{};
+  std::int64_t revision = 0;      ///< of the backup
+  std::int64_t newest_entry = 0;  ///< the revision that a restore raises
+  std::int64_t keys = 0;
+  std::uint64_t bump = 0;          ///< added to the revision
+  std::uint64_t safe_bump = 0;     ///< would raise it above any that a client can have seen
+  std::int64_t last_revision = 0;  ///< the highest one that the cluster is known to have had
+  std::string token{};             ///< of the new cluster
+  std::string check_flags{};       ///< how `etcd-monitor check` reaches it; begins with a space
 };
+
+/// Errors: kFailedPrecondition: the procedure might replace the wrong data.
+using PlanSteps = Result<std::vector<PlanStep>>;
 
 struct Distribution {
   std::string_view name;  ///< value of --distribution
@@ -34,7 +46,7 @@ struct Distribution {
   std::string_view documentation;  ///< URL of the procedure that the steps follow
   bool is_rehearsed;               ///< a test runs the commands
   std::string_view lacks;          ///< what the procedure needs besides the snapshot
-  std::vector<PlanStep> (*steps)(const PlanFacts& facts);
+  PlanSteps (*steps)(const PlanFacts& facts);
 };
 
 std::span<const Distribution> distributions();
@@ -47,17 +59,20 @@ class DistributionFinder {
   void add(std::string_view key);
   /// Empty: unknown, or no cluster of Kubernetes.
   std::string_view name() const;
+  /// Whether the namespaces of Kubernetes are among the keys, below any prefix.
+  bool has_namespaces() const { return has_namespaces_; }
 
  private:
+  bool has_namespaces_ = false;
   std::size_t row_ = distributions().size();
 };
 
-std::vector<PlanStep> systemd_steps(const PlanFacts& facts);
-std::vector<PlanStep> kubeadm_steps(const PlanFacts& facts);
-std::vector<PlanStep> k3s_steps(const PlanFacts& facts);
-std::vector<PlanStep> rke2_steps(const PlanFacts& facts);
-std::vector<PlanStep> talos_steps(const PlanFacts& facts);
-std::vector<PlanStep> openshift_steps(const PlanFacts& facts);
-std::vector<PlanStep> kops_steps(const PlanFacts& facts);
+PlanSteps systemd_steps(const PlanFacts& facts);
+PlanSteps kubeadm_steps(const PlanFacts& facts);
+PlanSteps k3s_steps(const PlanFacts& facts);
+PlanSteps rke2_steps(const PlanFacts& facts);
+PlanSteps talos_steps(const PlanFacts& facts);
+PlanSteps openshift_steps(const PlanFacts& facts);
+PlanSteps kops_steps(const PlanFacts& facts);
 
 }  // namespace etcdmon::backup

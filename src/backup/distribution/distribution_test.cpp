@@ -33,6 +33,16 @@ TEST(DistributionFinder, KnowsClustersByTheirKeys) {
   }
 }
 
+TEST(DistributionFinder, KnowsTheMainEtcdByItsNamespaces) {
+  for (const auto& [key, is_main] : {std::pair("/registry/namespaces/kube-system", true),
+                                     std::pair("/own-prefix/namespaces/default", true),
+                                     std::pair("/registry/events/kube-system/etcd.17", false)}) {
+    DistributionFinder finder;
+    finder.add(key);
+    EXPECT_EQ(finder.has_namespaces(), is_main) << key;
+  }
+}
+
 // All commands in their order: "infra1: systemctl stop etcd".
 std::string commands_of(const std::vector<PlanStep>& steps) {
   std::string text;
@@ -65,7 +75,7 @@ TEST(Distributions, FollowTheirDocumentation) {
        {"infra1: systemctl stop rke2-server\n", "infra2: systemctl stop rke2-server\n",
         "infra1: rke2 server --cluster-reset --cluster-reset-restore-path=/var/tmp/prod.db\n",
         "infra1: systemctl start rke2-server\n",
-        "infra2: mv -T --backup=numbered /var/lib/rancher/rke2/server/db",
+        "infra2: [ ! -e /var/lib/rancher/rke2/server/db ] || mv -T --backup=numbered ",
         "infra2: systemctl start rke2-server\n"}},
       {"k3s",
        {"infra2: systemctl stop k3s\n",
@@ -78,24 +88,25 @@ TEST(Distributions, FollowTheirDocumentation) {
         ": talosctl -n 10.0.0.1 bootstrap --recover-from=/b/prod.db\n"}},
       {"kops",
        {": gzip --stdout /b/prod.db | aws s3 cp - ",
-        "\"$KOPS_STATE_STORE/$KOPS_CLUSTER_NAME/backups/etcd/main/",
+        "\"${KOPS_STATE_STORE:?}/${KOPS_CLUSTER_NAME:?}/backups/etcd/main/",
         "2026-12-22T10:00:00Z-000000/etcd.backup.gz\"\n",
         ": echo '{\"etcdVersion\": \"3.5.16\"}' | aws s3 cp - ", "/_etcd_backup.meta\"\n",
-        " restore-backup 2026-12-22T10:00:00Z-000000\n", "infra2: crictl stop "}},
+        " restore-backup 2026-12-22T10:00:00Z-000000\n", "infra2: pkill -f "}},
       {"kubeadm",
-       {"infra1: command -v etcdctl || cp ", "mv etcd.yaml kube-apiserver.yaml ",
-        "infra2: while crictl ps ", "infra1: ETCDCTL_API=3 etcdctl snapshot restore ",
+       {"infra1: command -v etcdctl >/dev/null || cp ",
+        "infra3: ETCDCTL_API=3 etcdctl snapshot restore ",
+        "-name etcd.yaml -o -name kube-apiserver.yaml ", "infra2: while pgrep -f ",
         "infra1: mv /etc/kubernetes/stopped/*.yaml /etc/kubernetes/manifests/\n",
         "infra1: systemctl restart kubelet\n"}},
       {"systemd",
-       {"infra2: systemctl stop etcd\n", "infra2: etcdutl snapshot restore ",
+       {"infra3: etcdutl snapshot restore ", "infra1: systemctl stop etcd\n",
         "infra1: systemctl start --no-block etcd\n"}}};
   PlanFacts facts{.backup = "prod.db",
                   .taken_at = WallTime(std::chrono::seconds(1'797'933'600)),
                   .snapshot = "/b/prod.db",
                   .data_dir = "/var/lib/etcd",
                   .etcd_version = "3.5.16",
-                  .check = "etcd-monitor check"};
+                  .is_main_etcd = true};
   for (const auto* const number : {"1", "2", "3"}) {
     facts.voters.push_back({.name = fmt::format("infra{}", number),
                             .peer_urls = {fmt::format("https://10.0.0.{}:2380", number)}});
@@ -104,14 +115,15 @@ TEST(Distributions, FollowTheirDocumentation) {
   for (std::size_t i = 0; i < distributions().size(); ++i) {
     const auto& distribution = distributions()[i];
     ASSERT_EQ(distribution.name, table[i].name);
-    const auto all = commands_of(distribution.steps(facts));
+    const auto all = commands_of(distribution.steps(facts).value());
     std::size_t at = 0;
     for (const auto& command : table[i].commands) {
       const auto found = all.find(command, at);
       ASSERT_NE(found, std::string::npos) << command << "is missing or too early in\n" << all;
       at = found;
     }
-    EXPECT_NE(all.find(": etcd-monitor check\n", at), std::string::npos) << distribution.name;
+    EXPECT_NE(all.find(": etcd-monitor check restore ", at), std::string::npos)
+        << distribution.name;
   }
 }
 

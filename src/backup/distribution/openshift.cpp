@@ -31,7 +31,8 @@ PlanStep wait_for_operator(const PlanFacts& facts) {
 
 }  // namespace
 
-std::vector<PlanStep> openshift_steps(const PlanFacts& facts) {
+PlanSteps openshift_steps(const PlanFacts& facts) {
+  if (const auto is_main = require_main_etcd(facts, "OpenShift"); !is_main) return is_main.error();
   const auto first = std::span(facts.voters).first(1);
   const auto& name = first.front().name;
   const auto on_first = [&first](std::vector<std::string> lines) {
@@ -47,22 +48,31 @@ std::vector<PlanStep> openshift_steps(const PlanFacts& facts) {
   here.lines.push_back(fmt::format("scp {} core@{}:/var/tmp/restore/snapshot_restore.db",
                                    shell_word(facts.snapshot), host_of(first.front())));
   copy.commands.push_back(std::move(here));
-  for (auto& check : on_first({"ls /var/tmp/restore/static_kuberesources_*.tar.gz"}))
-    copy.commands.push_back(std::move(check));
+  const std::vector<std::string> checks{
+      check_hash(facts, "/var/tmp/restore/snapshot_restore.db"),
+      require("[ -e /usr/local/bin/disable-etcd.sh ]",
+              "This release is older than 4.18: follow the procedure in its documentation."),
+      "ls /var/tmp/restore/static_kuberesources_*.tar.gz"};
+  for (auto& check : on_first(checks)) copy.commands.push_back(std::move(check));
   std::vector<PlanStep> steps{std::move(copy)};
   if (facts.voters.size() > 1) {
     steps.push_back({.title = "Stop etcd on every control-plane node",
-                     .why = "Connect to all of them by ssh first: the API server stops too.",
+                     .why = "Continue only when the previous step has succeeded. Connect to all "
+                            "nodes by ssh first: the API server stops too.",
                      .commands = on_each(facts.voters, [](const model::MemberEntry&) {
                        return std::vector<std::string>{"sudo -E /usr/local/bin/disable-etcd.sh"};
                      })});
   }
+  auto restore = checks;
+  restore.emplace_back("sudo -E /usr/local/bin/cluster-restore.sh /var/tmp/restore");
   steps.push_back(
       {.title = "Restore " + name,
        .why = "The script also raises the revision, so that controllers read everything again.",
-       .commands = on_first({"sudo -E /usr/local/bin/cluster-restore.sh /var/tmp/restore"})});
+       .commands = on_first(std::move(restore))});
   steps.push_back(wait_for_operator(facts));
-  steps.push_back(check_step(facts));
+  steps.push_back(check_step(facts, {.revision = facts.revision},
+                             "The script has compacted the history, so the check can only print "
+                             "both numbers of keys, and ends with code 2."));
   steps.push_back({.title = "Delete the copy of the backup",
                    .why = "It contains all data of the cluster.",
                    .commands = on_first({"rm -r /var/tmp/restore"})});

@@ -1,10 +1,14 @@
 // k3s and RKE2, which is built on k3s, restore one server themselves. The others join it again with
 // empty databases.
+//
+// The option `server` decides what a server does: with it, --cluster-reset is refused, and without
+// it, a server without a database starts a new, empty cluster.
 #include <string>
 
 #include <fmt/format.h>
 
 #include "backup/distribution/common_steps.hpp"
+#include "net/endpoint.hpp"
 
 namespace etcdmon::backup {
 
@@ -14,55 +18,113 @@ struct RancherNames {
   std::string program;
   std::string service;  // on the servers
   std::string agent;    // service on the other nodes
+  std::string url_variable;
+  std::uint16_t join_port = 0;
 };
 
-std::vector<PlanStep> rancher_steps(const PlanFacts& facts, const RancherNames& names) {
+std::string has_server_in_files(const RancherNames& names) {
+  return fmt::format(R"(grep -qsE '^"?server"? *: *"?.?https' /etc/rancher/{0}/config.yaml )"
+                     "/etc/rancher/{0}/config.yaml.d/*.y*ml",
+                     names.program);
+}
+
+// The reset is run by hand, so the flags and variables of the service do not apply to it.
+std::string require_no_server(const RancherNames& names) {
+  return require("! " + has_server_in_files(names),
+                 fmt::format("Comment out `server:` in /etc/rancher/{}/config.yaml and "
+                             "config.yaml.d until the restore has ended.",
+                             names.program));
+}
+
+std::string require_server(const PlanFacts& facts, const RancherNames& names) {
+  const auto host = host_of(facts.voters.front());
+  const net::Endpoint first{.tls = true, .host = host, .port = names.join_port};
+  return require(
+      fmt::format("{} || grep -qsE '^[^#]*(--server|{}=.?https)' /etc/systemd/system/{}.service* "
+                  "/etc/default/{}",
+                  has_server_in_files(names), names.url_variable, names.service, names.service),
+      fmt::format("Add `server: {}` and the token to /etc/rancher/{}/config.yaml. Without them, "
+                  "this server would start a second, empty cluster.",
+                  first.url(), names.program));
+}
+
+PlanSteps rancher_steps(const PlanFacts& facts, const RancherNames& names) {
+  if (const auto is_main = require_main_etcd(facts, names.program); !is_main)
+    return is_main.error();
   const auto first = std::span(facts.voters).first(1);
   const auto others = std::span(facts.voters).subspan(1);
   const auto start = "systemctl start " + names.service;
   const auto database = fmt::format("/var/lib/rancher/{}/server/db", names.program);
+  const auto checks = [&](const model::MemberEntry& member) {
+    if (member.name != first.front().name) return std::vector{require_server(facts, names)};
+    return std::vector{check_hash(facts, copy_of(facts)),
+                       require_program(names.program, "its installer, or add it to PATH"),
+                       require_no_server(names)};
+  };
+  const auto after_checks = [&checks](std::vector<std::string> commands) {
+    return [&checks, commands = std::move(commands)](const model::MemberEntry& member) {
+      auto lines = checks(member);
+      lines.insert(lines.end(), commands.begin(), commands.end());
+      return lines;
+    };
+  };
   std::vector<PlanStep> steps{
       copy_step(facts, first),
+      {.title = "Check every server",
+       .why = fmt::format("{0} must not have `server:` in its configuration during the reset. All "
+                          "other servers need it, with an address that leads to {0}.",
+                          first.front().name),
+       .commands = on_each(facts.voters, checks)},
       {.title = fmt::format("Stop {} on every server", names.program),
-       .commands = on_each(facts.voters,
-                           [&](const model::MemberEntry&) {
-                             return std::vector{"systemctl stop " + names.service};
-                           })},
+       .why = "Continue only when the previous step has succeeded on all servers.",
+       .commands = on_each(facts.voters, after_checks({"systemctl stop " + names.service}))},
       {.title = fmt::format("Restore {}, and start it", first.front().name),
-       .why = fmt::format("The first command ends with \"Managed etcd cluster membership has been "
-                          "reset\". Add --etcd-s3=false if {}'s configuration has `etcd-s3`, and "
+       .why = fmt::format("The reset ends with \"Managed etcd cluster membership has been reset\". "
+                          "Add --etcd-s3=false if {}'s configuration has `etcd-s3`, and "
                           "--token=TOKEN on a new machine.",
                           names.program),
-       .commands = on_each(first, [&](const model::MemberEntry&) {
-         return std::vector{fmt::format("{} server --cluster-reset --cluster-reset-restore-path={}",
-                                        names.program, shell_word(copy_of(facts))),
-                            start};
-       })}};
+       .commands = on_each(
+           first,
+           after_checks({fmt::format("{} server --cluster-reset --cluster-reset-restore-path={}",
+                                     names.program, shell_word(copy_of(facts))),
+                         start}))}};
   if (!others.empty()) {
-    steps.push_back({.title = "Let the other servers join it, one after the other",
-                     .why = "They copy the data from the first one.",
-                     .commands = on_each(others, [&](const model::MemberEntry&) {
-                       return std::vector{
-                           fmt::format("mv -T --backup=numbered {0} {0}.before-restore", database),
-                           start};
-                     })});
+    steps.push_back(
+        {.title = "Let the other servers join it, one after the other",
+         .why = "Continue only when the previous step has succeeded. They copy the data from the "
+                "first server.",
+         .commands = on_each(
+             others,
+             after_checks(
+                 {fmt::format("[ ! -e {0} ] || mv -T --backup=numbered {0} {0}.before-restore",
+                              database),
+                  start}))});
   }
   steps.push_back(check_step(
-      facts, fmt::format("{} does not raise the revision, so clients with caches may miss changes: "
-                         "restart {} on all other nodes, and the controllers in pods.",
-                         names.program, names.agent)));
+      facts, {.revision = facts.revision},
+      fmt::format("{} does not raise the revision, so clients with caches may miss changes: "
+                  "restart {} on all other nodes, and the controllers in pods.",
+                  names.program, names.agent)));
   steps.push_back(delete_copies_step(facts, first));
   return steps;
 }
 
 }  // namespace
 
-std::vector<PlanStep> k3s_steps(const PlanFacts& facts) {
-  return rancher_steps(facts, {.program = "k3s", .service = "k3s", .agent = "k3s-agent"});
+PlanSteps k3s_steps(const PlanFacts& facts) {
+  return rancher_steps(facts, {.program = "k3s",
+                               .service = "k3s",
+                               .agent = "k3s-agent",
+                               .url_variable = "K3S_URL",
+                               .join_port = 6443});
 }
 
-std::vector<PlanStep> rke2_steps(const PlanFacts& facts) {
-  return rancher_steps(facts, {.program = "rke2", .service = "rke2-server", .agent = "rke2-agent"});
+PlanSteps rke2_steps(const PlanFacts& facts) {
+  return rancher_steps(facts, {.program = "rke2",
+                               .service = "rke2-server",
+                               .agent = "rke2-agent",
+                               .url_variable = "RKE2_URL",
+                               .join_port = 9345});
 }
 
 }  // namespace etcdmon::backup

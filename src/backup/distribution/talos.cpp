@@ -6,14 +6,17 @@
 
 namespace etcdmon::backup {
 
-std::vector<PlanStep> talos_steps(const PlanFacts& facts) {
+PlanSteps talos_steps(const PlanFacts& facts) {
+  if (const auto is_main = require_main_etcd(facts, "Talos"); !is_main) return is_main.error();
   std::vector<std::string> hosts;
-  PlanCommands wipe;
+  PlanCommands wipe{.lines = {check_hash(facts, facts.snapshot)}};
   for (const auto& member : facts.voters) {
     hosts.push_back(host_of(member));
-    wipe.lines.push_back(fmt::format(
-        "talosctl -n {} reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL",
-        shell_word(hosts.back())));
+    wipe.lines.push_back(
+        fmt::format("talosctl -n {0} reset --graceful=false --reboot "
+                    "--system-labels-to-wipe=EPHEMERAL$(talosctl "
+                    "-n {0} get volumestatus ETCD 2>/dev/null | grep -qw partition && echo ,ETCD)",
+                    shell_word(hosts.back())));
   }
   std::vector<PlanStep> steps;
   if (!facts.download.empty())
@@ -25,7 +28,7 @@ std::vector<PlanStep> talos_steps(const PlanFacts& facts) {
                                                        fmt::join(hosts, ","))}}}});
   steps.push_back({.title = "Delete the data of every control-plane node",
                    .why = "This wipes the partition EPHEMERAL, also with the data of pods on these "
-                          "nodes, and reboots them.",
+                          "nodes, and the partition ETCD if there is one. Then it reboots them.",
                    .commands = {std::move(wipe)}});
   steps.push_back({.title = "Wait until etcd is in the state Preparing on every node",
                    .commands = {{.lines = {fmt::format("talosctl -n {} service etcd",
@@ -35,7 +38,7 @@ std::vector<PlanStep> talos_steps(const PlanFacts& facts) {
                    .commands = {{.lines = {fmt::format("talosctl -n {} bootstrap --recover-from={}",
                                                        shell_word(hosts.front()),
                                                        shell_word(facts.snapshot))}}}});
-  steps.push_back(check_step(facts,
+  steps.push_back(check_step(facts, {.revision = facts.revision},
                              "Talos does not raise the revision, so clients with caches may miss "
                              "changes: reboot the workers, or restart their kubelets and the "
                              "controllers in pods."));

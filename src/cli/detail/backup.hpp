@@ -20,6 +20,7 @@ struct BackupRequest {
   std::vector<const app::ClusterSettings*> clusters{};
   std::string backup{};  ///< name in the storage, or path of a file; empty: the newest
   bool json = false;
+  bool verifies = true;  ///< `now`: false leaves that to a later `verify`
   std::optional<std::uint64_t> bump_revision{};
   const StartUp* start_up = nullptr;  ///< of the command
 };

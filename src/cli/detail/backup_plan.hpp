@@ -12,6 +12,7 @@ namespace etcdmon::cli {
 struct CurrentMembers {
   std::vector<model::MemberEntry> members{};  ///< empty: unknown
   std::string etcd_version{};                 ///< the oldest that runs; empty: unknown
+  std::int64_t revision = 0;                  ///< the highest one of a member; 0: unknown
   std::string note{};                         ///< where they come from, if no member answered
 };
 

@@ -17,6 +17,9 @@ const app::ClusterSettings* find_cluster(const app::Settings& settings, const st
 
 /// The privileged user, if one is configured, else the usual one. No user: no login.
 etcd::Credentials root_login(const app::ClusterSettings& cluster);
+/// The cluster with that login as its only one: some releases of etcd give their status only to
+/// root.
+app::ClusterSettings as_root(app::ClusterSettings cluster);
 
 /// Logs in as the privileged user, if one is configured. Errors: unusable endpoints or TLS
 /// settings.
