@@ -307,7 +307,7 @@ int execute(const MemberRequest& request, const membership::Goal& goal,
       goal.joining && goal.leaving_is_down && state && state->find(goal.leaving) == nullptr;
   if (removed_first) {
     report.error += "; continue with: " + add_command(*goal.joining, request.connection_flags);
-  } else if (report.steps_begun > 0) {
+  } else if (report.steps_begun > 0 && changed.error().code != ErrorCode::kAborted) {
     report.error += "; the same command continues from here";
   }
   return finish(request, report, interrupt.stop() ? kInterrupted : kUnhealthy);
@@ -374,6 +374,11 @@ int change_cluster(const MemberRequest& request, const app::ClusterSettings& clu
   if (!request.yes && !is_confirmed()) return finish(request, report, kUsage);
   use_remaining_members(*connection, state, goal->leaving);
   BlockingConnections connections(*connection, request, cluster.metrics_url);
+  // The question may have been open for a long time.
+  const auto current = connections.read_state();
+  const auto valid = current ? membership::check_plan(report.plan, *goal, *current)
+                             : Result<void>(current.error());
+  if (!valid) return failed(with_context(valid.error(), "nothing was changed"), kUnhealthy);
   return execute(request, *goal, connections, report);
 }
 

@@ -134,7 +134,7 @@ Task<Result<void>> check_permission(etcd::MemberConnections& connections) {
 // Waiting does not help.
 bool is_permanent(const Error& error) {
   return lacks_permission(error) || error.code == ErrorCode::kInvalidArgument ||
-         error.cause == Cause::kTls;
+         error.code == ErrorCode::kAborted || error.cause == Cause::kTls;
 }
 
 /// Knows how long the current step has taken.

@@ -31,7 +31,8 @@ Task<Result<etcd::ClusterState>> read_state(etcd::MemberConnections& connections
 /// that does not answer, it asks the other members again: see confirm_down().
 ///
 /// Errors: kFailedPrecondition: next_step() refuses to continue; kDeadlineExceeded: a step took too
-///         long, with the reason; kCancelled: should_stop(); those of etcd.
+///         long, with the reason; kCancelled: should_stop(); kAborted: the plan is outdated; those
+///         of etcd.
 Task<Result<void>> change_members(etcd::MemberConnections& connections, Goal goal,
                                   ChangeOptions options, ConfirmDownOptions confirm);
 

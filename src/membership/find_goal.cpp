@@ -168,9 +168,7 @@ Result<Goal> goal_of_replace(const ChangeRequest& request, const ClusterState& s
   return Goal{.leaving = old->id, .leaving_is_down = !old->up, .joining = std::move(joining)};
 }
 
-}  // namespace
-
-Result<Goal> find_goal(const ChangeRequest& request, const ClusterState& state) {
+Result<Goal> goal_of(const ChangeRequest& request, const ClusterState& state) {
   switch (request.kind) {
     case ChangeRequest::Kind::kAdd:
       return goal_of_add(request, state);
@@ -180,6 +178,14 @@ Result<Goal> find_goal(const ChangeRequest& request, const ClusterState& state) 
       return goal_of_replace(request, state);
   }
   return invalid("unknown change");
+}
+
+}  // namespace
+
+Result<Goal> find_goal(const ChangeRequest& request, const ClusterState& state) {
+  ETCDMON_TRY(auto goal, goal_of(request, state));
+  goal.staying = staying_voters(goal, state);
+  return goal;
 }
 
 }  // namespace etcdmon::membership

@@ -146,5 +146,65 @@ TEST(InterruptedChange, NeverLosesTheQuorumIfAnotherMemberFails) {
   EXPECT_GT(stops, 5U) << "nothing was disturbed, which proves nothing";
 }
 
+// Another operator acts, or a member fails, while the plan waits for its confirmation.
+TEST(ConfirmedPlan, IsCarriedOutOnlyWhileItIsTrue) {
+  const auto remove_m3 = [](FakeCluster& cluster) {
+    EXPECT_TRUE(cluster.take({Step::Kind::kRemove, cluster.member("m3")->id}, {}));
+  };
+  const struct {
+    const char* name;
+    std::function<void(FakeCluster&)> meanwhile;
+    std::string refusal;  // empty: none
+  } table[] = {
+      {"nothing", [](FakeCluster&) {}, ""},
+      {"another leader",
+       [](FakeCluster& cluster) {
+         cluster.take({Step::Kind::kMoveLeader, cluster.member("m1")->id}, {});
+       },
+       ""},
+      {"a removal", remove_m3, "another client has added or removed a voter"},
+      {"a failure", [](FakeCluster& cluster) { cluster.set_up("m3", false); }, "has changed"}};
+  for (const auto& operation : kOperations) {
+    for (const auto& [name, meanwhile, refusal] : table) {
+      SCOPED_TRACE(testing::Message() << operation.name << " after " << name);
+      if (operation.m2_is_down && name == std::string_view("a removal")) continue;  // etcd refuses
+      FakeCluster cluster(3, 2);
+      if (operation.m2_is_down) cluster.set_up("m2", false);
+      const auto goal = find_goal(operation.request, cluster.state());
+      ASSERT_TRUE(goal);
+      const auto plan = make_plan(*goal, cluster.state());
+      meanwhile(cluster);
+      const auto valid = check_plan(plan, *goal, cluster.state());
+      EXPECT_EQ(valid.has_value(), refusal.empty());
+      EXPECT_THAT(valid ? "" : valid.error().message, testing::HasSubstr(refusal));
+    }
+  }
+}
+
+TEST(ConfirmedPlan, StaysTrueWhenTheNewMemberStarts) {
+  FakeCluster cluster(3, 2);
+  const auto goal = find_goal({Kind::kAdd, "m4", {.peer_urls = {peer_url(4)}}}, cluster.state());
+  ASSERT_TRUE(goal);
+  const auto take_step = [&] {
+    return cluster.take(next_step(*goal, cluster.state()).value().value(), *goal);
+  };
+  ASSERT_TRUE(take_step());
+  const auto plan = make_plan(*goal, cluster.state());
+  ASSERT_EQ(plan.steps.front().step.kind, Step::Kind::kStart);
+  ASSERT_TRUE(take_step());
+  EXPECT_TRUE(check_plan(plan, *goal, cluster.state()));
+}
+
+TEST(InterruptedChange, EndsIfAnotherVoterIsRemovedBetweenItsSteps) {
+  FakeCluster cluster(3, 2);
+  const auto goal = find_goal({Kind::kRemove, "m2", {}}, cluster.state());
+  ASSERT_TRUE(goal);
+  ASSERT_TRUE(cluster.take(next_step(*goal, cluster.state()).value().value(), *goal));
+  ASSERT_TRUE(cluster.take({Step::Kind::kRemove, cluster.member("m3")->id}, {}));
+  const auto next = next_step(*goal, cluster.state());
+  ASSERT_FALSE(next);
+  EXPECT_EQ(next.error().code, ErrorCode::kAborted);
+}
+
 }  // namespace
 }  // namespace etcdmon::membership

@@ -1,6 +1,7 @@
 #include "membership/plan.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,6 +21,21 @@ constexpr std::size_t kMaxSteps = 10;
 
 Error refusal(std::string message) {
   return Error{ErrorCode::kFailedPrecondition, std::move(message)};
+}
+
+Error outdated(std::string_view change, const ClusterState& state) {
+  return Error{ErrorCode::kAborted,
+               fmt::format("{} since the plan was made (now {}); run the command again for a new "
+                           "plan",
+                           change, etcd::quorum_summary(state.voters(), state.voters_up()))};
+}
+
+// What an operator confirms. Moving the leadership changes nothing about the quorum.
+std::vector<std::pair<std::string, std::string>> promises_of(const Plan& plan) {
+  std::vector<std::pair<std::string, std::string>> promises;
+  for (const auto& [step, quorum] : plan.steps)
+    if (step.kind != Step::Kind::kMoveLeader) promises.emplace_back(step.text, quorum);
+  return promises;
 }
 
 const MemberState* find_joining(const Goal& goal, const ClusterState& state) {
@@ -193,7 +209,19 @@ std::string_view name_of(Step::Kind kind) {
   return "unknown";
 }
 
+std::vector<MemberId> staying_voters(const Goal& goal, const ClusterState& state) {
+  const auto* const joining = goal.joining ? find_joining(goal, state) : nullptr;
+  std::vector<MemberId> ids;
+  for (const auto& member : state.members)
+    if (!member.learner && member.id != goal.leaving && &member != joining)
+      ids.push_back(member.id);
+  std::ranges::sort(ids);
+  return ids;
+}
+
 NextStep next_step(const Goal& goal, const ClusterState& state) {
+  if (goal.staying && *goal.staying != staying_voters(goal, state))
+    return outdated("another client has added or removed a voter", state);
   const auto voters = state.voters();
   if (state.voters_up() < etcd::quorum_of(voters)) {
     return refusal(fmt::format(
@@ -232,6 +260,19 @@ Plan make_plan(const Goal& goal, const ClusterState& state) {
     plan.steps.push_back({step, etcd::quorum_summary(expected.voters(), expected.voters_up())});
   }
   return plan;
+}
+
+Result<void> check_plan(const Plan& confirmed, const Goal& goal, const ClusterState& state) {
+  const auto next = next_step(goal, state);
+  if (!next && next.error().code == ErrorCode::kAborted) return next.error();
+  const auto plan = make_plan(goal, state);
+  // The first steps may be done by now, for example the start of the new member.
+  const auto left = promises_of(plan);
+  const auto all = promises_of(confirmed);
+  if (plan.refusal.empty() && left.size() <= all.size() &&
+      std::equal(left.rbegin(), left.rend(), all.rbegin()))
+    return {};
+  return outdated("the state of the members has changed", state);
 }
 
 }  // namespace etcdmon::membership

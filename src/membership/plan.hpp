@@ -32,6 +32,8 @@ struct Goal {
   MemberId leaving{};                  ///< is not in the cluster; none(): none
   bool leaving_is_down = false;        ///< it was when the plan was made, so it is removed first
   std::optional<NewMember> joining{};  ///< is a voter that answers
+  /// All other voters when the plan was made, sorted. nullopt: any.
+  std::optional<std::vector<MemberId>> staying{};
 };
 
 struct Step {
@@ -61,10 +63,19 @@ struct Plan {
 Result<Goal> find_goal(const ChangeRequest& request, const etcd::ClusterState& state);
 
 /// The next step from `state`; nullopt: the goal is reached.
-/// Errors: kFailedPrecondition: the step would endanger the quorum, with what helps.
+/// Errors: kFailedPrecondition: the step would endanger the quorum, with what helps; kAborted:
+///         another client has added or removed a voter since the plan was made.
 Result<std::optional<Step>> next_step(const Goal& goal, const etcd::ClusterState& state);
 
 /// All steps, if each succeeds.
 Plan make_plan(const Goal& goal, const etcd::ClusterState& state);
+
+/// The voters that neither leave nor join, sorted.
+std::vector<MemberId> staying_voters(const Goal& goal, const etcd::ClusterState& state);
+
+/// Whether a plan that an operator has confirmed is still true of `state`. The leader may differ,
+/// and its first steps may be done.
+/// Errors: kAborted, with what has changed.
+Result<void> check_plan(const Plan& confirmed, const Goal& goal, const etcd::ClusterState& state);
 
 }  // namespace etcdmon::membership

@@ -108,6 +108,29 @@ TEST_P(MemberCommand, RefusesToReplaceAHealthyMemberThatOnlyTheOthersReach) {
   EXPECT_THAT(cluster.etcdctl({"member", "list"}), HasSubstr(", " + cluster.member(1).name + ","));
 }
 
+TEST_P(MemberCommand, RefusesAPlanThatHasChangedBeforeItsConfirmation) {
+  EtcdCluster cluster({.version = GetParam()});
+  const auto leader = cluster.leader();
+  const auto confirmation = folder_.file("confirmation");
+  kit::run_checked({"mkfifo", confirmation});
+  // `script` gives the command a terminal.
+  kit::Program command(
+      {"sh", "-c",
+       fmt::format("cat {} | script -qec '{} member remove {} --endpoints={}' /dev/null",
+                   confirmation, kit::monitor_binary(), cluster.member((leader + 1) % 3).name,
+                   cluster.endpoint(leader))});
+  ASSERT_TRUE(command.await_text("Continue?", 30s)) << command.out();
+  cluster.remove((leader + 2) % 3);
+  kit::run_checked({"sh", "-c", "echo y >" + confirmation});
+  const auto status = command.wait(60s);
+  ASSERT_TRUE(status);
+  EXPECT_EQ(status->code, 1);
+  EXPECT_THAT(command.out(),
+              HasSubstr("nothing was changed: another client has added or removed a voter"));
+  EXPECT_THAT(cluster.etcdctl({"member", "list"}),
+              HasSubstr(", " + cluster.member((leader + 1) % 3).name + ","));
+}
+
 ETCDMON_NEWEST_AND_NIGHTLY(MemberCommand);
 
 using InterruptedMemberCommand = MemberCommand;
