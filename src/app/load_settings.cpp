@@ -91,15 +91,16 @@ void apply_file(const LoadRequest& request, Loaded& loaded, config::Loader& load
 }
 
 // A cluster that no file mentions is the one on this machine, unless flags say where it is.
-void complete_clusters(Settings& settings, const config::Loader& loader) {
+void complete_clusters(Loaded& loaded, const config::Loader& loader) {
+  auto& settings = loaded.settings;
   if (settings.clusters.empty()) settings.clusters.emplace_back();
   const auto in_file = [&loader](const char* path) {
     return !loader.origin_of(path).source.empty();
   };
   if (in_file("clusters[0]") || in_file("etcd")) return;
   auto& only = settings.clusters.front();
-  if (only.endpoints.empty() && only.discovery_srv.empty())
-    only.endpoints.emplace_back(kDefaultEndpoint);
+  loaded.has_default_endpoint = only.endpoints.empty() && only.discovery_srv.empty();
+  if (loaded.has_default_endpoint) only.endpoints.emplace_back(kDefaultEndpoint);
 }
 
 void read_rule_files(const LoadRequest& request, Loaded& loaded) {
@@ -211,7 +212,7 @@ Loaded load_settings(const LoadRequest& request) {
   apply_file(request, loaded, loader);
   loader.apply_environment(environment);
   loader.apply_flags(flags);
-  complete_clusters(loaded.settings, loader);
+  complete_clusters(loaded, loader);
   loader.check();
 
   append(loaded.issues, loader.issues());

@@ -37,8 +37,9 @@ struct Loaded {
   std::vector<config::Issue> issues;  ///< not empty: the program must not start, exit code 2
   std::vector<std::string> warnings;  ///< logged at start
   std::vector<std::string>
-      files;                ///< configuration and secret files; a change of one needs a reload
-  bool wants_help = false;  ///< --help or --version was given; nothing else was read
+      files;  ///< configuration and secret files; a change of one needs a reload
+  bool has_default_endpoint = false;  ///< no flag, variable or file names a cluster
+  bool wants_help = false;            ///< --help or --version was given; nothing else was read
   bool wants_version = false;
 };
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "cli/command.hpp"
+#include "cli/detail/default_endpoint.hpp"
 #include "config/flags.hpp"
 #include "config/list.hpp"
 
@@ -61,6 +62,18 @@ std::vector<config::Issue> unused_settings(const Usage& usage,
   return issues;
 }
 
+// The monitor logs its warnings in its own format, and `config check` prints them.
+void warn_about_default_endpoint(const Usage& usage, StartUp& start) {
+  if (!start.loaded.has_default_endpoint) return;
+  auto warning = warning_about_etcdctl_variables(start.request.environment);
+  if (warning.empty()) return;
+  if (usage.settings.empty()) {
+    start.loaded.warnings.push_back(std::move(warning));
+  } else if (has_flag(flags_of(usage, {}), "endpoints")) {
+    fmt::print(stderr, "{}: {}\n", command_of(usage), warning);
+  }
+}
+
 void print_help(const Usage& usage, const std::vector<config::FlagSpec>& own) {
   fmt::print("Usage: {}\n\n{}\n\n", usage.line, usage.about);
   if (!usage.examples.empty()) fmt::print("Examples:\n{}\n", usage.examples);
@@ -99,6 +112,7 @@ StartUpResult start_up(const std::vector<std::string>& arguments, const Usage& u
     fmt::print(stderr, "etcd-monitor: nothing was started; see {} --help\n", command_of(usage));
     return {std::nullopt, kUsage};
   }
+  warn_about_default_endpoint(usage, out);
   return {std::move(out), kOk};
 }
 

@@ -47,7 +47,7 @@ int run_local(const LocalCommand& command, const Request& request, Printer& prin
 }  // namespace
 
 int run_command_line(const std::vector<std::string>& words, Environment environment,
-                     Session& session) {
+                     Session& session, const std::function<void()>& on_default_endpoint) {
   auto line = parse_command_line(words, environment);
   if (!line) {
     const int code = print_error({ExitCode::kError, line.error().message});
@@ -67,6 +67,10 @@ int run_command_line(const std::vector<std::string>& words, Environment environm
   Request request{std::move(line->flags), std::move(line->arguments), line->separator};
   const auto path = line->command->path;
   const auto local = std::ranges::find(local_commands(), path, &LocalCommand::path);
+  const bool connects = local == local_commands().end() || path == "shell";
+  const bool has_target =
+      request.flags.is_set("endpoints") || request.flags.is_set("discovery-srv");
+  if (connects && !has_target && on_default_endpoint) on_default_endpoint();
   if (local != local_commands().end()) return run_local(*local, request, printer);
   const auto command = std::ranges::find(commands(), path, &CtlCommand::path);
   if (command == commands().end())

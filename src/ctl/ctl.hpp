@@ -1,6 +1,7 @@
 // ctl/ctl.hpp: runs a command line of `etcd-monitor ctl`.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -11,7 +12,8 @@
 namespace etcdmon::ctl {
 
 /// Returns the exit code. Used by `ctl`, and by its shell for every line.
+/// `on_default_endpoint` is called before a command connects to the default endpoint.
 int run_command_line(const std::vector<std::string>& words, Environment environment,
-                     Session& session);
+                     Session& session, const std::function<void()>& on_default_endpoint = {});
 
 }  // namespace etcdmon::ctl
