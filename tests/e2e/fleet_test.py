@@ -328,7 +328,7 @@ class BadDays(FleetCase):
     def test_owner_has_a_newer_format(self) -> None:
         """An older standby says so, and does not take over."""
         self.start_pair()
-        self.postgres.sql("UPDATE etcd_monitor.fleet_owner SET about=regexp_replace(about, '\"format\":\\d+', '\"format\":99')")
+        self.postgres.sql("UPDATE etcd_monitor.fleet_owner SET about=jsonb_set(about::jsonb, '{format}', '99')::text")
         self.b.program.stop()
         self.b.start()
         self.wait("the reason", lambda: "upgrade this monitor" in self.b.health().get("detail", ""))

@@ -81,7 +81,8 @@ Result<void> Standby::start() {
   ETCDMON_TRY(origin_, store::read_origin(path_));
   const bool is_older = !origin_.is_in_fleet() && age_of(path_).has_value();
   watch_.emplace(holder_, store::OwnerWatch::LocalState{.holders = origin_.holders,
-                                                        .is_older_than_fleet = is_older});
+                                                        .is_older_than_fleet = is_older,
+                                                        .beat = origin_.beat});
   table_ = std::make_unique<store::OwnerTable>(store::postgres_options(settings_.storage.postgres));
   return api_.start();
 }
@@ -131,6 +132,12 @@ Task<TakenLease> Standby::run() {
 
 Task<> Standby::report(SteadyTime asked) {
   next_report_ = asked + store::FleetMember::kReportEvery;
+  if (origin_.holders.empty() && origin_.beat < watch_->local().beat) {
+    origin_.beat = watch_->local().beat;
+    auto save = [path = path_, origin = origin_] { return store::save_origin(path, origin); };
+    // A full disk also fails the copy, which reports it.
+    static_cast<void>(co_await files_.run(std::move(save)));
+  }
   store::MemberReport own{.holder = holder_, .facts = facts_, .is_ready = status_.is_ready};
   if (!own.is_ready) own.detail = status_.detail;
   static_cast<void>(co_await table_->report(std::move(own)));
@@ -141,6 +148,12 @@ Task<std::optional<TakenLease>> Standby::handle(store::Owner owner, SteadyTime a
   if (finding == Finding::kIsNewest) co_return co_await take_with_own_state(std::move(owner));
   if (owner.row.beat == 0) {
     show({}, "no monitor watches the clusters yet");
+    co_return std::nullopt;
+  }
+  if (finding == Finding::kIsBehind) {
+    show(store::parse_monitor_facts(owner.about).host,
+         "PostgreSQL lacks the newest changes: this monitor keeps its state.db until they are "
+         "stored again, or takes over with it");
     co_return std::nullopt;
   }
   const bool is_copied = co_await copy(owner, asked + kCopySlice);
@@ -172,7 +185,7 @@ Task<std::optional<TakenLease>> Standby::take_with_copy(store::Owner owner) {
     if (renewed && !renewed->accepted) co_return std::nullopt;
     if (renewed) reply = *renewed;
   }
-  const auto saved = store::save_origin(path_, {.holders = {holder_}});
+  const auto saved = store::save_origin(path_, {.holders = {holder_}, .beat = reply.row.beat});
   if (!saved) logger_.warn("a restart may lose new silences", {{"why", saved.error().message}});
   auto lease = taken({reply.row, {holder_}, asked});
   lease.copies_all = store::parse_monitor_facts(owner.about).format != facts_.format;
@@ -181,18 +194,27 @@ Task<std::optional<TakenLease>> Standby::take_with_copy(store::Owner owner) {
 }
 
 Task<std::optional<TakenLease>> Standby::take_with_own_state(store::Owner owner) {
-  auto holders = origin_.holders;
-  holders.push_back(holder_);
   // Before the lease is taken, since the reply may be lost.
-  const auto saved = store::save_origin(path_, {.holders = holders});
+  watch_->claim();
+  auto holders = watch_->local().holders;
+  const auto changed = watch_->local().beat;
+  origin_ = {.holders = holders, .beat = changed};
+  const auto saved = store::save_origin(path_, origin_);
   if (!saved) logger_.warn("a restart may lose new silences", {{"why", saved.error().message}});
   const auto asked = steady_clock::now();
   auto facts = facts_;
-  facts.owner_since = store::parse_monitor_facts(owner.about).owner_since;
-  const auto reply = co_await table_->take(std::move(owner.row), holder_, to_json(facts));
+  const bool is_of_other =
+      owner.row.beat > 0 && std::ranges::find(holders, owner.row.holder) == holders.end();
+  facts.owner_since =
+      is_of_other ? SystemClock{}.now().wall : store::parse_monitor_facts(owner.about).owner_since;
+  const auto reply = co_await table_->take(std::move(owner.row), holder_, to_json(facts), changed);
   if (!reply || !reply->accepted) co_return std::nullopt;
   auto lease = taken({reply->row, std::move(holders), asked});
   lease.copies_all = true;
+  if (is_of_other) {
+    logger_.warn("PostgreSQL lacks the newest changes: this monitor takes over with its state.db");
+    lease.owner_seen = SystemClock{}.now().wall - (steady_clock::now() - watch_->changed_at());
+  }
   co_return std::move(lease);
 }
 
@@ -203,7 +225,8 @@ std::optional<TakenLease> Standby::continue_without_database() {
       *age - (now - started_) > kMaxStopped)
     return std::nullopt;
   logger_.warn("PostgreSQL is unavailable: this monitor continues, since it was the active one");
-  store::HeldLease lease({.holder = origin_.holders.back()}, origin_.holders, SteadyTime{});
+  store::HeldLease lease({.holder = origin_.holders.back()}, origin_.holders, SteadyTime{},
+                         origin_.beat);
   lease.on_failed(started_, now);
   auto continued = taken(std::move(lease));
   continued.copies_all = true;
@@ -250,17 +273,18 @@ Task<Result<bool>> Standby::copy_rows(store::Owner owner, SteadyTime until) {
     if (!std::exchange(copy_.is_complete, true)) {
       const auto since = origin_.holders.empty() ? std::nullopt : facts.owner_since;
       const auto spool = std::filesystem::path(path_).replace_filename(store::kSpoolFile).string();
-      auto complete = [file = copy_.file, host = facts.host, since, spool] {
+      const store::StateOrigin origin{.copied_from = facts.host, .beat = copy_.position.beat};
+      auto complete = [file = copy_.file, origin, since, spool] {
         // This monitor was the owner, and may have recorded events after it was replaced.
         if (since) static_cast<void>(store::remove_spooled_events(spool, *since).has_value());
-        return file->complete(host);
+        return file->complete(origin);
       };
       const auto aside = co_await files_.run(std::move(complete));
       if (!aside) co_return aside.error();
       if (!aside->empty())
         logger_.warn("state.db was replaced by a copy of the active monitor's",
                      {{"kept_as", *aside}});
-      origin_ = {.copied_from = facts.host};
+      origin_ = origin;
     }
     if (std::exchange(copy_.has_new_records, false)) {
       auto read = [file = copy_.file] { return file->accounts(); };
@@ -268,7 +292,7 @@ Task<Result<bool>> Standby::copy_rows(store::Owner owner, SteadyTime until) {
       if (!accounts) co_return std::move(accounts).error();
       api_.set_accounts(*std::move(accounts));
     }
-    watch_->set_copied();
+    watch_->set_copied(copy_.position.beat);
     co_return true;
   }
   co_return false;

@@ -20,6 +20,7 @@ constexpr Oid kBytea = 17;
 constexpr Oid kInt8 = 20;
 constexpr Oid kText = 25;
 constexpr int kBinary = 1;
+constexpr std::string_view kReadOnly = "25006";  // SQLSTATE
 constexpr std::size_t kCopyChunk = 64U << 10U;
 
 template <class T>
@@ -61,7 +62,7 @@ std::string to_one_line(std::string_view message) {
 ErrorCode error_code_of(std::string_view state) {
   const auto error_class = state.substr(0, std::min<std::size_t>(2, state.size()));
   if (state == "23505") return ErrorCode::kAlreadyExists;
-  if (state == "25006" || error_class == "08" || error_class == "40" || error_class == "55" ||
+  if (state == kReadOnly || error_class == "08" || error_class == "40" || error_class == "55" ||
       error_class == "57")
     return ErrorCode::kUnavailable;
   if (error_class == "22") return ErrorCode::kInvalidArgument;
@@ -72,11 +73,15 @@ ErrorCode error_code_of(std::string_view state) {
   return ErrorCode::kInternal;
 }
 
-Error error_of(const PGresult* result) {
+std::string_view state_of(const PGresult* result) {
   const char* state = pq().result_error_field(result, PG_DIAG_SQLSTATE);
+  return state == nullptr ? "" : state;
+}
+
+Error error_of(const PGresult* result) {
   const char* message = pq().result_error_field(result, PG_DIAG_MESSAGE_PRIMARY);
   return {
-      error_code_of(state == nullptr ? "" : state),
+      error_code_of(state_of(result)),
       fmt::format("PostgreSQL: {}",
                   to_one_line(message == nullptr ? pq().result_error_message(result) : message))};
 }
@@ -167,13 +172,24 @@ Result<bool> Postgres::connect() {
   if (handle_) return false;
   if (stopped_waiting_)
     return Error{ErrorCode::kUnavailable, "PostgreSQL: the monitor is stopping"};
-  const std::array names = {"dbname",          "password",
-                            "connect_timeout", "fallback_application_name",
-                            "client_encoding", static_cast<const char*>(nullptr)};
+  // After a failover, the name of the database may lead to a replica for a while. Values before
+  // `dbname` are defaults, which the URL overrides.
+  const std::array names = {"target_session_attrs",
+                            "dbname",
+                            "password",
+                            "connect_timeout",
+                            "fallback_application_name",
+                            "client_encoding",
+                            static_cast<const char*>(nullptr)};
   const char* password = options_.password.empty() ? nullptr : options_.password.reveal().c_str();
   const auto seconds = std::to_string(options_.connect_timeout.count());
-  const std::array values = {options_.url.c_str(), password, seconds.c_str(),
-                             "etcd-monitor",       "UTF8",   static_cast<const char*>(nullptr)};
+  const std::array values = {"read-write",
+                             options_.url.c_str(),
+                             password,
+                             seconds.c_str(),
+                             "etcd-monitor",
+                             "UTF8",
+                             static_cast<const char*>(nullptr)};
   handle_.reset(pq().connect(names.data(), values.data(), 1));
   if (handle_ == nullptr || pq().status(handle_.get()) != CONNECTION_OK)
     return close_after_error(handle_ == nullptr ? "no memory" : pq().error_message(handle_.get()));
@@ -219,19 +235,24 @@ Result<PgResult> Postgres::receive_result(bool sent, Until until) {
   if (!sent) return close_after_error(pq().error_message(handle_.get()));
   PgResult::Handle last;
   std::optional<Error> failure;
+  bool is_read_only = false;
   while (true) {
     if (auto settled = flush_and_wait(until); !settled) return std::move(settled).error();
     PgResult::Handle next(pq().get_result(handle_.get()));
     if (next == nullptr) break;
     const auto status = pq().result_status(next.get());
-    if ((status == PGRES_FATAL_ERROR || status == PGRES_BAD_RESPONSE) && !failure)
+    if ((status == PGRES_FATAL_ERROR || status == PGRES_BAD_RESPONSE) && !failure) {
       failure = error_of(next.get());
+      is_read_only = state_of(next.get()) == kReadOnly;
+    }
     last = std::move(next);
     // The server waits for the rows of COPY: there is no further result.
     if (status == PGRES_COPY_IN) break;
   }
   if (pq().status(handle_.get()) != CONNECTION_OK)
     return close_after_error(failure ? failure->message : pq().error_message(handle_.get()));
+  // The next connection looks for the primary again.
+  if (is_read_only) handle_.reset();
   if (failure) return *std::move(failure);
   return PgResult(std::move(last));
 }

@@ -19,6 +19,7 @@ bool contains(const std::vector<std::string>& holders, const std::string& holder
 OwnerWatch::Finding OwnerWatch::add(const OwnerRow& row, SteadyTime asked) {
   const bool is_same = seen_ && *seen_ == row && asked - read_at_ <= kLongestGap;
   same_ = is_same ? same_ + 1 : 1;
+  older_ = row.beat < local_.beat ? older_ + 1 : 0;
   // The beat may have caught up after a failover, so it says nothing about another holder's rows.
   const bool continues = seen_ && seen_->holder == row.holder && seen_->beat <= row.beat;
   const bool missed_deletions = copied_beat_ > 0 && row.beat - copied_beat_ >= kKeptBeats;
@@ -37,17 +38,30 @@ OwnerWatch::Finding OwnerWatch::judge(const OwnerRow& row) const {
   if (row.beat == 0)
     return local_.is_older_than_fleet || !local_.holders.empty() || has_failed ? Finding::kIsNewest
                                                                                : Finding::kWorks;
-  if (row.holder == holder_) return Finding::kIsOwner;
   if (contains(local_.holders, row.holder)) return Finding::kIsNewest;
-  return row.released || has_failed ? Finding::kFailed : Finding::kWorks;
+  if (row.holder == holder_) return Finding::kIsOwner;
+  // A standby leaves the owner, whose state is at least as new, the time to notice it too.
+  if (older_ > 0) {
+    const bool has_waited = !local_.holders.empty() || older_ >= LeaseTimes::kReadsUntilFailed;
+    return has_waited ? Finding::kIsNewest : Finding::kIsBehind;
+  }
+  const bool is_free = row.released || has_failed;
+  if (row.is_incomplete && local_.beat > 0)
+    return is_free ? Finding::kIsNewest : Finding::kIsBehind;
+  return is_free ? Finding::kFailed : Finding::kWorks;
 }
 
-void OwnerWatch::set_copied() {
+void OwnerWatch::set_copied(std::int64_t changed) {
   copied_beat_ = seen_ ? seen_->beat : 0;
-  local_ = {};
+  local_ = {.beat = changed};
 }
 
-void HeldLease::on_accepted(const OwnerRow& row, SteadyTime asked) {
+void OwnerWatch::claim() {
+  if (!contains(local_.holders, holder_)) local_.holders.push_back(holder_);
+}
+
+void HeldLease::on_accepted(const OwnerRow& row, SteadyTime asked, bool is_change) {
+  if (is_change) changed_ = row.beat;
   row_ = row;
   confirmed_ = asked;
   failing_since_.reset();
@@ -55,8 +69,10 @@ void HeldLease::on_accepted(const OwnerRow& row, SteadyTime asked) {
 
 HeldLease::Refusal HeldLease::on_refused(const OwnerRow& found) {
   failing_since_.reset();
+  if (found.beat < changed_) return Refusal::kWritesLost;
   if (found.holder == row_.holder && found.beat >= row_.beat) {
     row_ = found;
+    changed_ = found.beat;
     return Refusal::kReplyLost;
   }
   // A missing row: the database was replaced by an empty one.

@@ -2,6 +2,7 @@
 // clusters and sends notifications. Pure.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -14,10 +15,15 @@ namespace etcdmon::store {
 
 /// The lease, as it is stored in PostgreSQL. Each write of the owner increases `beat`, so a standby
 /// recognises a failed owner without comparing clocks.
+///
+/// Beats also order states: each monitor remembers the beat of the last change in its state.db. A
+/// row with a lower beat shows that PostgreSQL has lost changes, by a failover or a restore.
 struct OwnerRow {
   std::string holder{};   ///< a process: "host-1c9f27b2"; empty: there was no owner yet
   std::int64_t beat = 0;  ///< 0: there was no owner yet
   bool released = false;  ///< the holder has stopped, and any monitor may take the lease
+  /// PostgreSQL had lost changes, and the holder has not yet stored all of its state again.
+  bool is_incomplete = false;
 
   bool operator==(const OwnerRow&) const = default;
 };
@@ -44,6 +50,7 @@ class OwnerWatch {
  public:
   enum class Finding : std::uint8_t {
     kWorks,     ///< another monitor is the owner
+    kIsBehind,  ///< PostgreSQL lacks changes of the local state.db, which must not be replaced
     kFailed,    ///< the lease may be taken, with the copy of the owner's state
     kIsNewest,  ///< the lease may be taken, and the local state.db is newer than all copies
     kIsOwner,   ///< this process has the lease already: the reply to its take-over was lost
@@ -55,6 +62,7 @@ class OwnerWatch {
     std::vector<std::string> holders{};
     /// It is from before the fleet, so the first lease belongs to this monitor.
     bool is_older_than_fleet = false;
+    std::int64_t beat = 0;  ///< of its last change; 0: unknown
   };
 
   /// `holder`: that of this process.
@@ -69,8 +77,12 @@ class OwnerWatch {
   SteadyTime changed_at() const { return changed_at_; }
   /// Changes when all rows of the owner must be copied again, because some may have been missed.
   int generation() const { return generation_; }
-  /// The local state.db is now a copy that has everything up to the last row.
-  void set_copied();
+  /// The local state.db is now a copy that has everything up to the last row. `changed`: the beat
+  /// of its last change.
+  void set_copied(std::int64_t changed);
+  /// Before this process takes the lease with the local state.db: the reply may be lost.
+  void claim();
+  const LocalState& local() const { return local_; }
   /// Nothing has changed since then.
   bool is_copied() const { return seen_ && copied_beat_ == seen_->beat; }
 
@@ -82,7 +94,8 @@ class OwnerWatch {
   std::optional<OwnerRow> seen_{};
   SteadyTime read_at_{};
   SteadyTime changed_at_{};
-  int same_ = 0;  ///< reads in a row with the same row
+  int same_ = 0;   ///< reads in a row with the same row
+  int older_ = 0;  ///< reads in a row with a row that is older than the local state.db
   int generation_ = 0;
   std::int64_t copied_beat_ = 0;  ///< 0: the copy is not complete yet
 };
@@ -92,21 +105,29 @@ class HeldLease {
  public:
   enum class Refusal : std::uint8_t {
     kReplyLost,   ///< an earlier write was accepted: continue with its beat
-    kWritesLost,  ///< by a failover of PostgreSQL: take the lease again, and store everything
+    kWritesLost,  ///< by a failover or a restore: take the lease again, and store everything
     kReplaced,    ///< another monitor is the owner
   };
 
   /// `holders`: as in OwnerWatch, with that of `row`. `confirmed`: when the take-over was sent.
-  HeldLease(OwnerRow row, std::vector<std::string> holders, SteadyTime confirmed)
-      : row_(std::move(row)), holders_(std::move(holders)), confirmed_(confirmed) {}
+  /// `changed`: the beat of the last change in state.db.
+  HeldLease(OwnerRow row, std::vector<std::string> holders, SteadyTime confirmed,
+            std::int64_t changed = 0)
+      : row_(std::move(row)),
+        holders_(std::move(holders)),
+        confirmed_(confirmed),
+        changed_(std::max(changed, row_.beat)) {}
 
   /// As PostgreSQL should have it.
   const OwnerRow& row() const { return row_; }
   const std::vector<std::string>& holders() const { return holders_; }
+  /// The beat of the last change or take-over that PostgreSQL has accepted.
+  std::int64_t changed() const { return changed_; }
   /// Before the lease is taken again under a new name.
   void add_holder(std::string holder) { holders_.push_back(std::move(holder)); }
 
-  void on_accepted(const OwnerRow& row, SteadyTime asked);
+  /// `is_change`: false if the write has only renewed the lease.
+  void on_accepted(const OwnerRow& row, SteadyTime asked, bool is_change);
   /// PostgreSQL has refused a write: `found` is the row that it has.
   Refusal on_refused(const OwnerRow& found);
   /// `asked`: when the write was sent that has failed.
@@ -121,6 +142,7 @@ class HeldLease {
   OwnerRow row_;
   std::vector<std::string> holders_;
   SteadyTime confirmed_;
+  std::int64_t changed_;
   std::optional<SteadyTime> failing_since_{};
   SteadyTime last_failed_{};
 };

@@ -1,11 +1,10 @@
-// The lease with three monitors and a database whose failover loses its last writes: monitors are
-// killed, suspended and cut off, and messages are lost or late.
+// The lease with three monitors and a database that loses writes, by a failover or a restore:
+// monitors are killed, suspended and cut off, and messages are lost or late.
 #include "store/fleet/lease.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -19,7 +18,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace etcdmon::store {
+#include "store/testing/lossy_database.hpp"
+
+namespace etcdmon::store::simulation {
 namespace {
 
 using Finding = OwnerWatch::Finding;
@@ -38,104 +39,6 @@ constexpr double kLate = 8;  // a page, at most, besides the time without watchi
 SteadyTime steady(double seconds) {
   return SteadyTime(std::chrono::milliseconds(std::llround((1'000 + seconds) * 1'000)));
 }
-
-struct Value {
-  double since = 0;
-  bool sent = false;
-  bool operator==(const Value&) const = default;
-};
-enum class Table : std::uint8_t { kOutbox, kAlert, kSilence };
-using Key = std::pair<Table, int>;
-using State = std::map<Key, Value>;
-
-struct Row {
-  std::int64_t beat = 0;
-  std::optional<Value> value{};  // nullopt: deleted
-};
-
-struct Request {
-  enum class Kind : std::uint8_t { kRead, kCopy, kTake, kWrite };
-  Kind kind = Kind::kRead;
-  double asked = 0;
-  double runs_at = 0;  // infinity: it is lost
-  bool reply_is_lost = false;
-  double arrives_at = 0;  // 0: not executed yet
-  OwnerRow row{};         // that the sender knows; then the one in the database
-  std::string holder{};
-  std::int64_t after = 0;  // kCopy: the last beat of the copy
-  std::map<Key, std::optional<Value>> rows{};
-  bool has_all = false;      // kWrite: rows of earlier owners are deleted
-  bool keeps_state = false;  // kTake: the local state is newer than all copies
-  bool is_step = false;      // a repair waits for it
-  bool accepted = false;
-};
-
-class LossyDatabase {
- public:
-  explicit LossyDatabase(std::vector<std::string>& faults) : faults_(faults) {}
-
-  double down_until = 0;
-
-  void run(double now, Request& request) {
-    if (request.kind == Request::Kind::kTake && row_ == request.row) {
-      request.accepted = true;
-      commit(now, request.holder, request);
-    }
-    if (request.kind == Request::Kind::kWrite && row_ == request.row) {
-      if (request.asked < newest_[row_.holder]) faults_.push_back("accepted an older write");
-      newest_[row_.holder] = request.asked;
-      request.accepted = true;
-      commit(now, row_.holder, request);
-    }
-    if (request.kind == Request::Kind::kCopy)
-      for (const auto& [key, row] : rows_)
-        if (row.beat > request.after) request.rows[key] = row.value;
-    request.row = row_;
-  }
-
-  // The promoted replica has not received the newest writes.
-  void fail_over(double now, double lag, double outage) {
-    for (; !log_.empty() && log_.back().at > now - lag; log_.pop_back()) {
-      row_ = log_.back().row;
-      for (const auto& [key, row] : log_.back().rows) {
-        if (row)
-          rows_[key] = *row;
-        else
-          rows_.erase(key);
-      }
-    }
-    down_until = now + outage;
-  }
-
- private:
-  struct Before {
-    double at;
-    OwnerRow row;
-    std::map<Key, std::optional<Row>> rows;
-  };
-
-  void commit(double now, const std::string& holder, const Request& request) {
-    Before before{now, row_, {}};
-    row_ = {.holder = holder, .beat = row_.beat + 1};
-    const auto put = [&](const Key& key, std::optional<Value> value) {
-      const auto old = rows_.find(key);
-      before.rows.emplace(key, old == rows_.end() ? std::nullopt : std::optional(old->second));
-      rows_[key] = {row_.beat, value};
-    };
-    for (const auto& [key, value] : request.rows) put(key, value);
-    if (request.has_all)
-      for (const auto& [key, row] : std::map(rows_))
-        if (row.value && !request.rows.contains(key)) put(key, {});
-    log_.push_back(std::move(before));
-    while (log_.front().at < now - 5) log_.pop_front();
-  }
-
-  std::vector<std::string>& faults_;
-  OwnerRow row_;
-  std::map<Key, Row> rows_;
-  std::deque<Before> log_;
-  std::map<std::string, double> newest_;
-};
 
 struct World;
 
@@ -159,7 +62,8 @@ class Monitor {
   // A new process: only the disk is left.
   void start(double now) {
     process_ = {.holder = new_name(), .started = now, .next = now};
-    process_.watch.emplace(process_.holder, OwnerWatch::LocalState{.holders = holders_});
+    process_.watch.emplace(process_.holder,
+                           OwnerWatch::LocalState{.holders = holders_, .beat = changed_});
   }
   void tick(double now);
 
@@ -206,6 +110,7 @@ class Monitor {
   int runs_ = 0;
   State disk_;
   std::vector<std::string> holders_;  ///< on disk, too
+  std::int64_t changed_ = 0;          ///< on disk, too
   Process process_;
 };
 
@@ -299,7 +204,7 @@ void Monitor::on_answer(double now, const Request& answer) {
 void Monitor::on_read(double now, const Request& answer) {
   const auto finding = process_.watch->add(answer.row, steady(answer.asked));
   if (finding == Finding::kIsNewest) return take(now, answer.row, true);
-  if (answer.row.beat == 0) return;
+  if (answer.row.beat == 0 || finding == Finding::kIsBehind) return;
   process_.takes = finding == Finding::kFailed || finding == Finding::kIsOwner;
   if (process_.watch->is_copied()) {
     if (process_.takes) take_with_copy(now, answer.row, answer.asked);
@@ -311,6 +216,8 @@ void Monitor::on_read(double now, const Request& answer) {
 }
 
 void Monitor::on_copy(double now, const Request& answer) {
+  // The connection over which the lease was read does not survive a failover.
+  if (answer.row.beat < process_.watch->seen()->beat) return;
   if (process_.generation != process_.watch->generation()) disk_.clear();
   process_.generation = process_.watch->generation();
   for (const auto& [key, value] : answer.rows) {
@@ -322,7 +229,8 @@ void Monitor::on_copy(double now, const Request& answer) {
   // The rows may be newer than the lease that was read before them, but not older.
   process_.copied = std::max(process_.copied, process_.watch->seen()->beat);
   if (answer.after == 0) process_.copied = process_.watch->seen()->beat;
-  process_.watch->set_copied();
+  changed_ = answer.changed;
+  process_.watch->set_copied(changed_);
   holders_.clear();
   if (process_.takes) take_with_copy(now, *process_.watch->seen(), answer.asked);
 }
@@ -334,15 +242,20 @@ void Monitor::take_with_copy(double now, const OwnerRow& row, double asked) {
 }
 
 void Monitor::take(double now, const OwnerRow& row, bool with_own_state) {
-  if (with_own_state) holders_.push_back(process_.holder);
+  if (with_own_state) {
+    process_.watch->claim();
+    holders_ = process_.watch->local().holders;
+  }
   ask(now, {.kind = Request::Kind::kTake,
             .row = row,
             .holder = process_.holder,
-            .keeps_state = with_own_state});
+            .keeps_state = with_own_state,
+            .changed = with_own_state ? changed_ : 0});
 }
 
 void Monitor::own(double now, const OwnerRow& row, double asked) {
-  process_.lease.emplace(row, holders_, steady(asked));
+  process_.lease.emplace(row, holders_, steady(asked), row.beat == 0 ? changed_ : 0);
+  changed_ = process_.lease->changed();
   process_.copies_all = true;
   process_.watches_from = now + kStart;
   process_.repairs_from = now + LeaseTimes::kRepairPause.count();
@@ -352,7 +265,8 @@ void Monitor::own(double now, const OwnerRow& row, double asked) {
 
 void Monitor::on_written(double now, const Request& answer) {
   if (answer.accepted) {
-    process_.lease->on_accepted(answer.row, steady(answer.asked));
+    process_.lease->on_accepted(answer.row, steady(answer.asked), !answer.rows.empty());
+    changed_ = process_.lease->changed();
     if (answer.has_all) process_.copies_all = false;
     if (answer.is_step && process_.lease->is_confirmed(steady(now), LeaseTimes::kRepairAge))
       world_.begin_step(now, name_);
@@ -375,7 +289,8 @@ void Monitor::on_written(double now, const Request& answer) {
   ask(now, {.kind = Request::Kind::kTake,
             .row = answer.row,
             .holder = process_.holder,
-            .keeps_state = true});
+            .keeps_state = true,
+            .changed = process_.lease->changed()});
 }
 
 void Monitor::work(double now) {
@@ -450,7 +365,7 @@ double World::harm(double now) {
   for (const auto& monitor : monitors)
     if (monitor->is_owner() && monitor->runs(now) && chance(0.7)) hit = monitor.get();
   const double duration = one_of({3.0, 12.0, 30.0, 45.0});
-  switch (one_of({0, 0, 1, 2, 3, 3, 4})) {
+  switch (one_of({0, 0, 1, 2, 3, 3, 4, 5})) {
     case 0:
       hit->dead_until = now + duration;
       hit->stopped_at = now;
@@ -464,6 +379,10 @@ double World::harm(double now) {
       break;
     case 3:
       database.fail_over(now, between(0, kLostWrites), one_of({1.0, 5.0, 20.0}));
+      break;
+    case 4:
+      // A dump that is older than the last take-overs.
+      database.fail_over(now, between(60, 600), 20);
       break;
     default:
       database.down_until = now + one_of({30.0, 200.0});
@@ -580,4 +499,4 @@ TEST_P(Lease, HoldsInBadDays) {
 INSTANTIATE_TEST_SUITE_P(Seeds, Lease, testing::Range(0U, 10U));
 
 }  // namespace
-}  // namespace etcdmon::store
+}  // namespace etcdmon::store::simulation

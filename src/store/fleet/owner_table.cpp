@@ -24,6 +24,7 @@ constexpr std::int64_t kShard = 1;
 constexpr std::int64_t kRowsPerRead = 1'000;
 constexpr std::chrono::milliseconds kRenewalCheck{500};
 
+// OwnerRow::is_incomplete is a field of `about`, which earlier releases ignore.
 // `body` is NULL for a deleted row. Keys are compared by byte, so that those of logs are in order.
 constexpr const char* kTables =
     R"(CREATE TABLE IF NOT EXISTS fleet_owner(
@@ -55,10 +56,12 @@ Result<void> create_tables(Postgres& database) {
 
 Result<Owner> read_owner(Postgres& database) {
   ETCDMON_TRY(const auto rows,
-              database.query("SELECT holder, beat, released, about FROM fleet_owner WHERE shard=$1",
+              database.query("SELECT holder, beat, released, about, about::jsonb ? 'incomplete' "
+                             "FROM fleet_owner WHERE shard=$1",
                              PgValues::of(kShard)));
   if (rows.rows() == 0) return Owner();
-  return Owner{{rows.text(0, 0), rows.number(0, 1), rows.number(0, 2) != 0}, rows.text(0, 3)};
+  return Owner{{rows.text(0, 0), rows.number(0, 1), rows.number(0, 2) != 0, rows.number(0, 4) != 0},
+               rows.text(0, 3)};
 }
 
 Result<std::vector<FleetMember>> read_members(Postgres& database) {
@@ -83,11 +86,12 @@ Result<std::vector<FleetMember>> read_members(Postgres& database) {
   return newest_processes(std::move(members));
 }
 
-// `changed`: the new beat, if the lease was changed.
-Result<LeaseReply> reply(Postgres& database, const detail::PgResult& changed, std::string holder,
-                         bool released) {
-  if (changed.rows() > 0)
-    return LeaseReply{true, {std::move(holder), changed.number(0, 0), released}};
+// `changed`: the new beat, if the lease was changed to `row`.
+Result<LeaseReply> reply(Postgres& database, const detail::PgResult& changed, OwnerRow row) {
+  if (changed.rows() > 0) {
+    row.beat = changed.number(0, 0);
+    return LeaseReply{true, std::move(row)};
+  }
   ETCDMON_TRY(auto owner, read_owner(database));
   return LeaseReply{false, std::move(owner.row)};
 }
@@ -180,7 +184,9 @@ Result<LeaseReply> OwnerTable::Connection::write(OwnerRow known, const OwnerWrit
   ETCDMON_TRY(
       const auto beat,
       database.query(
-          "WITH own AS (UPDATE fleet_owner SET beat=beat+1, released=($4<>0) WHERE shard=$1 AND "
+          "WITH own AS (UPDATE fleet_owner SET beat=beat+1, released=($4<>0), about=CASE WHEN $5>0 "
+          "THEN "
+          "(about::jsonb - 'incomplete')::text ELSE about END WHERE shard=$1 AND "
           "holder=$2 AND beat=$3 AND NOT released RETURNING beat), "
           "put AS (INSERT INTO fleet_state SELECT $1, r.tab, r.key, own.beat, nullif(r.body, "
           "''::bytea) FROM own, unnest($6, $7, $8) AS r(tab, key, body) ON CONFLICT(shard, tab, "
@@ -191,28 +197,34 @@ Result<LeaseReply> OwnerTable::Connection::write(OwnerRow known, const OwnerWrit
           "r(tab, key) WHERE r.tab=s.tab AND r.key=s.key)) "
           "SELECT beat FROM own",
           values));
-  auto done = reply(database, beat, known.holder, write.release);
+  auto done = reply(database, beat,
+                    {.holder = known.holder,
+                     .released = write.release,
+                     .is_incomplete = known.is_incomplete && write.remove_before == 0});
   held = done && done->accepted && !write.release ? done->row : OwnerRow();
   return done;
 }
 
-Task<Result<LeaseReply>> OwnerTable::take(OwnerRow seen, std::string holder, std::string about) {
-  return state_->run([seen = std::move(seen), holder = std::move(holder),
-                      about = std::move(about)](Connection& connection) -> Result<LeaseReply> {
+Task<Result<LeaseReply>> OwnerTable::take(OwnerRow seen, std::string holder, std::string about,
+                                          std::int64_t changed) {
+  return state_->run([seen = std::move(seen), holder = std::move(holder), about = std::move(about),
+                      changed](Connection& connection) -> Result<LeaseReply> {
     auto& database = connection.database;
+    const bool is_incomplete = changed > seen.beat || (changed > 0 && seen.is_incomplete);
+    const std::string_view mark = is_incomplete ? R"({"incomplete": true})" : "{}";
+    auto values = PgValues::of(kShard, std::string_view(holder), std::string_view(about), mark,
+                               std::max(seen.beat, changed) + 1);
+    if (seen.beat > 0) values.add(std::string_view(seen.holder)).add(seen.beat);
     ETCDMON_TRY(
         const auto beat,
-        seen.beat == 0
-            ? database.query(
-                  "INSERT INTO fleet_owner VALUES($1, $2, 1, false, $3) ON CONFLICT DO "
-                  "NOTHING RETURNING beat",
-                  PgValues::of(kShard, std::string_view(holder), std::string_view(about)))
-            : database.query(
-                  "UPDATE fleet_owner SET holder=$2, beat=beat+1, released=false, about=$3 WHERE "
-                  "shard=$1 AND holder=$4 AND beat=$5 RETURNING beat",
-                  PgValues::of(kShard, std::string_view(holder), std::string_view(about),
-                               std::string_view(seen.holder), seen.beat)));
-    auto done = reply(database, beat, holder, false);
+        database.query(seen.beat == 0
+                           ? "INSERT INTO fleet_owner VALUES($1, $2, $5, false, ($3::jsonb || "
+                             "$4::jsonb)::text) ON CONFLICT DO NOTHING RETURNING beat"
+                           : "UPDATE fleet_owner SET holder=$2, beat=$5, released=false, "
+                             "about=($3::jsonb || $4::jsonb)::text WHERE shard=$1 AND holder=$6 "
+                             "AND beat=$7 RETURNING beat",
+                       values));
+    auto done = reply(database, beat, {.holder = holder, .is_incomplete = is_incomplete});
     connection.held = done && done->accepted ? done->row : OwnerRow();
     connection.asked = std::chrono::steady_clock::now();
     return done;

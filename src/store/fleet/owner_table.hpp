@@ -31,7 +31,8 @@ struct LeaseReply {
 struct OwnerWrite {
   std::vector<StateRow> rows{};
   bool release = false;  ///< any monitor may take the lease then
-  /// Also deletes rows that were last stored before this beat, except logs. 0: none.
+  /// Also deletes rows that were last stored before this beat, except logs, and ends
+  /// OwnerRow::is_incomplete. 0: neither.
   std::int64_t remove_before = 0;
 };
 
@@ -65,8 +66,11 @@ class OwnerTable {
   Task<Result<Owner>> read();
   /// The only write of an owner: renews the lease, proves it, and stores rows.
   Task<Result<LeaseReply>> write(OwnerRow known, OwnerWrite write);
-  /// Succeeds only if the row is still the one that was seen.
-  Task<Result<LeaseReply>> take(OwnerRow seen, std::string holder, std::string about);
+  /// Succeeds only if the row is still the one that was seen. `changed`: the beat of the last
+  /// change in a state.db that will replace the stored rows; 0: the holder continues with those.
+  /// The new beat is above both.
+  Task<Result<LeaseReply>> take(OwnerRow seen, std::string holder, std::string about,
+                                std::int64_t changed = 0);
 
   /// The next rows of the copy.
   Task<Result<CopiedRows>> rows_after(CopyPosition position);

@@ -1,12 +1,12 @@
 #include "store/fleet/ownership.hpp"
 
+#include <algorithm>
 #include <random>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "async/timeout.hpp"
-#include "store/fleet/state_copy.hpp"
 #include "store/state_store.hpp"
 
 namespace etcdmon::store {
@@ -30,7 +30,8 @@ Ownership::Ownership(Executor executor, TakenLease taken, Options options, const
     : taken_(std::move(taken)),
       options_(std::move(options)),
       logger_(logger),
-      started_(steady_clock::now()),
+      repairs_from_(taken_.owner_seen ? steady_clock::now() + LeaseTimes::kRepairPause
+                                      : SteadyTime()),
       scope_(executor, logger) {
   options_.facts.owner_since = SystemClock{}.now().wall;
   taken_.table->renew_while_busy();
@@ -66,6 +67,7 @@ Task<> Ownership::report() {
       members_ = *std::move(members);
     else
       members_.clear();
+    co_await update_origin();
     co_await async::sleep_for(FleetMember::kReportEvery);
   }
 }
@@ -78,12 +80,13 @@ Task<bool> Ownership::write(bool release) {
   if (collected && collected->has_value()) changed = std::move(**collected);
   OwnerWrite change{.rows = std::move(changed.rows), .release = release};
   if (changed.lacks_only_logs) change.remove_before = remove_before_;
+  const bool is_change = !change.rows.empty();
   const auto reply = co_await taken_.table->write(row(), std::move(change));
   note_answer(reply ? std::string() : reply.error().message, asked);
   has_more_ = reply && changed.number > 0 && !changed.is_complete;
   const bool accepted = reply && reply->accepted;
   if (accepted) {
-    taken_.lease.on_accepted(reply->row, asked);
+    taken_.lease.on_accepted(reply->row, asked, is_change);
     if (changed.number > 0) stored_number_ = changed.number;
     if (changed.lacks_only_logs) {
       stored_until_ = asked;
@@ -122,15 +125,30 @@ Task<> Ownership::take_again(OwnerRow found) {
   logger_.warn("PostgreSQL has lost the newest writes of this monitor: they are stored again");
   // The event log accepts names that continue the first one.
   const auto holder = row().holder + ".1";
+  const auto& own = taken_.lease.holders();
+  if (std::ranges::find(own, found.holder) == own.end())
+    repairs_from_ = steady_clock::now() + LeaseTimes::kRepairPause;
   taken_.lease.add_holder(holder);
-  const auto saved = save_origin(options_.state_path, {.holders = taken_.lease.holders()});
-  if (!saved)
-    logger_.warn("the next start may lose new silences", {{"why", saved.error().message}});
+  remove_before_ = 0;
+  co_await update_origin();
   const auto asked = steady_clock::now();
-  const auto taken = co_await taken_.table->take(std::move(found), holder, to_json(options_.facts));
+  const auto taken = co_await taken_.table->take(std::move(found), holder, to_json(options_.facts),
+                                                 taken_.lease.changed());
   if (!taken || !taken->accepted) co_return;
-  taken_.lease.on_accepted(taken->row, asked);
+  taken_.lease.on_accepted(taken->row, asked, true);
   taken_.copies_all = true;
+}
+
+Task<bool> Ownership::update_origin() {
+  const StateOrigin origin{.holders = taken_.lease.holders(), .beat = taken_.lease.changed()};
+  if (origin == origin_.saved) co_return true;
+  auto save = [path = options_.state_path, origin] { return save_origin(path, origin); };
+  const auto saved = co_await origin_.writer.run(std::move(save));
+  // Once for each name: a full disk would otherwise fill the log.
+  if (!saved && origin.holders != origin_.saved.holders)
+    logger_.warn("the next start may lose new silences", {{"why", saved.error().message}});
+  origin_.saved = origin;
+  co_return saved.has_value();
 }
 
 Task<> Ownership::copy_all() {
@@ -154,6 +172,9 @@ Task<> Ownership::release(Deadline deadline) {
     if (!accepted) co_await async::sleep_for(kRetryAfter);
   }
   if (failure_.empty()) static_cast<void>(co_await taken_.table->leave(row().holder));
+  auto saving = update_origin();
+  static_cast<void>(co_await async::with_deadline(std::move(saving), deadline));
+  co_await origin_.writer.close(deadline);
   co_await taken_.table->close(deadline);
 }
 
@@ -185,7 +206,7 @@ Task<Result<void>> Ownership::stored(Deadline deadline) {
 
 std::string Ownership::repair_obstacle() const {
   const auto now = steady_clock::now();
-  if (taken_.owner_seen && now - started_ < LeaseTimes::kRepairPause)
+  if (now < repairs_from_)
     return "this monitor has just taken over, and steps of the last one may still run";
   if (!taken_.lease.is_confirmed(now, LeaseTimes::kRepairAge))
     return "PostgreSQL has not confirmed that this monitor is the owner";

@@ -8,15 +8,15 @@
 #include <optional>
 #include <string>
 
+#include "async/blocking_pool.hpp"
 #include "async/event.hpp"
 #include "async/task_scope.hpp"
 #include "base/log.hpp"
 #include "store/fleet/monitor_facts.hpp"
 #include "store/fleet/owner_table.hpp"
+#include "store/fleet/state_copy.hpp"
 
 namespace etcdmon::store {
-
-class StateStore;
 
 /// A new name for a process that wants the lease: "host-1c9f27b2".
 std::string new_holder(const std::string& host);
@@ -75,18 +75,25 @@ class Ownership {
   Task<> on_refused(OwnerRow found);
   Task<> take_again(OwnerRow found);
   Task<> copy_all();
+  /// Saves the names of this monitor and the beat of its last change, if they have changed.
+  /// False: that failed, which it logs.
+  Task<bool> update_origin();
 
   TakenLease taken_;
   Options options_;
   Logger logger_;
   StateStore* store_ = nullptr;
-  SteadyTime started_;
+  SteadyTime repairs_from_;         ///< until then, steps of another owner may still run
   std::int64_t stored_number_ = 0;  ///< of the last collection that PostgreSQL has
   std::int64_t remove_before_ = 0;  ///< OwnerWrite::remove_before, once all rows are stored
   SteadyTime stored_until_{};       ///< PostgreSQL has all changes up to then
   bool has_more_ = false;           ///< the next write must follow at once
   std::string failure_;             ///< of the last write; empty: it was answered
   std::vector<FleetMember> members_;
+  struct OriginFile {
+    StateOrigin saved{};
+    async::BlockingPool writer{{.name = "fleet origin", .threads = 1}};
+  } origin_;
   async::Event changed_;
   async::Event attempted_;
   async::TaskScope scope_;

@@ -39,6 +39,19 @@ void remove_with_logs(const std::string& path) {
   for (const auto* suffix : {"", "-wal", "-shm"}) std::filesystem::remove(path + suffix, none);
 }
 
+// Each change by a user has an entry in the audit log. A file that cannot be read may have any.
+bool has_all_changes_of(Database& copy, const std::string& path) {
+  std::error_code unknown;
+  if (!std::filesystem::exists(path, unknown)) return !unknown;
+  auto old = Database::open(path);
+  if (!old) return false;
+  auto newest = old->query("SELECT seq, at FROM audit ORDER BY seq DESC LIMIT 1");
+  const auto has_entry = newest.step();
+  if (!has_entry || !*has_entry) return has_entry.has_value();
+  auto same = copy.query("SELECT 1 FROM audit WHERE seq = ?1 AND at = ?2");
+  return same.bind_all(newest.number(0), newest.number(1)).step().value_or(false);
+}
+
 }  // namespace
 
 Result<StateOrigin> read_origin(const std::string& state_path) {
@@ -53,13 +66,16 @@ Result<StateOrigin> read_origin(const std::string& state_path) {
   for (const auto& holder : saved.value("holders", json::array()))
     if (holder.is_string()) origin.holders.push_back(holder);
   origin.copied_from = saved.value("copied_from", "");
+  origin.beat = saved.value("beat", std::int64_t{0});
   return origin;
 }
 
 Result<void> save_origin(const std::string& state_path, const StateOrigin& origin) {
   const auto path = origin_path(state_path);
   const auto next = path + ".new";
-  const auto text = json{{"holders", origin.holders}, {"copied_from", origin.copied_from}}.dump();
+  const auto text =
+      json{{"holders", origin.holders}, {"copied_from", origin.copied_from}, {"beat", origin.beat}}
+          .dump();
   const int file = detail::open_private(next, O_TRUNC);
   if (file < 0) return cannot_write(next, errno);
   const bool written =
@@ -130,18 +146,21 @@ Result<void> StateCopy::put(std::span<const StateRow> rows) {
   return state_->writer->put(rows);
 }
 
-Result<std::string> StateCopy::complete(const std::string& copied_from) {
+Result<std::string> StateCopy::complete(const StateOrigin& origin) {
   const auto& path = state_->path;
   ETCDMON_TRY(const auto before, read_origin(path));
+  const bool is_kept = !before.is_in_fleet() || !has_all_changes_of(state_->database, path);
   // First: a crash in between leaves an old state.db, which must not count as the newest one.
-  if (auto saved = save_origin(path, {.copied_from = copied_from}); !saved)
+  if (auto saved = save_origin(path, {.copied_from = origin.copied_from}); !saved)
     return std::move(saved).error();
   // Closing the database merges its log into the file.
   state_->writer.reset();
   state_->database = Database();
-  ETCDMON_TRY(auto aside,
-              detail::replace_file(path, state_->next(), "before-fleet", SystemClock{}.now().wall));
-  if (before.is_in_fleet() && !aside.empty()) {
+  ETCDMON_TRY(auto aside, detail::replace_file(path, state_->next(),
+                                               before.is_in_fleet() ? "replaced" : "before-fleet",
+                                               SystemClock{}.now().wall));
+  if (auto saved = save_origin(path, origin); !saved) return std::move(saved).error();
+  if (!is_kept && !aside.empty()) {
     remove_with_logs(aside);
     aside.clear();
   }

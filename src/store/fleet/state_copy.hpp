@@ -18,8 +18,10 @@ struct StateOrigin {
   /// The holders of the lease under which it was the newest one. Empty: a copy, or no fleet.
   std::vector<std::string> holders{};
   std::string copied_from{};  ///< the host of the owner; empty: it is no copy
+  std::int64_t beat = 0;      ///< of its last change, some seconds ago at most; 0: unknown
 
   bool is_in_fleet() const { return !holders.empty() || !copied_from.empty(); }
+  bool operator==(const StateOrigin&) const = default;
 };
 /// Errors: kDataLoss.
 Result<StateOrigin> read_origin(const std::string& state_path);
@@ -43,9 +45,9 @@ class StateCopy {
   /// `format`.
   Result<void> begin(std::int64_t format);
   Result<void> put(std::span<const StateRow> rows);
-  /// The copy has all rows: it replaces state.db. A state.db from before the fleet is kept under
-  /// the returned name; empty: there was none.
-  Result<std::string> complete(const std::string& copied_from);
+  /// The copy has all rows: it replaces state.db. A state.db from before the fleet, or with a
+  /// change by a user that the copy lacks, is kept under the returned name; empty: it is not kept.
+  Result<std::string> complete(const StateOrigin& origin);
   /// After complete(): users and API tokens.
   Result<std::vector<Record>> accounts();
 
