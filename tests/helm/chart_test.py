@@ -198,6 +198,46 @@ class Chart(unittest.TestCase):
             state = next(volume for volume in pod_of(objects)["volumes"] if volume["name"] == "state")
             self.assertEqual(state["persistentVolumeClaim"], {"claimName": one(objects, "PersistentVolumeClaim")["metadata"]["name"]}, name)
 
+    def test_backups_outlive_the_pod_and_the_release(self):
+        claim = one(self.cases["everything"], "PersistentVolumeClaim")
+        self.assertEqual(claim["metadata"]["annotations"], {"helm.sh/resource-policy": "keep"})
+        below_state = "config.backup.directory=/var/lib/etcd-monitor/backups"
+        pair = "replicas=2,config.fleet.enabled=true"
+        mounted = "extraVolumeMounts[0].name=b,extraVolumeMounts[0].mountPath=/var/lib/etcd-monitor/backups/,extraVolumes[0].name=b"
+        for values, is_accepted in {
+            below_state: True,
+            f"{below_state},persistence.enabled=false": False,
+            f"{below_state},persistence.enabled=false,persistence.existingClaim=a": True,
+            f"{below_state},persistence.hostPath=/srv/monitor,mode=host": True,
+            f"{below_state},{pair}": False,
+            f"{below_state},{pair},{mounted},extraVolumes[0].persistentVolumeClaim.claimName=a": True,
+            f"{below_state},{mounted},extraVolumes[0].emptyDir.medium=Memory": False,
+            "config.backup.directory=/var/lib/etcd-monitor-backups": False,
+            f"config.backup.s3.bucket=a,{pair}": True,
+            f"extraArgs[0]=--backup-directory=/var/lib/etcd-monitor/b,{pair}": False,
+            "extraArgs[0]=--backup-directory,extraArgs[1]=/var/lib/etcd-monitor/b": True,
+            "extraEnv[0].name=ETCD_MONITOR_BACKUP_DIRECTORY,extraEnv[0].value=/tmp": False,
+        }.items():
+            result = helm("template", "etcd-monitor", str(CHART), f"--set={values}")
+            self.assertEqual(result.returncode == 0, is_accepted, values + result.stderr)
+            self.assertEqual("would be deleted with the pod" in result.stderr, not is_accepted, values)
+
+    def test_services_set_no_variables(self):
+        """ETCD_MONITOR_API_PORT=tcp://… of a Service etcd-monitor-api is not a valid port."""
+        objects = self.cases["plain"]
+        for pod in (pod_of(objects), one(objects, "Pod", "etcd-monitor-test")["spec"]):
+            self.assertIs(pod["enableServiceLinks"], False)
+
+    def test_released_values_are_accepted(self):
+        def keys_of(values, path=""):
+            return {key for name, value in values.items() for key in {path + name} | (keys_of(value, f"{path}{name}.") if isinstance(value, dict) else set())}
+
+        files = sorted(ROOT.glob("tests/data/released/*/helm-values.yaml"))
+        self.assertTrue(files)
+        for path in files:
+            self.assertEqual(keys_of(yaml.safe_load(path.read_text())) - keys_of(yaml.safe_load((CHART / "values.yaml").read_text())), set(), path)
+            self.assertEqual(render(f"--values={path}"), render(), path)
+
     def test_a_standby_is_ready_before_a_monitor_stops(self):
         objects = self.cases["fleet"]
         spec = one(objects, "Deployment")["spec"]

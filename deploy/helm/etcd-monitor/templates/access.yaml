@@ -115,6 +115,8 @@ metadata:
   name: {{ $name }}
   namespace: {{ $.Release.Namespace }}
   labels: {{- include "etcd-monitor.labels" $ | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep # it may hold the only backups
 spec:
   accessModes: [ReadWriteOnce]
   {{- with .storageClass }}

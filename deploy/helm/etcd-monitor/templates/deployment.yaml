@@ -13,6 +13,7 @@
 {{- fail "replicas: several monitors cannot share persistence.existingClaim. PostgreSQL keeps their state" }}
 {{- end }}
 {{- end }}
+{{- include "etcd-monitor.checkBackupStorage" . }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -49,6 +50,7 @@ spec:
     spec:
       serviceAccountName: {{ include "etcd-monitor.serviceAccount" . }}
       automountServiceAccountToken: false
+      enableServiceLinks: false # a Service etcd-monitor-api would set ETCD_MONITOR_API_PORT
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -116,16 +118,7 @@ spec:
         - name: config
           secret: {secretName: {{ include "etcd-monitor.fullname" . }}, defaultMode: 0440}
         - name: state
-          {{- with .Values.persistence }}
-          {{- if .hostPath }}
-          {{- if not $onHost }}{{ fail "persistence.hostPath needs mode: host, so that the pod stays on control-plane nodes" }}{{ end }}
-          hostPath: {path: {{ .hostPath }}, type: DirectoryOrCreate}
-          {{- else if and (or .enabled .existingClaim) (not $hasStandby) }}
-          persistentVolumeClaim: {claimName: {{ .existingClaim | default (include "etcd-monitor.fullname" $) }}}
-          {{- else }}
-          emptyDir: {}
-          {{- end }}
-          {{- end }}
+          {{- include "etcd-monitor.stateVolume" . | nindent 10 }}
         {{- if include "etcd-monitor.usesNodeCertificates" . }}
         - name: etcd-certificates
           hostPath: {path: {{ (include "etcd-monitor.nodeCertificates" . | fromYaml).path }}, type: Directory}
