@@ -1,4 +1,4 @@
-# A tag such as v0.3.0 publishes the packages and archives of that version.
+# A tag such as v0.4.0 publishes the packages and archives of that version.
 name: Release
 on:
   push: {tags: ["v*"]}

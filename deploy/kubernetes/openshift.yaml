@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 automountServiceAccountToken: false
 ---
 # A Secret, since the configuration may contain passwords.
@@ -20,7 +20,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 stringData:
   config.yaml: |
     etcd:
@@ -44,7 +44,9 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+  annotations:
+    helm.sh/resource-policy: keep # it may hold the only backups
 spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 2Gi}}
@@ -57,7 +59,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   type: ClusterIP
   selector:
@@ -74,7 +76,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   # Two monitors cannot share the state or the node's port.
   strategy: {type: Recreate}
@@ -92,13 +94,14 @@ spec:
     spec:
       serviceAccountName: etcd-monitor
       automountServiceAccountToken: false
+      enableServiceLinks: false # a Service etcd-monitor-api would set ETCD_MONITOR_API_PORT
       securityContext:
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
       containers:
         - name: etcd-monitor
-          image: etcd-monitor:0.3.0
+          image: etcd-monitor:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - --config=/etc/etcd-monitor/config.yaml

@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 automountServiceAccountToken: false
 ---
 # A Secret, since the configuration may contain passwords.
@@ -20,7 +20,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 stringData:
   config.yaml: |
     api:
@@ -47,7 +47,9 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
+  annotations:
+    helm.sh/resource-policy: keep # it may hold the only backups
 spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 2Gi}}
@@ -60,7 +62,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   # Two monitors cannot share the state or the node's port.
   strategy: {type: Recreate}
@@ -78,6 +80,7 @@ spec:
     spec:
       serviceAccountName: etcd-monitor
       automountServiceAccountToken: false
+      enableServiceLinks: false # a Service etcd-monitor-api would set ETCD_MONITOR_API_PORT
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       securityContext:
@@ -88,7 +91,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: etcd-monitor
-          image: etcd-monitor:0.3.0
+          image: etcd-monitor:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - --config=/etc/etcd-monitor/config.yaml

@@ -27,6 +27,9 @@ set_tests_properties(Contract PROPERTIES FIXTURES_REQUIRED node_tools LABELS e2e
 add_test(NAME ExplainLog COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/explain_log_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(ExplainLog PROPERTIES LABELS e2e TIMEOUT 120 PROCESSORS 2)
 
+add_test(NAME SplitBrain COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/split_brain_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(SplitBrain PROPERTIES LABELS e2e TIMEOUT 240 COST 60)
+
 add_test(NAME Top COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/top_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Top PROPERTIES LABELS e2e TIMEOUT 120 PROCESSORS 2)
 
@@ -49,13 +52,13 @@ endforeach()
 set_tests_properties(Guides.Summary PROPERTIES LABELS nightly TIMEOUT 600)
 
 # Every backup is restored, also on clusters whose members are all lost.
-foreach(part Restore Encryption BadDays)
+foreach(part Restore Failures Encryption BadDays)
   add_test(NAME Backups.${part} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/backup_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Backups.${part} PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2)
 endforeach()
 # They wait for their clusters, so they start early. `make nightly` runs them on all versions of etcd.
 add_test(NAME Backups.RestorePlan COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor> --newest)
-set_tests_properties(Backups.RestorePlan PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2 COST 100)
+set_tests_properties(Backups.RestorePlan PROPERTIES LABELS e2e TIMEOUT 600 PROCESSORS 2 COST 200)
 add_test(NAME Backups.RestorePlanNightly COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Backups.RestorePlanNightly PROPERTIES LABELS nightly TIMEOUT 900)
 set_tests_properties(Backups.BadDays Backups.Encryption PROPERTIES LABELS nightly TIMEOUT 900)
@@ -77,7 +80,7 @@ foreach(part TakeOver Pair Answers Logins BadDays)
   set_tests_properties(Fleet.${part} PROPERTIES LABELS e2e TIMEOUT 240 PROCESSORS 2 COST 60)
 endforeach()
 set_tests_properties(Fleet.BadDays PROPERTIES LABELS nightly TIMEOUT 900)
-foreach(part SharedRedis FormerOwner BadDaysNightly RepairsNightly)
+foreach(part SharedRedis FormerOwner OlderDatabase ReadOnlyDatabase BadDaysNightly RepairsNightly)
   add_test(NAME Fleet.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/fleet_days_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Fleet.${part} PROPERTIES LABELS e2e TIMEOUT 240 PROCESSORS 2)
 endforeach()

@@ -60,6 +60,9 @@ nlohmann::json by_metric(const std::string& lines) {
   return answers;
 }
 
+// Members of an incident's page that follow from the running cluster, or from the present time.
+const std::set<std::string> kOfTheCluster = {"charts", "alerts", "next"};
+
 class ReleasedData : public ReleaseTest {
  protected:
   // The program runs at the time of the recording, so that nothing is too old to be kept or sent.
@@ -80,6 +83,10 @@ class ReleasedData : public ReleaseTest {
         << answer.path << " lacks what " << answer.file << " has";
   }
 
+  static bool has(const std::string& file) { return std::filesystem::exists(path(file)); }
+  static RecordedAnswer incident_in(const std::string& file) {
+    return {file, "/api/v1/incidents/" + json(file)["id"].get<std::string>(), kOfTheCluster};
+  }
   static std::string first_line(const std::string& file) {
     const auto all = text(file);
     return all.substr(0, all.find('\n'));
@@ -120,11 +127,10 @@ TEST_P(ReleasedData, FilesKeepEveryRecord) {
                              time_of("state"), {"-u", first_line("state/login.txt")});
   std::vector<RecordedAnswer> answers = {
       // The texts and value of an alert are stored when its state changes, not with each
-      // evaluation;
-      // alerts-history.json has them.
+      // evaluation; alerts-history.json has them. A headline describes the running cluster.
       {"state/alerts.json",
        "/api/v1/alerts",
-       {"view_version", "timestamp", "summary", "detail", "value", "text"}},
+       {"view_version", "timestamp", "summary", "detail", "value", "text", "headline"}},
       {"state/alerts-history.json", "/api/v1/alerts/history"},
       {"state/alerts-acks.json", "/api/v1/alerts/acks"},
       {"state/alerts-deliveries.json", "/api/v1/alerts/deliveries"},
@@ -133,7 +139,9 @@ TEST_P(ReleasedData, FilesKeepEveryRecord) {
       {"state/events.json", "/api/v1/events", kNamesOfMembers},
       {"state/metrics-history.json", metrics_path(json("state/metrics-history.json"))},
   };
-  if (GetParam() != "0.1.0") answers.push_back({"state/incidents.json", "/api/v1/incidents"});
+  if (GetParam() != "0.1.0")
+    answers.push_back({"state/incidents.json", "/api/v1/incidents", {"headline"}});
+  if (has("state/incident.json")) answers.push_back(incident_in("state/incident.json"));
   for (const auto& answer : answers) expect_kept(monitor, answer);
 
   expect_every_metric(monitor, first_line("state/token.txt"));
@@ -198,6 +206,49 @@ TEST_P(ReleasedData, RedisKeepsNotificationsAndSendsEachOnce) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Releases, ReleasedData, testing::ValuesIn(versions()), VersionName());
+
+// What is recorded from release 0.3.0 on.
+using ReleasedFleetAndBackups = ReleasedData;
+
+TEST_P(ReleasedFleetAndBackups, ANewMonitorContinuesFromTheTablesOfAPair) {
+  kit::PostgresServer database;
+  database.start();
+  database.load(kit::run_checked({"zcat", path("postgres/etcd_monitor.sql.gz").string()}));
+  const auto monitor =
+      start(watching(unreachable_.address()) + "storage: {type: postgres, postgres: {url: \"" +
+                database.url() + "\"}}\nfleet: {enabled: true}\napi: {auth: {enabled: true}}\n",
+            time_of("postgres"), {"--oauth2-bearer", first_line("postgres/token.txt")});
+  monitor.until([](const nlohmann::json& page) { return page.contains("silences"); }, 30s,
+                "the take-over", "/api/v1/silences");
+  expect_kept(monitor, {"postgres/silences.json", "/api/v1/silences"});
+  expect_kept(monitor, incident_in("postgres/incident.json"));
+}
+
+TEST_P(ReleasedFleetAndBackups, ABackupIsListedVerifiedAndPlanned) {
+  std::filesystem::copy(path("backups"), dir_.file("backups"),
+                        std::filesystem::copy_options::recursive);
+  const auto backup = [this](const std::string& command) {
+    return nlohmann::json::parse(kit::run_checked(
+        {kit::monitor_binary(), "backup", command, "--cluster-name=prod", "-w=json",
+         "--endpoints=" + unreachable_.address(), "--backup-directory=" + dir_.file("backups")}));
+  };
+  const auto recorded = json("state/backups.json")["backups"];
+  // A file that was copied since its verification counts as not verified.
+  EXPECT_THAT(lost_values(recorded, backup("list")["backups"], {"verification"}), IsEmpty());
+  EXPECT_EQ(backup("verify")["verification"]["state"], "restored");
+  EXPECT_THAT(lost_values(recorded[0], backup("restore-plan")["backup"], {"at", "restore_seconds"}),
+              IsEmpty());
+}
+
+std::vector<std::string> versions_with_backups() {
+  auto all = versions();
+  std::erase_if(
+      all, [](const std::string& version) { return version == "0.1.0" || version == "0.2.0"; });
+  return all;
+}
+
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedFleetAndBackups,
+                         testing::ValuesIn(versions_with_backups()), VersionName());
 
 }  // namespace
 }  // namespace etcdmon::released

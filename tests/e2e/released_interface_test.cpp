@@ -62,7 +62,7 @@ class ReleasedInterface : public ReleaseTest {
     std::map<std::string, std::string> texts = {{"", text("commands.txt") + text("flags.txt")}};
     std::string command;
     for (const auto& line : lines_of(text("help-commands.txt"))) {
-      if (line.starts_with("## ")) {
+      if (line.starts_with("## ") || line.starts_with("== ")) {
         command = line.substr(3);
       } else {
         texts[command] += line + "\n";
