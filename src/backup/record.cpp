@@ -32,7 +32,7 @@ json seconds_or_null(const std::optional<Duration>& time) {
 }
 
 Duration duration_of(double seconds) {
-  return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
+  return std::chrono::round<Duration>(std::chrono::duration<double>(seconds));
 }
 
 json to_json(const model::MemberEntry& member) {
