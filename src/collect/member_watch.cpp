@@ -39,6 +39,10 @@ bool is_cancelled(const Error& error) {
   return error.code == ErrorCode::kCancelled;
 }
 
+etcd::RangeRequest probe_request(etcd::Consistency consistency) {
+  return {.key = std::string(kProbeKey), .limit = 1, .consistency = consistency, .keys_only = true};
+}
+
 Error no_connection() {
   return {ErrorCode::kUnavailable, "no connection", Cause::kLocal};
 }
@@ -46,10 +50,7 @@ Error no_connection() {
 }  // namespace
 
 Task<bool> reads_with_quorum(etcd::Client& client, Deadline deadline) {
-  etcd::RangeRequest request{.key = std::string(kProbeKey),
-                             .limit = 1,
-                             .consistency = etcd::Consistency::kLinearizable,
-                             .keys_only = true};
+  auto request = probe_request(etcd::Consistency::kLinearizable);
   const auto reply = co_await client.range(std::move(request), deadline);
   // etcd checks the permission after it has found the quorum.
   co_return reply || etcd::is_not_authorised(reply.error());
@@ -120,7 +121,11 @@ Task<> MemberWatch::pulse() {
   const auto sent = steady_clock::now();
   const auto deadline = sent + kPulseDeadline;
   facts_.asked_since = sent;
-  const auto status = co_await connection->client().status(deadline);
+  auto status = co_await connection->client().status(deadline);
+  if (!status && etcd::is_not_authorised(status.error()) && read_by_other_member_) {
+    auto other = co_await find_other_member(connection, sent, deadline);
+    if (other) status = *std::move(other);
+  }
   facts_.asked_since.reset();
   if (connection != connection_.current()) co_return;
   if (status) {
@@ -134,18 +139,42 @@ Task<> MemberWatch::pulse() {
   context_.changed(Urgency::kSoon);
 }
 
+// Where Status needs the root role, only reads show that another member or cluster answers.
+Task<std::optional<model::StatusSample>> MemberWatch::find_other_member(
+    MemberConnection::Ptr connection, SteadyTime sent, Deadline deadline) {
+  auto request = probe_request(etcd::Consistency::kSerializable);
+  const auto reply = co_await connection->client().range(std::move(request), deadline);
+  if (!reply) co_return std::nullopt;
+  if (facts_.entry.id.none() || reply->header.member_id == facts_.entry.id) {
+    read_by_other_member_ = false;
+    forget_other_member();
+    co_return std::nullopt;
+  }
+  model::StatusSample sample;
+  sample.sent = sent;
+  sample.received = steady_clock::now();
+  sample.cluster_id = reply->header.cluster_id;
+  sample.member_id = reply->header.member_id;
+  sample.revision = reply->header.revision;
+  co_return sample;
+}
+
+void MemberWatch::forget_other_member() {
+  other_members_ = 0;
+  facts_.answered_by = {};
+  facts_.answered_cluster = {};
+}
+
 void MemberWatch::on_status(const model::StatusSample& sample) {
   context_.answered(url(), sample);
   if (!facts_.entry.id.none() && sample.member_id != facts_.entry.id) {
     on_other_member(sample);
     return;
   }
-  other_members_ = 0;
+  forget_other_member();
   facts_.pulse = model::ProbeOutcome{sample.sent, sample.received, std::nullopt};
   facts_.missed = 0;
   facts_.second_probe.reset();
-  facts_.answered_by = {};
-  facts_.answered_cluster = {};
   if (!facts_.status || facts_.status->leader != sample.leader ||
       facts_.status->raft_term != sample.raft_term) {
     leader_view_changed_ = facts_.status.has_value();
@@ -256,14 +285,16 @@ Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency con
   const bool linearizable = consistency == etcd::Consistency::kLinearizable;
   const auto sent = steady_clock::now();
   const auto deadline = sent + read_timeout();
-  etcd::RangeRequest request{
-      .key = std::string(kProbeKey), .limit = 1, .consistency = consistency, .keys_only = true};
+  auto request = probe_request(consistency);
   const auto reply = co_await connection->client().range(std::move(request), deadline);
   if (connection != connection_.current()) co_return;
   if (!reply && (is_cancelled(reply.error()) || is_own_delay(reply.error(), deadline))) co_return;
   // A proxy may send each request to another member.
   const auto expected = facts_.entry.id;
-  if (reply && !expected.none() && reply->header.member_id != expected) co_return;
+  if (reply && !expected.none() && reply->header.member_id != expected) {
+    read_by_other_member_ = true;
+    co_return;
+  }
   auto& result = linearizable ? facts_.linearizable_read : facts_.serializable_read;
   const bool was_ok = result && result->ok();
   result = outcome(sent, error_of(reply));

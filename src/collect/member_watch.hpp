@@ -89,6 +89,9 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
 
  private:
   void on_connection_event(const etcd::ConnectionEvent& event);
+  Task<std::optional<model::StatusSample>> find_other_member(MemberConnection::Ptr connection,
+                                                             SteadyTime sent, Deadline deadline);
+  void forget_other_member();
   void on_status(const model::StatusSample& sample);
   void add_latency(ProbeKind kind, Duration took, SteadyTime ended);
   void on_other_member(const model::StatusSample& sample);
@@ -108,6 +111,7 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   std::size_t other_members_ = 0;  ///< URLs in a row at which another member answered
   std::vector<std::string> advertised_checked_;
   SteadyTime advertised_checked_at_;
+  bool read_by_other_member_ = false;
   bool reading_ = false;
   bool probing_ = false;
   bool retired_ = false;

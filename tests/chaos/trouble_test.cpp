@@ -1,5 +1,6 @@
 // Alarms of etcd, diverged data, users and passwords.
 #include <algorithm>
+#include <filesystem>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -122,23 +123,52 @@ TEST_P(Trouble, ACorruptAlarmNamesItsMember) {
   monitor.until(all_healthy(3), 10s, "healthy again");
 }
 
+// A proxy for one member that refuses Status, as some releases of etcd do for all users but root.
+class StatusRefuser {
+ public:
+  auto in_front_of(auto made) {
+    made.advertise_client = [this](const auto& member) {
+      const auto target = member.client_url.substr(member.client_url.find("//") + 2);
+      proxy_.emplace(loop_, "picky_proxy.py",
+                     std::vector<std::string>{target, "Status=PERMISSION_DENIED"});
+      return "http://" + address();
+    };
+    return made;
+  }
+  std::string address() { return fmt::format("127.0.0.1:{}", proxy_->port("grpc")); }
+
+ private:
+  Loop loop_;
+  std::optional<PythonPeer> proxy_;
+};
+
 // Since 3.4.42, and in some releases of 3.5 and 3.6, only root may call Status; alarms are public.
 TEST_P(Trouble, AnAlarmIsReportedWhereStatusIsRefused) {
-  Loop loop;
-  std::optional<PythonPeer> proxy;
-  auto made = options(1);
-  made.advertise_client = [&](const auto& member) {
-    const auto address = member.client_url.substr(member.client_url.find("//") + 2);
-    proxy.emplace(loop, "picky_proxy.py",
-                  std::vector<std::string>{address, "Status=PERMISSION_DENIED"});
-    return fmt::format("http://127.0.0.1:{}", proxy->port("grpc"));
-  };
-  EtcdCluster cluster(std::move(made));
+  StatusRefuser proxy;
+  EtcdCluster cluster(proxy.in_front_of(options(1)));
   cluster.raise_alarm(0, "NOSPACE");
-  RecordedMonitor monitor(
-      RecordedMonitor::Options{.endpoints = {fmt::format("127.0.0.1:{}", proxy->port("grpc"))}});
+  RecordedMonitor monitor(RecordedMonitor::Options{.endpoints = {proxy.address()}});
   monitor.until(has(Check::kAlarmNospace, cluster.member(0).name), 10s, "the alarm");
   EXPECT_TRUE(has(Check::kNotAuthorised)(*monitor.view()));
+}
+
+TEST_P(Trouble, ARestoredClusterIsFollowedWhereStatusIsRefused) {
+  StatusRefuser proxy;
+  EtcdCluster cluster(proxy.in_front_of(options(1)));
+  RecordedMonitor monitor(RecordedMonitor::Options{.endpoints = {proxy.address()}});
+  const auto works_as_other_than = [](std::optional<ClusterId> old) {
+    return [old](const model::ClusterView& view) {
+      const auto& id = view.observation.membership.cluster_id;
+      return id && id != old && view.assessment.quorum.has_quorum == true;
+    };
+  };
+  monitor.until(works_as_other_than({}), 20s, "the first cluster");
+  const auto first = monitor.view()->observation.membership.cluster_id;
+  cluster.kill(0);
+  std::filesystem::remove_all(cluster.member(0).data_dir);
+  cluster.local().set_flag(0, "initial-cluster-token", "restored");
+  cluster.restart_all();
+  monitor.until(works_as_other_than(first), 60s, "the restored cluster");
 }
 
 TEST_P(Trouble, DivergedDataIsReportedAfterTwoRevisions) {
