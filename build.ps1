@@ -1,27 +1,56 @@
 # build.ps1 -Command build [-Arguments "--endpoints=..."]: the targets of the Makefile, for PowerShell.
 # The program runs on Linux only. On Windows, this script runs make inside WSL, for the client commands (check, ctl, alerts, bench).
-# Never tried: this script on Windows, and the program inside WSL.
+# It is tested with PowerShell 7 on Linux and a stand-in for wsl. It has not been run on Windows.
+[CmdletBinding()] # rejects surplus arguments, which a plain script ignores
 param(
     [ValidateSet('help', 'deps', 'build', 'build-all', 'build-taskmaster', 'test', 'coverage', 'lint', 'fmt', 'run', 'demo', 'benchmark', 'package', 'dist', 'clean')]
     [string]$Command = 'help',
-    # For run, demo and benchmark: the flags of the program.
+    # For run, demo and benchmark: the flags of the program, quoted as in a Linux shell.
     [string]$Arguments = ''
 )
 $ErrorActionPreference = 'Stop'
+$target = $Command.ToLowerInvariant()
+if ($Arguments -and $target -notin 'run', 'demo', 'benchmark') {
+    throw "-Arguments applies only to run, demo and benchmark, not to $target."
+}
 
 # PowerShell 5 runs on Windows only, and has no $IsWindows.
 $onWindows = $PSVersionTable.PSVersion.Major -lt 6 -or $IsWindows
-$program = if ($onWindows) { 'wsl' } else { 'make' }
-if (-not (Get-Command $program -ErrorAction SilentlyContinue)) {
-    if ($onWindows) {
-        throw 'WSL is missing: run "wsl --install -d Debian" as administrator, then try again.'
-    }
-    throw 'make is missing: install it with the package manager of your system.'
+if ($onWindows -and -not (Get-Command wsl -ErrorAction SilentlyContinue)) {
+    throw 'WSL is missing: run "wsl --install -d Debian" as administrator, then try again.'
 }
 
-# --exec: no shell in between that would split the arguments.
-$words = if ($onWindows) { @('--cd', $PSScriptRoot, '--exec', 'make') } else { @('-C', $PSScriptRoot) }
-$words += $Command
-if ($Arguments) { $words += "ARGS=$Arguments" }
-& $program @words
+# Runs a Linux command in the folder of this script.
+function Invoke-Linux([string[]]$Words) {
+    # Before version 7.3, PowerShell does not escape the quotes in the arguments of a program.
+    if (-not $PSNativeCommandArgumentPassing -or $PSNativeCommandArgumentPassing -eq 'Legacy') {
+        $Words = $Words -replace '(\\*)"', '$1$1\"'
+    }
+    if ($onWindows) {
+        # --exec: no shell in between that would split the arguments.
+        & wsl --cd $PSScriptRoot --exec @Words
+        return
+    }
+    $program, [string[]]$rest = $Words
+    Push-Location -LiteralPath $PSScriptRoot
+    try { & $program @rest } finally { Pop-Location }
+}
+
+# A new distribution does not have make, which is one of the packages that this command installs.
+if ($target -eq 'deps') {
+    Invoke-Linux './scripts/install-deps.sh', '--all'
+    exit $LASTEXITCODE
+}
+$found = Invoke-Linux 'sh', '-c', 'command -v make || echo missing'
+if ($LASTEXITCODE -ne 0) {
+    throw "Cannot run a Linux command: $found"
+}
+if ($found -eq 'missing') {
+    throw 'make is missing: run this script with "-Command deps" first.'
+}
+
+$words = 'make', $target
+# make would expand a single $.
+if ($Arguments) { $words += 'ARGS=' + $Arguments.Replace('$', '$$') }
+Invoke-Linux $words
 exit $LASTEXITCODE
