@@ -2,6 +2,7 @@
 # test.sh PRESET [CTEST ARGUMENT...]: builds the preset and runs its tests; without ctest arguments, all except measurements and long tests.
 #   etcd 3.5 is fetched once into .deps/, beside the etcd 3.4 of the system; so is the issuer that tests log in at.
 #   TARGETS names what is built instead of everything: "unit_tests integration_tests".
+#   If CI is set, a skipped test fails unless scripts/check_skips.py allows it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 preset=${1:?preset}
@@ -26,4 +27,11 @@ run=()
 case $preset in
   asan | tsan) [ "$(cat /proc/sys/vm/mmap_rnd_bits 2>/dev/null || echo 0)" -le 28 ] || run=(setarch -R) ;;
 esac
-"${run[@]}" ctest --test-dir "build/$preset" --output-on-failure --no-tests=error --parallel $((10 * jobs)) "$@"
+# The output of passed tests is kept whole, since it shows which of their cases were skipped.
+results=$PWD/build/$preset/Testing/results.xml
+rm -f "$results"
+status=0
+"${run[@]}" ctest --test-dir "build/$preset" --output-on-failure --no-tests=error --parallel $((10 * jobs)) \
+  --output-junit "$results" --test-output-size-passed 100000000 --test-output-size-failed 100000000 "$@" || status=$?
+[ ! -f "$results" ] || python3 scripts/check_skips.py "$preset" "$results" || status=1
+exit $status
