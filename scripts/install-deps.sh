@@ -2,7 +2,7 @@
 # install-deps.sh [--build] [--demo] [--test] [--lint] [--all] [--check] [--list]
 #   Installs the Debian or Ubuntu packages that etcd-monitor is built and tested with. As root, or with sudo.
 #   --build  compilers and libraries     --demo  etcd, for `make demo` and `make benchmark`
-#   --test   etcd, and the other servers and tools that the tests start     --lint  clang-tidy, sanitizers, gcovr
+#   --test   etcd, and the other servers and tools that the tests start     --lint  for `make lint` and `make tidy`
 #   --all    all of them (the default)
 #   --package  for `make package`     --cross  for `make build-all`     --image  to try the container image; none of these is part of --all
 #   --check  installs nothing; exit 1 and a list if something is missing
@@ -81,14 +81,16 @@ test   tzdata                                         summer and winter time in 
 test   tmux                                           the terminal in which `top` is tested
 test   llvm-19                                        functions and lines in the reports of sanitizers
 test   python3-aiosmtpd                               a mail server with STARTTLS and logins
-lint   clang-tidy-19                                  make tidy
+test   libclang-rt-19-dev                             sanitizer and fuzzer runtimes for clang
+test   python3-yaml                                   YAML in our scripts, and in tests of the Helm chart
+test   gcovr                                          make coverage
+lint   clang-tidy-22|clang-tidy-19                    make tidy
 lint   clang-format-19                                make fmt
-lint   libclang-rt-19-dev                             sanitizer and fuzzer runtimes for clang
+lint   shellcheck                                     make lint: shell scripts
 lint   pyflakes3                                      make lint: Python
-lint   python3-yaml                                   YAML in our scripts, and in tests of the Helm chart
 lint   mypy                                           make lint: types of Python
 lint   python3-typeshed                               types of the Python libraries that our scripts use
-lint   gcovr                                          make coverage
+lint   npm|nodejs                                     make lint: TypeScript
 package  debhelper                                    make package
 package  lintian                                      checks the packages in `make nightly`
 package  systemd                                      checks the unit
