@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# test.sh [--gate] ETCD_MONITOR: checks the types and the style of the dashboard, and tests it in a browser with this monitor.
+# test.sh [--gate] ETCD_MONITOR: runs the unit tests of the dashboard, and tests it in a browser with this monitor.
 #   --gate: only what every change must keep
 set -euo pipefail
 gate=
@@ -7,16 +7,13 @@ if [ "${1:-}" = --gate ]; then
   gate=1
   shift
 fi
-export ETCD_MONITOR=$(realpath "${1:?ETCD_MONITOR}")
+ETCD_MONITOR=$(realpath "${1:?ETCD_MONITOR}")
+export ETCD_MONITOR
 cd "$(dirname "$0")"
-if ! cmp -s package-lock.json node_modules/.lock; then
-  # Without scripts: nothing of what is downloaded runs while it is installed.
-  npm ci --ignore-scripts --no-audit --no-fund
-  cp package-lock.json node_modules/.lock
-fi
+dev/install.sh
 # A browser that hangs must not outlive the tests.
 vitest() { timeout --kill-after=10 "$1" npx vitest run "${@:2}"; }
-timeout 300 npm run check
+timeout 300 npm run unit
 if [ -n "$gate" ]; then
   export NO_SCREENSHOTS=1
   vitest 240 tests/gate
