@@ -3,13 +3,16 @@ name: CI
 on:
   push: {branches: [main]}
   pull_request:
+  workflow_call: # the release runs it first
 permissions: {contents: read}
 concurrency: {group: "ci-${{ github.ref }}", cancel-in-progress: true}
 jobs:
   gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
-        with: {fetch-depth: 0, persist-credentials: false} # the lints find out which files have changed
+        with: {fetch-depth: 0, persist-credentials: false} # clang-tidy reads what has changed since an earlier commit
+      - uses: mamba-org/setup-micromamba@v3
+        with: {init-shell: none}
       - run: .github/in-debian .ci/run

@@ -1,10 +1,15 @@
-# A tag such as v0.4.0 publishes the packages and archives of that version.
+# A tag such as v0.4.0 publishes the packages and archives of that version, if it passes the gate.
 name: Release
 on:
   push: {tags: ["v*"]}
-permissions: {contents: write}
+permissions: {contents: read}
 jobs:
+  gate:
+    uses: ./.github/workflows/ci.yml
+
   release:
+    needs: gate
+    permissions: {contents: write}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
