@@ -1,0 +1,38 @@
+"""Compares the violations of a cell with known_failures.toml."""
+
+import re
+import tomllib
+from dataclasses import dataclass
+from fnmatch import fnmatch
+from pathlib import Path
+
+FILE = Path(__file__).with_name("known_failures.toml")
+
+
+@dataclass
+class KnownFailure:
+    reason: str
+    violation: str           # a pattern for "rule: text"
+    cells: tuple = ()        # always fail in this way
+    sometimes: tuple = ()    # fail in this way depending on timing or on the version of etcd
+
+    def allows(self, cell, violation):
+        # Another story or another option may lead to the same fault.
+        listed = cell.variant or any(fnmatch(cell.name, pattern) for pattern in (*self.cells, *self.sometimes))
+        return bool(listed and re.search(self.violation, str(violation)))
+
+    def demands(self, cell):
+        return not cell.variant and any(fnmatch(cell.name, pattern) for pattern in self.cells)
+
+
+def load(path=FILE):
+    return [KnownFailure(**entry) for entry in tomllib.loads(path.read_text()).get("failure", [])]
+
+
+def surprises(cell, violations, known):
+    """Violations that are not listed, and listed ones that did not occur. Either fails the run."""
+    found = [str(violation) for violation in violations if not any(each.allows(cell, violation) for each in known)]
+    if not any(violation.rule == "rig" for violation in violations):
+        found += [f"listed, but no longer fails: {each.reason}" for each in known
+                  if each.demands(cell) and not any(each.allows(cell, violation) for violation in violations)]
+    return found

@@ -1,0 +1,101 @@
+"""Rules 2 and 3, complete and quiet: no fact without a notification, and no notification without a new fact."""
+
+import re
+
+from oracle.claims import blames_an_innocent_member
+from oracle.record import bad_news, firing, headline
+from oracle.truth import episodes, last
+
+# How long each kind of trouble may last without a notification, in seconds: the `for` of its rule, and time to notice it.
+OUTAGE, MEMBER_FAILS, SLOWNESS = 45, 100, 180
+# A restart of the monitor may begin a `for` again.
+AFTER_RESTART = 60
+# A member does not work if this share of its seconds has failed requests.
+FAILING_SHARE = 0.4
+# Changes that are this close together are one fact.
+SAME_FACT = 10
+# Bad news is late when everything has worked for this long.
+TOO_LATE = 90
+# Nothing may be open when everything has worked for this long.
+SETTLE = 300
+
+
+def due_news(record, truth):
+    """Yields when something began, the seconds for its notification, a pattern for that, and a description."""
+    for episode in episodes(truth.outage, 2):
+        if len(episode) >= OUTAGE:
+            yield episode[0], OUTAGE, "(?i)critical", "all writes failed"
+    for member in record.members:
+        for episode in episodes(truth.failing[member] - truth.outage, 30):
+            early = [second for second in episode if second < episode[0] + MEMBER_FAILS]
+            if episode[-1] - episode[0] >= MEMBER_FAILS and len(early) >= FAILING_SHARE * MEMBER_FAILS:
+                yield episode[0], MEMBER_FAILS, rf"\b{member}\b", f"requests to {member} failed"
+    for episode in episodes(truth.slow_everywhere, 5):
+        if len(episode) >= SLOWNESS:
+            yield episode[0], SLOWNESS, r"\w", "requests to all members were slow"
+    for fault in record.faults:
+        if fault.news:
+            yield fault.began, fault.within, fault.news, f"the fault \"{fault.cause}\" lasted"
+
+
+def complete(record, truth):
+    for began, seconds, pattern, what in due_news(record, truth):
+        due = began + seconds + AFTER_RESTART * any(began < restart < began + seconds for restart in record.restarts)
+        # A member that has just been reported and fails again need not be reported again.
+        earlier = [message for at, message in record.messages if at < began][-1:]
+        in_time = [message for at, message in record.messages if began <= at <= due]
+        if due <= record.ended and not any(re.search(pattern, bad_news(message)) for message in earlier + in_time):
+            yield due, f"{what} for {seconds:.0f} s, and no notification reported it"
+    newest = {message["dedup_key"]: message for _, message in record.messages}
+    still_firing = {alert["id"] for alert in record.open_alerts}
+    for message in newest.values():
+        if firing(message) and not still_firing & {alert["id"] for alert in firing(message)}:
+            yield record.ended, f"the end of {firing(message)[0]['rule']} was never sent"
+
+
+def facts(record, truth):
+    """The times at which something became worse, and those at which something became better."""
+    groups = [*episodes(truth.sluggish, 30), *episodes(truth.overloaded, 30)]
+    # An election is too short to be news.
+    groups += [episode for seconds in (truth.outage, *truth.failing.values()) for episode in episodes(seconds, 2) if len(episode) >= 6]
+    spans = [(group[0], group[-1]) for group in groups] + [(int(fault.began), int(fault.ended)) for fault in record.faults]
+
+    def merged(times):
+        return [group[0] for group in episodes(times, SAME_FACT)]
+    return merged(began for began, _ in spans), merged(ended for _, ended in spans)
+
+
+def quiet(record, truth):
+    worse, better = facts(record, truth)
+    seen, was_critical, unresolved = set(), False, 0
+    for at, message in record.messages:
+        # Delivery is at least once, and a receiver drops an id that it has seen.
+        if message["id"] in seen:
+            continue
+        seen.add(message["id"])
+        alerts = firing(message)
+        rules = ", ".join(sorted({alert["rule"] for alert in alerts or message["alerts"]}))
+        if message["status"] == "resolved":
+            if better and better[0] <= at:
+                better.pop(0)
+            elif not unresolved:
+                yield at, f"the end of {rules} is sent without a new fact"
+            unresolved = max(0, unresolved - 1)
+            continue
+        unresolved += 1
+        rises = message["severity"] == "critical" and not was_critical and len(seen) > 1
+        was_critical |= message["severity"] == "critical"
+        if alerts and all(blames_an_innocent_member(alert, at, record, truth) for alert in alerts):
+            continue  # rule 1 reports it
+        if not any(truth.explains(alert, last(TOO_LATE, at + 1)) for alert in message["alerts"]):
+            yield at, f"{rules} is sent although everything works"
+        elif worse and worse[0] <= at:
+            worse.pop(0)
+        elif not rises:
+            yield at, f"{rules} is sent without a new fact"
+    settled = last(SETTLE - 30, record.ended)
+    for rule in sorted({alert["rule"] for alert in record.open_alerts if not truth.explains(alert, settled)}):
+        yield record.ended, f"{rule} is still open five minutes after everything works"
+    if not settled & truth.trouble:
+        if record.statuses and not record.open_alerts and record.statuses[-1].body["state"] != "healthy":
+            yield record.ended, f'five minutes after everything works, the headline is "{headline(record.statuses[-1].body)}"'

@@ -1,0 +1,59 @@
+"""Rule 4, consistent: the API, `check`, `top`, the incident page and the report show the same judgement."""
+
+from oracle.record import seconds_of
+from oracle.truth import episodes
+
+# Seconds by which two outputs may differ, and by which the product may differ from the clients.
+ROUNDING, MEASUREMENT = 2, 15
+
+
+def state(output):
+    return {True: "healthy", False: "unhealthy", None: "unknown"}[output["healthy"]]
+
+
+def cause(output):
+    return (output["cause"] or {}).get("kind")
+
+
+def compare_commands(comparison):
+    _, api, check, top, later = comparison
+    text = api["headline"]["text"]
+    if (state(api), text, cause(api)) != (state(later), later["headline"]["text"], cause(later)):
+        return
+    if check is None:
+        yield "`check` prints no result"
+    # `check` has no history, so it may lack the notice of a healthy cluster, and a cause.
+    elif state(check) != state(api) or (state(api) != "healthy" and check["headline"]["text"] != text):
+        yield f'the API says "{text}" ({state(api)}), and `check` says "{check["headline"]["text"]}" ({state(check)})'
+    elif cause(check) not in (None, cause(api)):
+        yield f"`check` has the cause {cause(check)}, and the API has {cause(api) or 'none'}"
+    # `top` fills in the times.
+    if text.split("{")[0].rstrip(".") not in top:
+        yield f'the API says "{text}", and `top` does not'
+
+
+def compare_incident(page, record, truth):
+    row = next((row for row in record.report if row["id"] == page["id"]), None)
+    if row is None:
+        yield f'the report lacks the incident "{page["title"]}"'
+        return
+    if not page["ended_at"]:
+        return
+    began, ended = seconds_of(row["started_at"]), seconds_of(page["ended_at"])
+    if row["resolved_after_seconds"] is None or abs(began + row["resolved_after_seconds"] - ended) > ROUNDING:
+        yield "the report and the incident page have different ends"
+    stated = page["unavailable_seconds"]
+    outages = [episode for episode in episodes(truth.outage, 2) if episode[0] <= ended and episode[-1] >= began]
+    if stated and not outages:
+        yield "the incident page has an outage that no client saw"
+    elif stated and abs(stated - sum(map(len, outages))) > MEASUREMENT + stated / 5:
+        yield f"the incident page has an outage of {stated:.0f} s, and clients saw {sum(map(len, outages))} s"
+
+
+def check(record, truth):
+    for comparison in record.comparisons:
+        for difference in compare_commands(comparison):
+            yield comparison.at, difference
+    for page in record.incidents:
+        for difference in compare_incident(page, record, truth):
+            yield record.ended, difference

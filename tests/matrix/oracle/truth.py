@@ -1,0 +1,69 @@
+"""What was true in each second, from the log of the clients and the state of the processes."""
+
+import re
+import statistics
+from collections import defaultdict
+
+# The default of --max-latency-ms.
+SLOW = 0.1
+ABOUT_SLOWNESS = "Latency|Slow$|Durations|Heartbeat|MonitorStalled"
+
+
+def episodes(seconds, gap):
+    """Groups seconds that are at most `gap` apart."""
+    groups = []
+    for second in sorted(seconds):
+        if groups and second - groups[-1][-1] <= gap:
+            groups[-1].append(second)
+        else:
+            groups.append([second])
+    return groups
+
+
+def last(seconds, before):
+    return set(range(int(before) - seconds, int(before)))
+
+
+class Truth:
+    """Most attributes are sets of whole seconds, some of them by member."""
+
+    def __init__(self, record):
+        self.members = record.members
+        self.failing, self.unreachable, self.absent, self.slow_at = (defaultdict(set) for _ in range(4))
+        no_writes, durations = defaultdict(set), defaultdict(list)
+        for request in record.requests:
+            # A client sends one request a second, so a result stands until the next one.
+            covered = range(int(request.began), int(request.began + request.seconds) + 2)
+            for second in covered:
+                if not request.error:
+                    durations[request.member, request.key is None, second].append(request.seconds)
+                    continue
+                self.failing[request.member].add(second)
+                if request.key:
+                    no_writes[request.member].add(second)
+                if not request.connected:
+                    self.unreachable[request.member].add(second)
+        for sample in record.processes:
+            for member in sample.absent:
+                self.absent[member] |= {int(sample.at), int(sample.at) + 1}
+        for (member, _, second), taken in durations.items():
+            if statistics.mean(taken) > SLOW:
+                self.slow_at[member].add(second)
+        self.outage = set.intersection(*(no_writes[member] for member in record.members))
+        self.slow = set().union(*self.slow_at.values())
+        self.slow_everywhere = set.intersection(*(self.slow_at[member] for member in record.members))
+        self.overloaded = {int(sample.at) for sample in record.processes if sample.late > SLOW}
+        self.injected = defaultdict(set)  # by cause
+        self.touched = defaultdict(set)   # by member
+        for fault in record.faults:
+            lasted = set(range(int(fault.began), int(fault.ended) + 1))
+            self.injected[fault.cause] |= lasted
+            for member in fault.members or record.members:
+                self.touched[member] |= lasted
+        # One slow request is no slowness.
+        self.sluggish = {second for episode in episodes(self.slow, 3) if len(episode) >= 8 for second in episode}
+        self.trouble = set().union(*self.failing.values(), *self.injected.values())
+
+    def explains(self, alert, window):
+        """Whether anything in these seconds could make the alert true. A busy machine makes real members slow."""
+        return bool(window & self.trouble or (re.search(ABOUT_SLOWNESS, alert["rule"]) and window & (self.sluggish | self.overloaded)))

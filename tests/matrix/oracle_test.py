@@ -1,0 +1,200 @@
+"""Tests of the oracle, and of the list of known failures: each wrong answer must break the rule that forbids it."""
+
+import re
+import unittest
+from datetime import datetime, timezone
+from fnmatch import fnmatch
+from pathlib import Path
+
+import known
+from cells import Cell, all_deployments, all_stories
+from oracle import RULES, Violation, judge
+from oracle.record import Comparison, Fault, Followed, Processes, Record, Request, Seen, Typed
+
+MEMBERS = ["a", "b", "c"]
+DIES, RETURNS, ENDS = 100, 220, 600
+
+
+def stamp(seconds):
+    return datetime.fromtimestamp(seconds, timezone.utc).isoformat()
+
+
+def status(text="Healthy.", impact="One more member can fail.", healthy=True, cause=None):
+    return {"state": "healthy" if healthy else "degraded", "healthy": healthy, "cause": cause, "headline": {"text": text, "impact": impact}}
+
+
+def message(at, title, state="firing", subject="b", step="Start b.", severity="warning"):
+    alert = {"id": "1", "status": state, "rule": "MemberUnreachable", "subject": subject, "summary": title, "detail": "", "next": {"text": step}}
+    return Seen(at, {"id": str(at), "dedup_key": "key", "status": state, "severity": severity, "title": title, "alerts": [alert]})
+
+
+def cause(kind, certainty="likely"):
+    return {"kind": kind, "certainty": certainty, "text": f"It is the {kind}."}
+
+
+B_IS_DOWN = status("One member is down.", "Applications work. b has been down since {since}.", healthy=False)
+
+
+def right_answers():
+    """b is down for two minutes, and the product does everything right."""
+    record = Record(members=MEMBERS, began=0, ended=ENDS, voters=3, faults=[Fault("process", ["b"], DIES, RETURNS, None, 115)])
+    for second in range(ENDS):
+        down = DIES <= second < RETURNS
+        record.processes.append(Processes(second, ["b"] * down, 0))
+        record.statuses.append(Seen(second, B_IS_DOWN if down else status()))
+        record.requests += [Request(second, 0.01, member, f"{member}{second}", *(("refused", False) if down and member == "b" else (None, True)))
+                            for member in MEMBERS]
+    record.keys = [request.key for request in record.requests if not request.error]
+    record.messages = [message(162, "b of prod is down. The cluster still works."),
+                       message(232, "Resolved: b of prod answers again. It was down for 2 min.", "resolved")]
+    record.comparisons = [Comparison(180, B_IS_DOWN, B_IS_DOWN, "One member is down", B_IS_DOWN)]
+    record.typed = [Typed(215, "b", "systemctl start etcd", True, 0, ""), Typed(216, "b", "nc -z a 2380", False, 1, "")]
+    record.followed = [Followed(220, "Start b.", True)]
+    record.incidents = [{"id": "i", "title": "b of prod is down.", "started_at": stamp(162), "ended_at": stamp(230), "unavailable_seconds": None,
+                         "headline": {"since": stamp(DIES), "until": stamp(RETURNS)}, "likely_cause": cause("member_down", "certain")}]
+    record.report = [{"id": "i", "started_at": stamp(DIES), "resolved_after_seconds": 130}]
+    record.backups_made, record.backups, record.silences_made, record.silences = ["one.db"], ["one.db"], ["s"], ["s"]
+    return record
+
+
+def shows(at, *texts, **options):
+    return lambda record: record.statuses.__setitem__(at, Seen(at, status(*texts, **options)))
+
+
+def sends(*arguments, **options):
+    def change(record):
+        record.messages = sorted([*record.messages, message(*arguments, **options)], key=lambda seen: seen.at)
+    return change
+
+
+def first_message(*arguments, **options):
+    return lambda record: record.messages.__setitem__(0, message(*arguments, **options))
+
+
+def sets(**fields):
+    return lambda record: vars(record).update(fields)
+
+
+def incident(**fields):
+    return lambda record: record.incidents[0].update(fields)
+
+
+def clients_see(first, until, members=MEMBERS, **result):
+    def change(record):
+        record.requests = [request._replace(**result) if first <= request.began < until and request.member in members else request
+                           for request in record.requests]
+    return change
+
+
+def both(*changes):
+    return lambda record: [change(record) for change in changes]
+
+
+# The name of a case, its change of the right answers, and a pattern for the violation that must follow.
+WRONG = (
+    ("healthy with a dead member", shows(180), 'true: the headline says "Healthy"'),
+    ("lost quorum with working writes", shows(400, "Quorum is lost.", ""), "true: .* but writes succeeded"),
+    ("applications work in an outage", clients_see(DIES, RETURNS, error="timed out"), "true: .* but all writes failed"),
+    ("applications work through a broken member", clients_see(DIES, RETURNS, ["b"], connected=True), "true: .* b accepted connections"),
+    ("the wrong member is down", first_message(162, "b and c are down."), "true: a notification .* c served"),
+    ("a member that worked was down", sends(240, "c of prod answers again. It was down.", "resolved"), "true: .* c had served"),
+    ("a dead member works", first_message(162, "b works: its peers reach it."), "true: .* b had no process"),
+    ("slow while fast", shows(400, "Reads are slow.", ""), "true: .* were fast"),
+    ("a split brain that is none", first_message(162, "b: the cluster has two leaders."), "true: .* one cluster"),
+    ("an alert about an innocent member", sends(170, "Metrics are missing.", subject="c"), "true: .* c, which had no trouble"),
+    ("a false title of an incident", incident(title="c of prod is down."), "true: the title"),
+    ("no notification", sets(messages=[]), "complete: requests to b failed"),
+    ("a late notification", first_message(215, "b of prod is down."), "complete: requests to b failed"),
+    ("an outage without a page", clients_see(300, 360, error="timed out"), "complete: all writes failed"),
+    ("slowness without a notification", clients_see(300, 500, seconds=0.3), "complete: .* were slow"),
+    ("an invisible fault without a notification", lambda r: r.faults.append(Fault("watcher", ["c"], 300, 500, "watch", 180)), "complete: the fault"),
+    ("no end", lambda record: record.messages.pop(), "complete: the end of MemberUnreachable"),
+    ("the same news twice", sends(190, "b of prod is down."), "quiet: .* without a new fact"),
+    ("the same end twice", sends(260, "Resolved.", "resolved"), "quiet: the end .* without a new fact"),
+    ("news after the fact", sends(400, "b restarts."), "quiet: .* although everything works"),
+    ("an alert stays open", sets(open_alerts=[{"id": "2", "rule": "CrashLoop"}]), "quiet: CrashLoop is still open"),
+    ("the state stays unknown", shows(ENDS - 1, "Not known.", "", healthy=None), "quiet: .* the headline is"),
+    ("check disagrees", sets(comparisons=[Comparison(180, B_IS_DOWN, status(), "One member is down", B_IS_DOWN)]), "consistent: .* `check` says"),
+    ("check has another cause", sets(comparisons=[Comparison(9, status(), status(cause=cause("disk")), "Healthy", status())]), "consistent: `check` has"),
+    ("top disagrees", sets(comparisons=[Comparison(180, B_IS_DOWN, B_IS_DOWN, "Healthy", B_IS_DOWN)]), "consistent: .* `top`"),
+    ("the report lacks the incident", sets(report=[]), "consistent: the report lacks"),
+    ("the report has another end", incident(ended_at=stamp(260)), "consistent: .* different ends"),
+    ("an invented outage", incident(unavailable_seconds=30), "consistent: .* no client saw"),
+    ("a shortened outage", both(clients_see(DIES, RETURNS, error="timed out"), incident(unavailable_seconds=30)), "consistent: .* clients saw"),
+    ("a missing program", sets(typed=[Typed(215, "b", "crictl ps; true", False, 0, "bash: crictl: command not found")]), "advice: .* cannot be run"),
+    ("a command fails", sets(typed=[Typed(215, "b", "systemctl start etcd", True, 5, "Unit not found.")]), "advice: .* fails on b"),
+    ("a command hangs", sets(typed=[Typed(215, "b", "ss -t", False, None, "")]), "advice: .* does not end"),
+    ("the advice does not help", sets(followed=[Followed(220, "Correct the name.", False)]), "advice: the problem remains"),
+    ("a voter is gone", sets(voters=2), "advice: .* 2 of its 3 voters"),
+    ("the incident has a wrong cause", incident(likely_cause=cause("network")), "cause: the incident page blames network"),
+    ("the API has a wrong cause", shows(50, cause=cause("disk")), "cause: the API blames disk instead of nothing"),
+    ("the next step has a wrong cause", first_message(162, "b is down.", step="Repair the network."), "cause: the next step"),
+    ("a write is lost", lambda record: record.keys.pop(), "lost: 1 acknowledged"),
+    ("a restore loses more than it announced", both(lambda record: record.keys.remove("a5"), sets(rollbacks=[(10, 50)])), "lost: 1 acknowledged"),
+    ("a backup is lost", sets(backups=[]), "lost: the backup"),
+    ("a silence is lost", sets(silences=[]), "lost: the silence"),
+)
+
+ALSO_RIGHT = (
+    ("the headline is a few seconds behind", shows(DIES + 20)),
+    ("the cause is only possible", incident(likely_cause=cause("network", "possible"))),
+    ("the cause is not known", incident(likely_cause=None)),
+    ("the severity rises", sends(190, "b of prod is down.", severity="critical")),
+    ("a notification is delivered twice", lambda record: record.messages.insert(1, Seen(170, record.messages[0].body))),
+    ("a restart delays the notification", both(first_message(215, "b of prod is down."), sets(restarts=[150]))),
+    ("a restore loses what it announced", both(lambda record: record.keys.remove("a20"), sets(rollbacks=[(10, 50)]))),
+)
+
+
+class Oracle(unittest.TestCase):
+    @staticmethod
+    def violations_after(change):
+        record = right_answers()
+        change(record)
+        return [str(violation) for violation in judge(record)]
+
+    def test_right_answers_pass(self):
+        for name, change in (("unchanged", sets()), *ALSO_RIGHT):
+            with self.subTest(name):
+                self.assertEqual(self.violations_after(change), [])
+
+    def test_wrong_answers_fail(self):
+        for name, change, expected in WRONG:
+            with self.subTest(name):
+                self.assertRegex("\n".join(self.violations_after(change)), f"(?m)^{expected}")
+
+    def test_every_rule_has_a_wrong_answer(self):
+        self.assertEqual({expected.partition(":")[0] for _, _, expected in WRONG}, set(RULES))
+
+    def test_a_cell_that_was_not_played_fails(self):
+        self.assertEqual(self.violations_after(sets(error="Traceback\nRigError: no leader\n")), ["rig: RigError: no leader"])
+
+
+class KnownFailures(unittest.TestCase):
+    def test_only_listed_violations_of_listed_cells_are_expected(self):
+        listed = [known.KnownFailure("the reason", "^quiet: CrashLoop", cells=["*/crash-loop"], sometimes=["plain/member-flaps"])]
+        same, other = Violation(0, "quiet", "CrashLoop is open"), Violation(0, "lost", "a write")
+        for name, options, violations, expected in (
+                ("plain/crash-loop", {}, [same], []),
+                ("plain/crash-loop", {}, [same, other], ["lost: a write"]),
+                ("plain/crash-loop", {}, [], ["listed, but no longer fails: the reason"]),
+                ("plain/member-flaps", {}, [same], []),
+                ("plain/member-flaps", {}, [], []),
+                ("plain/quiet", {}, [same], [str(same)]),
+                ("plain/quiet", {"seed": 1}, [same, other], ["lost: a write"]),
+                ("plain/crash-loop", {"pair": True}, [], [])):
+            with self.subTest(name, options=options, violations=violations):
+                self.assertEqual(known.surprises(Cell(name, "3.5", Path(), **options), violations, listed), expected)
+
+    def test_the_list_names_cells_and_rules_that_exist(self):
+        names = [f"{deployment}/{story}" for deployment in all_deployments() for story in all_stories()]
+        for failure in known.load():
+            with self.subTest(failure.reason):
+                self.assertIn(re.match(r"\^(\w+): ", failure.violation)[1], RULES)
+                self.assertTrue(failure.cells or failure.sometimes)
+                for pattern in (*failure.cells, *failure.sometimes):
+                    self.assertTrue(any(fnmatch(name, pattern) for name in names), pattern)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,154 @@
+"""play.py CELL RECORD: plays one cell, given as JSON, and saves its record. run.py starts it in namespaces of its own."""
+
+import http.server
+import json
+import sys
+import threading
+import time
+import traceback
+from pathlib import Path
+
+from cells import Cell
+from oracle import news
+from oracle.record import Processes, Record, Seen, firing
+from rig.clients import Applications, decode, prefix_range
+from rig.host import run
+from rig.monitor import WEBHOOK_PORT
+from rig.network import Network
+from rig.stage import Stage
+from rig.waiting import Repeating, poll, require
+
+# Rates need two scrapes.
+WARM_UP = 22
+# After the end of all alerts, time for a late notification.
+TAIL = 30
+STATUS_FIELDS = ("state", "headline", "cause")
+
+
+def receive_notifications(record):
+    class Webhook(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            record.messages.append(Seen(time.time(), json.loads(self.rfile.read(int(self.headers["Content-Length"])))))
+            self.send_response(204)
+            self.end_headers()
+
+        def log_message(self, *_):
+            pass
+
+    server = http.server.HTTPServer((Network.address, WEBHOOK_PORT), Webhook)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+
+
+def observe(stage):
+    record = stage.record
+
+    def look_at_processes():
+        began = time.time()
+        time.sleep(0.5)
+        record.processes.append(Processes(time.time(), [m.name for m in stage.members if not m.pid()], time.time() - began - 0.5))
+
+    def look_at_headline():
+        if status := stage.monitor.get("/api/v1/cluster/status"):
+            record.statuses.append(Seen(time.time(), {name: status[name] for name in STATUS_FIELDS}))
+
+    return [Repeating(look_at_processes, 1), Repeating(look_at_headline, 3)]
+
+
+def play_stories(stage, cell):
+    if cell.seed is None:
+        return cell.story.play(stage)
+    second, head_start, restart_after = cell.overlap()
+    stage.note(f"overlap {cell.seed}: {second.name} begins {head_start:.0f} s earlier")
+    stage.overlapping = threading.Thread(target=second.play, args=(stage,), daemon=True)
+    restart = threading.Timer(restart_after, stage.restart_monitor)
+    stage.overlapping.start()
+    restart.start()
+    time.sleep(head_start)
+    cell.story.play(stage)
+    stage.overlapping.join()
+    restart.join()
+
+
+def open_alerts(monitor, pending_of=()):
+    """Those that fire, and the pending ones of these rules."""
+    alerts = require(lambda: monitor.get("/api/v1/alerts"), 30, "the alerts")["alerts"]
+    return [alert for alert in alerts if (alert["state"] == "firing" or alert["rule"] in pending_of) and alert["severity"] != "info"]
+
+
+def settle(stage):
+    """Waits until the monitor has had nothing to report for a while, or until the oracle's time for that is over."""
+    record, calm_since = stage.record, time.time()
+    rules = require(lambda: stage.monitor.get("/api/v1/rules"), 30, "the rules")["rules"]
+    may_still_fire = {rule["name"] for rule in rules if rule["for_seconds"] < news.SETTLE}
+
+    def is_calm():
+        nonlocal calm_since
+        newest = {message["dedup_key"]: message for _, message in record.messages}
+        if open_alerts(stage.monitor, may_still_fire) or any(map(firing, newest.values())) or record.statuses[-1].body["state"] != "healthy":
+            calm_since = time.time()
+        return time.time() - calm_since > TAIL
+
+    poll(is_calm, news.SETTLE + 20, pause=3)
+
+
+def read_final_state(stage):
+    record, monitor = stage.record, stage.monitor
+    record.open_alerts = open_alerts(monitor)
+    stored = stage.deployment.call("kv/range", **prefix_range(Applications.PREFIX), keys_only=True)
+    record.keys = [decode(entry["key"]) for entry in stored.get("kvs", [])]
+    record.voters = sum(not member.get("isLearner") for member in stage.deployment.call("cluster/member/list")["members"])
+    record.backups = [file.name for file in monitor.backups.glob("*/*.db")]
+    record.silences = [silence["id"] for silence in monitor.get("/api/v1/silences")["silences"]]
+    record.incidents = [monitor.get(f"/api/v1/incidents/{incident['id']}") for incident in monitor.get("/api/v1/incidents")["incidents"]
+                        if incident["severity"] != "info"]
+    record.report = json.loads(monitor.command("report", "-w", "json").stdout)["incidents"]
+
+
+def play(cell, deployment, record):
+    stage = Stage(deployment, record)
+    record.members = [member.name for member in deployment.members]
+    deployment.start()
+    receive_notifications(record)
+    applications = Applications(deployment.members, record.requests)
+    deployment.monitor.install()
+    record.began = time.time()
+    observers = observe(stage)
+    time.sleep(WARM_UP)
+    if silence := stage.command("alerts", "silence", "add", "rule=BenchmarkRegression", "--for=2h", "--comment=must survive"):
+        record.silences_made.append(silence["id"])
+    play_stories(stage, cell)
+    deployment.wait_for_members()
+    stage.note("everything works")
+    settle(stage)
+    stage.compare_outputs()
+    record.ended = time.time()
+    for each in (*observers, applications):
+        each.stop()
+    read_final_state(stage)
+
+
+def main(options, path):
+    cell, record = Cell(**options | {"program": Path(options["program"])}), Record(began=time.time())
+
+    def fail(error):
+        record.error = record.error or "".join(traceback.format_exception(error))
+        record.ended = time.time()
+
+    threading.excepthook = lambda failure: fail(failure.exc_value)
+    folder = path.with_suffix(".files")
+    folder.mkdir(exist_ok=True)
+    run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+    deployment = None
+    try:
+        deployment = cell.deployment(Network(folder), cell)
+        play(cell, deployment, record)
+    except Exception as error:
+        fail(error)
+    record.save(path)
+    if deployment:
+        for name, source in [*((member.name, member) for member in deployment.members), ("monitor", deployment.monitor)]:
+            print(f"==== log of {name}\n{source.log()[-200_000:]}")
+
+
+if __name__ == "__main__":
+    main(json.loads(sys.argv[1]), Path(sys.argv[2]))

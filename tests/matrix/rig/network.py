@@ -1,0 +1,67 @@
+"""The switch between the hosts of a cell, with DNS and SSH. The clients and the notification channel are at its address."""
+
+import signal
+import subprocess
+from contextlib import contextmanager
+
+from rig.host import run
+from rig.waiting import require
+
+PREFIX = "10.77.0"
+
+
+class NameServer:
+    def __init__(self, folder, address):
+        self.address, self._names, self._file = address, {}, folder / f"names-{address}"
+        self._file.touch()
+        pid_file = folder / f"names-{address}.pid"
+        run("ip", "address", "add", f"{address}/24", "dev", "switch")
+        self._process = subprocess.Popen(
+            ["dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/#/", "--user=root",
+             "--bind-interfaces", f"--listen-address={address}", f"--addn-hosts={self._file}", f"--pid-file={pid_file}",
+             f"--log-facility={folder}/dnsmasq.log"])
+        require(pid_file.exists, 30, "dnsmasq", pause=0.05)
+
+    def set(self, name, address):
+        """Without an address, the name does not exist."""
+        self._names[name] = address
+        self._file.write_text("".join(f"{address} {name}\n" for name, address in self._names.items() if address))
+        self._process.send_signal(signal.SIGHUP)
+
+
+class Network:
+    address = f"{PREFIX}.254"
+
+    def __init__(self, folder):
+        self.folder, self.hosts = folder, []
+        run("sh", "-ec", "ip link set lo up; ip link add name switch type bridge; ip link set switch address 02:ff:00:00:00:01 up")
+        self.dns = NameServer(folder, self.address)
+        (folder / "ssh").mkdir()
+
+    def connect(self, host):
+        self.hosts.append(host)
+        run("sh", "-ec", f"ip link add name {self._port(host)} type veth peer name eth0 netns {host.init}; "
+                         f"ip link set {self._port(host)} master switch up")
+
+    def _port(self, host):
+        return f"port{self.hosts.index(host)}"
+
+    @contextmanager
+    def unplugged(self, host):
+        run("ip", "link", "set", self._port(host), "nomaster")
+        try:
+            yield
+        finally:
+            run("ip", "link", "set", self._port(host), "master", "switch")
+
+    def accept_ssh(self, host):
+        """Lets scp copy to /var/tmp of this host."""
+        for name in (host.name, host.address):
+            (self.folder / "ssh" / name).symlink_to(host.folder / "files")
+
+    def install_scp(self, host):
+        host.write("/usr/local/bin/scp", f"""#!/bin/sh
+target={self.folder}/ssh/${{2%%:*}}
+[ -d "$target" ] || {{ echo "ssh: connect to host ${{2%%:*}} port 22: Connection refused" >&2; exit 255; }}
+exec cp "$1" "$target${{2#*:}}"
+""", 0o755)

@@ -1,0 +1,169 @@
+#!/usr/bin/env python3
+"""Plays stories on deployments of real etcd, and judges what the monitor said. Needs root, for namespaces.
+
+examples:
+  run.py                                   all cells, on the newest etcd
+  run.py 'plain/*' '*/link-cut'            a column and a row
+  run.py --part 3/8 --etcd 3.7 --resume    one part; cells that have a record are only judged again
+  run.py secured/total-loss --overlap 7    during a second story, with a restart of the monitor
+
+exit code 0: only known failures; 1: another failure, or a known failure that has gone; 2: invalid arguments
+"""
+
+import argparse
+import json
+import os
+import subprocess
+import sys
+import time
+from dataclasses import asdict
+from fnmatch import fnmatch
+from pathlib import Path
+
+import known
+import transcript
+from cells import Cell, all_deployments, all_stories
+from oracle import judge
+from oracle.record import Record
+from rig import versions
+
+# Every deployment and every group, in short cells. A cell joins when it has had the same result in `--repeat 10`.
+GATE = ("plain/database-full", "secured/total-loss", "compose/link-cut", "statefulset/member-replace", "kubeadm/follower-dies")
+CELL_TIMEOUT = 30 * 60
+# The start of a cluster is the most expensive part of a cell.
+START_INTERVAL = 3
+
+
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    add = parser.add_argument
+    add("patterns", nargs="*", metavar="DEPLOYMENT/STORY", help="cells to play, with wildcards (default: all)")
+    add("--gate", action="store_true", help="the cells of .ci/run")
+    add("--part", metavar="K/N", default="1/1", help="only the K-th of N parts")
+    add("--etcd", choices=list(versions.installed()), default=max(versions.installed(), default=None),
+        help="further versions come from the subfolders of $ETCDMON_ETCD_DIR (default: the newest)")
+    add("--members", type=int, choices=(3, 5), default=3)
+    add("--pair", action="store_true", help="a monitor and its standby, on PostgreSQL")
+    add("--jwt", action="store_true", help="JWT instead of simple tokens, where etcd has a login")
+    add("--overlap", type=int, metavar="SEED", help="add a second story and a restart or failover of the monitor")
+    add("--repeat", type=int, default=1, metavar="N", help="play each cell N times")
+    add("--resume", action="store_true", help="keep the records of an earlier run")
+    add("--list", action="store_true", help="print the cells, and why some are left out")
+    add("--jobs", type=int, default=6 * os.cpu_count(), help="ordinary cells at a time (default: 6 for each core)")
+    add("--program", type=Path, default=versions.SOURCE / "build/release/bin/etcd-monitor")
+    add("--output", type=Path, default=versions.SOURCE / "build/matrix", help="folder for records, transcripts and logs")
+    options = parser.parse_args()
+    part, _, parts = options.part.partition("/")
+    if not (part.isdigit() and parts.isdigit() and 1 <= int(part) <= int(parts)):
+        parser.error(f"--part must look like 3/8, not {options.part}")
+    names = [f"{deployment}/{story}" for deployment in all_deployments() for story in all_stories()]
+    patterns = [*options.patterns, *(GATE if options.gate else ())] or ["*"]
+    for pattern in patterns:
+        if not any(fnmatch(name, pattern) for name in names):
+            parser.error(f"no cell matches {pattern}; --list prints them")
+    if not options.etcd:
+        parser.error("etcd is not installed; run scripts/install-deps.sh")
+    if not options.list and not options.program.exists():
+        parser.error(f"{options.program} does not exist; run make build")
+    chosen = [name for name in names if any(fnmatch(name, pattern) for pattern in patterns)][int(part) - 1::int(parts)]
+    return options, [Cell(name, options.etcd, options.program.resolve(), options.members, options.pair, options.jwt, options.overlap)
+                     for name in chosen]
+
+
+class Play:
+    """One cell in a process, whose namespaces end everything that it started. It ends with this program."""
+
+    def __init__(self, cell, output, round_number):
+        self.cell, self.surprises, self.violations = cell, [], []
+        folder = output.resolve() / "-".join(filter(None, ("etcd", cell.version, cell.variant)))
+        folder.mkdir(parents=True, exist_ok=True)
+        self.path = folder / f"{cell.name.replace('/', '_')}{f'_{round_number}' if round_number else ''}.json"
+
+    def start(self):
+        self.path.unlink(missing_ok=True)
+        self._deadline = time.monotonic() + CELL_TIMEOUT
+        with self.path.with_suffix(".log").open("w") as log:
+            self._process = subprocess.Popen(
+                ["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
+                 sys.executable, Path(__file__).with_name("play.py"), json.dumps(asdict(self.cell), default=str), self.path],
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
+                env={name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")})
+
+    def has_ended(self):
+        if time.monotonic() > self._deadline:
+            self._process.kill()
+        return self._process.poll() is not None
+
+    def was_played(self):
+        return self.path.exists() and not Record.load(self.path).error
+
+    def judge(self, failures):
+        record = Record.load(self.path) if self.path.exists() else Record(error=f"the cell left no record; see {self.path.with_suffix('.log')}")
+        self.violations = judge(record)
+        self.surprises = known.surprises(self.cell, self.violations, failures)
+        text = self.path.with_suffix(".txt")
+        text.write_text(transcript.render(record, self.violations))
+        seed = "" if self.cell.seed is None else f" --overlap {self.cell.seed}"
+        print(f"{self.result:6} {self.cell.name}{seed} ({record.ended - record.began:.0f} s)", flush=True)
+        if self.surprises:
+            print("".join(f"         {line}\n" for line in (*self.surprises, f"transcript: {text}")), end="", flush=True)
+
+    @property
+    def result(self):
+        return "FAILED" if self.surprises else "known" if self.violations else "ok"
+
+
+def play_all(plays, jobs, failures):
+    waiting, running = sorted(plays, key=lambda play: -play.cell.weight), []
+    for deployment in {play.cell.deployment for play in plays}:
+        deployment.prepare([play.cell for play in plays if play.cell.deployment is deployment])
+    while waiting or running:
+        room = jobs - sum(play.cell.weight for play in running)
+        if play := next((play for play in waiting if play.cell.weight <= room or not running), None):
+            waiting.remove(play)
+            play.start()
+            running.append(play)
+        time.sleep(START_INTERVAL)
+        for play in [play for play in running if play.has_ended()]:
+            running.remove(play)
+            play.judge(failures)
+
+
+def print_table(cells, plays):
+    """`-` is a cell that is left out. A repeated cell shows its worst result."""
+    results = {cell.name: "-" for cell in cells}
+    results |= {play.cell.name: play.result for play in sorted(plays, key=lambda play: ("ok", "known", "FAILED").index(play.result))}
+    columns = [name for name in all_deployments() if any(cell.deployment.name == name for cell in cells)]
+    rows = [["", *columns]] + [[story, *(results.get(f"{column}/{story}", "") for column in columns)]
+                               for story in all_stories() if any(cell.story.name == story for cell in cells)]
+    print()
+    for story, *row in rows:
+        print(f"{story:22}{''.join(f'{result:13}' for result in row)}".rstrip())
+
+
+def main():
+    options, cells = parse_arguments()
+    if options.list:
+        for cell in cells:
+            print(cell.name + (f": left out, {cell.left_out()}" if cell.left_out() else ""))
+        return 0
+    if subprocess.run(["unshare", "--net", "--mount", "true"], capture_output=True).returncode:
+        sys.exit("run.py: cannot create namespaces; run it as root")
+    failures = known.load()
+    plays = [Play(cell, options.output, n) for n in range(options.repeat) for cell in cells if not cell.left_out()]
+    done = [play for play in plays if options.resume and play.was_played()]
+    print(f"Playing {len(plays) - len(done)} of {len(plays)} cells on etcd {options.etcd}. A cell takes 2 to 10 minutes.", flush=True)
+    for play in done:
+        play.judge(failures)
+    play_all([play for play in plays if play not in done], options.jobs, failures)
+    print_table(cells, plays)
+    results = [play.result for play in plays]
+    print(f"\nmatrix: {results.count('ok')} passed, {results.count('known')} with known failures, {results.count('FAILED')} failed")
+    return int("FAILED" in results)
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit("\nrun.py: interrupted; --resume continues")
