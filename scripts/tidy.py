@@ -168,6 +168,8 @@ class Tidy:
             unit.files = {ours[path] for path in unit.inputs if path in ours}
 
     def digest(self, path: Path) -> str:
+        if not path.exists():  # deleted during the run
+            return ""
         status = path.stat()
         version = (path, status.st_mtime_ns, status.st_size)
         if version not in self.digests:
