@@ -1,0 +1,192 @@
+"""Control-plane nodes of kubeadm, with etcd as a static pod. The Helm chart runs the monitor on a worker node."""
+
+import os
+import shutil
+import signal
+import ssl
+
+import yaml
+
+from deployments import Deployment, Member
+from rig.certificates import Authority
+from rig.host import processes, run
+from rig.kubernetes import PROGRAMS, chart, control_plane, images
+from rig.kubernetes.control_plane import MANIFESTS, PKI
+from rig.kubernetes.image_store import ImageStore
+from rig.kubernetes.node import POD_ADDRESS, Node
+from rig.monitor import CONFIG, Monitor
+from rig.network import PREFIX
+from rig.versions import SOURCE
+from rig.waiting import poll, require
+
+# Like `kubectl exec`, it has the network and the user of the pod. But it needs no API server, and can use the files of the node.
+COMMAND = f"""#!/bin/sh
+exec nsenter --net="$(echo /run/netns/cni-*)" setpriv --reuid={images.MONITOR_USER} --regid={images.MONITOR_USER} --clear-groups \\
+  --inh-caps=+dac_override --ambient-caps=+dac_override /usr/local/lib/etcd-monitor "$@"
+"""
+
+
+class StaticPod(Member):
+    def __init__(self, deployment, host):
+        super().__init__(deployment, host)
+        self._crashed = False
+        deployment.network.accept_ssh(host)
+
+    @property
+    def certificate(self):
+        return self.host.file(f"{PKI}/etcd/server.crt")
+
+    def default_flags(self):
+        """kubeadm adds the others."""
+        return {"initial-cluster": self.deployment.initial_cluster(), **self.deployment.cell.story.flags}
+
+    def write_manifests(self):
+        etcd = {"imageTag": images.etcd_tag(self.etcd), "extraArgs": control_plane.arguments(self.default_flags() | self.flags)}
+        control_plane.run_phases(self.host, "etcd local", "control-plane apiserver", etcd=etcd)
+        file = self.host.file(f"{MANIFESTS}/etcd.yaml")
+        pod = yaml.safe_load(file.read_text())
+        (container,) = pod["spec"]["containers"]
+        if self.etcd.minor == "3.4":  # it has neither /livez nor /readyz
+            for probe in ("livenessProbe", "readinessProbe", "startupProbe"):
+                container[probe]["httpGet"]["path"] = "/health"
+        # This story damages a stopped member. With kubeadm's check at the start, it would exit instead of serving wrong data.
+        if self.deployment.cell.story.name == "members-diverge":
+            container["command"] = [word for word in container["command"] if "corrupt" not in word.lower()]
+        if self.open_files:
+            container["command"][:0] = ["busybox", "sh", "-c", f'ulimit -n {self.open_files}; exec "$@"', "sh"]
+        file.write_text(yaml.safe_dump(pod))
+
+    def start_kubelet(self):
+        """A new kubelet has no backoff for the container."""
+        self.host.run("systemctl stop kubelet")
+        self.write_manifests()
+        self.host.run("systemctl start kubelet")
+
+    def start(self):
+        if not self._crashed and not self.pid():
+            self.start_kubelet()
+            poll(self.pid, 30, pause=0.2)
+        self._crashed = False
+
+    def crash(self):
+        """The kubelet restarts the container, after its backoff."""
+        super().crash()
+        self._crashed = True
+
+    def stop(self, how=signal.SIGKILL):
+        self.host.run("systemctl stop kubelet")
+        super().stop(how)
+        self._crashed = False
+
+    def log(self):
+        return self.host.log_of("etcd")
+
+
+class MonitorPod(Monitor):
+    """The operator works on its node, with a copy of its configuration and certificate."""
+
+    def __init__(self, deployment):
+        self.deployment, network = deployment, deployment.network
+        self.backups = network.folder / "backups"
+        self.hosts = [Node(network, "worker", f"{PREFIX}.101")]
+        self.host.install(PROGRAMS / "helm", *deployment.cell.etcd.programs)
+        self.host.file("/usr/local/lib/etcd-monitor").symlink_to(deployment.cell.program)
+        self.host.write("/usr/local/bin/etcd-monitor", COMMAND, 0o755)
+        self.host.write("/etc/resolv.conf", f"nameserver {network.dns.address}\nsearch cluster.local\n")
+        network.install_scp(self.host)
+
+    def install(self):
+        nodes, settings = self.deployment.nodes, self.settings()
+        self.backups.mkdir()
+        os.chown(self.backups, images.MONITOR_USER, images.MONITOR_USER)
+        certificates = self.host.file(chart.CERTIFICATES)
+        certificates.mkdir(parents=True)
+        for name, source in (("ca.crt", "ca.crt"), ("tls.crt", "healthcheck-client.crt"), ("tls.key", "healthcheck-client.key")):
+            shutil.copy(nodes[0].file(f"{PKI}/etcd/{source}"), certificates / name)
+        image = images.of_monitor(self.deployment.cell.program)
+        with control_plane.controllers(nodes[0]):
+            self.host.import_image(image)
+            # The chart's `etcdImage` needs a newer Kubernetes and containerd, so the programs of etcd come from the node.
+            chart.install(self.host, image, settings, [str(self.backups), *settings["backup"]["verify"]["etcd_dir"]])
+            self.host.write(CONFIG, chart.configuration(self.host))
+            addresses = {node.address for node in nodes}
+            require(lambda: chart.etcd_addresses(self.host) == addresses, 180, "the chart's Service to find all members", pause=3)
+            self._wait_for_pod()
+
+    def _wait_for_pod(self):
+        require(lambda: self.get("/health"), 180, "the monitor's pod")
+
+    def _pid(self):
+        running = list(processes())
+        shims = {pid for pid, name, _, _ in running if name.startswith("containerd-shim")}
+        return next((pid for pid, name, _, parent in running if name == "etcd-monitor" and parent in shims), None)
+
+    def restart(self):
+        """Without its API server, the kubelet cannot look up the volume and would not start the container again."""
+        if control_plane.api_server_is_ready(self.deployment.nodes[0]):
+            pid = self._pid()
+            os.kill(pid, signal.SIGTERM)
+            require(lambda: self._pid() != pid, 60, "the end of the monitor")
+            self._wait_for_pod()
+
+    def reload(self):
+        os.kill(self._pid(), signal.SIGHUP)
+
+    def addresses(self):
+        return [POD_ADDRESS]
+
+    def log(self):
+        return self.host.log_of("etcd-monitor")
+
+
+class Kubeadm(Deployment):
+    name = "kubeadm"
+    features = frozenset({"tls"})
+    no_pair = "its worker node runs one pod of the monitor"
+    weight = 4
+    start_seconds = 60
+    host_type, member_type, monitor_type = Node, StaticPod, MonitorPod
+    scheme = "https"
+
+    def __init__(self, network, cell):
+        super().__init__(network, cell)
+        self.nodes = [member.host for member in self.members]
+        control_plane.make_certificates(self.nodes)
+        control_plane.balance_kubelets(self.nodes)
+        self.authority = Authority(*(self.nodes[0].file(f"{PKI}/etcd/{name}") for name in ("ca.crt", "ca.key")))
+        self._client = network.folder / "application"
+        self.authority.issue(self._client)
+        self.tls = ssl.create_default_context(cafile=self.authority.certificate)
+        self.tls.load_cert_chain(f"{self._client}.crt", f"{self._client}.key")
+
+    @classmethod
+    def prepare(cls, cells):
+        run(SOURCE / "scripts/get-kubernetes.sh", timeout=1800)
+        for store in {store.folder: store for store in map(ImageStore, cells)}.values():
+            store.build()
+
+    def connect_pods(self):
+        """What a network plugin and CoreDNS do. The chart's Service is headless, and also lists pods that are not ready."""
+        route = f"ip route add {POD_ADDRESS} via {self.monitor.host.address}"
+        run(*route.split())
+        self.monitor.host.in_network("echo 1 >/proc/sys/net/ipv4/ip_forward")
+        for node in self.nodes:
+            node.in_network(route)
+            self.network.dns.set(f"{node.name} {chart.ETCD_SERVICE}.kube-system.svc.cluster.local", node.address)
+
+    def start(self):
+        self.connect_pods()
+        for node in (*self.nodes, self.monitor.host):
+            node.start_containerd(ImageStore(self.cell))
+        for member in self.members:
+            member.start_kubelet()
+        self.wait_for_members()
+        control_plane.join(self.monitor.host, self.nodes[0])
+        control_plane.finish(self.nodes)
+
+    def access(self):
+        """The chart sets the endpoint and the certificate."""
+        return {}
+
+    def etcdctl(self, member):
+        return [*super().etcdctl(member), f"--cacert={self.authority.certificate}", f"--cert={self._client}.crt", f"--key={self._client}.key"]

@@ -1,0 +1,7 @@
+"""A real Kubernetes in the namespaces of a cell: kubeadm, kubelet, containerd and Helm."""
+
+from rig.versions import SOURCE
+
+# scripts/get-kubernetes.sh fills these folders.
+PROGRAMS = SOURCE / ".deps/kubernetes/bin"
+RUNTIME = SOURCE / ".deps/container-runtime"
