@@ -10,6 +10,14 @@ shift
 [ $# -gt 0 ] || set -- -LE 'perf|nightly'
 jobs=${JOBS:-$(nproc)}
 
+# The issuer does not run on Node.js 18 of Debian 12, and its tests must not be skipped in CI.
+if [ -n "${CI:-}" ] && node --eval 'process.exit(URL.parse ? 1 : 0)' 2>/dev/null; then
+  programs=$(scripts/get-conda.sh .deps/node nodejs=20)
+  mkdir -p .deps/node/only-node # the other programs of the package must not hide those of the system
+  ln -sf "$programs"/{node,npm,npx} .deps/node/only-node
+  PATH=$PWD/.deps/node/only-node:$PATH
+fi
+
 scripts/get-etcd-3.5.sh
 scripts/get-test-issuer.sh
 read -ra targets <<<"${TARGETS:-all}"

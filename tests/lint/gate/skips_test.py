@@ -59,7 +59,7 @@ class Skips(unittest.TestCase):
         (cls.root / "scripts").mkdir()
         for name in ("test.sh", "check_skips.py"):
             shutil.copy(ROOT / "scripts" / name, cls.root / "scripts")
-        for name in ("build.sh", "get-etcd-3.5.sh", "get-test-issuer.sh"):
+        for name in ("build.sh", "get-etcd-3.5.sh", "get-test-issuer.sh", "get-conda.sh"):
             (cls.root / "scripts" / name).symlink_to(shutil.which("true"))
         subprocess.run(["clang++-19", "-x", "c++", "-", "-lgtest_main", "-lgtest", "-o", cls.root / "cases"], input=CASES, text=True, check=True)
         (cls.root / "cases.py").write_text(PYTHON)
