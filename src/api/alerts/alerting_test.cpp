@@ -93,7 +93,8 @@ TEST_F(AlertingTest, ListsNoAlertsBeforeTheFirstHealthCheck) {
 
 TEST_F(AlertingTest, WithoutAClusterListsThoseOfAllVisibleClusters) {
   using model::Severity;
-  const auto set = [this](std::size_t i, std::vector<std::pair<const char*, Severity>> alerts) {
+  const auto set = [this](std::size_t i,
+                          const std::vector<std::pair<const char*, Severity>>& alerts) {
     auto view = test::example_view();
     view.cluster = views.names[i];
     std::vector<model::AlertPtr> all;
