@@ -51,8 +51,9 @@ TEST_F(HugePagesTest, MovesEachPageOnceAndKeepsItsContents) {
   const auto* const bytes = static_cast<const unsigned char*>(memory_);
   for (std::size_t i = 0; i < kBytes; i += 4096) ASSERT_EQ(bytes[i], 7);
   // Linux before 6.1 refuses.
-  if (in_huge_pages() > before)
+  if (in_huge_pages() > before) {
     EXPECT_EQ(in_huge_pages() - before, moved * long{HugePages::kSize / 1024});
+  }
 }
 
 TEST_F(HugePagesTest, MovesNothingIfTheyAreSwitchedOff) {

@@ -50,7 +50,8 @@ TEST(NewestRows, GivesBackWhatWasAppended) {
     std::vector<double> row(columns, kNone);
     for (std::size_t i = 0; i < 20; ++i) {
       for (auto& value : row) {
-        if (random() % 4 == 0) value = random() % 5 == 0 ? kNone : random() % 3;
+        if (random() % 4 == 0)
+          value = random() % 5 == 0 ? kNone : static_cast<double>(random() % 3);
       }
       rows.append(time_of(i), row);
       appended.push_back(row);
