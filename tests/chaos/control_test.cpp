@@ -12,6 +12,7 @@
 
 #include "chaos/monitored_cluster.hpp"
 #include "kit/etcd_cluster.hpp"
+#include "kit/installed_etcd.hpp"
 #include "kit/monitor.hpp"
 #include "kit/program.hpp"
 #include "kit/recorded_monitor.hpp"
@@ -217,9 +218,10 @@ INSTANTIATE_TEST_SUITE_P(Nightly, LongControl, testing::ValuesIn(kit::etcd_versi
 // --- Tests that do not run once for each version.
 
 TEST(ControlRuns, ARollingUpgradeRaisesNoAlert) {
-  const auto& versions = kit::etcd_versions();
-  if (versions.size() < 2) GTEST_SKIP() << "only one version of etcd is installed";
-  auto [cluster, monitor] = MonitoredCluster({.version = versions.front()});
+  const auto& newest = kit::newest_etcd();
+  const auto before = kit::etcd_before(newest);
+  if (!before) GTEST_SKIP() << "only one version of etcd is installed";
+  auto [cluster, monitor] = MonitoredCluster({.version = *before});
   cluster.put("key", "value");
   monitor.clear();
   std::optional<RecordedMonitor> late;  // started in the middle, at an upgraded member
@@ -228,12 +230,12 @@ TEST(ControlRuns, ARollingUpgradeRaisesNoAlert) {
     return [&, members](const model::ClusterView& view) {
       return all_healthy(3)(view) &&
              std::ranges::count_if(view.observation.members, [&](const auto& member) {
-               return member.status && member.status->version == versions.back().version;
+               return member.status && member.status->version == newest.version;
              }) >= members;
     };
   };
   for (std::size_t i = 0; i < cluster.size(); ++i) {
-    cluster.restart_with(i, versions.back());
+    cluster.restart_with(i, newest);
     monitor.until(has_upgraded(static_cast<std::ptrdiff_t>(i) + 1), 20s,
                   fmt::format("healthy after member {}", i));
     if (!late) late.emplace(RecordedMonitor::Options{.endpoints = {cluster.endpoint(i)}});

@@ -8,6 +8,7 @@
 
 #include "kit/command.hpp"
 #include "kit/etcd_cluster.hpp"
+#include "kit/installed_etcd.hpp"
 #include "kit/monitor.hpp"
 #include "kit/temp_dir.hpp"
 
@@ -18,8 +19,10 @@ using nlohmann::json;
 using testing::HasSubstr;
 
 TEST(CheckUpgrade, FindsFlagsDataAndReleases) {
-  if (!kit::newest_etcd().at_least(3, 5)) GTEST_SKIP() << "needs etcd 3.5";
-  kit::EtcdCluster cluster({.members = 1, .flags = {{"enable-v2", "true"}}});
+  // Later versions do not have the v2 API.
+  const auto version = kit::etcd_of(3, 5);
+  if (!version) GTEST_SKIP() << "needs etcd 3.5";
+  kit::EtcdCluster cluster({.version = *version, .members = 1, .flags = {{"enable-v2", "true"}}});
   kit::run_checked({"curl", "-sS", "-XPUT", "-dvalue=1", cluster.endpoint(0) + "/v2/keys/old"});
   const kit::TempDir folder;
   const auto snapshot = (folder.path() / "snapshot.db").string();

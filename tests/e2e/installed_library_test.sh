@@ -50,7 +50,7 @@ cd "$tmp"
   example/coroutine "$ETCD_URL" | tee out
   grep -q "^jobs: 0$" out
   for program in released/*; do "$program" "$ETCD_URL"; done'
-for folder in /usr/bin "$source/.deps/etcd-3.5/usr/bin"; do
+for folder in /usr/bin "$source/.deps/etcd-3.5/usr/bin" ${ETCDMON_ETCD_DIR:+"$ETCDMON_ETCD_DIR"/*}; do
   [ -x "$folder/etcd" ] || continue
   export PATH=$folder:$PATH
   "$here/with_etcd.sh" sh -c './page "$ETCD_URL"' || fail "docs/client.md: an example fails with $folder/etcd"

@@ -346,7 +346,7 @@ class Plain(PlanCase):
         self.assertEqual(self.ctl("get", "a").split(), ["a", "old"])
 
     def test_a_backup_from_before_an_upgrade(self) -> None:
-        versions = [each for each in etcds.versions() if each.minor < self.version.minor]
+        versions = [each for each in etcds.installed() if each.minor < self.version.minor]
         self.members = self.members[:1]
         member = self.members[0]
         self.write_config()

@@ -1,6 +1,6 @@
 # What integration, chaos and end-to-end tests stand on: real clusters, faults, and peers that misbehave.
 add_library(etcdmon_kit STATIC
-  certificates.cpp command.cpp dns_server.cpp etcd_cluster.cpp fake_http_server.cpp loop_thread.cpp netns.cpp
+  certificates.cpp command.cpp dns_server.cpp etcd_cluster.cpp fake_http_server.cpp installed_etcd.cpp loop_thread.cpp netns.cpp
   netns_cluster.cpp program.cpp split_port.cpp fault_proxy.cpp)
 etcdmon_unity(etcdmon_kit)
 target_include_directories(etcdmon_kit PUBLIC ${PROJECT_SOURCE_DIR}/tests)
@@ -14,6 +14,9 @@ set_target_properties(etcdmon_real_timers PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${
 target_compile_options(etcdmon_real_timers PRIVATE -fno-sanitize=all)
 target_link_options(etcdmon_real_timers PRIVATE -fno-sanitize=all)
 add_dependencies(etcdmon_kit etcdmon_real_timers)
+
+configure_file(forget_cases.cmake forget_cases.cmake COPYONLY)
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/forget_cases.cmake)
 
 etcdmon_test(kit_test SOURCES kit_test.cpp LIBS etcdmon_kit LABEL integration)
 

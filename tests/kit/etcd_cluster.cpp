@@ -1,7 +1,6 @@
 #include "kit/etcd_cluster.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -13,7 +12,6 @@
 
 #include <fmt/format.h>
 
-#include "base/testing/folders.hpp"
 #include "kit/command.hpp"
 #include "kit/run.hpp"
 
@@ -31,29 +29,6 @@ template <class T>
 T value_or_throw(Result<T> result) {
   if (!result) throw std::runtime_error(result.error().message);
   if constexpr (!std::is_void_v<T>) return *std::move(result);
-}
-
-std::vector<std::string> candidates() {
-  std::vector<std::string> paths{"/usr/bin/etcd"};
-  if (const char* chosen = std::getenv("ETCDMON_ETCD_35")) paths.emplace_back(chosen);
-  paths.emplace_back(testing_folders::source() + "/.deps/etcd-3.5/usr/bin/etcd");
-  paths.emplace_back("/opt/etcd-3.5/usr/bin/etcd");
-  return paths;
-}
-
-std::vector<EtcdVersion> installed_versions() {
-  std::vector<EtcdVersion> versions;
-  for (const auto& path : candidates()) {
-    auto found = run(app::demo::query_etcd(path, std::chrono::steady_clock::now() + 30s));
-    if (!found) continue;
-    const bool known = std::ranges::any_of(versions, [&found](const auto& other) {
-      return other.major == found->major && other.minor == found->minor;
-    });
-    if (!known) versions.push_back(*std::move(found));
-  }
-  std::ranges::sort(versions, {},
-                    [](const auto& version) { return std::pair(version.major, version.minor); });
-  return versions;
 }
 
 // etcd 3.4 cannot skip fsync, which costs nothing in memory.
@@ -104,16 +79,6 @@ LocalEtcd::Options local_options(const EtcdCluster::Options& options) {
 }
 
 }  // namespace
-
-const std::vector<EtcdVersion>& etcd_versions() {
-  static const std::vector<EtcdVersion> kVersions = installed_versions();
-  return kVersions;
-}
-
-const EtcdVersion& newest_etcd() {
-  if (etcd_versions().empty()) throw std::runtime_error("no etcd is installed");
-  return etcd_versions().back();
-}
 
 EtcdCluster::EtcdCluster() : EtcdCluster(Options{}) {}
 

@@ -29,8 +29,8 @@ namespace etcdmon::kit {
 using EtcdVersion = app::demo::EtcdBinary;
 using app::demo::LocalEtcd;
 
-/// The installed versions of etcd, oldest first: the one in PATH, and 3.5 from $ETCDMON_ETCD_35,
-/// .deps/etcd-3.5 or /opt/etcd-3.5. For INSTANTIATE_TEST_SUITE_P(Versions, Suite,
+/// The versions to test, oldest first: all of installed_etcd(), or the one that $ETCDMON_ETCD_ONLY
+/// names ("3.7"). For INSTANTIATE_TEST_SUITE_P(Versions, Suite,
 /// testing::ValuesIn(etcd_versions()), version_name). Skip the test where it is empty.
 const std::vector<EtcdVersion>& etcd_versions();
 const EtcdVersion& newest_etcd();  ///< throws where there is none

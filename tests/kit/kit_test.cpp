@@ -14,6 +14,7 @@
 #include "kit/etcd_cluster.hpp"
 #include "kit/fake_http_server.hpp"
 #include "kit/fault_proxy.hpp"
+#include "kit/installed_etcd.hpp"
 #include "kit/loop_test.hpp"
 #include "kit/manual_clock.hpp"
 #include "kit/netns_cluster.hpp"
@@ -173,13 +174,13 @@ TEST_P(OnEachVersion, WritesSlowlyUnderStrace) {
 }
 
 TEST(EtcdCluster, MixesVersions) {
-  if (etcd_versions().size() < 2) GTEST_SKIP() << "only one version of etcd is installed";
-  EtcdCluster cluster({.version = etcd_versions().front()});
+  const auto before = etcd_before(newest_etcd());
+  if (!before) GTEST_SKIP() << "only one version of etcd is installed";
+  EtcdCluster cluster({.version = *before});
   cluster.put("key", "value");
-  for (std::size_t i = 0; i < 3; ++i) cluster.restart_with(i, etcd_versions().back());
+  for (std::size_t i = 0; i < 3; ++i) cluster.restart_with(i, newest_etcd());
   EXPECT_EQ(cluster.get("key"), "value");
-  EXPECT_THAT(cluster.etcdctl_at(1, {"endpoint", "status"}),
-              HasSubstr(etcd_versions().back().version));
+  EXPECT_THAT(cluster.etcdctl_at(1, {"endpoint", "status"}), HasSubstr(newest_etcd().version));
 }
 
 TEST(EtcdCluster, AdvertisesTheGivenClientUrl) {

@@ -24,18 +24,39 @@ class Version:
         return ".".join(self.name.split(".")[:2])
 
 
-def versions() -> List[Version]:
-    """The system's etcd, and 3.5 from where scripts/get-etcd-3.5.sh puts it."""
-    found: Dict[str, Version] = {}
-    folders = ["/usr/bin", os.path.dirname(os.environ.get("ETCDMON_ETCD_35", "")),
-               str(ROOT / ".deps/etcd-3.5/usr/bin"), "/opt/etcd-3.5/usr/bin"]
+def further_folders() -> List[str]:
+    """The subfolders of $ETCDMON_ETCD_DIR. A mistake in the variable must not let the tests pass on other versions."""
+    parent = os.environ.get("ETCDMON_ETCD_DIR")
+    if not parent:
+        return []
+    folders = sorted(str(path) for path in Path(parent).absolute().glob("*") if path.is_dir())
+    if not folders:
+        raise Missing(f"ETCDMON_ETCD_DIR={parent} has no subfolders: use the absolute path of a folder that scripts/get-etcd.sh has filled")
     for folder in folders:
-        if folder and os.access(os.path.join(folder, "etcd"), os.X_OK):
+        if not os.access(os.path.join(folder, "etcd"), os.X_OK):
+            raise Missing(f"ETCDMON_ETCD_DIR: no etcd in {folder}")
+    return folders
+
+
+def installed() -> List[Version]:
+    """One etcd of each minor version, oldest first: from $ETCDMON_ETCD_DIR, the system, and scripts/get-etcd-3.5.sh."""
+    found: Dict[str, Version] = {}
+    for folder in [*further_folders(), "/usr/bin", str(ROOT / ".deps/etcd-3.5/usr/bin"), "/opt/etcd-3.5/usr/bin"]:
+        if os.access(os.path.join(folder, "etcd"), os.X_OK):
             version = Version(folder)
             found.setdefault(version.minor, version)
     if not found:
         raise Missing("no etcd is installed")
     return [found[minor] for minor in sorted(found)]
+
+
+def versions() -> List[Version]:
+    """The versions to test: all that are installed, or the one that $ETCDMON_ETCD_ONLY names ("3.7")."""
+    only = os.environ.get("ETCDMON_ETCD_ONLY")
+    selected = [version for version in installed() if not only or version.minor == only]
+    if not selected:
+        raise Missing(f"ETCDMON_ETCD_ONLY={only} is not an installed minor version: add it to ETCDMON_ETCD_DIR")
+    return selected
 
 
 class Cluster:
