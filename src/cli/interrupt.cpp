@@ -3,6 +3,8 @@
 #include <csignal>
 #include <unistd.h>
 
+#include "base/duplicate_signals.hpp"
+
 namespace etcdmon::cli {
 
 namespace {
@@ -10,9 +12,11 @@ namespace {
 // A signal handler may only access lock-free global variables.
 std::atomic<bool> stop_asked{false};
 std::atomic<bool> skip_asked{false};
+DuplicateSignals duplicate_signals;
 static_assert(std::atomic<bool>::is_always_lock_free);
 
-extern "C" void on_signal(int /*signal*/) {
+extern "C" void on_signal(int signal) {
+  if (duplicate_signals.is_duplicate(signal)) return;
   if (skip_asked.load()) ::_exit(kInterrupted);
   if (stop_asked.exchange(true)) skip_asked.store(true);
 }

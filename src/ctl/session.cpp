@@ -15,6 +15,7 @@
 #include <fmt/format.h>
 
 #include "async/run_on.hpp"
+#include "base/duplicate_signals.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/terminal/interruptible_write.hpp"
@@ -44,6 +45,7 @@ struct Run {
   Printer& printer;
   CommandContext context;
   asio::basic_signal_set<Executor> signals;
+  DuplicateSignals duplicates;
   asio::cancellation_signal cancel;
   Exit exit{};
   std::exception_ptr failure;
@@ -67,9 +69,11 @@ Task<Exit> run_command(Run& run) {
 void wait_for_signal(Run& run) {
   run.signals.async_wait([&run](boost::system::error_code error, int number) {
     if (error) return;
-    if (run.context.signal() != 0) _exit(kEndedBySignal + number);
-    run.context.set_signal(number);
-    run.cancel.emit(asio::cancellation_type::terminal);
+    if (!run.duplicates.is_duplicate(number)) {
+      if (run.context.signal() != 0) _exit(kEndedBySignal + number);
+      run.context.set_signal(number);
+      run.cancel.emit(asio::cancellation_type::terminal);
+    }
     wait_for_signal(run);
   });
 }

@@ -7,6 +7,7 @@
 #include <sstream>
 #include <string>
 #include <sys/stat.h>
+#include <thread>
 #include <unistd.h>
 #include <vector>
 
@@ -423,6 +424,20 @@ TEST_F(Daemon, ExitsAtOnceAfterASecondSignal) {
   // It may have stopped before the second signal.
   const bool interrupted = monitor.program().err().find("second signal") != std::string::npos;
   EXPECT_EQ(interrupted, ended->code != 0) << monitor.with_output("unexpected exit code");
+}
+
+// `timeout` sends SIGTERM twice.
+TEST_F(Daemon, StopsCleanlyAfterADuplicateSigterm) {
+  Monitor monitor({.flags = {endpoints()}});
+  monitor.until(is_healthy, 10s, "healthy");
+  // With pauses, since the kernel merges a signal with one that is still pending.
+  for (int i = 0; i < 20 && !monitor.program().wait(0ms); ++i) {
+    monitor.program().signal(SIGTERM);
+    std::this_thread::sleep_for(200us);
+  }
+  const auto ended = monitor.program().wait(6s);
+  ASSERT_TRUE(ended) << monitor.with_output("does not stop");
+  EXPECT_TRUE(ended->ok()) << monitor.with_output("exited with an error");
 }
 
 // A full pipe for the log blocks the event loop.

@@ -19,6 +19,7 @@
 #include "app/state_directory.hpp"
 #include "async/blocking_pool.hpp"
 #include "async/timeout.hpp"
+#include "base/duplicate_signals.hpp"
 
 namespace etcdmon::app {
 
@@ -35,6 +36,7 @@ constexpr std::chrono::seconds kReadWithin{10};
 
 // A signal handler may only access lock-free global variables.
 std::atomic<bool> stop_asked{false};
+DuplicateSignals duplicate_signals;
 std::atomic<void (*)(int)> tell_loop{nullptr};
 static_assert(std::atomic<void (*)(int)>::is_always_lock_free);
 
@@ -53,6 +55,7 @@ extern "C" void on_late_stop(int /*signal*/) {
 
 // The loop itself may hang, so the last message and the second signal do not depend on it.
 extern "C" void on_stop_signal(int signal) {
+  if (duplicate_signals.is_duplicate(signal)) return;
   if (stop_asked.exchange(true)) leave_now("etcd-monitor: second signal: exiting at once\n");
   ::alarm(kLeaveAfterSeconds);
   tell_loop.load()(signal);
