@@ -4,6 +4,7 @@ import os
 import shutil
 import signal
 import ssl
+from pathlib import Path
 
 import yaml
 
@@ -87,7 +88,8 @@ class MonitorPod(Monitor):
 
     def __init__(self, deployment):
         self.deployment, network = deployment, deployment.network
-        self.backups = network.folder / "backups"
+        self.backups = Path("/var/backups")
+        run("mount", "-t", "tmpfs", "-o", f"mode=755,uid={images.MONITOR_USER}", "tmpfs", self.backups)
         self.hosts = [Node(network, "worker", f"{PREFIX}.101")]
         self.host.install(PROGRAMS / "helm", *deployment.cell.etcd.programs)
         self.host.file("/usr/local/lib/etcd-monitor").symlink_to(deployment.cell.program)
@@ -97,8 +99,6 @@ class MonitorPod(Monitor):
 
     def install(self):
         nodes, settings = self.deployment.nodes, self.settings()
-        self.backups.mkdir()
-        os.chown(self.backups, images.MONITOR_USER, images.MONITOR_USER)
         certificates = self.host.file(chart.CERTIFICATES)
         certificates.mkdir(parents=True)
         for name, source in (("ca.crt", "ca.crt"), ("tls.crt", "healthcheck-client.crt"), ("tls.key", "healthcheck-client.key")):
