@@ -1,41 +1,195 @@
 #!/usr/bin/env bash
-# nightly.sh: what is too slow for every change. Every step runs, then it fails if one did.
-set -u
-cd "$(dirname "$0")/.." || exit 1
-failed=()
-step() {
-  echo "== $*"
-  "$@" || failed+=("$*")
+# nightly.sh [PART...] | --list: runs what is too slow for every change; without a PART, all parts in turn.
+#   On a bare Debian 12 with two cores, a part installs and builds what it needs, and runs, in less than an hour. It needs root.
+#   A part stops at its first failed command. The other parts still run, and a table at the end shows the results.
+#   These variables shorten a run; the values are the defaults:
+#     ETCDMON_SEEDS=200  ETCDMON_SEQUENCES=30000  ETCDMON_FAULTS_MINUTES=45  FUZZ_SECONDS=600  CONTROL_MINUTES=45  PERF_FLAGS= (or --quick)
+#   etcd 3.6 and 3.7 come from ETCDMON_ETCD_DIR. Without it, their official releases are downloaded into .deps/etcd.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+# .github/workflows/nightly.yml runs each part as a job.
+parts() {
+  cat <<'TABLE'
+coverage      the g++ build, and line coverage of more than 80 %
+tsan          unit, week and integration tests with ThreadSanitizer
+asan          the same and the tests of `ctl`, with AddressSanitizer and UndefinedBehaviorSanitizer
+long          the tests with the label `nightly`
+downgrade     earlier releases read what today's program has stored
+repairs       every repair of real clusters, on etcd 3.4 to 3.7
+faults        repairs during random faults
+explain       the diagnosis of real incidents
+simulation    the simulations, with many more seeds
+etcd-3.6      the tests that use real etcd, on 3.6
+etcd-3.7      the same on 3.7
+dashboards    all tests of the dashboard in a browser, and the Grafana dashboards on a real Prometheus
+helm          the Helm chart for every distribution
+packages      the Debian packages in a fresh system
+clone         `make install` and FetchContent from a fresh clone
+image         the container images
+arm64         the archives, and the program for arm64 in an emulator
+headers       the lints, and each header compiled alone
+tidy          clang-tidy on all sources
+fuzz-1        the first half of the fuzzers
+fuzz-2        the second half
+perf-monitor  measurements of detection and alerting
+perf-scale    measurements with many members
+perf-clients  measurements of `ctl` and the benchmark
+perf-control  no alerts from a healthy cluster under load
+TABLE
 }
-export ETCDMON_SEEDS=200 ETCDMON_FAULTS_MINUTES=60
-step scripts/lint.sh
-for commit in tests/data/released/*/commit.txt; do
-  step scripts/get-released.sh "$(basename "$(dirname "$commit")")"
+
+program=build/release/bin/etcd-monitor
+# These tests have parts of their own.
+own_parts='NightlyDowngrade|^Repairs\.RandomFaults$'
+
+build_program() { scripts/build.sh release etcd-monitor; }
+
+# As scripts/test.sh does for the tests that ctest runs.
+prepare_clusters() {
+  scripts/get-etcd-3.5.sh
+  export GOMAXPROCS=${GOMAXPROCS:-1} GOGC=${GOGC:-400}
+}
+
+add_newer_etcd() {
+  [ -z "${ETCDMON_ETCD_DIR:-}" ] || return 0
+  export ETCDMON_ETCD_DIR=$PWD/.deps/etcd
+  scripts/get-etcd.sh "$ETCDMON_ETCD_DIR" 3.6 3.7
+}
+
+test_on_etcd() {
+  add_newer_etcd
+  ETCDMON_ETCD_ONLY=$1 scripts/test.sh release -L 'integration|ctl|chaos|e2e|nightly' -E "$own_parts"
+}
+
+# The versions run side by side, since a repair mostly waits for its cluster.
+test_repairs() {
+  local version status=0
+  local -A runs
+  for version; do
+    ETCDMON_ETCD_ONLY=$version /usr/bin/python3 -B tests/e2e/repairs_test.py "$program" -v >"build/repairs-$version.log" 2>&1 &
+    runs[$version]=$!
+  done
+  for version; do
+    wait "${runs[$version]}" || status=1
+    cat "build/repairs-$version.log"
+  done
+  return $status
+}
+
+# fuzz_half 1|2: every second fuzzer.
+fuzz_half() {
+  local names
+  scripts/build.sh fuzz fuzzers
+  mapfile -t names < <(printf '%s\n' build/fuzz/bin/fuzz_* | sed -n "s|.*/fuzz_||; $1~2p")
+  scripts/fuzz.sh "${FUZZ_SECONDS:-600}" "${names[@]}"
+}
+
+measure() { scripts/perf.sh ${PERF_FLAGS:+"$PERF_FLAGS"} "$@"; }
+
+run_part() {
+  local commit
+  scripts/install-deps.sh
+  case $1 in
+    coverage) scripts/coverage.sh ;;
+    tsan)
+      TARGETS="unit_tests week_tests integration_tests" ETCDMON_SEQUENCES=100 scripts/test.sh tsan -L 'unit|week|integration'
+      ;;
+    asan)
+      TARGETS="unit_tests week_tests integration_tests ctl_tests" ETCDMON_SEQUENCES=100 scripts/test.sh asan -L 'unit|week|integration|ctl'
+      ;;
+    long) scripts/test.sh release -L nightly -E "$own_parts" ;;
+    downgrade)
+      for commit in tests/data/released/*/commit.txt; do
+        scripts/get-released.sh "$(basename "$(dirname "$commit")")"
+      done
+      TARGETS=e2e_test scripts/test.sh release -R NightlyDowngrade
+      ;;
+    repairs)
+      add_newer_etcd
+      prepare_clusters
+      build_program
+      test_repairs 3.4 3.5 3.6 3.7
+      ;;
+    faults)
+      prepare_clusters
+      build_program
+      ETCDMON_FAULTS_MINUTES=${ETCDMON_FAULTS_MINUTES:-45} /usr/bin/python3 -B tests/e2e/random_faults_test.py "$program"
+      ;;
+    explain)
+      scripts/get-etcd-3.5.sh
+      build_program
+      /usr/bin/python3 -B tests/e2e/explain_test.py "$program"
+      ;;
+    simulation)
+      TARGETS="unit_tests week_tests" ETCDMON_SEEDS=${ETCDMON_SEEDS:-200} scripts/test.sh release -L unit
+      ETCDMON_SEQUENCES=${ETCDMON_SEQUENCES:-30000} build/release/bin/week_test --gtest_filter='RandomFaults*'
+      ;;
+    etcd-*) test_on_etcd "${1#etcd-}" ;;
+    dashboards)
+      scripts/get-etcd-3.5.sh
+      scripts/get-test-issuer.sh
+      build_program
+      ui/test.sh "$program"
+      /usr/bin/python3 -B deploy/grafana/check.py "$program"
+      ;;
+    helm)
+      build_program
+      scripts/check-helm.sh "$program"
+      ;;
+    packages)
+      make package
+      tests/e2e/package_test.sh build
+      ;;
+    clone) tests/e2e/clone_test.sh ;;
+    image)
+      scripts/install-deps.sh --image
+      scripts/build.sh release etcd-monitor runtime_packages
+      scripts/check-image.sh build/release
+      ;;
+    arm64)
+      make dist
+      tests/e2e/with_etcd.sh tests/e2e/main_job.sh qemu-aarch64 -L .deps/arm64 build/arm64/bin/etcd-monitor
+      ;;
+    headers)
+      scripts/lint.sh
+      build_program
+      scripts/check_headers.py build/release
+      ;;
+    tidy)
+      build_program
+      scripts/tidy.sh --all
+      ;;
+    fuzz-*) fuzz_half "${1#fuzz-}" ;;
+    perf-monitor) measure detection alerting rules scraping cost_to_etcd parse status_api ;;
+    perf-scale) measure fleet largest dashboards growth history ;;
+    perf-clients) measure calls ctl bench bench_tls check_perf honesty ;;
+    perf-control) CONTROL_MINUTES=${CONTROL_MINUTES:-45} measure control ;;
+  esac
+}
+
+mapfile -t known < <(parts | cut -d ' ' -f 1)
+case ${1:-} in
+  --list) parts; exit 0 ;;
+  -*) sed -n '2,7s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
+esac
+[ $# -gt 0 ] || set -- "${known[@]}"
+for part; do
+  printf '%s\n' "${known[@]}" | grep -qxF -- "$part" || { echo "nightly: unknown part \"$part\": --list shows the parts" >&2; exit 2; }
 done
-step scripts/test.sh release -LE perf
-step env ETCDMON_SEQUENCES=30000 build/release/bin/week_test --gtest_filter='RandomFaults*'
-step ui/test.sh build/release/bin/etcd-monitor
-step deploy/grafana/check.py build/release/bin/etcd-monitor
-step scripts/check-helm.sh build/release/bin/etcd-monitor
-step make package
-step tests/e2e/package_test.sh build
-step tests/e2e/repairs_test.py build/release/bin/etcd-monitor
-step tests/e2e/explain_test.py build/release/bin/etcd-monitor
-step tests/e2e/clone_test.sh
-step scripts/install-deps.sh --image
-step scripts/check-image.sh build/release
-step make dist
-step tests/e2e/with_etcd.sh tests/e2e/main_job.sh qemu-aarch64 -L .deps/arm64 build/arm64/bin/etcd-monitor
-step scripts/check_headers.py build/release
-step scripts/tidy.sh --all
-export TARGETS="unit_tests week_tests integration_tests ctl_tests"
-export ETCDMON_SEQUENCES=100
-step scripts/test.sh asan -L 'unit|week|integration|ctl'
-step scripts/test.sh tsan -L 'unit|week|integration'
-unset TARGETS ETCDMON_SEQUENCES
-step scripts/fuzz.sh 600
-step scripts/coverage.sh
-export CONTROL_MINUTES=60
-step scripts/perf.sh
-[ ${#failed[@]} -eq 0 ] || { printf 'nightly: failed: %s\n' "${failed[@]}"; exit 1; }
-echo "nightly: ok"
+
+results=() status=0
+for part; do
+  printf '\n== %s\n' "$part"
+  began=$SECONDS result=ok
+  # In a condition, bash would ignore `set -e` in the subshell too.
+  set +e
+  (set -e; run_part "$part") </dev/null
+  code=$?
+  set -e
+  [ $code -eq 0 ] || result=FAILED status=1
+  results+=("$(printf '%-13s %-6s %5d s' "$part" "$result" $((SECONDS - began)))")
+done
+printf '\nnightly:\n'
+printf '  %s\n' "${results[@]}"
+exit $status
