@@ -493,6 +493,31 @@ void follow(EtcdCluster& cluster, const std::string& remedy) {
   run();
 }
 
+// Who may ask a member for its status, its alarms and the members, if authentication is on.
+enum class Callers { kAnyone, kAnyUser, kRoot };
+
+Callers callers_of(const std::string& rpc, const kit::EtcdVersion& etcd) {
+  // By minor version: the patch releases from which root is needed, and from which any user will
+  // do.
+  using Changes = std::map<int, std::pair<int, int>>;
+  constexpr int kNever = 1000;
+  const Changes changes = rpc == "Maintenance.Status"
+                              ? Changes{{4, {42, kNever}}, {5, {28, 32}}, {6, {0, 12}}}
+                              : Changes{{4, {42, 43}}, {5, {28, 29}}, {6, {9, 10}}};
+  if (!changes.contains(etcd.minor)) return Callers::kAnyUser;
+  const auto [root_from, any_user_from] = changes.at(etcd.minor);
+  const int patch = std::stoi(etcd.version.substr(etcd.version.find('.', 2) + 1));
+  if (patch >= any_user_from) return Callers::kAnyUser;
+  return patch >= root_from ? Callers::kRoot : Callers::kAnyone;
+}
+
+// `user` is empty without a successful login.
+Verdict verdict_for(std::string_view user, Callers callers) {
+  const bool allowed = callers == Callers::kAnyone || user == "root" ||
+                       (callers == Callers::kAnyUser && !user.empty());
+  return allowed ? Verdict::kAllowed : Verdict::kDenied;
+}
+
 TEST_P(EtcdClient, PermissionsByUser) {
   EtcdCluster cluster(options(1));
   cluster.enable_auth("root-password", {{"no-rights", "n", ""}, {"reader", "r", "read"}});
@@ -508,10 +533,8 @@ TEST_P(EtcdClient, PermissionsByUser) {
     const LoginToCheck login_used{user, named ? make_token_source(login(user, password)) : nullptr};
     const auto asked = ask_permissions(cluster, login_used);
     ASSERT_THAT(asked, SizeIs(6));
-    // Open on the versions installed here; later ones ask for a user or root.
-    EXPECT_EQ(asked.at("Maintenance.Status").verdict, Verdict::kAllowed);
-    EXPECT_EQ(asked.at("Cluster.MemberList").verdict, Verdict::kAllowed);
-    EXPECT_EQ(asked.at("Maintenance.Alarm").verdict, Verdict::kAllowed);
+    for (const char* rpc : {"Maintenance.Status", "Cluster.MemberList", "Maintenance.Alarm"})
+      EXPECT_EQ(asked.at(rpc).verdict, verdict_for(user, callers_of(rpc, GetParam()))) << rpc;
     EXPECT_EQ(asked.at("KV.Range (linearizable)").verdict, read);
     EXPECT_EQ(asked.at("KV.Range (serializable)").verdict, read);
     EXPECT_EQ(asked.at("Maintenance.HashKV").verdict, hash);
@@ -545,7 +568,11 @@ TEST_P(EtcdClient, AWrongPasswordIsNotARoleThatIsMissing) {
   EXPECT_EQ(read.verdict, Verdict::kDenied);
   EXPECT_THAT(read.message, HasSubstr("logging in as reader"));
   EXPECT_THAT(read.remedy, HasSubstr("etcdctl user passwd reader"));
-  EXPECT_EQ(asked.at("Maintenance.Status").verdict, Verdict::kAllowed);
+  const auto& status = asked.at("Maintenance.Status");
+  EXPECT_EQ(status.verdict, verdict_for("", callers_of("Maintenance.Status", GetParam())));
+  if (status.verdict == Verdict::kDenied) {
+    EXPECT_THAT(status.remedy, HasSubstr("etcdctl user passwd reader"));
+  }
 }
 
 TEST_P(EtcdClient, ARemedyFollowedHelps) {

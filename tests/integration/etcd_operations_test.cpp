@@ -22,8 +22,10 @@
 #include "etcd/snapshot.hpp"
 #include "etcd/watch.hpp"
 #include "kit/blocking_client.hpp"
+#include "kit/command.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/python_peer.hpp"
+#include "kit/snapshot_tool.hpp"
 #include "kit/temp_dir.hpp"
 #include "wire/auth.pb.h"
 #include "wire/lease.pb.h"
@@ -511,8 +513,10 @@ TEST_P(EtcdOperations, ASnapshotIsWhatEtcdctlAccepts) {
   const auto shorter = check_snapshot(dir.write("cut.db", std::string_view(bytes).substr(1)));
   ASSERT_FALSE(shorter);
   EXPECT_EQ(shorter.error().code, ErrorCode::kDataLoss);
-  const auto status = cluster.etcdctl({"snapshot", "status", dir.file("s.db"), "-w", "fields"});
-  EXPECT_THAT(status, HasSubstr("\"Revision\" : 21"));
+  const auto status = kit::run_command(
+      {kit::snapshot_tool(GetParam()), "snapshot", "status", dir.file("s.db"), "-w", "fields"});
+  EXPECT_EQ(status.status.code, 0) << status.err;
+  EXPECT_THAT(status.out, HasSubstr("\"Revision\" : 21"));
 }
 
 TEST_P(EtcdOperations, ASnapshotThatDoesNotFitLeavesNothing) {
