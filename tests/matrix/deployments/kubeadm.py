@@ -1,5 +1,6 @@
 """Control-plane nodes of kubeadm, with etcd as a static pod. The Helm chart runs the monitor on a worker node."""
 
+import copy
 import os
 import shutil
 import signal
@@ -10,7 +11,7 @@ import yaml
 
 from deployments import Deployment, Member
 from rig.certificates import Authority
-from rig.host import processes, run
+from rig.host import SYSTEM_PATH, processes, run
 from rig.kubernetes import PROGRAMS, chart, control_plane, images
 from rig.kubernetes.control_plane import MANIFESTS, PKI
 from rig.kubernetes.image_store import ImageStore
@@ -22,6 +23,7 @@ from rig.waiting import poll, require
 
 # Like `kubectl exec`, it has the network and the user of the pod. But it needs no API server, and can use the files of the node.
 COMMAND = f"""#!/bin/sh
+PATH={SYSTEM_PATH}
 exec nsenter --net="$(echo /run/netns/cni-*)" setpriv --reuid={images.MONITOR_USER} --regid={images.MONITOR_USER} --clear-groups \\
   --inh-caps=+dac_override --ambient-caps=+dac_override /usr/local/lib/etcd-monitor "$@"
 """
@@ -96,6 +98,13 @@ class MonitorPod(Monitor):
         self.host.write("/usr/local/bin/etcd-monitor", COMMAND, 0o755)
         self.host.write("/etc/resolv.conf", f"nameserver {network.dns.address}\nsearch cluster.local\n")
         network.install_scp(self.host)
+
+    def pod(self):
+        """For commands that are to be run in the pod, whose image has no other program."""
+        pod = copy.copy(self.host)
+        pod.name, pod.path = "the monitor's pod", "/usr/local/pod"
+        pod.write(f"{pod.path}/etcd-monitor", COMMAND, 0o755)
+        return pod
 
     def install(self):
         nodes, settings = self.deployment.nodes, self.settings()
@@ -187,6 +196,9 @@ class Kubeadm(Deployment):
     def access(self):
         """The chart sets the endpoint and the certificate."""
         return {}
+
+    def host_named(self, name):
+        return self.monitor.pod() if name.startswith(f"{chart.RELEASE}-") and "." not in name else super().host_named(name)
 
     def etcdctl(self, member):
         return [*super().etcdctl(member), f"--cacert={self.authority.certificate}", f"--cert={self._client}.crt", f"--key={self._client}.key"]
