@@ -250,6 +250,22 @@ TEST(Judge, DisputedLeadershipIsNotASplitBrainWithoutProof) {
   EXPECT_EQ(cluster.assessment.leader.leader, std::nullopt);
 }
 
+// After a stalled disk, the old leader steps down and serves the waiting reads between two pulses.
+TEST(Judge, AReadAfterTheLastClaimProvesNoSplitBrain) {
+  TestCluster cluster(4);
+  cluster.run(30);
+  cluster.follow({"c", "d"}, "c", 6);
+  cluster["c"].reads = true;
+  cluster["a"].reads = false;
+  cluster.run(8);
+  cluster["a"].reads = true;
+  cluster.run(1);
+  EXPECT_FALSE(cluster.has(Check::kSplitBrain));
+  cluster.follow({"a", "b"}, "c", 6);
+  cluster.run(1);
+  EXPECT_FALSE(cluster.has(Check::kSplitBrain));
+}
+
 TEST(Judge, SplitBrainIsProvenByReadsOnBothSides) {
   TestCluster cluster(4);
   cluster.run(30);

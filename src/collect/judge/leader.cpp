@@ -203,14 +203,25 @@ void watch_claims(const JudgeInput& input, std::span<const MemberMemory> members
   if (!memory.claims_since || memory.claimants != claimants) {
     memory.claims_since = input.now;
     memory.claimants = claimants;
+    memory.served_at = {};
   }
+  const auto note_read = [&](MemberId id, std::optional<SteadyTime>& served_at) {
+    const auto& read = input.subjects[*input.index_of(id)].facts->linearizable_read;
+    if (!served_at && read && read->ok() && read->sent >= *memory.claims_since)
+      served_at = read->finished;
+  };
+  note_read(claimants.first, memory.served_at.first);
+  note_read(claimants.second, memory.served_at.second);
 }
 
-bool reads_through_quorum_since(const JudgeInput& input, MemberId id, SteadyTime since) {
+// A leader that has stepped down serves reads too, so only a claim after the read is a proof.
+bool has_served_as_leader(const JudgeInput& input, MemberId id,
+                          std::optional<SteadyTime> served_at) {
   const auto index = input.index_of(id);
-  if (!index) return false;
-  const auto& read = input.subjects[*index].facts->linearizable_read;
-  return read && read->ok() && read->sent >= since;
+  if (!index || !served_at) return false;
+  const auto& facts = *input.subjects[*index].facts;
+  return facts.linearizable_read && facts.linearizable_read->ok() &&
+         facts.status->sent >= *served_at;
 }
 
 void read_counter(const model::MetricsFacts& page, const LeaderMemory& memory,
@@ -291,8 +302,8 @@ model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMe
       claimed > Duration(input.options.election_timeout) + 2 * input.pulse_interval();
   assessment.split_brain =
       memory.claims_since && claimed >= 3 * Duration(input.options.election_timeout) &&
-      reads_through_quorum_since(input, memory.claimants.first, *memory.claims_since) &&
-      reads_through_quorum_since(input, memory.claimants.second, *memory.claims_since);
+      has_served_as_leader(input, memory.claimants.first, memory.served_at.first) &&
+      has_served_as_leader(input, memory.claimants.second, memory.served_at.second);
   assessment.disputed = assessment.disputed || assessment.split_brain;
   assessment.term = memory.term;
   if (!memory.current.none() && !assessment.disputed) {

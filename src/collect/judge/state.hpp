@@ -153,6 +153,8 @@ struct LeaderMemory {
   std::vector<SteadyTime> before_restart;
   std::optional<SteadyTime> claims_since;  ///< since then two members claim leadership
   std::pair<MemberId, MemberId> claimants;
+  /// When each of them first completed a linearizable read after `claims_since`.
+  std::pair<std::optional<SteadyTime>, std::optional<SteadyTime>> served_at;
 };
 
 struct AlarmMemory {
