@@ -23,6 +23,7 @@
 #include "cli/output.hpp"
 #include "cli/start_up.hpp"
 #include "config/list.hpp"
+#include "etcd/errors.hpp"
 
 namespace etcdmon::cli {
 
@@ -233,6 +234,18 @@ bool is_member_in_doubt(const model::ClusterView& view) {
   });
 }
 
+// A voter that answers Status may still fail every request. The verdict needs two failed reads.
+bool is_read_in_doubt(const model::ClusterView& view) {
+  const auto& seen = view.observation;
+  return view.assessment.healthy == true &&
+         std::ranges::any_of(seen.members, [&seen](const model::MemberFacts& member) {
+           if (member.entry.learner || !member.pulse || !member.pulse->ok()) return false;
+           const auto& read = member.linearizable_read;
+           return read ? read->error && !etcd::is_not_authorised(*read->error)
+                       : !seen.last_health_check;
+         });
+}
+
 // Before the first complete health check, some members may not have answered yet.
 Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
   cluster.start({});
@@ -250,6 +263,8 @@ Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
         std::min<Deadline>(deadline, steady_clock::now() + std::chrono::seconds(8));
     while (steady_clock::now() < certain &&
            (is_quorum_in_doubt(*cluster.view()) || is_member_in_doubt(*cluster.view())))
+      co_await async::sleep_for(std::chrono::milliseconds(50));
+    while (steady_clock::now() < deadline && is_read_in_doubt(*cluster.view()))
       co_await async::sleep_for(std::chrono::milliseconds(50));
     co_await async::sleep_until(
         std::min<Deadline>(deadline, steady_clock::now() + std::chrono::milliseconds(300)));
@@ -323,7 +338,11 @@ int check_clusters(const app::Settings& settings, const CheckOptions& options, c
       fmt::print(stderr, "etcd-monitor: {}\n", made.error().message);
       return kUsage;
     }
-    made->collect.monitoring.latency_probe = false;
+    auto& monitoring = made->collect.monitoring;
+    monitoring.latency_probe = false;
+    // A failed read must be repeated before the timeout.
+    monitoring.health_check_interval =
+        std::min(monitoring.health_check_interval, app::Milliseconds(5'000));
     checked.clusters.push_back(std::make_unique<app::ClusterMonitor>(
         loop.get_executor(), checked.resolver, checked.schedule, std::move(*made), logger));
   }
