@@ -181,7 +181,7 @@ TEST(ConfirmedPlan, IsCarriedOutOnlyWhileItIsTrue) {
   }
 }
 
-TEST(ConfirmedPlan, StaysTrueWhenTheNewMemberStarts) {
+TEST(ConfirmedPlan, StaysTrueWhenTheNewMemberStartsOrMissesAnAnswer) {
   FakeCluster cluster(3, 2);
   const auto goal = find_goal({Kind::kAdd, "m4", {.peer_urls = {peer_url(4)}}}, cluster.state());
   ASSERT_TRUE(goal);
@@ -193,6 +193,9 @@ TEST(ConfirmedPlan, StaysTrueWhenTheNewMemberStarts) {
   ASSERT_EQ(plan.steps.front().step.kind, Step::Kind::kStart);
   ASSERT_TRUE(take_step());
   EXPECT_TRUE(check_plan(plan, *goal, cluster.state()));
+  const auto rest = make_plan(*goal, cluster.state());
+  cluster.set_up("m4", false);
+  EXPECT_TRUE(check_plan(rest, *goal, cluster.state()));
 }
 
 TEST(InterruptedChange, EndsIfAnotherVoterIsRemovedBetweenItsSteps) {

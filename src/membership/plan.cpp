@@ -30,11 +30,13 @@ Error outdated(std::string_view change, const ClusterState& state) {
                            change, etcd::quorum_summary(state.voters(), state.voters_up()))};
 }
 
-// What an operator confirms. Moving the leadership changes nothing about the quorum.
+// What an operator confirms. Moving the leadership and waiting for a learner to answer change
+// nothing about the quorum.
 std::vector<std::pair<std::string, std::string>> promises_of(const Plan& plan) {
   std::vector<std::pair<std::string, std::string>> promises;
   for (const auto& [step, quorum] : plan.steps)
-    if (step.kind != Step::Kind::kMoveLeader) promises.emplace_back(step.text, quorum);
+    if (step.kind != Step::Kind::kMoveLeader && step.kind != Step::Kind::kStart)
+      promises.emplace_back(step.text, quorum);
   return promises;
 }
 
