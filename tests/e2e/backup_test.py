@@ -114,6 +114,13 @@ class Restore(BackupCase):
             (self.folder / "hosts" / name / "etcd").mkdir(parents=True)
             (self.folder / name).symlink_to(self.folder / "hosts" / name / "etcd")
 
+    def test_the_directory_may_have_a_longer_path_than_a_socket(self) -> None:
+        self.start_cluster(1)
+        self.write_config(directory=str(self.folder / ("long" * 30)))
+        done = self.backup("now")
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        self.assertIn("verified: restored", done.stdout)
+
     def test_the_privileged_login_is_enough(self) -> None:
         """Some releases of etcd give their status only to root, so the ordinary login must not matter."""
         self.start_cluster(1)

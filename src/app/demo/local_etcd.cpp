@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <csignal>
 #include <fstream>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <utility>
@@ -332,9 +333,13 @@ Result<void> LocalEtcd::launch(std::size_t i) {
   }
   slot.process.reset();
   slot.stopped = false;
-  const auto path = fmt::format("{}/{}.notify", directory(), i + 1);
+  auto path = fmt::format("{}/{}.notify", directory(), i + 1);
   ::unlink(path.c_str());
-  slot.notify.emplace(state_->executor, Datagram::endpoint(path));
+  // An abstract socket has no file, but only members in our network namespace reach it.
+  const bool is_abstract = path.size() >= sizeof(sockaddr_un::sun_path) - 1;
+  if (is_abstract) path = "@etcd-monitor " + slot.member.client_url;
+  slot.notify.emplace(state_->executor,
+                      Datagram::endpoint(is_abstract ? '\0' + path.substr(1) : path));
 
   async::Subprocess::Options options;
   options.argv = arguments(slot);
