@@ -15,6 +15,7 @@
 #include "kit/command.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/monitor.hpp"
+#include "kit/snapshot_tool.hpp"
 
 namespace etcdmon {
 namespace {
@@ -74,6 +75,9 @@ class CtlDifferential : public testing::TestWithParam<EtcdVersion> {
 
   async::ProcessResult theirs(EtcdCluster& cluster, const Invocation& invocation) const {
     Words argv{GetParam().etcdctl, "--endpoints=" + address(cluster)};
+    const auto& words = invocation.words;
+    if (words.size() >= 2 && words[0] == "snapshot" && words[1] == "status")
+      argv = {kit::snapshot_tool(GetParam())};
     argv.insert(argv.end(), invocation.words.begin(), invocation.words.end());
     return kit::run_command(argv, invocation.input);
   }

@@ -16,7 +16,12 @@
 namespace etcdmon::ctl {
 
 Task<Exit> run_snapshot_save(CommandContext& context, const Request& request, Printer& printer) {
-  if (request.arguments.size() != 1) co_return bad_arguments("snapshot save expects one argument");
+  if (request.arguments.size() != 1) {
+    const auto compat = request.flags.text("compat");
+    const bool is_old = compat == "3.4" || compat == "3.5";
+    co_return bad_arguments(is_old ? "snapshot save expects one argument"
+                                   : "snapshot save expects one argument <filename>");
+  }
   const auto& endpoints = context.endpoint_names();
   if (endpoints.size() > 1)
     co_return Exit{ExitCode::kInterrupted,

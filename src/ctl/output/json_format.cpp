@@ -151,7 +151,7 @@ bool JsonFormat::operator()(const WatchReply& reply) {
   json_.open('{').key("Header").open('{');
   header_fields(message.header());
   json_.close('}').key("Events");
-  if (message.events().empty() && !message.has_header()) {
+  if (message.events().empty() && (!message.has_header() || output_.compat >= Compat::k3_7)) {
     json_.null();
   } else {
     json_.open('[');
