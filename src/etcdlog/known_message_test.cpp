@@ -107,8 +107,9 @@ TEST(KnownMessages, AreComplete) {
     EXPECT_THAT(message.meaning, testing::EndsWith(".")) << message.name();
     EXPECT_THAT(message.next, testing::EndsWith(".")) << message.name();
     EXPECT_EQ(message.level == SourceLevel::kNone, !message.written_by.empty()) << message.name();
-    if (!message.runbook.empty())
+    if (!message.runbook.empty()) {
       EXPECT_NE(alert::find_runbook(message.runbook), nullptr) << message.runbook;
+    }
     for (const auto& [text, first, last] : message.texts) {
       EXPECT_TRUE(texts.insert(text).second) << "twice: " << text;
       EXPECT_LE(first, last) << text;

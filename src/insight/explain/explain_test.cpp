@@ -327,7 +327,9 @@ TEST(ParseMoment, AcceptsWhatOperatorsPaste) {
   for (const auto& [text, expected] : cases) {
     const auto at = parse_moment(text, now);
     EXPECT_EQ(at ? to_rfc3339(*at) : "", expected) << text;
-    if (!at) EXPECT_THAT(at.error().message, HasSubstr("at: "));
+    if (!at) {
+      EXPECT_THAT(at.error().message, HasSubstr("at: "));
+    }
   }
 }
 

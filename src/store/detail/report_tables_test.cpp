@@ -100,7 +100,9 @@ class ReportTables : public testing::Test {
 TEST_F(ReportTables, HaveEveryChangeOnceWithAndWithoutIndexes) {
   const WallTime begin(seconds(1'700'000'000));
   for (const bool has_indexes : {false, true, true}) {
-    if (has_indexes) EXPECT_TRUE(create_report_indexes(database_));
+    if (has_indexes) {
+      EXPECT_TRUE(create_report_indexes(database_));
+    }
     for (const std::size_t most : {1U, 7U, 10'000U}) {
       SCOPED_TRACE(fmt::format("indexes {}, {} at once", has_indexes, most));
       EXPECT_THAT(visited({}, begin + seconds(100), most),
@@ -139,7 +141,9 @@ TEST_F(ReportTables, FindAcknowledgements) {
                         {"POST", "/api/v1/alerts/ack", 200, ""},
                         {"POST", "/api/v1/silences", 200, ""}};
   for (const bool has_indexes : {false, true}) {
-    if (has_indexes) ASSERT_TRUE(create_report_indexes(database_));
+    if (has_indexes) {
+      ASSERT_TRUE(create_report_indexes(database_));
+    }
     for (const auto& c : cases) {
       SCOPED_TRACE(fmt::format("{} {} {}", c.what, c.target, c.status));
       ASSERT_TRUE(database_.run(fmt::format(
@@ -149,7 +153,9 @@ TEST_F(ReportTables, FindAcknowledgements) {
       const auto found = acknowledgements(database_, time_of(5), time_of(6), 10);
       ASSERT_TRUE(found);
       ASSERT_EQ(found->size(), *c.id == '\0' ? 0U : 1U);
-      if (!found->empty()) EXPECT_EQ(found->front().id, c.id);
+      if (!found->empty()) {
+        EXPECT_EQ(found->front().id, c.id);
+      }
       EXPECT_TRUE(acknowledgements(database_, time_of(6), time_of(9), 10)->empty());
     }
   }
