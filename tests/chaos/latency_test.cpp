@@ -68,11 +68,19 @@ TEST_P(LongLatency, P95IsKnownWithinTwoMinutes) {
                              made.collect.credentials = {"etcd-monitor", Secret("secret")};
                            }});
   const auto complete = [](const model::ClusterView& view) {
+    // Later versions report their own latencies, before the probes have enough samples.
+    if (GetParam().at_least(3, 6) && view.observation.probes.write.missing_for_p95 > 0)
+      return false;
     const auto& metrics = view.metrics;
     return metrics.read_latency_p50_ms && metrics.read_latency_p95_ms &&
            metrics.write_latency_p50_ms && metrics.write_latency_p95_ms;
   };
   monitor.until(writes_at_least(1), 10s, "a write");
+  // Where Status needs a login, a write may succeed before a member has given its status.
+  const auto has_status = [](const model::ClusterView& view) {
+    return view.observation.members[0].status.has_value();
+  };
+  monitor.until(has_status, 10s, "a status");
   const auto revision = monitor.view()->observation.members[0].status->revision;
   monitor.until(complete, 2min, "P50 and P95 of reads and writes");
   const auto view = monitor.view();
@@ -81,6 +89,7 @@ TEST_P(LongLatency, P95IsKnownWithinTwoMinutes) {
   EXPECT_EQ(probes.write.missing_for_p99, 100 - probes.write.samples);
   for (const auto& member : view->observation.members) {
     EXPECT_EQ(member.write_probe.has_value(), member.entry.id != cluster.id(learner));
+    ASSERT_TRUE(member.status) << monitor.report();
     EXPECT_EQ(member.status->revision, revision) << "the probes change nothing";
   }
 }

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "chaos/monitored_cluster.hpp"
+#include "kit/command.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/program.hpp"
 #include "kit/python_peer.hpp"
@@ -213,8 +214,13 @@ TEST_P(Trouble, EnablingAuthenticationIsNotAnOutage) {
   monitor.until(has(Check::kNotAuthorised), 10s, "not authorised");
   monitor.stays(both(has(Check::kNotAuthorised), all_alive()), 8s, "alive, without permission");
   cluster.add_learner();
-  const auto has_learner = [](const auto& view) { return view.assessment.quorum.learners == 1; };
-  monitor.until(both(has_learner, all_alive()), 15s, "the new member is found");
+  // Later releases list their members only after a login.
+  const auto list = kit::run_command(
+      {GetParam().etcdctl, "--endpoints=" + cluster.endpoint(0), "member", "list"});
+  if (list.err.find("user name is empty") == std::string::npos) {
+    const auto has_learner = [](const auto& view) { return view.assessment.quorum.learners == 1; };
+    monitor.until(both(has_learner, all_alive()), 15s, "the new member is found");
+  }
   monitor.stays(all_alive(), 8s, "the new member is not reported");
   EXPECT_THAT(monitor.verdicts_except({"NotAuthorised"}), IsEmpty()) << monitor.report();
   const auto victim = cluster.follower();
