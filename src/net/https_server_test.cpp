@@ -75,8 +75,10 @@ class HttpsServer : public testing::Test {
   ConnectOptions to_server(const test::Identity* client = nullptr) {
     TlsOptions tls{.ca_file = folder_.write("ca.pem", authority_.pem())};
     if (client != nullptr) {
-      tls.cert_file = folder_.write("client.pem", client->cert_pem);
-      tls.key_file = folder_.write("client.key", client->key_pem);
+      // Each client has its own files, since a context reads them again after they have changed.
+      const auto name = "client-" + std::to_string(++clients_);
+      tls.cert_file = folder_.write(name + ".pem", client->cert_pem);
+      tls.key_file = folder_.write(name + ".key", client->key_pem);
     }
     auto context = TlsContext::client(tls);
     EXPECT_TRUE(context) << context.error().message;
@@ -105,6 +107,7 @@ class HttpsServer : public testing::Test {
   test::Authority other_authority_{"other authority"};
   Loop loop_{1};
   std::unique_ptr<HttpServer> server_;
+  int clients_ = 0;
 };
 
 TEST_F(HttpsServer, Answers) {
