@@ -15,6 +15,7 @@
 #include "kit/etcd_cluster.hpp"
 #include "kit/monitor.hpp"
 #include "kit/program.hpp"
+#include "kit/run.hpp"
 #include "kit/temp_dir.hpp"
 #include "kit/versions.hpp"
 
@@ -142,6 +143,8 @@ TEST_P(NextStep, LeadsFromAGrpcProxyToTheMembers) {
   const kit::Program proxy({GetParam().etcd, "grpc-proxy", "start",
                             "--endpoints=" + cluster.endpoint(0), "--listen-addr=" + address,
                             "--advertise-client-url=" + address});
+  const auto listens = [&] { return kit::fetch("http://" + address + "/metrics").status != 0; };
+  ASSERT_TRUE(kit::eventually(listens, std::chrono::seconds(30))) << proxy.err();
   json found;
   for (int attempt = 0; attempt < 10 && found["next"].is_null(); ++attempt)
     found = check({"--endpoints=http://" + address});
