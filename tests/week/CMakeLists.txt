@@ -1,7 +1,7 @@
 # A week on call: simulated clusters and a manual clock, from observations to the texts that channels show. Takes seconds.
 # The simulation is optimised, unlike other tests: it repeats hours thousands of times.
-add_library(etcdmon_week STATIC claims.cpp cluster.cpp faults.cpp generator.cpp inbox.cpp message_check.cpp problems.cpp services.cpp simulation.cpp truth.cpp
-            ${PROJECT_SOURCE_DIR}/src/collect/testing/test_cluster.cpp)
+add_library(etcdmon_week STATIC claims_data.cpp claims_members.cpp claims_periods.cpp cluster.cpp faults.cpp generator.cpp inbox.cpp message_check.cpp past.cpp
+            problems.cpp sentences.cpp services.cpp simulation.cpp truth.cpp ${PROJECT_SOURCE_DIR}/src/collect/testing/test_cluster.cpp)
 etcdmon_unity(etcdmon_week)
 target_include_directories(etcdmon_week PUBLIC ${PROJECT_SOURCE_DIR}/tests)
 target_precompile_headers(etcdmon_week REUSE_FROM etcdmon_pch)
@@ -9,6 +9,9 @@ target_link_libraries(etcdmon_week PUBLIC etcdmon_pch etcdmon_app etcdmon_notify
                       nlohmann_json::nlohmann_json re2 GTest::gtest)
 
 etcdmon_test(week_test
-             SOURCES cases_test.cpp events.cpp events_test.cpp on_call_test.cpp overlap_test.cpp random_test.cpp upgrade_test.cpp week_test.cpp
+             SOURCES cases_test.cpp events.cpp events_test.cpp known_failures.cpp on_call_test.cpp oracle_test.cpp overlap_test.cpp random_test.cpp
+                     upgrade_test.cpp week_test.cpp
              LIBS etcdmon_week etcdmon_kit
              LABEL week)
+# The list changes with most fixes of the monitor, and compiles quickly alone.
+set_source_files_properties(known_failures.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

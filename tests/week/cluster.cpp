@@ -46,50 +46,79 @@ Cluster::Cluster(const std::string& name)
   // Its wall clock begins 500,000 hours after 1970.
   const WallTime usual(std::chrono::hours(500'000) + kBegin.steady.time_since_epoch());
   sim_.step_wall_clock(std::chrono::duration_cast<std::chrono::seconds>(kMonday - usual));
+  // In the recordings of real cuts, etcd_network_active_peers does not change.
+  sim_.counts_cut_peers_active = true;
+  sim_.options.hash_check_interval = kHashInterval;
   for (const auto& member : voters_of(name)) {
     sim_[member].version = "3.5.30";
     // Files of the same content differ a little.
-    disks_[member].file_size *= 1 + 0.002 * static_cast<double>(disks_.size());
+    hosts_[member].file_size *= 1 + 0.002 * static_cast<double>(hosts_.size());
   }
 }
 
 std::vector<std::string> Cluster::running() {
   std::vector<std::string> names;
-  for (const auto& [member, disk] : disks_) {
+  for (const auto& [member, host] : hosts_) {
     if (sim_[member].mode == Mode::kUp) names.push_back(member);
   }
   return names;
 }
 
 // A member that is defragmented still writes its log.
-bool Cluster::has_quorum() {
-  const auto working = std::ranges::count_if(disks_, [this](const auto& disk) {
-    const auto mode = mode_of(disk.first);
-    return mode == Mode::kUp || mode == Mode::kBusy;
+bool Cluster::takes_part(const std::string& member) {
+  const auto mode = mode_of(member);
+  return mode == Mode::kUp || mode == Mode::kBusy;
+}
+
+bool Cluster::can_lead(const std::string& member) {
+  if (!hosts_.contains(member) || !takes_part(member)) return false;
+  const auto votes = std::ranges::count_if(hosts_, [&](const auto& other) {
+    return takes_part(other.first) && is_linked(member, other.first);
   });
-  return static_cast<std::size_t>(working) > disks_.size() / 2;
+  return static_cast<std::size_t>(votes) > hosts_.size() / 2;
+}
+
+bool Cluster::serves(const std::string& member) {
+  return has_quorum() && is_linked(leader_, member) && is_running(member);
 }
 
 std::vector<std::string> Cluster::members() const {
   std::vector<std::string> names;
-  for (const auto& [member, disk] : disks_) names.push_back(member);
+  for (const auto& [member, host] : hosts_) names.push_back(member);
   return names;
 }
 
 void Cluster::elect(const std::string& leader) {
   note_change();
   leader_ = leader;
-  sim_.follow(running(), leader, ++term_);
+  ++term_;
+  announce_leader();
+}
+
+// As recorded: a member that does not hear the leader names none, and keeps its term (pre-vote).
+void Cluster::announce_leader() {
+  for (const auto& member : running()) {
+    if (is_linked(leader_, member))
+      sim_.follow({member}, leader_, term_);
+    else
+      sim_.follow({member}, {}, sim_[member].term);
+  }
+}
+
+void Cluster::settle_leader(const std::string& candidate) {
+  note_change();
+  if (can_lead(leader_)) return announce_leader();
+  if (can_lead(candidate)) return elect(candidate);
+  for (const auto& member : running()) {
+    if (can_lead(member)) return elect(member);
+  }
+  if (has_quorum()) return elect({});
+  announce_leader();
 }
 
 void Cluster::leave(const std::string& member, Mode mode) {
-  note_change();
-  const bool led = leader_ == member;
   sim_[member].mode = mode;
-  if (!has_quorum())
-    elect({});
-  else if (led)
-    elect(running().front());
+  settle_leader();
 }
 
 void Cluster::stop(const std::string& member) {
@@ -101,47 +130,105 @@ void Cluster::hang(const std::string& member) {
 }
 
 void Cluster::start(const std::string& member) {
-  note_change();
-  const bool had_quorum = has_quorum();
   if (mode_of(member) == Mode::kStopped) {
     sim_[member].mode = Mode::kUp;
   } else {
     sim_.start(member);
-    auto& disk = disks_.at(member);
-    disk.slowed_at = observed_at_;
-    disk.repaired_at = {};
-    starts_[member].push_back(observed_at_);
+    auto& host = hosts_.at(member);
+    host.slowed_at = observed_at_;
+    host.repaired_at = {};
+    host.starts.push_back(observed_at_);
   }
   // Its old requests are no longer measured.
   sim_[member].values.set(kErrorRatio, 0);
   sim_[member].recent.error_ratio = 0;
-  if (!had_quorum && has_quorum())
-    elect(member);
-  else
-    sim_.follow({member}, leader_, term_);
+  settle_leader(member);
 }
 
 void Cluster::replace(const std::string& member, const std::string& by) {
   note_change();
-  disks_.erase(member);
+  hosts_.erase(member);
   sim_.remove(member);
   sim_.add(by, false, false);
   sim_[by].version = "3.5.30";
-  disks_[by].file_size = disks_.begin()->second.file_size;
+  hosts_[by].file_size = hosts_.begin()->second.file_size;
+  hosts_[by].requests = hosts_.begin()->second.requests;
+  std::erase_if(cuts_,
+                [&](const auto& link) { return link.first == member || link.second == member; });
+}
+
+void Cluster::cut(const std::string& one, const std::string& other) {
+  cuts_.emplace(one, other);
+  cuts_.emplace(other, one);
+  sim_.cut(one, other);
+  settle_leader();
+}
+
+void Cluster::heal_network() {
+  if (cuts_.empty()) return;
+  cuts_.clear();
+  sim_.heal();
+  settle_leader();
+}
+
+void Cluster::corrupt(const std::string& member) {
+  note_change();
+  hosts_.at(member).is_corrupt = true;
+  // Equal hashes change nothing, so the comparisons begin only now.
+  next_hashes_ = std::min(next_hashes_, observed_at_ + kHashInterval);
+}
+
+bool Cluster::has_alarm(std::string_view type) const {
+  return std::ranges::any_of(
+      alarms_, [type](const std::string& alarm) { return alarm.find(type) != std::string::npos; });
+}
+
+void Cluster::raise_alarm(const std::string& member, std::string_view type) {
+  if (has_alarm(type) || !serves(member)) return;
+  alarms_.push_back(fmt::format("memberID:{} alarm:{} ", sim_[member].entry.id.value, type));
+}
+
+void Cluster::raise_corrupt_alarm(const std::string& member) {
+  note_change();
+  raise_alarm(member, "CORRUPT");
+}
+
+// As collect::HashCheck: only while all members are healthy and name no alarm.
+void Cluster::compare_hashes(SteadyTime at) {
+  constexpr std::size_t kKept = 2;
+  if (at < next_hashes_) return;
+  next_hashes_ = at + kHashInterval;
+  const auto names = members();
+  if (!alarms_.empty() ||
+      !std::ranges::all_of(names, [this](const std::string& one) { return serves(one); }))
+    return;
+  for (const auto& member : names) {
+    auto& facts = *std::ranges::find(sim_.observation.members, sim_[member].entry.id,
+                                     [](const auto& one) { return one.entry.id; });
+    std::vector hashes(facts.hash_history.begin(), facts.hash_history.end());
+    if (hashes.size() == kKept) hashes.erase(hashes.begin());
+    hashes.push_back({.at = at,
+                      .revision = std::llround(revision_),
+                      .hash = has_wrong_data(member) ? 2U : 1U,
+                      .version = sim_[member].version});
+    facts.hash_history = std::move(hashes);
+  }
+  if (std::ranges::none_of(names, [this](const std::string& one) { return has_wrong_data(one); }))
+    next_hashes_ = SteadyTime::max();
 }
 
 void Cluster::slow_disk(const std::string& member) {
   note_change();
-  auto& disk = disks_.at(member);
-  if (!std::exchange(disk.slow, true)) disk.slowed_at = observed_at_;
+  auto& host = hosts_.at(member);
+  if (!std::exchange(host.slow, true)) host.slowed_at = observed_at_;
 }
 
 void Cluster::repair_disk(const std::string& member) {
   note_change();
-  auto& disk = disks_.at(member);
-  disk.slow = false;
+  auto& host = hosts_.at(member);
+  host.slow = false;
   // Shorter times are less than a hundredth of five minutes.
-  if (observed_at_ - disk.slowed_at > 3s) disk.repaired_at = observed_at_;
+  if (observed_at_ - host.slowed_at > 3s) host.repaired_at = observed_at_;
 }
 
 void Cluster::compact(double in_use) {
@@ -159,7 +246,7 @@ void Cluster::finish_defragmentation(const std::string& member) {
   note_change();
   sim_[member].mode = Mode::kUp;
   sim_[member].defragmenting = false;
-  disks_.at(member).file_size = database.in_use;
+  hosts_.at(member).file_size = database.in_use;
   sim_[member].values.set(kDbSize, std::floor(database.in_use));
 }
 
@@ -169,17 +256,14 @@ void Cluster::disarm() {
 }
 
 int Cluster::recent_starts(const std::string& member, Duration within) const {
-  const auto starts = starts_.find(member);
-  if (starts == starts_.end()) return 0;
   return static_cast<int>(std::ranges::count_if(
-      starts->second, [&](SteadyTime at) { return observed_at_ - at <= within; }));
+      hosts_.at(member).starts, [&](SteadyTime at) { return observed_at_ - at <= within; }));
 }
 
 double Cluster::share_in_use() {
   double largest = 0;
-  for (const auto& [member, disk] : disks_) {
-    const auto mode = mode_of(member);
-    if (mode == Mode::kUp || mode == Mode::kBusy) largest = std::max(largest, disk.file_size);
+  for (const auto& [member, host] : hosts_) {
+    if (takes_part(member)) largest = std::max(largest, host.file_size);
   }
   return largest / kQuota;
 }
@@ -193,27 +277,32 @@ void Cluster::use_certificate(WallTime expires_at) {
 
 void Cluster::write(Duration interval) {
   if (!has_quorum()) return;
-  if (!is_full()) {
+  if (accepts_writes()) {
     const double seconds = std::chrono::duration<double>(interval).count();
     revision_ += database.revisions * seconds;
     database.in_use += database.growth * seconds;
   }
-  for (const auto& member : running()) {
+  for (const auto& [member, host] : hosts_) {
+    if (!serves(member)) continue;
     auto& sim = sim_[member];
     sim.revision = std::llround(revision_);
     sim.applied = static_cast<std::uint64_t>(sim.revision);
   }
 }
 
-double Cluster::share_failing() {
+double Cluster::share_failing() const {
   if (!has_quorum()) return 1;
-  return is_full() ? 0.5 : requests.failing;
+  return accepts_writes() ? requests.failing : 0.5;
 }
 
-void Cluster::count_requests(SteadyTime at, Duration interval) {
-  const double failing = share_failing();
+double Cluster::share_failing(const std::string& member) {
+  return is_running(member) && !serves(member) ? 1 : share_failing();
+}
+
+void Cluster::count_requests(const std::string& member, SteadyTime at, Duration interval) {
+  const double failing = share_failing(member);
   const double sent = requests.rate * std::chrono::duration<double>(interval).count();
-  auto& counted = requests_counted_;
+  auto& counted = hosts_.at(member).requests;
   counted.push_back({.at = at,
                      .all = counted.back().all + sent,
                      .failed = counted.back().failed + sent * failing});
@@ -229,55 +318,55 @@ void Cluster::count_requests(SteadyTime at, Duration interval) {
 }
 
 // Quantiles cover the last five minutes, those of the monitor's own probes ten.
-void Cluster::measure(const std::string& member, Disk& disk, SteadyTime at) {
+void Cluster::measure(const std::string& member, Host& host, SteadyTime at) {
   auto& sim = sim_[member];
   if (sim.mode != Mode::kUp) return;
-  disk.file_size = std::max(
-      disk.file_size, database.in_use * (1 + 0.001 * static_cast<double>(sim.entry.id.value)));
-  disk.trend.add(at, disk.file_size);
-  disk.last_hour.emplace_back(at, disk.file_size);
-  disk.past.add({.at = sim_.observation.at.wall, .value = disk.file_size});
-  while (at - disk.last_hour.front().first > 1h) disk.last_hour.pop_front();
-  const auto& [since, earlier] = disk.last_hour.front();
+  const double size = database.in_use * (1 + 0.001 * static_cast<double>(sim.entry.id.value));
+  if (serves(member) || cuts_.empty()) host.file_size = std::max(host.file_size, size);
+  host.trend.add(at, host.file_size);
+  host.last_hour.emplace_back(at, host.file_size);
+  host.past.add({.at = sim_.observation.at.wall, .value = host.file_size});
+  while (at - host.last_hour.front().first > 1h) host.last_hour.pop_front();
+  const auto& [since, earlier] = host.last_hour.front();
   const double seconds = std::chrono::duration<double>(at - since).count();
   const auto set = [&sim](model::Metric metric, double value) { sim.values.set(metric, value); };
-  set(kDbSize, std::floor(disk.file_size));
-  set(kDbSizeInUse, std::floor(database.in_use));
+  set(kDbSize, std::floor(host.file_size));
+  set(kDbSizeInUse, std::floor(std::min(database.in_use, host.file_size)));
   set(kDbQuota, kQuota);
-  set(kDbGrowthRate, seconds < 300 ? 0 : (disk.file_size - earlier) / seconds);
-  set(kDbSizeIn4h, disk.trend.after(collect::kTrendWindow).value_or(disk.file_size));
-  const auto& first = requests_counted_.front();
-  const auto& last = requests_counted_.back();
+  set(kDbGrowthRate, seconds < 300 ? 0 : (host.file_size - earlier) / seconds);
+  set(kDbSizeIn4h, host.trend.after(collect::kTrendWindow).value_or(host.file_size));
+  const auto& first = host.requests.front();
+  const auto& last = host.requests.back();
   const double sent = last.all - first.all;
   set(kRequestRate, sent / std::max(1.0, std::chrono::duration<double>(at - first.at).count()));
   set(kErrorRatio, sent > 0 ? (last.failed - first.failed) / sent : 0);
-  auto minute_ago = std::prev(requests_counted_.end());
-  while (minute_ago != requests_counted_.begin() && at - minute_ago->at < 1min) --minute_ago;
+  auto minute_ago = std::prev(host.requests.end());
+  while (minute_ago != host.requests.begin() && at - minute_ago->at < 1min) --minute_ago;
   const double sent_recently = last.all - minute_ago->all;
   sim.recent.error_ratio =
       sent_recently > 0 ? (last.failed - minute_ago->failed) / sent_recently : 0;
-  if (disk.file_size >= kQuota && alarms_.empty() && has_quorum())
-    alarms_ = {fmt::format("memberID:{} alarm:NOSPACE ", sim.entry.id.value)};
+  if (host.file_size >= kQuota) raise_alarm(member, "NOSPACE");
   if (database.is_compacted) set(kCompactRevision, std::floor(revision_ / 6'000) * 6'000);
   // A slow disk looks fast while it writes nothing, and to reads while applications write nothing.
+  const bool writes = accepts_writes() && serves(member);
   const auto is_slow = [&](Duration window) {
-    return (disk.slow && accepts_writes()) ||
-           (disk.repaired_at != SteadyTime{} && at - disk.repaired_at < window);
+    return (host.slow && writes) ||
+           (host.repaired_at != SteadyTime{} && at - host.repaired_at < window);
   };
-  set(kWalFsyncP99, is_slow(5min) ? 1.88 : 0.003);
-  set(kBackendCommitP99, is_slow(5min) ? 0.94 : 0.008);
-  set(kProbeReadP99, is_slow(10min) ? 1.03 : 0.005);
-  set(kHeartbeatFailureRate, is_slow(5min) && leader_ == member ? 0.2 : 0);
-  sim.recent.failed_heartbeats = is_slow(1min) && leader_ == member ? 0.2 : 0;
-  sim.read_median_ms = is_slow(30s) && requests.rate > 0 ? 180 : 2;
+  set(kWalFsyncP99, is_slow(5min) ? kSlowFsync : 0.003);
+  set(kBackendCommitP99, is_slow(5min) ? kSlowCommit : 0.008);
+  set(kProbeReadP99, is_slow(10min) ? kSlowRequest : 0.005);
+  set(kHeartbeatFailureRate, is_slow(5min) && leader_ == member ? kLateHeartbeats : 0);
+  sim.recent.failed_heartbeats = is_slow(1min) && leader_ == member ? kLateHeartbeats : 0;
+  sim.read_median_ms = is_slow(30s) && requests.rate > 0 ? 1e3 * kSlowMedianRead : 2;
   sim.durations = last_minute(is_slow(1min));
 }
 
 model::Forecasts Cluster::forecast() const {
-  const auto& disk = disks_.begin()->second;
+  const auto& host = hosts_.begin()->second;
   // Only alerts about a full database use it.
-  if (disk.file_size < kQuota / 2) return {};
-  const auto time = disk.past.time_to(kQuota, series::forecast::Drops::kAlwaysReset);
+  if (host.file_size < kQuota / 2) return {};
+  const auto time = host.past.time_to(kQuota, series::forecast::Drops::kAlwaysReset);
   if (!time) return {};
   const auto date = [this](std::optional<Duration> after) {
     return after ? std::optional(sim_.observation.at.wall + *after) : std::nullopt;
@@ -294,9 +383,14 @@ std::vector<model::AlertEvent> Cluster::observe(SteadyTime at) {
       std::chrono::duration_cast<std::chrono::milliseconds>(at - std::exchange(observed_at_, at));
   if (std::exchange(is_changed_, false)) changed_at_ = at;
   write(interval);
-  count_requests(at, interval);
-  for (auto& [member, disk] : disks_) measure(member, disk, at);
-  for (const auto& [member, disk] : disks_) sim_[member].errors = alarms_;
+  for (const auto& [member, host] : hosts_) count_requests(member, at, interval);
+  for (auto& [member, host] : hosts_) measure(member, host, at);
+  // Alarms are entries of the raft log, which a member that is cut off does not receive.
+  for (const auto& [member, host] : hosts_) {
+    if (is_linked(leader_, member) && (has_quorum() || cuts_.empty()))
+      sim_[member].errors = alarms_;
+  }
+  compare_hashes(at);
   sim_.advance(interval);
   static const alert::Thresholds kThresholds;
   const auto views = sim_.member_views();
@@ -310,12 +404,14 @@ std::vector<model::AlertEvent> Cluster::observe(SteadyTime at) {
 
 SteadyTime Cluster::next_observation() const {
   if (is_changed_) return observed_at_;
-  const auto quiet = observed_at_ - changed_at_;
+  // The monitor finds cut links only in pages of metrics that are seconds apart.
+  const auto longest = cuts_.empty() ? Duration::max() : Duration(1min);
+  const auto quiet = std::min<Duration>(observed_at_ - changed_at_, longest);
   const Duration interval = quiet < 30s     ? Duration(1s)
                             : quiet < 5min  ? Duration(10s)
                             : quiet < 30min ? Duration(30s)
                                             : Duration(5min);
-  auto due = engine_.next_due().value_or(SteadyTime::max());
+  auto due = std::min(next_hashes_, engine_.next_due().value_or(SteadyTime::max()));
   const auto left = certificate_expires_at_ - sim_.observation.at.wall;
   if (certificate_expires_at_ != WallTime::max() && left > Duration(0))
     due = std::min(due, observed_at_ + left);
@@ -330,6 +426,8 @@ void Cluster::restore(alert::EngineState alerts, Now now) {
   auto state = collect::make_judge_state(firing, now);
   collect::restore_leader_changes(*state, sim_.assessment.leader.history, now);
   sim_.restore(std::move(state));
+  for (auto& facts : sim_.observation.members)
+    facts.hash_history = std::vector<model::HashSample>();
   engine_ = alert::Engine(name());
   engine_.restore(std::move(alerts), now.steady + 90s);
   note_change();

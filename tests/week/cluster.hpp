@@ -1,9 +1,11 @@
-// week/cluster.hpp: a simulated cluster with a database and disks, and the alerts of its rules.
+// week/cluster.hpp: a simulated cluster with a database, disks and a network, and its alerts.
 #pragma once
 
 #include <deque>
 #include <map>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "alert/engine.hpp"
@@ -21,6 +23,16 @@ inline constexpr Now kBegin{SteadyTime(1'000s), kMonday};
 
 /// Of each database, in bytes.
 inline constexpr double kQuota = 2'147'483'648;
+
+/// What a slow disk causes, in seconds, and the heartbeats that its leader sends late in a second.
+inline constexpr double kSlowFsync = 1.88;
+inline constexpr double kSlowCommit = 0.94;
+inline constexpr double kSlowRequest = 1.03;
+inline constexpr double kSlowMedianRead = 0.18;
+inline constexpr double kLateHeartbeats = 0.2;
+
+/// `monitoring.hash_check_interval`: shorter than its default, so that it fits into a sequence.
+inline constexpr std::chrono::minutes kHashInterval{5};
 
 /// What all members store.
 struct Database {
@@ -60,8 +72,15 @@ class Cluster {
   /// The member does not answer for this long, and its file shrinks.
   void defragment(const std::string& member);
   void finish_defragmentation(const std::string& member);
-  /// Removes the alarm NOSPACE, which a full database raises.
+  /// Removes all alarms. A full database raises NOSPACE.
   void disarm();
+  /// Drops all packets between two members. The monitor reaches both.
+  void cut(const std::string& one, const std::string& other);
+  void heal_network();
+  /// Its keys differ from those of the others until it is replaced. Only its hash shows it.
+  void corrupt(const std::string& member);
+  /// etcd's own check finds the member: all members name the alarm CORRUPT, and refuse writes.
+  void raise_corrupt_alarm(const std::string& member);
   /// All members show a new certificate.
   void use_certificate(WallTime expires_at);
 
@@ -74,25 +93,35 @@ class Cluster {
   collect::test::Mode mode_of(const std::string& member) { return sim_[member].mode; }
   bool is_running(const std::string& member) { return mode_of(member) == collect::test::Mode::kUp; }
   /// False also if it is no member.
-  bool runs(const std::string& member) { return disks_.contains(member) && is_running(member); }
-  bool is_slow(const std::string& member) const { return disks_.at(member).slow; }
+  bool runs(const std::string& member) { return hosts_.contains(member) && is_running(member); }
+  bool is_slow(const std::string& member) const { return hosts_.at(member).slow; }
   /// Of its process.
   int recent_starts(const std::string& member, Duration within) const;
-  bool has_quorum();
+  bool has_wrong_data(const std::string& member) const { return hosts_.at(member).is_corrupt; }
+  bool is_linked(const std::string& one, const std::string& other) const {
+    return cuts_.empty() || !cuts_.contains({one, other});
+  }
+  /// It has working links to a majority.
+  bool can_lead(const std::string& member);
+  /// It runs and has a working link to the leader, so linearizable requests to it succeed.
+  bool serves(const std::string& member);
+  bool has_quorum() const { return !leader_.empty(); }
   const std::string& leader() const { return leader_; }
   /// Terms of raft so far.
   std::uint64_t term() const { return term_; }
-  /// Of the requests: those that need a quorum fail without one, and a full database refuses
-  /// writes.
-  double share_failing();
+  /// Of the requests: those that need a quorum fail without one, and an alarm refuses writes.
+  double share_failing() const;
+  /// The same for one member. All requests fail while it is cut off from the leader.
+  double share_failing(const std::string& member);
   /// Of the quota, by the largest file of a member that runs.
   double share_in_use();
   /// The file of one member, of the quota.
   double share_of_file(const std::string& member) const {
-    return disks_.at(member).file_size / kQuota;
+    return hosts_.at(member).file_size / kQuota;
   }
-  bool is_full() const { return !alarms_.empty(); }
-  bool accepts_writes() { return has_quorum() && !is_full(); }
+  bool is_full() const { return has_alarm("NOSPACE"); }
+  bool has_corrupt_alarm() const { return has_alarm("CORRUPT"); }
+  bool accepts_writes() const { return has_quorum() && alarms_.empty(); }
   WallTime certificate_expires_at() const { return certificate_expires_at_; }
   std::vector<std::string> members() const;
 
@@ -108,16 +137,6 @@ class Cluster {
   void restore(alert::EngineState alerts, Now now);
 
  private:
-  struct Disk {
-    bool slow = false;
-    SteadyTime slowed_at{};
-    SteadyTime repaired_at{};
-    double file_size = 400e6;  ///< bytes
-    collect::SizeTrend trend{};
-    std::deque<std::pair<SteadyTime, double>> last_hour{};  ///< sizes
-    series::forecast::PastValues past{};                    ///< sizes
-  };
-
   /// Requests until a moment.
   struct RequestCount {
     SteadyTime at;
@@ -125,19 +144,39 @@ class Cluster {
     double failed = 0;
   };
 
+  struct Host {
+    bool slow = false;
+    SteadyTime slowed_at{};
+    SteadyTime repaired_at{};
+    double file_size = 400e6;  ///< bytes
+    collect::SizeTrend trend{};
+    std::deque<std::pair<SteadyTime, double>> last_hour{};  ///< sizes
+    series::forecast::PastValues past{};                    ///< sizes
+    bool is_corrupt = false;
+    std::vector<SteadyTime> starts{};
+    std::deque<RequestCount> requests{{.at = kBegin.steady}};  ///< of five minutes
+  };
+
   std::vector<std::string> running();
+  bool takes_part(const std::string& member);
+  bool has_alarm(std::string_view type) const;
+  void raise_alarm(const std::string& member, std::string_view type);
+  /// Keeps the leader if it has a majority. Otherwise `candidate` wins if it can, or another one.
+  void settle_leader(const std::string& candidate = {});
+  void announce_leader();
+  void compare_hashes(SteadyTime at);
   void leave(const std::string& member, collect::test::Mode mode);
   void write(Duration interval);
-  void count_requests(SteadyTime at, Duration interval);
-  void measure(const std::string& member, Disk& disk, SteadyTime at);
+  void count_requests(const std::string& member, SteadyTime at, Duration interval);
+  void measure(const std::string& member, Host& host, SteadyTime at);
   model::Forecasts forecast() const;
 
   collect::test::TestCluster sim_;
   alert::Engine engine_;
-  std::map<std::string, Disk> disks_;                                 ///< by member
-  std::map<std::string, std::vector<SteadyTime>> starts_;             ///< by member
-  std::deque<RequestCount> requests_counted_{{.at = kBegin.steady}};  ///< of five minutes
-  std::string leader_;                                                ///< empty: none
+  std::map<std::string, Host> hosts_;                   ///< by member
+  std::set<std::pair<std::string, std::string>> cuts_;  ///< each in both orders
+  SteadyTime next_hashes_ = SteadyTime::max();
+  std::string leader_;  ///< empty: none
   std::uint64_t term_ = 5;
   double revision_ = 1'000'000;
   std::vector<std::string> alarms_;  ///< as Status names them

@@ -8,6 +8,8 @@
 namespace etcdmon::week {
 namespace {
 
+// NOLINTBEGIN(bugprone-suspicious-missing-comma): long messages continue on the next line
+
 using testing::ElementsAreArray;
 using testing::IsEmpty;
 
@@ -100,6 +102,8 @@ TEST(DeadMember, IsReportedAfterAMinute) {
   week.run(6s);
   EXPECT_EQ(week.inbox().shown_on("slack").size(), 1U);
 }
+
+// NOLINTEND(bugprone-suspicious-missing-comma)
 
 }  // namespace
 }  // namespace etcdmon::week

@@ -1,5 +1,6 @@
 #include "week/faults.hpp"
 
+#include <algorithm>
 #include <array>
 #include <string_view>
 
@@ -17,12 +18,12 @@ constexpr auto kUntilAllIsSent = 75min;
 
 void free_space(Simulation& week) {
   auto& shop = week.shop;
-  // Without a quorum, etcd neither compacts nor disarms.
-  if (!shop.has_quorum()) return;
+  // Without a quorum, etcd neither compacts nor disarms. With CORRUPT, it does not compact.
+  if (!shop.has_quorum() || shop.has_corrupt_alarm()) return;
   shop.database.is_compacted = true;
   shop.compact(300e6);
   for (const auto& member : shop.members()) {
-    if (!shop.is_running(member)) continue;
+    if (!shop.serves(member)) continue;
     shop.defragment(member);
     week.run(5s);
     shop.finish_defragmentation(member);
@@ -39,6 +40,31 @@ void replace(Simulation& week, const std::string& member) {
   shop.replace(member, by);
   week.run(20s);
   shop.start(by);
+}
+
+// Empty: none.
+std::string corrupt_member(const Cluster& cluster) {
+  for (const auto& member : cluster.members()) {
+    if (cluster.has_wrong_data(member)) return member;
+  }
+  return {};
+}
+
+// As the runbook says. etcd refuses a change of members unless the others are connected.
+void repair_data(Simulation& week) {
+  auto& shop = week.shop;
+  if (const auto corrupt = corrupt_member(shop); !corrupt.empty()) {
+    auto others = shop.members();
+    std::erase(others, corrupt);
+    const auto& one = others.front();
+    const auto& other = others.back();
+    if (!shop.is_linked(one, other) || !shop.is_running(one) || !shop.is_running(other)) return;
+    shop.stop(corrupt);
+    week.run(10s);
+    replace(week, corrupt);
+    week.run(10s);
+  }
+  if (shop.has_corrupt_alarm() && shop.has_quorum()) shop.disarm();
 }
 
 void apply_to_member(const Step& step, Simulation& week) {
@@ -64,14 +90,26 @@ void apply_to_member(const Step& step, Simulation& week) {
     case Action::kRepairDisk:
       if (shop.is_slow(member)) shop.repair_disk(member);
       return;
+    case Action::kIsolate:
+      for (const auto& other : members) {
+        if (other != member) shop.cut(member, other);
+      }
+      return;
+    case Action::kCutLink:
+      return shop.cut(member, members.at(static_cast<std::size_t>(step.number) % members.size()));
+    case Action::kCorrupt:
+      if (runs && corrupt_member(shop).empty()) shop.corrupt(member);
+      return;
     default:
-      if (runs && shop.has_quorum() && shop.leader() != member) shop.elect(member);
+      if (shop.serves(member) && shop.can_lead(member) && shop.leader() != member)
+        shop.elect(member);
       return;
   }
 }
 
 void repair_all(Simulation& week) {
   auto& shop = week.shop;
+  shop.heal_network();
   for (const auto& member : shop.members()) {
     if (!shop.is_running(member)) shop.start(member);
     if (shop.is_slow(member)) shop.repair_disk(member);
@@ -79,6 +117,7 @@ void repair_all(Simulation& week) {
   shop.requests.failing = 0;
   shop.use_certificate(week.now() + std::chrono::days(365));
   week.refuse_pages(false);
+  repair_data(week);
   if (shop.share_in_use() > 0.5 || shop.is_full()) free_space(week);
 }
 
@@ -110,6 +149,14 @@ void apply(const Step& step, Simulation& week) {
       return week.refuse_pages(true);
     case Action::kAcceptPages:
       return week.refuse_pages(false);
+    case Action::kHealNetwork:
+      return shop.heal_network();
+    case Action::kRaiseCorrupt:
+      if (const auto member = corrupt_member(shop); !member.empty())
+        shop.raise_corrupt_alarm(member);
+      return;
+    case Action::kRepairData:
+      return repair_data(week);
     default:
       return apply_to_member(step, week);
   }
@@ -127,10 +174,11 @@ void play(const Steps& steps, Simulation& week) {
 }
 
 std::string to_code(const Steps& steps) {
-  constexpr std::array<std::string_view, 17> kNames{
-      "kStop",    "kHang",        "kStart",     "kReplace",      "kSlowDisk",   "kRepairDisk",
-      "kElect",   "kFill",        "kFreeSpace", "kFailRequests", "kExpire",     "kRenew",
-      "kRestart", "kAcknowledge", "kSilence",   "kRefusePages",  "kAcceptPages"};
+  constexpr std::array<std::string_view, 23> kNames{
+      "kStop",    "kHang",        "kStart",     "kReplace",      "kSlowDisk",    "kRepairDisk",
+      "kElect",   "kFill",        "kFreeSpace", "kFailRequests", "kExpire",      "kRenew",
+      "kRestart", "kAcknowledge", "kSilence",   "kRefusePages",  "kAcceptPages", "kIsolate",
+      "kCutLink", "kHealNetwork", "kCorrupt",   "kRaiseCorrupt", "kRepairData"};
   std::string code;
   for (const auto& step : steps) {
     code += fmt::format("{}{{{}s, {}, {}}}", code.empty() ? "" : ", ", step.at.count(),

@@ -28,6 +28,12 @@ enum class Action : std::uint8_t {
   kSilence,       ///< the cluster, for this many minutes
   kRefusePages,   ///< PagerDuty answers with errors
   kAcceptPages,
+  kIsolate,       ///< a member, from all other members
+  kCutLink,       ///< between a member and the next one
+  kHealNetwork,   ///< all links
+  kCorrupt,       ///< the data of a member, if no other one has wrong data
+  kRaiseCorrupt,  ///< etcd finds the member with wrong data, and raises its alarm
+  kRepairData,    ///< replace the member with wrong data, then disarm
 };
 
 struct Step {

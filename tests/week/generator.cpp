@@ -1,6 +1,7 @@
 #include "week/generator.hpp"
 
 #include <algorithm>
+#include <array>
 #include <random>
 
 namespace etcdmon::week {
@@ -33,6 +34,7 @@ class Generator {
   }
   void add_fault();
   void change_leaders(std::chrono::seconds from);
+  void corrupt(std::chrono::seconds from, int member);
 
   std::mt19937 random_;
   Steps steps_;
@@ -46,11 +48,19 @@ void Generator::change_leaders(std::chrono::seconds from) {
   }
 }
 
+// The monitor's hash check may find it, or etcd's, or both.
+void Generator::corrupt(std::chrono::seconds from, int member) {
+  add(from, Action::kCorrupt, member);
+  from += std::chrono::seconds(between(5, 1'500));
+  if (between(0, 1) == 0) add(from, Action::kRaiseCorrupt);
+  add(from + duration(), Action::kRepairData);
+}
+
 void Generator::add_fault() {
   const std::chrono::seconds from(between(0, 4'000));
   const auto until = from + duration();
   const int member = between(1, 3);
-  switch (between(0, 13)) {
+  switch (between(0, 16)) {
     case 0:
     case 1:
     case 2:
@@ -81,6 +91,12 @@ void Generator::add_fault() {
     case 12:
       return between(0, 1) == 0 ? add(from, Action::kAcknowledge)
                                 : add(from, Action::kSilence, between(1, 90));
+    case 13:
+    case 14:
+      add(from, between(0, 1) == 0 ? Action::kIsolate : Action::kCutLink, member);
+      return add(until, Action::kHealNetwork);
+    case 15:
+      return corrupt(from, member);
     default:
       add(from, Action::kRefusePages);
       return add(until, Action::kAcceptPages);

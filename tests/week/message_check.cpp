@@ -1,6 +1,7 @@
 #include "week/message_check.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,8 +14,6 @@ namespace {
 
 using model::NotificationKind;
 
-// How long a sentence may describe what was true before.
-constexpr auto kStillTrue = 15s;
 constexpr auto kReminder = 4h - 1min;
 // Beyond the documented waits.
 constexpr auto kInTime = 30s;
@@ -34,9 +33,10 @@ Level believed_level(const auto& open, const std::string& cluster) {
   return level;
 }
 
-std::string without_digits(std::string text) {
-  std::ranges::replace_if(text, [](char c) { return c >= '0' && c <= '9'; }, '#');
-  return text;
+bool believes_wrong_data(const auto& open, const std::string& cluster) {
+  return std::ranges::any_of(open, [&](const auto& item) {
+    return item.second.cluster == cluster && item.second.has_wrong_data;
+  });
 }
 
 // Its members; an empty name is the cluster.
@@ -47,15 +47,13 @@ std::vector<std::string> subjects_of(const Statement& statement) {
 
 // What a sentence says, without numbers that change.
 std::string subject_of(const Statement& statement) {
-  std::string subject(statement.claim == nullptr ? statement.text : statement.claim->pattern);
+  std::string subject(statement.claim == nullptr ? statement.text : statement.claim->topic());
   for (const auto& member : statement.details.members) subject += " " + member;
   return subject;
 }
 
 bool reports_lost_member(const Statement& statement) {
-  if (statement.claim == nullptr) return false;
-  const auto pattern = statement.claim->pattern;
-  return pattern == "{m} of {c} (is|are) down" || pattern.starts_with("{m} of {c} hangs");
+  return statement.claim != nullptr && statement.claim->news == News::kLostMember;
 }
 
 }  // namespace
@@ -79,21 +77,23 @@ void MessageCheck::add(std::string kind, const model::Notification& message,
   mistakes_.push_back({std::move(kind), std::move(line)});
 }
 
-void MessageCheck::check_truth(const model::Notification& message, const Paragraph& paragraph) {
+void MessageCheck::check_truth(const model::Notification& message, const Paragraph& paragraph,
+                               const Reader& reader) {
+  const auto& history = truth_.history(paragraph.cluster);
+  const auto incident = reader.open.find(paragraph.incident);
+  const auto last = reader.last_message.find(paragraph.cluster);
+  const auto start = history.front().since;
+  const Past past{
+      .cluster = paragraph.cluster,
+      .history = history,
+      .now = message.created_at,
+      .previous_message = last == reader.last_message.end() ? start : last->second,
+      .first_message = incident == reader.open.end() ? start : incident->second.first_message};
   for (const auto& statement : paragraph.statements) {
-    if (statement.claim == nullptr) {
-      add(fmt::format("no claim for: {}", without_digits(statement.text)), message,
-          notify::title(message));
-      continue;
-    }
-    const auto& claim = *statement.claim;
-    const auto at = message.created_at;
-    const bool holds = truth_.held(
-        paragraph.cluster, at - kStillTrue - claim.past, at,
-        [&](const ClusterState& state) { return claim.holds(state, statement.details); });
-    if (!holds)
-      add(fmt::format("untrue: {}", claim.pattern), message,
-          fmt::format("\"{}\" in \"{}\"", statement.text, notify::title(message)));
+    auto kind = find_mistake(statement, past);
+    if (kind.empty()) continue;
+    add(std::move(kind), message,
+        fmt::format("\"{}\" in \"{}\"", statement.text, notify::title(message)));
   }
 }
 
@@ -102,6 +102,8 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
                               const Reader& reader) const {
   const auto believed = believed_level(reader.open, paragraph.cluster);
   if (paragraph.is_end || paragraph.level() > believed) return true;
+  if (paragraph.reports_wrong_data() && !believes_wrong_data(reader.open, paragraph.cluster))
+    return true;
   const auto known = reader.open.find(paragraph.incident);
   const auto& first = paragraph.statements.front();
   const bool is_pager = message.channel == "pagerduty";
@@ -146,9 +148,7 @@ void MessageCheck::check_reason(const model::Notification& message,
       }))
     return;
   const auto& first = paragraphs.front().statements.front();
-  add(fmt::format("nothing new: {}", first.claim == nullptr ? without_digits(first.text)
-                                                            : std::string(first.claim->pattern)),
-      message, title);
+  add("nothing new: " + first.pattern(), message, title);
 }
 
 bool MessageCheck::Reader::knows(const Paragraph& paragraph) const {
@@ -168,6 +168,30 @@ void MessageCheck::Reader::end(const Paragraph& paragraph) {
   std::erase_if(open, [](const auto& item) { return item.second.alerts.empty(); });
 }
 
+void MessageCheck::Reader::note(const Paragraph& paragraph, WallTime at) {
+  const auto [found, is_new] = open.try_emplace(paragraph.incident);
+  auto& incident = found->second;
+  if (is_new) incident.first_message = at;
+  incident.cluster = paragraph.cluster;
+  incident.alerts.insert(paragraph.alerts.begin(), paragraph.alerts.end());
+  incident.level = std::max(Level::kAtRisk, paragraph.level());
+  incident.has_wrong_data = paragraph.reports_wrong_data();
+  incident.severity =
+      paragraph.is_recovery ? paragraph.severity : std::max(incident.severity, paragraph.severity);
+  incident.last_message = at;
+  for (std::size_t i = 0; i < paragraph.named; ++i) {
+    const auto& statement = paragraph.statements[i];
+    incident.named.insert(subject_of(statement));
+    for (const auto& member : subjects_of(statement)) {
+      if (i == 0 && paragraph.is_recovery)
+        incident.members.erase(member);
+      else
+        incident.members.insert(member);
+    }
+  }
+  for (const auto& statement : paragraph.statements) incident.known.insert(subject_of(statement));
+}
+
 void MessageCheck::receive(const model::Notification& message, WallTime at) {
   if (message.kind == NotificationKind::kDigest || message.kind == NotificationKind::kTest) return;
   const auto found = readers_.find(message.channel);
@@ -176,34 +200,18 @@ void MessageCheck::receive(const model::Notification& message, WallTime at) {
   const auto paragraphs = read(message);
   if (paragraphs.empty()) return;
   check_reason(message, paragraphs, reader);
+  for (const auto& paragraph : paragraphs) check_truth(message, paragraph, reader);
   for (const auto& paragraph : paragraphs) {
-    check_truth(message, paragraph);
+    reader.last_message[paragraph.cluster] = message.created_at;
     if (paragraph.is_end) {
       reader.end(paragraph);
     } else {
-      auto& incident = reader.open[paragraph.incident];
-      incident.cluster = paragraph.cluster;
-      incident.alerts.insert(paragraph.alerts.begin(), paragraph.alerts.end());
-      incident.level = std::max(Level::kAtRisk, paragraph.level());
-      incident.severity = paragraph.is_recovery ? paragraph.severity
-                                                : std::max(incident.severity, paragraph.severity);
-      incident.last_message = message.created_at;
-      for (std::size_t i = 0; i < paragraph.named; ++i) {
-        const auto& statement = paragraph.statements[i];
-        incident.named.insert(subject_of(statement));
-        for (const auto& member : subjects_of(statement)) {
-          if (i == 0 && paragraph.is_recovery)
-            incident.members.erase(member);
-          else
-            incident.members.insert(member);
-        }
-      }
-      for (const auto& statement : paragraph.statements)
-        incident.known.insert(subject_of(statement));
+      reader.note(paragraph, message.created_at);
     }
     reader.clusters[paragraph.cluster].push_back(
         {.since = at,
          .level = believed_level(reader.open, paragraph.cluster),
+         .has_wrong_data = believes_wrong_data(reader.open, paragraph.cluster),
          .is_end = paragraph.is_end || paragraph.is_recovery,
          .text = notify::title(message)});
   }
@@ -245,6 +253,9 @@ class MessageCheck::Review {
   void update(const ClusterState& state, WallTime at, const Belief& belief, bool muted);
   void find_missing(WallTime until);
   void find_outdated(const Belief& belief, WallTime from, WallTime until);
+  void find_missing_end(const Belief& belief, WallTime from, WallTime until,
+                        std::string_view believed,
+                        const std::function<bool(const Problem&)>& justifies);
   void add(std::string kind, WallTime at, std::string_view text);
 
   const MessageCheck& check_;
@@ -284,6 +295,7 @@ std::vector<WallTime> MessageCheck::Review::changes() const {
 // The worst that one of their channels says.
 MessageCheck::Belief MessageCheck::Review::belief_at(WallTime at) const {
   Belief worst;
+  bool has_wrong_data = false;
   for (const auto& channel : team_.channels) {
     const auto& clusters = check_.readers_.at(channel).clusters;
     const auto beliefs = clusters.find(cluster_);
@@ -292,7 +304,9 @@ MessageCheck::Belief MessageCheck::Review::belief_at(WallTime at) const {
     if (next == beliefs->second.begin()) continue;
     const auto& belief = *std::prev(next);
     if (std::pair(belief.level, belief.since) > std::pair(worst.level, worst.since)) worst = belief;
+    has_wrong_data = has_wrong_data || belief.has_wrong_data;
   }
+  worst.has_wrong_data = has_wrong_data;
   return worst;
 }
 
@@ -313,11 +327,13 @@ void MessageCheck::Review::update(const ClusterState& state, WallTime at, const 
     watched.problem = &problem;
     watched.member = member;
     watched.ended_at.reset();
-    if (belief.level >= problem.level || muted)
+    const bool is_known =
+        problem.is_wrong_data ? belief.has_wrong_data : belief.level >= problem.level;
+    if (is_known || muted)
       watched.unsent_since.reset();
     else if (!watched.unsent_since)
       watched.unsent_since = at;
-    if (watched.unsent_since && ended && problem.level < Level::kSomeFail)
+    if (watched.unsent_since && ended && problem.level < Level::kSomeFail && !problem.is_wrong_data)
       watched.unsent_since = std::max(*watched.unsent_since, *ended + kSameIncident);
   };
   for (const auto& problem : all_problems()) {
@@ -356,9 +372,18 @@ void MessageCheck::Review::find_missing(WallTime until) {
 void MessageCheck::Review::find_outdated(const Belief& belief, WallTime from, WallTime until) {
   if (belief.is_end) ended_at_ = belief.since;
   if (belief.level == Level::kFine || outdated_ == belief.since) return;
+  find_missing_end(belief, from, until, name_of(belief.level),
+                   [&](const Problem& problem) { return problem.level >= belief.level; });
+  if (belief.has_wrong_data)
+    find_missing_end(belief, from, until, "data may be wrong", &Problem::is_wrong_data);
+}
+
+void MessageCheck::Review::find_missing_end(const Belief& belief, WallTime from, WallTime until,
+                                            std::string_view believed,
+                                            const std::function<bool(const Problem&)>& justifies) {
   auto over = belief.since;
   for (const auto& [key, watched] : watched_) {
-    if (watched.problem->level < belief.level) continue;
+    if (!justifies(*watched.problem)) continue;
     if (!watched.ended_at) return;
     over = std::max(over, *watched.ended_at + watched.problem->over_after);
   }
@@ -367,7 +392,7 @@ void MessageCheck::Review::find_outdated(const Belief& belief, WallTime from, Wa
   over = std::max(over, from) + kInTime + (returned ? kLasts : 0min);
   if (over >= until) return;
   outdated_ = belief.since;
-  add(fmt::format("no end: {}", name_of(belief.level)), over, belief.text);
+  add(fmt::format("no end: {}", believed), over, belief.text);
 }
 
 std::vector<Mistake> MessageCheck::Review::run() {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "model/notification.hpp"
-#include "week/claims.hpp"
 #include "week/problems.hpp"
+#include "week/sentences.hpp"
 #include "week/truth.hpp"
 
 namespace etcdmon::week {
@@ -53,6 +53,8 @@ class MessageCheck {
     std::string cluster;
     Level level = Level::kFine;
     model::Severity severity = model::Severity::kInfo;
+    bool has_wrong_data = false;
+    WallTime first_message;
     WallTime last_message;
     std::set<std::string> known;    ///< what its messages said
     std::set<std::string> named;    ///< what their titles said
@@ -63,15 +65,18 @@ class MessageCheck {
   struct Belief {
     WallTime since;
     Level level = Level::kFine;
+    bool has_wrong_data = false;
     bool is_end = false;  ///< something was resolved
     std::string text;     ///< of the last message
   };
   struct Reader {
     bool knows(const Paragraph& paragraph) const;
     void end(const Paragraph& paragraph);
+    void note(const Paragraph& paragraph, WallTime at);
 
     std::map<std::string, OpenIncident> open;             ///< by key
     std::map<std::string, std::vector<Belief>> clusters;  ///< oldest first
+    std::map<std::string, WallTime> last_message;         ///< by cluster
   };
   struct Mute {
     std::string channel;
@@ -81,7 +86,8 @@ class MessageCheck {
   };
   class Review;
 
-  void check_truth(const model::Notification& message, const Paragraph& paragraph);
+  void check_truth(const model::Notification& message, const Paragraph& paragraph,
+                   const Reader& reader);
   bool has_reason(const model::Notification& message, const Paragraph& paragraph,
                   const Reader& reader) const;
   void check_reason(const model::Notification& message, const std::vector<Paragraph>& paragraphs,

@@ -9,6 +9,8 @@
 namespace etcdmon::week {
 namespace {
 
+// NOLINTBEGIN(bugprone-suspicious-missing-comma): long messages continue on the next line
+
 using testing::ElementsAreArray;
 using testing::IsEmpty;
 
@@ -183,6 +185,8 @@ TEST_P(Overlap, CausesTheseMessages) {
 
 INSTANTIATE_TEST_SUITE_P(Table, Overlap, testing::ValuesIn(kOverlapCases),
                          [](const auto& overlap) { return overlap.param.name; });
+
+// NOLINTEND(bugprone-suspicious-missing-comma)
 
 }  // namespace
 }  // namespace etcdmon::week

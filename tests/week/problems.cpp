@@ -1,5 +1,6 @@
 #include "week/problems.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace etcdmon::week {
@@ -13,6 +14,24 @@ constexpr int kManyChanges = 3;
 // Users may be notified of it.
 constexpr auto kNeedsNoMessage = std::chrono::days(365);
 
+bool has_cut_link(const ClusterState& cluster, const MemberState* member) {
+  return std::ranges::any_of(cluster.members, [&](const MemberState& other) {
+    return cluster.is_cut(member->name, other.name);
+  });
+}
+
+bool is_cut_from_running_member(const ClusterState& cluster, const MemberState* member) {
+  return member->runs && std::ranges::any_of(cluster.members, [&](const MemberState& other) {
+           return other.runs && cluster.is_cut(member->name, other.name);
+         });
+}
+
+// The monitor compares hashes only while all members are healthy.
+bool shows_wrong_hash(const ClusterState& cluster, const MemberState* member) {
+  return member->has_wrong_data && cluster.accepts_writes() &&
+         std::ranges::all_of(cluster.members, &MemberState::serves);
+}
+
 constexpr auto kProblems = std::to_array<Problem>({
     {.name = "the quorum is lost",
      .level = Level::kWritesFail,
@@ -23,6 +42,41 @@ constexpr auto kProblems = std::to_array<Problem>({
      .level = Level::kWritesFail,
      .over_after = 2min,
      .holds = [](const ClusterState& cluster, const MemberState*) { return cluster.is_full; }},
+    {.name = "the alarm CORRUPT is active",
+     .level = Level::kWritesFail,
+     .over_after = 2min,
+     .holds = [](const ClusterState& cluster,
+                 const MemberState*) { return cluster.has_corrupt_alarm; }},
+    {.name = "etcd has found wrong data",
+     .over_after = 2min,
+     .holds = [](const ClusterState& cluster,
+                 const MemberState*) { return cluster.has_corrupt_alarm; },
+     .is_wrong_data = true},
+    {.name = "the hash of a member differs",
+     .sent_after = 2 * kHashInterval,
+     .over_after = 7min,
+     .holds = &shows_wrong_hash,
+     .of_member = true,
+     .is_wrong_data = true},
+    {.name = "a member has wrong data",
+     .sent_after = kNeedsNoMessage,
+     .over_after = 7min,
+     .holds = [](const ClusterState&, const MemberState* member) { return member->has_wrong_data; },
+     .of_member = true,
+     .is_wrong_data = true},
+    // The metrics name a link within 25 s, and the rule waits for 10 s.
+    {.name = "a link is cut",
+     .level = Level::kSomeFail,
+     .sent_after = 35s,
+     .over_after = 2min,
+     .holds = &is_cut_from_running_member,
+     .of_member = true},
+    {.name = "a link to a member that is down is cut",
+     .level = Level::kSomeFail,
+     .sent_after = kNeedsNoMessage,
+     .over_after = 2min,
+     .holds = &has_cut_link,
+     .of_member = true},
     {.name = "a certificate has expired",
      .level = Level::kSomeFail,
      .over_after = 2min,
@@ -44,8 +98,10 @@ constexpr auto kProblems = std::to_array<Problem>({
      .level = Level::kSlow,
      .sent_after = 2min,
      .over_after = 12min,
-     .holds = [](const ClusterState& cluster,
-                 const MemberState* member) { return member->is_slow && cluster.has_load; },
+     .holds =
+         [](const ClusterState& cluster, const MemberState* member) {
+           return member->is_slow && member->serves && cluster.has_load;
+         },
      .of_member = true},
     {.name = "the leader changes again and again",
      .level = Level::kSlow,
@@ -75,6 +131,15 @@ constexpr auto kProblems = std::to_array<Problem>({
      .over_after = 7min,
      .holds = [](const ClusterState& cluster,
                  const MemberState*) { return cluster.percent_failing > 0; }},
+    {.name = "requests to a member that is cut off fail",
+     .level = Level::kSomeFail,
+     .sent_after = kNeedsNoMessage,
+     .over_after = 7min,
+     .holds =
+         [](const ClusterState& cluster, const MemberState* member) {
+           return cluster.has_quorum && member->runs && !member->serves;
+         },
+     .of_member = true},
     {.name = "a certificate expires soon",
      .sent_after = kNeedsNoMessage,
      .over_after = 2min,

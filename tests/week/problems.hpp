@@ -18,6 +18,7 @@ struct Problem {
   /// `member`: one of the cluster; nullptr: the cluster.
   bool (*holds)(const ClusterState& cluster, const MemberState* member) = nullptr;
   bool of_member = false;
+  bool is_wrong_data = false;  ///< users must learn that, whatever else they know
 };
 
 std::span<const Problem> all_problems();

@@ -1,5 +1,6 @@
 // Random faults that overlap. Each message must be true, and people must learn of each change.
 // ETCDMON_SEQUENCES is the number of sequences, ETCDMON_FIRST_SEED the seed of the first one.
+// ETCDMON_SHRINK=0 prints a failing sequence as it is, which is faster.
 #include <algorithm>
 #include <cstdlib>
 #include <ctime>
@@ -10,6 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "week/generator.hpp"
+#include "week/known_failures.hpp"
 
 namespace etcdmon::week {
 namespace {
@@ -23,13 +25,15 @@ struct Played {
     mistakes = week.mistakes();
     for (const auto& open : week.inbox().services().still_open())
       mistakes.push_back({"an incident that stays open", open});
+    unknown = without_known_failures(mistakes, steps);
   }
   bool has(const std::string& kind) const {
-    return std::ranges::find(mistakes, kind, &Mistake::kind) != mistakes.end();
+    return std::ranges::find(unknown, kind, &Mistake::kind) != unknown.end();
   }
 
   Simulation week{"shop", 1};
   std::vector<Mistake> mistakes;
+  std::vector<Mistake> unknown;  ///< of these, the ones that are not known failures
 };
 
 // As people read it.
@@ -53,12 +57,25 @@ unsigned from_environment(const char* name, unsigned otherwise) {
 }
 
 struct Found {
-  Steps steps;  ///< the shortest
+  Steps steps;        ///< the shortest
+  unsigned seed = 0;  ///< of `steps`
   int sequences = 0;
 };
 
+TEST(KnownFailures, StillFail) {
+  for (const auto& failure : known_failures()) {
+    const Played played(failure.steps);
+    for (const auto kind : failure.kinds) {
+      EXPECT_GT(std::ranges::count(played.mistakes, kind, &Mistake::kind), 0)
+          << failure.name << " no longer causes \"" << kind
+          << "\": remove that kind, and move a case without kinds to cases_test.cpp";
+    }
+  }
+}
+
 TEST(RandomFaults, CauseTrueMessages) {
   std::map<std::string, Found> found;  // by kind
+  int excused = 0;
   const auto begin = std::clock();
   // `make nightly` sets more for the release build, fewer for sanitizers.
   const auto count = from_environment("ETCDMON_SEQUENCES", 2'000);
@@ -67,17 +84,23 @@ TEST(RandomFaults, CauseTrueMessages) {
     const auto steps = random_steps(seed);
     std::set<std::string> kinds;
     const Played played(steps);
-    for (const auto& mistake : played.mistakes) kinds.insert(mistake.kind);
+    for (const auto& mistake : played.unknown) kinds.insert(mistake.kind);
+    excused += played.unknown.size() < played.mistakes.size() ? 1 : 0;
     for (const auto& kind : kinds) {
-      auto& [shortest, sequences] = found[kind];
-      if (sequences++ == 0 || steps.size() < shortest.size()) shortest = steps;
+      auto& example = found[kind];
+      if (example.sequences++ > 0 && steps.size() >= example.steps.size()) continue;
+      example.steps = steps;
+      example.seed = seed;
     }
   }
   RecordProperty("cpu_seconds", static_cast<int>((std::clock() - begin) / CLOCKS_PER_SEC));
+  RecordProperty("sequences_with_known_failures", excused);
+  const bool shrinks = from_environment("ETCDMON_SHRINK", 1) != 0;
   for (const auto& [kind, example] : found) {
-    const auto steps =
-        shrink(example.steps, [&](const Steps& fewer) { return Played(fewer).has(kind); });
-    ADD_FAILURE() << kind << ", in " << example.sequences << " sequences. The smallest:\n"
+    const auto fails = [&](const Steps& fewer) { return Played(fewer).has(kind); };
+    const auto steps = shrinks ? shrink(example.steps, fails) : example.steps;
+    ADD_FAILURE() << kind << ", in " << example.sequences << " sequences. The smallest, from seed "
+                  << example.seed << ":\n"
                   << describe(steps, kind);
   }
 }

@@ -111,6 +111,7 @@ void Simulation::wait_for_pager(model::Notification notification) {
 
 void Simulation::acknowledge(const std::string& cluster, const std::string& user) {
   check_.acknowledge(cluster, now());
+  truth_.acknowledge(cluster, user, now());
   for (const auto& [id, record] : records_) {
     if (id.first != store::Kind::kAlert) continue;
     const auto* const alert = notifier_->router().find_firing(id.second);

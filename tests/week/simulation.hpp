@@ -45,6 +45,7 @@ class Simulation {
   /// PagerDuty answers with errors: its messages wait until it accepts them again.
   void refuse_pages(bool refuses);
 
+  const Truth& truth() const { return truth_; }
   MessageCheck& check() { return check_; }
   /// What is wrong with the messages so far; by default, with those to Slack and PagerDuty.
   std::vector<Mistake> mistakes() const { return check_.mistakes(now()); }

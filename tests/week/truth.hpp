@@ -11,45 +11,59 @@
 
 namespace etcdmon::week {
 
-/// What applications can no longer do, from nothing to the worst.
+/// What applications can no longer do, from nothing to the worst. Wrong data is not a level: it
+/// must not excuse a missing message about a lost quorum, nor the reverse.
 enum class Level : std::uint8_t {
   kFine,
   kAtRisk,  ///< there is a problem, and applications work
   kSlow,
   kSomeFail,
   kWritesFail,
-  kWrongData,
 };
 std::string_view name_of(Level level);
 
 struct MemberState {
   std::string name;
-  bool runs = true;         ///< and answers requests
-  bool hangs = false;       ///< has a process that answers nothing
+  bool runs = true;    ///< and answers requests
+  bool hangs = false;  ///< has a process that answers nothing
+  bool defragments = false;
   bool has_started = true;  ///< ever
-  bool is_slow = false;     ///< its disk
-  int starts = 0;           ///< within a quarter of an hour
-  int percent_full = 0;     ///< its file, of the quota; also while it does not run
+  bool serves = true;       ///< runs, and has a working link to the leader
+  bool is_slow = false;     ///< runs with a slow disk
+  bool has_slow_disk = false;
+  bool has_wrong_data = false;
+  std::vector<std::string> cut_from{};  ///< other members
+  int percent_failing = 0;              ///< of the requests to it
+  int starts = 0;                       ///< within a quarter of an hour
+  int percent_full = 0;                 ///< its file, of the quota; also while it does not run
 
   bool operator==(const MemberState&) const = default;
 };
 
+// lint: allow(members): one flat record of facts, which conditions read by name
 struct ClusterState {
   std::vector<MemberState> members;
   std::string leader;          ///< empty: none
   int leader_changes = 0;      ///< within an hour, if the last one was within ten minutes
   int own_leader_changes = 0;  ///< of these, the ones of old leaders that still run
+  int elections = 0;           ///< so far
   bool has_quorum = true;
-  bool is_full = false;  ///< etcd refuses writes
+  bool is_full = false;            ///< etcd refuses writes
+  bool has_corrupt_alarm = false;  ///< etcd refuses writes
   bool is_compacted = true;
+  int percent_in_use = 0;   ///< of the quota
   bool has_load = true;     ///< applications write
   int percent_full = 0;     ///< of the quota
   int percent_failing = 0;  ///< of the requests
   bool has_expired_certificate = false;
   bool has_old_certificate = false;  ///< which expires within a month, or has expired
+  WallTime certificate_expires_at{};
+  std::string acknowledged_by{};  ///< the last user who did
+  WallTime acknowledged_at{};
 
-  bool accepts_writes() const { return has_quorum && !is_full; }
+  bool accepts_writes() const { return has_quorum && !is_full && !has_corrupt_alarm; }
   const MemberState* find(std::string_view member) const;  ///< nullptr: it is no member
+  bool is_cut(std::string_view one, std::string_view other) const;
   bool operator==(const ClusterState&) const = default;
 };
 
@@ -58,6 +72,7 @@ class Truth {
  public:
   /// After each change of the cluster.
   void observe(Cluster& cluster, WallTime at);
+  void acknowledge(const std::string& cluster, const std::string& user, WallTime at);
 
   struct Moment {
     WallTime since;
@@ -67,17 +82,6 @@ class Truth {
   /// Each change, oldest first.
   const std::vector<Moment>& history(const std::string& cluster) const {
     return clusters_.at(cluster).history;
-  }
-
-  /// Whether `condition` was true of the cluster at any time between `from` and `until`.
-  template <class Condition>
-  bool held(const std::string& cluster, WallTime from, WallTime until, Condition condition) const {
-    const auto& moments = history(cluster);
-    for (auto moment = moments.rbegin(); moment != moments.rend(); ++moment) {
-      if (moment->since <= until && condition(moment->state)) return true;
-      if (moment->since <= from) return false;
-    }
-    return false;
   }
 
  private:

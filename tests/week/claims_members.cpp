@@ -1,0 +1,314 @@
+// Sentences about members, their links, the quorum and the leader.
+#include <array>
+#include <cmath>
+
+#include "week/claims.hpp"
+
+namespace etcdmon::week {
+
+namespace conditions {
+
+bool accepts_writes(State cluster, Said /*said*/) {
+  return cluster.accepts_writes();
+}
+
+bool leads(State cluster, Said said) {
+  return each(cluster, said, [&](Member one) { return one.name == cluster.leader; });
+}
+
+bool has_cut(State cluster, Said /*said*/) {
+  return std::ranges::any_of(cluster.members, [](Member one) { return !one.cut_from.empty(); });
+}
+
+bool lacks_member(State cluster, Said /*said*/) {
+  return !std::ranges::all_of(cluster.members, &MemberState::runs);
+}
+
+bool no_member_answers(State cluster, Said /*said*/) {
+  return std::ranges::none_of(cluster.members, &MemberState::runs);
+}
+
+bool can_lose_member(State cluster, Said /*said*/) {
+  const auto& members = cluster.members;
+  return std::ranges::all_of(members, [&](Member lost) {
+    const auto works = [&](Member one) { return one.runs && &one != &lost; };
+    return std::ranges::any_of(members, [&](Member leader) {
+      const auto votes = std::ranges::count_if(members, [&](Member one) {
+        return works(one) && !cluster.is_cut(leader.name, one.name);
+      });
+      return works(leader) && votes > std::ssize(members) / 2;
+    });
+  });
+}
+
+namespace {
+
+bool says(Said said, std::size_t index, long count) {
+  return std::lround(said.numbers.at(index)) == count;
+}
+
+// "{1} of its {3} members"
+bool so_many_run(State cluster, Said said) {
+  return says(said, 0, std::ranges::count(cluster.members, true, &MemberState::runs)) &&
+         says(said, 1, std::ssize(cluster.members));
+}
+
+// The third number. The simulation does not set --min-available-nodes.
+bool so_many_are_needed(State cluster, Said said) {
+  return says(said, 2, std::ssize(cluster.members) / 2 + 1);
+}
+
+bool majority_runs(State cluster, Said /*said*/) {
+  return std::ranges::count(cluster.members, true, &MemberState::runs) >
+         std::ssize(cluster.members) / 2;
+}
+
+bool has_no_process(State cluster, Said said) {
+  return each(cluster, said, [](Member one) { return !one.runs && !one.hangs; });
+}
+
+bool restarts(State cluster, Said said) {
+  return each(cluster, said, [](Member one) { return one.starts > 1; });
+}
+
+bool restarted_so_often(State cluster, Said said) {
+  return said.time(1) == 15min &&
+         each(cluster, said, [&](Member one) { return says(said, 0, one.starts); });
+}
+
+// A member that has never started has no name: its id and its address end with its number.
+bool has_never_started(State cluster, Said said) {
+  return std::ranges::any_of(cluster.members, [&](Member one) {
+    return !one.has_started && says(said, 0, std::stol(one.name.substr(1)));
+  });
+}
+
+bool has_unstarted_member(State cluster, Said /*said*/) {
+  return !std::ranges::all_of(cluster.members, &MemberState::has_started);
+}
+
+bool has_left(State cluster, Said said) {
+  return std::ranges::none_of(
+      said.members, [&](const std::string& name) { return cluster.find(name) != nullptr; });
+}
+
+bool was_member(const Past& past, Said said) {
+  return past.held({}, past.now, [&](State cluster) { return !has_left(cluster, said); });
+}
+
+// The monitor may be unsure only about a change that has just happened.
+bool has_just_changed(const Past& past, Said /*said*/) {
+  const auto connected = [](State cluster) {
+    std::vector<std::pair<bool, bool>> members;
+    for (const auto& one : cluster.members) members.emplace_back(one.runs, one.serves);
+    return members;
+  };
+  const auto now = std::ranges::upper_bound(past.history, past.now, {}, &Truth::Moment::since);
+  const auto present = connected(std::prev(now)->state);
+  return past.held(past.now - 2 * kNoticedWithin, past.now,
+                   [&](State cluster) { return connected(cluster) != present; });
+}
+
+bool is_cut_from_others(State cluster, Said said) {
+  return each(cluster, said, [&](Member one) {
+    return each(cluster, said.others,
+                [&](Member other) { return cluster.is_cut(one.name, other.name); });
+  });
+}
+
+bool are_cut_from_each_other(State cluster, Said said) {
+  return said.members.size() > 1 && each(cluster, said, [&](Member one) {
+           return each(cluster, said, [&](Member other) {
+             return &one == &other || cluster.is_cut(one.name, other.name);
+           });
+         });
+}
+
+bool some_are_cut(State cluster, Said said) {
+  return each(cluster, said, [&](Member one) {
+    return std::ranges::any_of(said.members,
+                               [&](auto& other) { return cluster.is_cut(one.name, other); });
+  });
+}
+
+bool is_cut_from_leader(State cluster, Said said) {
+  return said.others == std::vector{cluster.leader} && is_cut_from_others(cluster, said);
+}
+
+bool some_miss_leader(State cluster, Said /*said*/) {
+  return std::ranges::any_of(cluster.members,
+                             [&](Member one) { return cluster.is_cut(one.name, cluster.leader); });
+}
+
+bool is_down_or_isolated(State cluster, Said said) {
+  return each(cluster, said, [](Member one) { return !one.serves; });
+}
+
+bool is_unstable(State cluster, Said /*said*/) {
+  return cluster.leader_changes > 1;
+}
+
+bool has_stable_leader(State cluster, Said /*said*/) {
+  return cluster.has_quorum && cluster.own_leader_changes <= 3;
+}
+
+bool runs_steadily(State cluster, Said said) {
+  return each(cluster, said, [](Member one) { return one.runs && one.starts <= 2; });
+}
+
+bool changed_so_often(State cluster, Said said) {
+  return std::abs(cluster.leader_changes - said.numbers.at(0)) <= 1;
+}
+
+constexpr Condition kDefragments = &member_is<&MemberState::defragments>;
+constexpr Condition kRefusesWrites = &no<&accepts_writes>;
+constexpr Condition kNeedsAll = &all<kHasQuorum, &no<&can_lose_member>>;
+constexpr Condition kFailsToElect = &all<kHasNoQuorum, &majority_runs>;
+constexpr auto kLost = News::kLostMember;
+
+constexpr auto kMemberClaims = std::to_array<Claim>({
+    // Members.
+    Claim{"{s3} of {shop} [is|are] down", kIsDown, kAtRisk}.reporting(kLost),
+    Claim{"{s3} of {shop} [is|are] down or cut off from the other members", &is_down_or_isolated,
+          kSomeFail}
+        .reporting(kLost),
+    {"{s3} of {shop} does not answer", kIsDown, kAtRisk},
+    {"{s3} of {shop} does not answer this monitor", kIsDown, kSomeFail},
+    Claim{"Whether the other members reach it is not known yet", kIsDown}.recalling(
+        &has_just_changed),
+    Claim{"{s3} of {shop} hangs: it runs, but answers nothing", kHangs, kSomeFail}.reporting(kLost),
+    {"{s3} of {shop} answers no requests: its database is busy", kDefragments, kSomeFail},
+    {"{s3} of {shop} defragments its database, and answers no requests until that is done",
+     kDefragments, kSomeFail},
+    {"{s4} of {shop} was added, but has never started", &member_is_not<&MemberState::has_started>,
+     kAtRisk},
+    Claim{"{s3} of {shop} has restarted {3} times within {15 minutes}", &restarted_so_often,
+          kSomeFail}
+        .after(&restarts),
+    Claim{"{s3} of {shop} is {6,000} [changes|change] behind the leader", kIsCutOff, kAtRisk}
+        .recalling(&missed_so_many_changes),
+    {"Reads through {s3} of {shop} fail, although it runs", kIsCutOff, kSomeFail},
+    {"This monitor no longer reaches any member of {shop}: probably its own network is down",
+     &no_member_answers, kAtRisk},
+    {"The metrics of {s3} of {shop} cannot be read, so its disk and load are not checked", kIsDown,
+     kAtRisk},
+    // Links.
+    Claim{"Network fault in {shop}: {s3} is cut off from {s1 and s2}", &is_cut_from_others,
+          kSomeFail}
+        .reporting(kLost),
+    {"Network fault in {shop}: {s2 and s3} do not reach each other", &are_cut_from_each_other,
+     kSomeFail},
+    {"Network fault in {shop}: some of {s2 and s3} do not reach each other", &some_are_cut,
+     kSomeFail},
+    {"Network fault in {shop}: {s3} may be cut off from the leader {s1}", &is_cut_from_leader,
+     kSomeFail},
+    {"Some members of {shop} may have lost contact", &has_cut, kSomeFail},
+    {"Some members of {shop} may have lost contact: {s3} may be cut off from the leader {s1}",
+     &is_cut_from_leader, kSomeFail},
+    {"Some members of {shop} cannot reach the leader", &some_miss_leader, kSomeFail},
+    // Quorum.
+    {"The cluster still works", &accepts_writes},
+    Claim{"The cluster still works, but stops if one more member fails",
+          &all<&accepts_writes, kNeedsAll>}
+        .after(&accepts_writes),
+    Claim{"The cluster still works, and can lose one more member",
+          &all<&accepts_writes, &can_lose_member>}
+        .after(&accepts_writes),
+    Claim{"Whether the cluster still works is not known yet", &lacks_member}
+        .after(&accepts_writes)
+        .recalling(&has_just_changed),
+    {"One more failure stops the cluster", kNeedsAll},
+    Claim{"Only {2} of the {3} members of {shop} work", &so_many_run, kAtRisk}.after(&lacks_member),
+    {"The cluster {shop} is down: no member works", &no_member_answers, kWritesFail},
+    Claim{
+        "The cluster {shop} is down: only {1} of its {3} members [works|work], and {2} are needed",
+        &all<kHasNoQuorum, &so_many_run, &so_many_are_needed>, kWritesFail}
+        .after(kHasNoQuorum),
+    Claim{"The cluster {shop} accepts no writes, although {3} of its {3} members run",
+          &all<kRefusesWrites, &so_many_run>, kWritesFail}
+        .after(kRefusesWrites),
+    {"The cluster accepts no writes", kRefusesWrites, kWritesFail},
+    // Leaders.
+    {"The cluster {shop} has no leader, so writes fail", kHasNoQuorum, kWritesFail},
+    {"The cluster {shop} has no leader, so writes fail: the old leader {s3} [is down|does not "
+     "answer]",
+     &all<kHasNoQuorum, kIsDown>, kWritesFail},
+    {"{s3} of {shop} knows no leader, so writes through it fail", kIsCutOff, kSomeFail},
+    Claim{"The leader of {shop} has changed {4} times within {3 minutes}", &changed_so_often, kSlow}
+        .after(&is_unstable)
+        .recalling(&changed_leader_so_often),
+    // Next steps.
+    {"If {s3} has just started, wait until it has caught up", kIsCutOff},
+    {"Otherwise check its disk and CPU", kIsCutOff},
+    {"Start {s3}", &has_no_process},
+    {"Start {s3}, and restart nothing else", &has_no_process},
+    {"Start the host of {s3} or repair its network, then start etcd there", &has_no_process},
+    {"Start the host of {s3}, and restart no other member", &has_no_process},
+    {"If etcd runs there but answers no requests, read why in its log, and restart it", kIsDown},
+    {"If its log says \"has already been bootstrapped\" or \"is out of range\", its data is lost "
+     "or too old: use `etcd-monitor member replace {s3}`",
+     &all<kHasQuorum, &any<&has_no_process, &restarts>>},
+    {"[Restart|If that is not enough, restart] {s3}, which [hangs|hang]", kHangs},
+    {"Restart [nothing else|no other member]", kIsDown},
+    {"Find out why etcd on {s3} hangs: STAT T means that it is stopped, D that it waits for its "
+     "disk",
+     kHangs},
+    {"Wait, and do not restart {s3}: a backup, a hash check or a slow disk keeps its database busy",
+     kDefragments},
+    {"{s3} defragments its database and answers no requests until it ends", kDefragments},
+    {"Wait until it has ended", kDefragments},
+    {"Read in the log of {s3} why etcd ends", &restarts},
+    {"Bring {s3} back first if you can", kIsDown},
+    {"Bring {4} back first if you can", &has_never_started},
+    {"Start etcd on 10.0.0.{4} with the settings that `member add` printed", &has_never_started},
+    {"If this member is not wanted, remove it with this command",
+     &all<&has_unstarted_member, kHasQuorum>},
+    {"Without quorum, no member can be removed", kHasNoQuorum},
+    {"Delete no data, and do not add or remove members", kHasNoQuorum},
+    {"Wait until all members are healthy, and restart nothing", &no<&lacks_member>},
+    {"Run this command on another machine", &no_member_answers},
+    {"If the members answer there, repair the monitor's network; else look at their hosts",
+     &no_member_answers},
+    {"Test the peer ports from each of these hosts, then look at the disks", kFailsToElect},
+    {"Restart nothing, and delete no data", kFailsToElect},
+    {"Read in the log of {s1} why the members elected it", &all<&leads, &is_unstable>},
+    {"The usual causes are a slow disk, too little CPU, and a network that loses packets",
+     &is_unstable},
+    {"Repair the network of {s3}: its [links|link] to {s1 and s2} [are|is] cut",
+     &is_cut_from_others},
+    {"Repair the network between {s3} and the leader, {s1}", &is_cut_from_leader},
+    {"Wait a minute: the monitor finds out which links are cut", &has_cut},
+    {"Restart nothing", &has_cut},
+    {"See which reads fail on {s3}", kIsCutOff},
+    {"If only the second one does, it cannot reach the leader", kIsCutOff},
+    // Ends.
+    {"{s3} of {shop} [answers again|has started]", kRuns},
+    {"{s3} of {shop} runs steadily again", &runs_steadily},
+    {"{s3} of {shop} has caught up with the leader", kServes},
+    {"Reads through {s3} of {shop} work again", kServes},
+    Claim{"{s3} is no longer a member of {shop}", &has_left}.recalling(&was_member),
+    {"{s3} of {shop} has another problem now: it does not answer", kIsDown},
+    {"The cluster {shop} has another problem now: it [accepts no|refuses all] writes",
+     kRefusesWrites},
+    {"The cluster {shop} has another problem now: too few of its members work",
+     &no<&majority_runs>},
+    {"The cluster {shop} has another problem now: not all of its members work", &lacks_member},
+    {"The cluster {shop} has another problem now: members are cut off from each other", &has_cut},
+    {"This monitor reaches {shop} again", &no<&no_member_answers>},
+    {"The members of {shop} [reach each other|are in contact] again", &no<&has_cut>},
+    {"All members of {shop} work again", &no<&any<&lacks_member, &some_miss_leader>>},
+    {"The cluster {shop} [works|accepts writes] again", &accepts_writes},
+    {"The cluster {shop} can lose a member again without stopping", &can_lose_member},
+    {"The cluster {shop} has a leader again", kHasQuorum},
+    {"The leader of {shop} is stable again", &has_stable_leader},
+    {"{s3} of {shop} knows its leader again", kServes},
+});
+
+}  // namespace
+}  // namespace conditions
+
+std::span<const Claim> claims_about_members() {
+  return conditions::kMemberClaims;
+}
+
+}  // namespace etcdmon::week
