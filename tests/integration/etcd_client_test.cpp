@@ -494,7 +494,7 @@ void follow(EtcdCluster& cluster, const std::string& remedy) {
 }
 
 // Who may ask a member for its status, its alarms and the members, if authentication is on.
-enum class Callers { kAnyone, kAnyUser, kRoot };
+enum class Callers { kWithoutLogin, kAnyUser, kRoot };
 
 Callers callers_of(const std::string& rpc, const kit::EtcdVersion& etcd) {
   // By minor version: the patch releases from which root is needed, and from which any user will
@@ -508,12 +508,12 @@ Callers callers_of(const std::string& rpc, const kit::EtcdVersion& etcd) {
   const auto [root_from, any_user_from] = changes.at(etcd.minor);
   const int patch = std::stoi(etcd.version.substr(etcd.version.find('.', 2) + 1));
   if (patch >= any_user_from) return Callers::kAnyUser;
-  return patch >= root_from ? Callers::kRoot : Callers::kAnyone;
+  return patch >= root_from ? Callers::kRoot : Callers::kWithoutLogin;
 }
 
 // `user` is empty without a successful login.
 Verdict verdict_for(std::string_view user, Callers callers) {
-  const bool allowed = callers == Callers::kAnyone || user == "root" ||
+  const bool allowed = callers == Callers::kWithoutLogin || user == "root" ||
                        (callers == Callers::kAnyUser && !user.empty());
   return allowed ? Verdict::kAllowed : Verdict::kDenied;
 }

@@ -38,7 +38,7 @@ class KeyUsage : public kit::LoopTest, public testing::WithParamInterface<kit::E
     connection_ =
         std::make_unique<etcd::ClusterConnection>(executor(), resolver_, options, Logger{});
   }
-  ~KeyUsage() override { run(connection_->close()); }
+  void TearDown() override { run(connection_->close()); }
 
   std::int64_t put(std::string key, std::size_t size) {
     const auto done = run(etcd::Kv(*connection_)
