@@ -8,7 +8,7 @@ PRESET  ?= release
 BINARY = build/release/bin/etcd-monitor
 
 .DEFAULT_GOAL := help
-.PHONY: help deps build build-release build-all build-taskmaster test coverage lint fmt tidy run demo benchmark perf fuzz nightly install uninstall package dist clean
+.PHONY: help deps build build-release build-all build-taskmaster test coverage lint fmt tidy run demo benchmark perf fuzz matrix nightly install uninstall package dist clean
 
 help:  ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*  ## /\1	/p' $(MAKEFILE_LIST) | awk -F '\t' '{printf "  make %-17s %s\n", $$1, $$2}'
@@ -21,7 +21,7 @@ deps:  ## Install the packages that building and testing need (Debian, Ubuntu)
 have-build:
 	@scripts/install-deps.sh --check --build 2>/dev/null || scripts/install-deps.sh --build
 have-test:
-	@scripts/install-deps.sh --check 2>/dev/null || scripts/install-deps.sh
+	@scripts/install-deps.sh --check --build --test 2>/dev/null || scripts/install-deps.sh --build --test
 
 build: build-release  ## Build bin/etcd-monitor
 
@@ -47,7 +47,7 @@ test: have-test  ## Build and run the tests, with real etcd 3.4 and 3.5, then a 
 coverage: have-test  ## Line coverage of src/; fails below 80 %
 	scripts/coverage.sh 80
 
-lint:  ## Layers, coroutines, sizes, words, Python and format
+lint:  ## Layers, coroutines, sizes, words, shell, Python, TypeScript and format
 	scripts/lint.sh
 
 fmt:  ## Format the C++ files
@@ -76,8 +76,13 @@ perf: have-test  ## Measure: writes docs/development/performance.md
 fuzz: have-test  ## Each fuzzer for SECONDS=60
 	scripts/fuzz.sh $(or $(SECONDS),60)
 
-nightly: have-test  ## What is too slow for every change: full tidy, headers, TSan, long fuzz, perf
-	scripts/nightly.sh
+matrix: have-test build  ## Every story on every deployment, as root, for hours; ARGS="--help"
+	@scripts/install-deps.sh --check --matrix 2>/dev/null || scripts/install-deps.sh --matrix
+	scripts/get-etcd-3.5.sh
+	tests/matrix/run.py $(ARGS)
+
+nightly:  ## What is too slow for every change; PARTS="tsan coverage", see scripts/nightly.sh --list
+	scripts/nightly.sh $(PARTS)
 
 # The C++ libraries for other programs.
 LIBRARIES = etcdmon etcdmon_client_library

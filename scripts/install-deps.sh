@@ -4,7 +4,7 @@
 #   --build  compilers and libraries     --demo  etcd, for `make demo` and `make benchmark`
 #   --test   etcd, and the other servers and tools that the tests start     --lint  for `make lint` and `make tidy`
 #   --all    all of them (the default)
-#   --package  for `make package`     --cross  for `make build-all`     --image  to try the container image; none of these is part of --all
+#   --matrix  for `make matrix`     --package  for `make package`     --cross  for `make build-all`     --image  to try the container image; none of these is part of --all
 #   --check  installs nothing; exit 1 and a list if something is missing
 #   --list   prints every package and what it is for
 # Servers among the packages are neither started nor enabled: the tests start their own.
@@ -91,6 +91,9 @@ lint   pyflakes3                                      make lint: Python
 lint   mypy                                           make lint: types of Python
 lint   python3-typeshed                               types of the Python libraries that our scripts use
 lint   npm|nodejs                                     make lint: TypeScript
+matrix  dnsmasq-base                                  DNS for the hosts of a cell
+matrix  socat                                         published ports of containers
+matrix  netcat-openbsd                                a next step tests ports with it
 package  debhelper                                    make package
 package  lintian                                      checks the packages in `make nightly`
 package  systemd                                      checks the unit
@@ -131,7 +134,7 @@ first_available() {
 groups='' check=no
 for argument; do
   case $argument in
-    --build | --demo | --lint | --package | --cross | --image) groups+=" ${argument#--}" ;;
+    --build | --demo | --lint | --package | --cross | --image | --matrix) groups+=" ${argument#--}" ;;
     --test) groups+=" demo test" ;;
     --all) groups=" build demo test lint" ;;
     --check) check=yes ;;

@@ -73,6 +73,8 @@ class Cell:
         """Why the cell makes no sense, or None."""
         if self.story.needs and self.story.needs not in self.deployment.features:
             return f"the deployment has no {self.story.needs}"
+        if self.pair and self.deployment.no_pair:
+            return self.deployment.no_pair
         if not self.first_etcd:
             return "the previous minor version of etcd is not installed"
         return self.deployment.left_out.get(self.story.name)

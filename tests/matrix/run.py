@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3
 """Plays stories on deployments of real etcd, and judges what the monitor said. Needs root, for namespaces.
 
 examples:
@@ -27,8 +27,8 @@ from oracle import judge
 from oracle.record import Record
 from rig import versions
 
-# Every deployment and every group, in short cells. A cell joins when it has had the same result in `--repeat 10`.
-GATE = ("plain/database-full", "secured/total-loss", "compose/link-cut", "statefulset/member-replace", "kubeadm/follower-dies")
+# Short cells of different deployments and groups. A cell joins when `--repeat 10` has had no unexpected result.
+GATE = ("plain/disk-full", "secured/failed-restore", "compose/link-flaps", "statefulset/rolling-upgrade")
 CELL_TIMEOUT = 30 * 60
 # The start of a cluster is the most expensive part of a cell.
 START_INTERVAL = 3

@@ -86,6 +86,7 @@ class Deployment:
     name = None
     features = frozenset()  # what stories may need: "tls", "login"
     left_out = {}           # story: why it makes no sense here
+    no_pair = None          # why it cannot run a monitor and its standby
     weight = 1              # how many ordinary cells one of its cells counts as
     start_seconds = 30      # from the start of a member until it must work
     host_type, member_type, monitor_type = Host, Member, Monitor

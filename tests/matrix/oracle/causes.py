@@ -29,6 +29,8 @@ SYMPTOMS = {"alert", "latency", "leader", "errors"}
 ORDERS = {"network": r"(?i)(?<!or )\brepair (the|its) network", "dns": r"\bCorrect the DNS name", "disk": r"\bCheck the disk"}
 # A cause explains what is said this many seconds after its end.
 AFTERMATH = 120
+# For this many seconds, the monitor has only etcd's totals since its start. They include the load of a booting Kubernetes.
+FIRST_SCRAPES = 20
 
 
 def claimed(record):
@@ -37,7 +39,7 @@ def claimed(record):
         return cause and cause["certainty"] != "possible" and cause["kind"] not in SYMPTOMS
 
     for at, status in record.statuses:
-        if confident(status["cause"]):
+        if confident(status["cause"]) and at > record.began + FIRST_SCRAPES:
             yield at, "the API", status["cause"]["kind"], status["cause"]["text"]
     for page in record.incidents:
         if confident(page["likely_cause"]):

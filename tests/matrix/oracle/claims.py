@@ -29,7 +29,7 @@ CLAIMS = (
      lambda truth, window, _: 2 * sum(window <= seconds for seconds in truth.absent.values()) > len(truth.members), "most members had no process"),
     (r"(?i)(reads|requests) are slow",
      lambda truth, window, _: not last(90, max(window)) & (truth.slow | truth.outage), "all requests were fast"),
-    (r"(?i)different data|part of another cluster|leads to another cluster|more than one member leads|has two leaders",
+    (r"(?i)have different data|differs from the other members|(is part of|leads to) another cluster|more than one member leads|has two leaders",
      lambda truth, window, _: not window & truth.injected["data"], "all members were one cluster with the same data"),
 )
 

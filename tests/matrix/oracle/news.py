@@ -4,7 +4,7 @@ import re
 
 from oracle.claims import blames_an_innocent_member
 from oracle.record import bad_news, firing, headline
-from oracle.truth import episodes, last
+from oracle.truth import episodes, is_about_slowness, last
 
 # How long each kind of trouble may last without a notification, in seconds: the `for` of its rule, and time to notice it.
 OUTAGE, MEMBER_FAILS, SLOWNESS = 45, 100, 180
@@ -87,6 +87,8 @@ def quiet(record, truth):
         was_critical |= message["severity"] == "critical"
         if alerts and all(blames_an_innocent_member(alert, at, record, truth) for alert in alerts):
             continue  # rule 1 reports it
+        if all(map(is_about_slowness, alerts)) and last(TOO_LATE, at + 1) & truth.overloaded:
+            continue  # the monitor may have been slower than the clients
         if not any(truth.explains(alert, last(TOO_LATE, at + 1)) for alert in message["alerts"]):
             yield at, f"{rules} is sent although everything works"
         elif worse and worse[0] <= at:

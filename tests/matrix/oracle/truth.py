@@ -6,7 +6,10 @@ from collections import defaultdict
 
 # The default of --max-latency-ms.
 SLOW = 0.1
-ABOUT_SLOWNESS = "Latency|Slow$|Durations|Heartbeat|MonitorStalled"
+
+
+def is_about_slowness(alert):
+    return bool(re.search("Latency|Slow$|Durations|Heartbeat|MonitorStalled", alert["rule"]))
 
 
 def episodes(seconds, gap):
@@ -66,4 +69,4 @@ class Truth:
 
     def explains(self, alert, window):
         """Whether anything in these seconds could make the alert true. A busy machine makes real members slow."""
-        return bool(window & self.trouble or (re.search(ABOUT_SLOWNESS, alert["rule"]) and window & (self.sluggish | self.overloaded)))
+        return bool(window & self.trouble or (is_about_slowness(alert) and window & (self.sluggish | self.overloaded)))

@@ -31,8 +31,9 @@ class Authority:
     def sign_again(self, certificate, seconds=YEAR):
         """Replaces a certificate with one that expires this many seconds from now."""
         days = seconds // DAY + 1
-        renewed = run("faketime", "-f", f"-{days * DAY - seconds}", "openssl", "x509", "-in", certificate, "-days", days,
-                      "-CA", self.certificate, "-CAkey", self.key)
+        request = run("openssl", "x509", "-x509toreq", "-in", certificate, "-key", certificate.with_suffix(".key"), "-copy_extensions", "copy")
+        renewed = run("faketime", "-f", f"-{days * DAY - seconds}", "openssl", "x509", "-req", "-copy_extensions", "copy", "-days", days,
+                      "-CA", self.certificate, "-CAkey", self.key, stdin=request)
         draft = certificate.with_suffix(".new")
         draft.write_text(renewed)
         draft.replace(certificate)

@@ -1,6 +1,7 @@
 """A machine or container: its own network, processes, host name, programs and files."""
 
 import os
+import shutil
 import signal
 import subprocess
 from contextlib import contextmanager, suppress
@@ -84,9 +85,12 @@ class Host:
 
     def install(self, *programs):
         for program in programs:
-            link = self.file("/usr/local/bin") / program.name
-            link.unlink(missing_ok=True)
-            link.symlink_to(program)
+            target = self.file("/usr/local/bin") / program.name
+            target.unlink(missing_ok=True)
+            if program.is_relative_to("/usr"):  # the host has its own /usr
+                shutil.copy(program, target)
+            else:
+                target.symlink_to(program)
 
     def run(self, script, **options):
         return run("env", "-i", *(f"{name}={value}" for name, value in self.environment.items()), *self.enter, "bash", "-ec", script, **options)

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 
 from oracle import claims, news
 from oracle.record import Comparison, Fault, Followed, bad_news, firing
+from oracle.truth import is_about_slowness
 from rig.monitor import CONFIG
 from rig.operator import Operator
 from rig.waiting import RigError, poll
@@ -20,6 +21,7 @@ DEFAULT_WAIT = news.MEMBER_FAILS + 15
 
 @dataclass
 class Injected:
+    cause: str
     members: tuple
     began: float
     news: str | None
@@ -61,7 +63,7 @@ class Stage:
     @contextmanager
     def fault(self, cause, *members, news=None, within=DEFAULT_WAIT):
         """The block injects and repairs a fault of these members, or of all. `news` is for what clients cannot see."""
-        injected = Injected(members, time.time(), news, within)
+        injected = Injected(cause, members, time.time(), news, within)
         names = [member.name for member in members]
         self.note(f"fault begins: {cause} {' '.join(names)}")
         try:
@@ -73,7 +75,9 @@ class Stage:
     def notification_of(self, fault):
         pattern = fault.news or "|".join(["(?i)critical", *(rf"\b{member.name}\b" for member in fault.members)] if fault.members else [r"\w"])
         return next((message for at, message in reversed(self.record.messages)
-                     if at >= fault.began and re.search(pattern, bad_news(message))), None)
+                     if at >= fault.began and re.search(pattern, bad_news(message))
+                     # On a busy machine, a member may be slow for another reason.
+                     and not (fault.cause == "process" and all(map(is_about_slowness, firing(message))))), None)
 
     def wait_for_notification(self, fault):
         """Returns when the fault was reported or its time is over, after a look at all outputs."""

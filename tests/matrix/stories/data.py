@@ -40,7 +40,8 @@ def type_restore_plan(stage, backup, stop_at_error=True):
     for step in plan["steps"]:
         stage.note(f"restore plan: {step['title']}")
         for block in step["run"]:
-            succeeded &= stage.operator.type(block["host"], block["script"], changes=stop_at_error)
+            # Release 0.3.0 prints only the lines.
+            succeeded &= stage.operator.type(block["host"], block.get("script") or "\n".join(block["commands"]), changes=stop_at_error)
             if stop_at_error and not succeeded:
                 return False
     return succeeded
