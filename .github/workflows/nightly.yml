@@ -30,6 +30,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0, persist-credentials: false} # the downgrade builds earlier releases
+      - uses: mamba-org/setup-micromamba@v3
+        with: {init-shell: none}
       - run: .github/in-debian env CI=true scripts/nightly.sh "$PART"
         env:
           PART: ${{ matrix.part }}
@@ -57,6 +59,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0, persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@v3
+        with: {init-shell: none}
       - run: scripts/get-etcd.sh .deps/etcd "$VERSION"
         env:
           VERSION: ${{ matrix.etcd }}
