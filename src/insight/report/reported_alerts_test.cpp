@@ -79,8 +79,8 @@ TEST(ReportedAlerts, AreThoseOfAllEventsAtOnce) {
   for (int round = 0; round < 8; ++round) {
     const auto events = random_alerts(random);
     ReportFacts facts;
-    facts.from = test::kEnd - std::chrono::hours(random() % (730 * 24));
-    facts.to = facts.from + std::chrono::minutes(1 + random() % (400 * 24 * 60));
+    facts.from = test::kEnd - std::chrono::hours(random() % (730UL * 24));
+    facts.to = facts.from + std::chrono::minutes(1 + random() % (400UL * 24 * 60));
     facts.clusters = {{.name = "c0"}, {.name = "c2"}};
     ReportedAlerts alerts(facts);
     test::visit_all(events, alerts);
