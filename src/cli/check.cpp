@@ -235,15 +235,17 @@ bool is_member_in_doubt(const model::ClusterView& view) {
 }
 
 // A voter that answers Status may still fail every request. The verdict needs two failed reads.
+// A health check does not wait for the read of a member that names another leader, or none.
 bool is_read_in_doubt(const model::ClusterView& view) {
-  const auto& seen = view.observation;
+  const auto is_in_doubt = [&view](const model::MemberFacts& member) {
+    if (member.entry.learner || !member.pulse || !member.pulse->ok()) return false;
+    if (const auto& read = member.linearizable_read)
+      return read->error && !etcd::is_not_authorised(*read->error);
+    return !view.observation.last_health_check ||
+           (member.status && member.status->leader != view.assessment.leader.leader);
+  };
   return view.assessment.healthy == true &&
-         std::ranges::any_of(seen.members, [&seen](const model::MemberFacts& member) {
-           if (member.entry.learner || !member.pulse || !member.pulse->ok()) return false;
-           const auto& read = member.linearizable_read;
-           return read ? read->error && !etcd::is_not_authorised(*read->error)
-                       : !seen.last_health_check;
-         });
+         std::ranges::any_of(view.observation.members, is_in_doubt);
 }
 
 // Before the first complete health check, some members may not have answered yet.
