@@ -18,8 +18,9 @@ class Reader : private NodeReader {
 
   RuleFile run(std::string_view text) {
     const auto document_root = document(text);
-    const auto& root = groups_of(document_root);
-    if (&root != &document_root) refuse_repeated(document_root, {});
+    const auto* const spec = operator_spec(document_root);
+    if (spec != nullptr) refuse_repeated(document_root, {});
+    const auto& root = spec != nullptr ? *spec : document_root;
     if (is_section(root, "", {"groups"})) {
       std::size_t place = 0;
       for (const auto* group : entries(root.find("groups"), "groups"))
@@ -31,10 +32,9 @@ class Reader : private NodeReader {
 
  private:
   // The Prometheus operator for Kubernetes has the groups under `spec`.
-  static const Node& groups_of(const Node& root) {
+  static const Node* operator_spec(const Node& root) {
     const auto* const kind = root.find("kind");
-    const auto* const spec = root.find("spec");
-    return kind != nullptr && kind->text == "PrometheusRule" && spec != nullptr ? *spec : root;
+    return kind != nullptr && kind->text == "PrometheusRule" ? root.find("spec") : nullptr;
   }
 
   void take_group(const Node& group, const std::string& path) {

@@ -201,7 +201,7 @@ TEST(ChangedList, NeedsMostOfTheVotersBeforeTheChange) {
   const auto since = SteadyTime(std::chrono::seconds(10));
   const std::vector all{read(1, after, 11), read(2, after, 12), read(3, before, 13),
                         read(4, after, 14), read(2, after, 9)};
-  const auto found = [&](std::vector<std::size_t> answers) {
+  const auto found = [&](const std::vector<std::size_t>& answers) {
     std::vector<const model::MemberFacts*> watched;
     for (const auto i : answers) watched.push_back(&all[i]);
     return changed_list(known, watched, since);

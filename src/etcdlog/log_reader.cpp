@@ -28,7 +28,7 @@ void extend(std::optional<WallTime>& first, std::optional<WallTime>& last,
 }
 
 // Messages differ in ids, numbers and addresses.
-std::string without_numbers(std::string text) {
+std::string without_numbers(std::string_view text) {
   std::string out;
   bool in_number = false;
   for (const char c : text) {

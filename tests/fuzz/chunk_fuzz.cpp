@@ -9,6 +9,7 @@
 #include "base/assert.hpp"
 #include "series/chunk.hpp"
 
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace etcdmon::series;
   const auto values = decode_chunk({data, size});

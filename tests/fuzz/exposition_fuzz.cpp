@@ -57,7 +57,7 @@ std::string with_other_values(std::string_view page, std::uint8_t seed) {
         static_cast<std::size_t>(sample.head.data() + sample.head.size() - page.data());
     const auto stop = page.find_first_of(" \t\r\n", value);
     out += page.substr(copied, value - copied);
-    out += std::to_string(seed * 7919U % (value + 1));
+    out += std::to_string(seed * std::size_t{7919} % (value + 1));
     copied = std::min(stop, page.size());
   });
   return out += page.substr(copied);
@@ -75,6 +75,7 @@ void check_reads(PageReader& kept, std::string_view page, bool same_lines) {
 }  // namespace
 
 // The first byte says where the input is cut into two pages of one member.
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::string_view text(reinterpret_cast<const char*>(data) + 1, size - 1);

@@ -65,6 +65,7 @@ void check_framed_again(std::span<const std::byte> bytes, const Outcome& outcome
 }  // namespace
 
 // The first byte says how the rest is split.
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::size_t piece = data[0] % 32U + 1;

@@ -278,6 +278,7 @@ std::string run(std::string_view script, std::size_t piece) {
 }  // namespace
 
 // The first byte says how what the peer sends is split.
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::size_t piece = data[0] % 16U + 1;

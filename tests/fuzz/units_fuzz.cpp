@@ -8,6 +8,7 @@
 #include "base/ids.hpp"
 #include "base/units.hpp"
 
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   if (const auto duration = etcdmon::parse_duration(text)) {
