@@ -77,8 +77,8 @@ TEST(RandomFaults, CauseTrueMessages) {
   std::map<std::string, Found> found;  // by kind
   int excused = 0;
   const auto begin = std::clock();
-  // `make nightly` sets more for the release build, fewer for sanitizers.
-  const auto count = from_environment("ETCDMON_SEQUENCES", 2'000);
+  // The gate and `make nightly` set more for the release build, fewer for sanitizers.
+  const auto count = from_environment("ETCDMON_SEQUENCES", 1'500);
   const auto first = from_environment("ETCDMON_FIRST_SEED", 1);
   for (unsigned seed = first; seed - first < count; ++seed) {
     const auto steps = random_steps(seed);
