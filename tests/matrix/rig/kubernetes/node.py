@@ -12,6 +12,8 @@ KERNEL_SETTINGS = ("vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 ker
                    "kernel/keys/root_maxkeys=1000000 kernel/keys/root_maxbytes=25000000")
 # Only one pod has a network of its own: that of the monitor.
 POD_ADDRESS = "10.244.0.2"
+# /etc/cni/net.d may have the network of this machine's podman, which containerd would choose.
+NETWORKS = "/etc/cni/matrix.d"
 POD_NETWORK = {"cniVersion": "0.4.0", "name": "pods", "plugins": [{"type": "ptp", "ipam": {
     "type": "host-local", "subnet": "10.244.0.0/24", "rangeStart": POD_ADDRESS, "rangeEnd": POD_ADDRESS, "routes": [{"dst": "0.0.0.0/0"}]}}]}
 
@@ -23,6 +25,7 @@ disable_cgroup = true
 disable_apparmor = true
 restrict_oom_score_adj = true
 cni.bin_dir = "{RUNTIME}/usr/lib/cni"
+cni.conf_dir = "{NETWORKS}"
 """
 RUNC = f"""#!/bin/sh
 for LD_LIBRARY_PATH in {RUNTIME}/usr/lib/*-linux-gnu; do export LD_LIBRARY_PATH; done
@@ -84,7 +87,7 @@ class Node(Host):
         for program, script in (("runc", RUNC), ("systemctl", SYSTEMCTL), ("journalctl", JOURNALCTL)):
             self.write(f"/usr/local/bin/{program}", script, 0o755)
         self.write("/etc/containerd/config.toml", CONTAINERD)
-        self.write("/etc/cni/net.d/pods.conflist", json.dumps(POD_NETWORK))
+        self.write(f"{NETWORKS}/pods.conflist", json.dumps(POD_NETWORK))
         self.write("/var/lib/kubelet/config.yaml", json.dumps(kubelet_configuration(network.dns.address)))
         self.file("/etc/kubernetes/manifests").mkdir(parents=True, exist_ok=True)
 
