@@ -137,6 +137,7 @@ WRONG = (
 
 ALSO_RIGHT = (
     ("the headline is a few seconds behind", shows(DIES + 20)),
+    ("a forecast is not an outage", shows(50, "The database is nearly full.", "When it is full, all writes fail.")),
     ("the cause is only possible", incident(likely_cause=cause("network", "possible"))),
     ("the cause is not known", incident(likely_cause=None)),
     ("the severity rises", sends(190, "b of prod is down.", severity="critical")),

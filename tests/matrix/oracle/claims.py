@@ -10,7 +10,7 @@ DELAY = 40
 
 # A pattern, what contradicts it during a whole window, and how to say that. `{member}` makes a row apply to each member.
 CLAIMS = (
-    (r"(?i)all writes (have failed|fail)\b|quorum is lost|(refuses all|accepts no) writes|cluster \w+ is (still )?down",
+    (r"(?i)(?<!when it is full, )all writes (have failed|fail)\b|quorum is lost|(refuses all|accepts no) writes|cluster \w+ is (still )?down",
      lambda truth, window, _: not window & truth.outage, "writes succeeded"),
     (r"(?i)^healthy\b|applications work\b|still works|cluster \w+ works again",
      lambda truth, window, _: window <= truth.outage, "all writes failed"),
