@@ -103,10 +103,11 @@ for flavor; do
   # Without a volume, as to try it.
   run --detach --name trial "localhost/$flavor" --endpoints="$ETCD_URL" --api-port=0 >/dev/null
   for _ in $(seq 50); do
-    engine logs trial 2>&1 | grep -q 'API on http' && break
+    log=$(engine logs trial 2>&1)
+    [[ $log != *'API on http'* ]] || break
     sleep 0.2
   done
-  engine logs trial 2>&1 | grep -q 'API on http' || fail "$flavor: does not start without a volume: $(engine logs trial 2>&1)"
+  [[ $log == *'API on http'* ]] || fail "$flavor: does not start without a volume: $log"
   stop trial
   run --rm --volume "$work/encrypted.yaml:/root/config.yaml:ro" --volume backups:/var/lib/etcd-monitor "localhost/$flavor" backup now \
     >"$work/backup" 2>&1 || fail "$flavor: cannot encrypt a backup: $(cat "$work/backup")"

@@ -24,7 +24,7 @@ for _ in $(seq 300); do
   sleep 0.2
 done
 [ "$healthy" = true ] || fail "the monitor does not report a healthy cluster: $(tail -n 3 "$log")"
-curl -fs "$api/ui/" | grep -q '<script' || fail "no dashboard"
+[[ $(curl -fs "$api/ui/") == *'<script'* ]] || fail "no dashboard"
 "$@" bench write --endpoints="$ETCD_URL" --duration=1s --warm-up=0s >/dev/null || fail "bench: exit code $?"
 kill "$monitor"
 wait "$monitor" || fail "the monitor did not stop cleanly: $(tail -n 3 "$log")"
