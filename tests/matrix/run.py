@@ -27,8 +27,9 @@ from oracle import judge
 from oracle.record import Record
 from rig import versions
 
-# Short cells of different deployments and groups. A cell joins when `--repeat 10` has had no unexpected result.
-GATE = ("plain/disk-full", "secured/failed-restore", "compose/link-flaps", "statefulset/rolling-upgrade")
+# Short cells, in which every deployment and every group of stories occurs. A cell joins when `--repeat 10` has had no unexpected result.
+GATE = ("plain/disk-full", "plain/link-cut", "secured/failed-restore", "compose/link-flaps", "statefulset/rolling-upgrade",
+        "kubeadm/follower-dies")
 CELL_TIMEOUT = 30 * 60
 # The start of a cluster is the most expensive part of a cell.
 START_INTERVAL = 3
