@@ -14,7 +14,7 @@ using namespace etcdmon::alert;
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  static const auto source = [] {
+  static const auto kSource = [] {
     scenario::MemorySource made(60'000);
     for (const auto* series : {R"(a{x="1"})", R"(a{x="2"})", R"(b{x="1", le="+Inf"})", "c"}) {
       if (!made.add(series, "0+1x5 _ 3 stale 0x3 NaN Inf")) std::abort();
@@ -23,7 +23,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }();
   if (const auto root = expr::parse(text)) {
     for (const expr::Millis at : {expr::Millis{0}, expr::Millis{300'000}, expr::Millis{900'000}}) {
-      const auto value = expr::Evaluator(source, at).evaluate(**root);
+      const auto value = expr::Evaluator(kSource, at).evaluate(**root);
       // A vector is what was promised, and no element is without labels.
       if (!value) continue;
       if (value->is_scalar != ((*root)->type == expr::Type::kScalar)) {

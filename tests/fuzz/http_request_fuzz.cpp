@@ -28,8 +28,10 @@ std::string text_of(HttpRequestParser& parser) {
   ETCDMON_ASSERT(request.headers.size() <= kLimits.fields);
   ETCDMON_ASSERT(!request.path.empty());
   std::string text = request.method + ' ' + request.path;
-  for (const auto& [name, value] : request.query) text += '&' + name + '=' + value;
-  for (const auto& [name, value] : request.headers) text += '\n' + name + ':' + value;
+  for (const auto& [name, value] : request.query)
+    text.append("&").append(name).append("=").append(value);
+  for (const auto& [name, value] : request.headers)
+    text.append("\n").append(name).append(":").append(value);
   return text + '\n' + (parser.keep_alive() ? "keep " : "close ") + request.body;
 }
 

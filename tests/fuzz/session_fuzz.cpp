@@ -143,7 +143,7 @@ class Peer {
         return take_messages(stream);
       case 9:
         if (stream.inside && !stream.sending() && !finished_[argument % finished_.size()])
-          session_.send(stream, std::string(argument * 100U, 'm'));
+          session_.send(stream, std::string(argument * std::size_t{100}, 'm'));
         return;
       case 10:
         if (!stream.inside) return;
@@ -211,7 +211,7 @@ class Peer {
 
   void produce(std::uint8_t limit) {
     std::string out;
-    session_.produce(out, limit * 64U, now_);
+    session_.produce(out, limit * std::size_t{64}, now_);
   }
 
   void pass(milliseconds time) {
