@@ -94,6 +94,8 @@ void Engine::resolve(AlertRecord& record, std::string summary, Now now, Events& 
 // `keep`.
 void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events& events) {
   const bool patient = now.steady < patient_until_;
+  // Their records must outlive this loop, in which has_pending_cause() reads `slot.records`.
+  std::vector<std::string> ended;
   std::erase_if(slot.records, [&](AlertRecord* record) {
     auto& alert = record->alert;
     alert.is_assumed = false;
@@ -135,9 +137,10 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
               now, events);
     }
     reorder();
-    state_.erase(std::string(alert.id));
+    ended.emplace_back(alert.id);
     return true;
   });
+  for (const auto& id : ended) state_.erase(id);
 }
 
 }  // namespace etcdmon::alert

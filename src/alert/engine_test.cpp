@@ -440,6 +440,24 @@ TEST(Engine, AnAlertEndsBesideACauseThatYields) {
               testing::Contains("resolved etcdExcessiveDatabaseGrowth infra1"));
 }
 
+// Each of these alerts looks for a pending cause among the others, which must still exist.
+TEST(Engine, AlertsThatExplainEachOtherEndInOneStep) {
+  auto scene = Scene::of(3);
+  Engine engine("prod");
+  const auto step_with = [&](double forecast) {
+    for (std::size_t member = 0; member < 3; ++member) {
+      scene.set(model::Metric::kDbSize, 0.5e9, member).set(model::Metric::kDbQuota, 1e9, member);
+      scene.set(model::Metric::kDbSizeIn4h, forecast, member);
+    }
+    scene.advance(1h);
+    return event_names(engine.step(scene.now, scene.input()));
+  };
+  (void)step_with(2e9);
+  ASSERT_THAT(step_with(2e9), testing::Contains("firing etcdExcessiveDatabaseGrowth infra3"));
+  EXPECT_THAT(step_with(0.5e9), testing::Contains("resolved etcdExcessiveDatabaseGrowth infra3"));
+  EXPECT_TRUE(engine.active()->empty());
+}
+
 TEST(Engine, ARestartedMemberResolvesNothing) {
   using model::Metric;
   auto scene = Scene::of(3);
