@@ -24,6 +24,7 @@
 #include "kit/loop_thread.hpp"
 #include "kit/program.hpp"
 #include "kit/run.hpp"
+#include "kit/sanitizer.hpp"
 #include "kit/temp_dir.hpp"
 #include "net/http_server.hpp"
 
@@ -376,22 +377,8 @@ TEST_F(ApiServer, SlowClientsAreDisconnectedForNewOnes) {
   EXPECT_EQ(counts().connections_refused, 0U);
 }
 
-// g++ defines a macro, clang a feature.
-constexpr bool kSanitized =
-#if defined(__SANITIZE_ADDRESS__)
-    true;
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer)
-    true;
-#else
-    false;
-#endif
-#else
-    false;
-#endif
-
 TEST_F(ApiServer, RecoversWhenNoDescriptorWasLeft) {
-  if (kSanitized)
+  if (kit::kAddressSanitizer)
     GTEST_SKIP()
         << "UBSan makes a pipe to look at an object, and fails where no descriptor is left";
   source_.set("prod", test::shared(full_view("prod")));

@@ -9,6 +9,7 @@
 #include "kit/command.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/monitor.hpp"
+#include "kit/sanitizer.hpp"
 #include "kit/temp_dir.hpp"
 
 namespace etcdmon {
@@ -67,10 +68,14 @@ TEST_F(CtlInput, EndsWhenItsOutputIsClosed) {
 }
 
 TEST_F(CtlInput, RefusesInputWithoutAnEnd) {
+  // The sanitizer reserves terabytes of addresses, so it limits the memory itself.
+  const std::string limit_memory =
+      kit::kAddressSanitizer ? "export ASAN_OPTIONS=$ASAN_OPTIONS:hard_rss_limit_mb=2000\n"
+                             : "ulimit -v 2000000\n";
   for (const char* script :
        {"$ctl put a </dev/zero", "$ctl decode </dev/zero", "$ctl txn </dev/zero",
         "$ctl shell </dev/zero", "$ctl user add a --interactive=false </dev/zero"}) {
-    const auto result = shell("ulimit -v 2000000\n" + std::string(script));
+    const auto result = shell(limit_memory + script);
     EXPECT_NE(result.status.code, 0) << script;
     EXPECT_THAT(result.err, ContainsRegex("is longer than (16|2)MiB, the limit")) << script;
   }
