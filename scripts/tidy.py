@@ -258,7 +258,7 @@ def record() -> bool:
     if not check(changed_files(recorded_base())):
         return False
     require_committed()
-    (REPOSITORY / RECORD).write_text(f"# clang-tidy has read all code up to this commit. `scripts/tidy.sh --record` advances it.\n{head}\n")
+    (REPOSITORY / RECORD).write_text(f"# clang-tidy reads the changes since this commit. `scripts/tidy.sh --record` advances it.\n{head}\n")
     say(f"recorded {head[:8]}: commit {RECORD}")
     return True
 
