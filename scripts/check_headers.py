@@ -38,6 +38,7 @@ def main() -> int:
 
     headers = [path for path in cpp_source.cpp_files(cpp_source.REPOSITORY, "src") if path.suffix == ".hpp"]
     headers.remove(src / "pch.hpp")
+    headers.remove(src / "pch_test.hpp")
     failed = 0
     with ThreadPoolExecutor(2) as pool:
         for header, errors in pool.map(compile_alone, headers):

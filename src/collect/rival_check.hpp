@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "collect/member_watch.hpp"
+#include "collect/member_watches.hpp"
 #include "model/observation.hpp"
 
 namespace etcdmon::collect {
