@@ -350,11 +350,11 @@ TEST_P(EtcdOperations, ALearnerAmongTheEndpointsEndsNoWatchAndNoLease) {
   ASSERT_TRUE(granted) << granted.error().message;
   BlockingClient keeper(channel_to(learner_first));
   LeaseKeepAlive keep_alive(keeper.executor(), keeper.connection());
+  const kit::ClosedAtEnd closed(keeper, keep_alive);
   keep_alive.keep(granted->id(), 60s);
   const auto answer = keeper(keep_alive.next());
   ASSERT_TRUE(answer) << answer.error().message;
   EXPECT_GT(answer->ttl(), 0);
-  keeper(keep_alive.close());
 }
 
 TEST_P(EtcdOperations, ALearnerSaysNothingOfTheLogin) {
@@ -377,6 +377,7 @@ TEST_P(EtcdOperations, OneStreamKeepsManyLeasesAliveThroughAFailOver) {
   BlockingClient etcd(channel_to(cluster.endpoints()));
   Leases leases(etcd.connection());
   LeaseKeepAlive keep_alive(etcd.executor(), etcd.connection());
+  const kit::ClosedAtEnd closed(etcd, keep_alive);
   constexpr auto kTtl = 6s;  // longer than an election takes on a busy machine
   std::set<LeaseId> ids;
   for (int i = 0; i < 20; ++i) {
@@ -402,7 +403,6 @@ TEST_P(EtcdOperations, OneStreamKeepsManyLeasesAliveThroughAFailOver) {
   ASSERT_TRUE(answer);
   EXPECT_EQ(answer->id(), *ids.begin());
   EXPECT_EQ(keep_alive.size(), ids.size() - 1);
-  etcd(keep_alive.close());
 }
 
 TEST_P(EtcdOperations, ALockPassesOnWhenItsHolderIsGone) {

@@ -35,4 +35,18 @@ class BlockingClient {
   etcd::ClusterConnection connection_;
 };
 
+/// Closes an object that runs tasks on the client's loop, also if an assertion ends the test.
+template <class Closable>
+class ClosedAtEnd {
+ public:
+  ClosedAtEnd(BlockingClient& client, Closable& object) : client_(client), object_(object) {}
+  ~ClosedAtEnd() { client_(object_.close()); }
+  ClosedAtEnd(const ClosedAtEnd&) = delete;
+  ClosedAtEnd& operator=(const ClosedAtEnd&) = delete;
+
+ private:
+  BlockingClient& client_;
+  Closable& object_;
+};
+
 }  // namespace etcdmon::kit
