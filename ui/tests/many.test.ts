@@ -60,10 +60,11 @@ test("a page sends at most one request a second while nothing changes", async ()
     // Without the first answers.
     await page.waitForTimeout(15_000);
     page.on("request", () => requests.set(path, (requests.get(path) ?? 0) + 1));
-    await page.waitForTimeout(20_000);
+    // A multiple of every interval, so the count does not depend on when it begins.
+    await page.waitForTimeout(60_000);
     await page.context().close();
   };
   await Promise.all(PAGES.map(open));
   console.log(requests);
-  for (const path of PAGES) expect(requests.get(path), path).toBeLessThanOrEqual(20);
-});
+  for (const path of PAGES) expect(requests.get(path), path).toBeLessThanOrEqual(60);
+}, 150_000);
