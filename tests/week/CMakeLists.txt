@@ -10,8 +10,8 @@ target_link_libraries(etcdmon_week PUBLIC etcdmon_pch etcdmon_app etcdmon_notify
 
 etcdmon_test(week_test
              SOURCES cases_test.cpp events.cpp events_test.cpp known_failures.cpp on_call_test.cpp oracle_test.cpp overlap_test.cpp random_test.cpp
-                     upgrade_test.cpp week_test.cpp
+                     rare_failures.cpp upgrade_test.cpp week_test.cpp
              LIBS etcdmon_week etcdmon_kit
              LABEL week)
-# The list changes with most fixes of the monitor, and compiles quickly alone.
-set_source_files_properties(known_failures.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# The lists change with most fixes of the monitor, and compile quickly alone.
+set_source_files_properties(known_failures.cpp rare_failures.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -24,4 +24,12 @@ std::span<const KnownFailure> known_failures();
 std::vector<Mistake> without_known_failures(std::vector<Mistake> mistakes, const Steps& steps,
                                             std::span<const KnownFailure> known = known_failures());
 
+/// A mistake that only the nightly sequences show. It is accepted for these seeds and no others.
+struct RareFailure {
+  std::string_view kind;
+  std::vector<unsigned> seeds;
+};
+
+std::span<const RareFailure> rare_failures();
+
 }  // namespace etcdmon::week

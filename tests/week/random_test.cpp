@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include "week/generator.hpp"
@@ -59,8 +60,18 @@ unsigned from_environment(const char* name, unsigned otherwise) {
 struct Found {
   Steps steps;        ///< the shortest
   unsigned seed = 0;  ///< of `steps`
-  int sequences = 0;
+  std::vector<unsigned> seeds;
 };
+
+// Removes the rare failures of this seed from `kinds`, and fails for those that are gone.
+void expect_rare_failures(unsigned seed, std::set<std::string>& kinds) {
+  for (const auto& failure : rare_failures()) {
+    if (std::ranges::count(failure.seeds, seed) == 0) continue;
+    EXPECT_EQ(kinds.erase(std::string(failure.kind)), 1U)
+        << "seed " << seed << " no longer causes \"" << failure.kind
+        << "\": remove it from rare_failures.cpp";
+  }
+}
 
 TEST(KnownFailures, StillFail) {
   for (const auto& failure : known_failures()) {
@@ -80,15 +91,18 @@ TEST(RandomFaults, CauseTrueMessages) {
   // The gate and `make nightly` set more for the release build, fewer for sanitizers.
   const auto count = from_environment("ETCDMON_SEQUENCES", 1'500);
   const auto first = from_environment("ETCDMON_FIRST_SEED", 1);
+  const bool shows_rare = from_environment("ETCDMON_SHOW_RARE", 0) != 0;
   for (unsigned seed = first; seed - first < count; ++seed) {
     const auto steps = random_steps(seed);
     std::set<std::string> kinds;
     const Played played(steps);
     for (const auto& mistake : played.unknown) kinds.insert(mistake.kind);
     excused += played.unknown.size() < played.mistakes.size() ? 1 : 0;
+    if (!shows_rare) expect_rare_failures(seed, kinds);
     for (const auto& kind : kinds) {
       auto& example = found[kind];
-      if (example.sequences++ > 0 && steps.size() >= example.steps.size()) continue;
+      example.seeds.push_back(seed);
+      if (example.seeds.size() > 1 && steps.size() >= example.steps.size()) continue;
       example.steps = steps;
       example.seed = seed;
     }
@@ -99,8 +113,8 @@ TEST(RandomFaults, CauseTrueMessages) {
   for (const auto& [kind, example] : found) {
     const auto fails = [&](const Steps& fewer) { return Played(fewer).has(kind); };
     const auto steps = shrinks ? shrink(example.steps, fails) : example.steps;
-    ADD_FAILURE() << kind << ", in " << example.sequences << " sequences. The smallest, from seed "
-                  << example.seed << ":\n"
+    ADD_FAILURE() << fmt::format("{}, with the seeds {}. The smallest, from seed {}:\n", kind,
+                                 fmt::join(example.seeds, ", "), example.seed)
                   << describe(steps, kind);
   }
 }
