@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <limits>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <system_error>
 #include <thread>
@@ -144,7 +145,6 @@ struct StateStore::State {
     std::optional<OutboxTables> outbox;
     std::shared_ptr<const Clock> clock;
     std::int64_t data_version = 0;         // SQLite changes it when another process commits
-    bool exclusive = true;                 // false: a running monitor uses the file
     std::optional<ChangedRows> changed{};  // null: there are no standbys
 
     Result<void> save(const Change& change);
@@ -200,11 +200,28 @@ struct StateStore::State {
     State& state_;
   };
 
-  explicit State(std::shared_ptr<Tables> opened) : tables(std::move(opened)) {}
+  /// The only way to the tables: blocking calls come from the loop, also while a job runs.
+  class Guard {
+   public:
+    explicit Guard(std::unique_ptr<Tables> tables) : tables_(std::move(tables)) {}
+
+    template <class Work>
+    auto run(const Work& work) {
+      const std::lock_guard lock(mutex_);
+      return work(*tables_);
+    }
+
+   private:
+    std::mutex mutex_;
+    std::unique_ptr<Tables> tables_;
+  };
+
+  State(std::unique_ptr<Tables> tables, bool is_exclusive)
+      : guard(std::make_shared<Guard>(std::move(tables))), exclusive(is_exclusive) {}
 
   template <class Work>
   auto run(Work work) -> Task<std::invoke_result_t<Work, Tables&>> {
-    return pool.run([tables = tables, work = std::move(work)] { return work(*tables); });
+    return pool.run([guard = guard, work = std::move(work)] { return guard->run(work); });
   }
 
   /// For changes that the standbys of a fleet must know soon.
@@ -224,7 +241,8 @@ struct StateStore::State {
     co_return co_await run(std::move(work));
   }
 
-  std::shared_ptr<Tables> tables;
+  std::shared_ptr<Guard> guard;
+  bool exclusive;  ///< false: a running monitor uses the file
   async::BlockingPool pool{{.name = "state.db", .threads = 1, .queue = 10'000}};
   async::Semaphore queries{1};
   Queue queue{*this};
@@ -397,9 +415,9 @@ StateStore::StateStore(std::unique_ptr<State> state) : state_(std::move(state)) 
 StateStore::~StateStore() = default;
 
 Result<std::unique_ptr<StateStore>> StateStore::open(const Options& options) {
-  auto tables = std::make_shared<State::Tables>();
+  auto tables = std::make_unique<State::Tables>();
   tables->clock = options.clock ? options.clock : std::make_shared<SystemClock>();
-  auto& exclusive = tables->exclusive;
+  bool exclusive = true;
   if (options.path != kMemory) {
     const auto locked = take_lock(tables->lock, options);
     if (!locked) return open_error(locked.error(), options.path);
@@ -429,7 +447,8 @@ Result<std::unique_ptr<StateStore>> StateStore::open(const Options& options) {
   auto outbox = OutboxTables::make(tables->database, options.max_waiting);
   if (!outbox) return open_error(outbox.error(), options.path);
   tables->outbox = *outbox;
-  return std::unique_ptr<StateStore>(new StateStore(std::make_unique<State>(std::move(tables))));
+  return std::unique_ptr<StateStore>(
+      new StateStore(std::make_unique<State>(std::move(tables), exclusive)));
 }
 
 Task<Result<void>> StateStore::commit(Change change) {
@@ -449,21 +468,22 @@ Task<Result<std::vector<Record>>> StateStore::records(Kind kind) {
 }
 
 Result<std::vector<Record>> StateStore::load(Kind kind) {
-  return state_->tables->records(kind);
+  return state_->guard->run([kind](State::Tables& tables) { return tables.records(kind); });
 }
 
 Result<void> StateStore::save(const Change& change) {
-  return state_->tables->save(change);
+  return state_->guard->run([&change](State::Tables& tables) { return tables.save(change); });
 }
 
 Result<std::optional<WallTime>> StateStore::newest_entry() {
-  auto query = state_->tables->database.query(
-      "SELECT max(at) FROM (SELECT max(at) AS at FROM history UNION ALL SELECT max(at) FROM "
-      "attempt "
-      "UNION ALL SELECT max(at) FROM audit)");
-  ETCDMON_TRY(const bool row, query.step());
-  if (!row || query.null(0)) return std::optional<WallTime>();
-  return std::optional(WallTime(Duration(query.number(0))));
+  return state_->guard->run([](State::Tables& tables) -> Result<std::optional<WallTime>> {
+    auto query = tables.database.query(
+        "SELECT max(at) FROM (SELECT max(at) AS at FROM history UNION ALL SELECT max(at) FROM "
+        "attempt UNION ALL SELECT max(at) FROM audit)");
+    ETCDMON_TRY(const bool row, query.step());
+    if (!row || query.null(0)) return std::optional<WallTime>();
+    return std::optional(WallTime(Duration(query.number(0))));
+  });
 }
 
 Task<Result<bool>> StateStore::changed_by_other_process() {
@@ -518,9 +538,11 @@ Task<Result<void>> StateStore::prune(WallTime before, WallTime audit_before) {
 }
 
 Result<void> StateStore::record_changes(std::function<void()> on_change) {
-  ETCDMON_TRY(state_->tables->changed, ChangedRows::record(state_->tables->database));
   state_->on_change = std::move(on_change);
-  return {};
+  return state_->guard->run([](State::Tables& tables) -> Result<void> {
+    ETCDMON_TRY(tables.changed, ChangedRows::record(tables.database));
+    return {};
+  });
 }
 
 Task<Result<ChangedState>> StateStore::changed_rows(std::int64_t stored) {
@@ -534,7 +556,7 @@ Task<Result<void>> StateStore::count_all_changed(std::vector<StateRow> stored) {
 }
 
 bool StateStore::is_monitor_running() const {
-  return !state_->tables->exclusive;
+  return !state_->exclusive;
 }
 
 Task<Result<void>> StateStore::backup(std::string path, std::chrono::hours age) {
@@ -564,13 +586,14 @@ Task<Result<void>> StateStore::make_due(bool also_leased) {
 }
 
 Task<bool> StateStore::close(Deadline deadline) {
-  auto close_database = [tables = state_->tables] {
+  auto close_database = [](State::Tables& tables) -> Result<void> {
     // Otherwise these notifications are sent again after a restart.
-    if (tables->outbox) tables->outbox->save_results();
+    if (tables.outbox) tables.outbox->save_results();
     // Closing the database merges its log into the file, which can then be copied.
-    *tables = State::Tables{};
+    tables = State::Tables{};
+    return {};
   };
-  co_await async::with_deadline(state_->pool.run(std::move(close_database)), deadline);
+  co_await async::with_deadline(state_->run(close_database), deadline);
   co_return co_await state_->pool.close(deadline);
 }
 

@@ -118,7 +118,7 @@ class StateStore {
   /// must not change until it ends, also if the caller is cancelled.
   Task<Result<void>> commit_all(std::vector<std::shared_ptr<const Change>> changes);
   Task<Result<std::vector<Record>>> records(Kind kind);
-  /// The same as blocking calls, for the start of the monitor.
+  /// The same as blocking calls, for the start of the monitor. They wait for a running call.
   Result<std::vector<Record>> load(Kind kind);
   Result<void> save(const Change& change);
   /// Time of the newest entry of alert history, deliveries and audit log. Blocks.
