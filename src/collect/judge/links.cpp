@@ -25,6 +25,8 @@ constexpr Duration kSamplesKept = seconds(35);
 constexpr Duration kFirstWindow = seconds(5);
 // Pages are read every 2 s after a member became silent, and two of them decide.
 constexpr Duration kPeersDecideWithin = seconds(6);
+// A page that arrives this soon after a process ended may still count its last messages.
+constexpr Duration kLastMessages = seconds(1);
 // If the pages of this time do not decide, more pages do not help.
 constexpr Duration kMetricsNeededFor = seconds(20);
 
@@ -194,11 +196,12 @@ struct PeerReports {
 PeerReports reports_of_peers(const JudgeInput& input, MemberMemories members,
                              const MemberMemory& lost) {
   PeerReports reports;
+  const auto since = std::max(*lost.reach.down_since, lost.reach.not_well_since + kLastMessages);
   for (const auto& peer : members) {
     const auto& page = peer.page;
     // Ignore pages that were scraped before the monitor lost the member.
     if (&peer == &lost || !reports_peers(input, peer)) continue;
-    if (!page.previous_at || *page.previous_at < *lost.reach.down_since) continue;
+    if (!page.previous_at || *page.previous_at < since) continue;
     reports.active = reports.active && is_active(find_peer(page.peers, lost.id));
     reports.answers_probes =
         reports.answers_probes || probes_succeeded_since(page, lost.id, *lost.reach.down_since);
@@ -243,10 +246,11 @@ void find_undecided(const JudgeInput& input, std::span<MemberMemory> members) {
   }
 }
 
-std::vector<bool> find_reachable_by_peers(const JudgeInput& input, MemberMemories members) {
+std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
+                                          std::span<MemberMemory> members) {
   std::vector<bool> reachable(members.size(), false);
   for (std::size_t i = 0; i < members.size(); ++i) {
-    const auto& reach = members[i].reach;
+    auto& reach = members[i].reach;
     if (!is_down(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
     // Its peers reach it after each start.
     if (members[i].starts.failed.is_crash_loop()) continue;
@@ -257,6 +261,8 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input, MemberMemorie
         (reach.reach == Reach::kUnreachable && reports.active && reports.answers_probes) ||
         (input.subjects[i].facts->answers == 0 && shows_live_host(reach.cause) &&
          is_active_for_all(input, members, members[i]));
+    // When it starts again, its peers may notice that before the monitor does.
+    if (!reachable[i] && reach.cause == Cause::kRefused) reach.disturbed_at = input.now;
   }
   return reachable;
 }

@@ -269,6 +269,37 @@ TEST_F(Links, PeersReachAMemberThatTheMonitorCannot) {
   }
 }
 
+TEST_F(Links, TheLastMessagesOfAMemberDoNotShowThatItWorks) {
+  cluster.run(40);
+  cluster.kill("c");
+  auto& page = *cluster.observation.members[0].metrics;
+  page.at = cluster.observation.at.steady;
+  cluster.judge_again();
+  std::vector<model::MetricsFacts::Peer> peers = page.peers;
+  peers.back().received_bytes_total += 100;
+  page.peers = peers;
+  page.at += std::chrono::milliseconds(500);
+  cluster.judge_again();
+  EXPECT_EQ(cluster.assessment.quorum.available, 2);
+  EXPECT_THAT(cluster.event_texts(), Not(HasSubstr("the other members can")));
+}
+
+TEST(LinksOfAStartingMember, AreNotCutWhileOnlyOnePeerHasSeenIt) {
+  for (int offset = 0; offset < 10; ++offset) {
+    TestCluster cluster(3);
+    cluster.run(40);
+    cluster.kill("c");
+    cluster.run(50 + offset);
+    cluster.start("c");
+    cluster["c"].mode = Mode::kBlackHoled;
+    cluster["b"].metrics = false;  // its last page is from before the start
+    for (int second = 0; second < 9; ++second) {
+      cluster.run(1);
+      ASSERT_EQ(cut_names(cluster), "") << "offset " << offset << ", second " << second;
+    }
+  }
+}
+
 TEST_F(Links, PeersReachAMemberInACrashLoopForMomentsOnly) {
   cluster.run(40);
   cluster["c"].mode = Mode::kBlackHoled;

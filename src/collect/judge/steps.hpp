@@ -22,7 +22,7 @@ void remember_pages(const JudgeInput& input, std::span<MemberMemory> members);
 /// Marks members that are silent for the monitor, until their peers have reported about them.
 void find_undecided(const JudgeInput& input, std::span<MemberMemory> members);
 /// By subject: the monitor cannot reach it, but its peers exchange messages with it.
-std::vector<bool> find_reachable_by_peers(const JudgeInput& input, MemberMemories members);
+std::vector<bool> find_reachable_by_peers(const JudgeInput& input, std::span<MemberMemory> members);
 
 model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMemory> members,
                                      LeaderMemory& memory);
