@@ -182,9 +182,9 @@ class PlanCase(unittest.TestCase):
             try:
                 self.ctl(*arguments, at=at)
                 return
-            except AssertionError:
+            except AssertionError as error:
                 if time.monotonic() > deadline:
-                    raise
+                    self.fail(f"{error}\nThe log of etcd ends with:\n{(self.members[at].folder / 'log').read_text()[-3000:]}")
                 time.sleep(0.2)
 
     def await_health(self) -> None:
