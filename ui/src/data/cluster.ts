@@ -47,7 +47,7 @@ export const useClusters = () => useResource<Clusters>(CLUSTERS, HEARTBEAT);
 export const useStatus = (cluster: string | null) => useResource<ClusterStatus>(of("cluster/status", cluster), STATE);
 export const useMembers = (cluster: string | null) => useResource<Members>(of("cluster/members", cluster), STATE);
 export const usePeers = (cluster: string | null) =>
-  useResource<Peers>(of("cluster/peers", cluster), { every: 20_000, topics: ["status"] });
+  useResource<Peers>(of("cluster/peers", cluster), { every: 30_000, topics: ["status"] });
 export const useLeader = (cluster: string | null) =>
   useResource<Leader>(of("cluster/leader", cluster), { every: 30_000, topics: ["status"] });
 export const useCurrentMetrics = (cluster: string | null) =>
@@ -75,7 +75,7 @@ export function useRepairs(): Resource<Repairs> {
   return answer;
 }
 
-export const useMonitors = () => useResource<Monitors>("/api/v1/monitors", { every: 10_000 });
+export const useMonitors = () => useResource<Monitors>("/api/v1/monitors", { every: 20_000, topics: ["alert"] });
 export const useMe = () => useResource<Me>("/auth/me", { every: 300_000 });
 
 export function useEvents(parameters: Record<string, string | number | null>) {
