@@ -1,6 +1,6 @@
 // A repair of a real cluster: proposed, approved on the page, done.
 import type { Browser } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { EtcdCluster, Monitor } from "../dev/cluster.mjs";
 import { accessibilityFaults, openMore, openTab, pageUrl, saveScreenshot, startBrowser } from "./browser";
 
@@ -11,8 +11,8 @@ let browser: Browser;
 const MEGABYTE = "x".repeat(1_000_000);
 
 /** The JSON of etcd's own gateway. */
-async function call(path: string, body: object): Promise<{ header: { revision: string } }> {
-  const answer = await fetch(`${cluster.members[0]?.client}/v3/kv/${path}`, {
+async function call(path: string, body: object): Promise<{ header: { revision: string }; dbSizeInUse: string }> {
+  const answer = await fetch(`${cluster.members[0]?.client}/v3/${path}`, {
     method: "POST",
     body: JSON.stringify(body),
   });
@@ -23,11 +23,16 @@ async function call(path: string, body: object): Promise<{ header: { revision: s
 async function leaveFreeSpace(): Promise<void> {
   const key = (name: string) => Buffer.from(name).toString("base64");
   for (let number = 0; number < 12; number += 1)
-    await call("put", { key: key(`big${number}`), value: Buffer.from(MEGABYTE).toString("base64") });
-  const { header } = await call("deleterange", { key: key("big"), range_end: key("bih") });
-  await call("compaction", { revision: header.revision, physical: true });
-  // etcd counts the pages of deleted keys as free after the next commits.
-  for (let number = 0; number < 3; number += 1) await call("put", { key: key("small"), value: key("1") });
+    await call("kv/put", { key: key(`big${number}`), value: Buffer.from(MEGABYTE).toString("base64") });
+  const { header } = await call("kv/deleterange", { key: key("big"), range_end: key("bih") });
+  await call("kv/compaction", { revision: header.revision, physical: true });
+  // etcd counts the pages of deleted keys as free after the next commits, and commits a batch of writes every 100 ms.
+  const inUse = async () => {
+    await call("kv/put", { key: key("small"), value: key("1") });
+    return Number((await call("maintenance/status", {})).dbSizeInUse);
+  };
+  await vi.waitUntil(async () => (await inUse()) < MEGABYTE.length, { interval: 200, timeout: 20_000 });
+  await inUse(); // for the other members
 }
 
 beforeAll(async () => {
