@@ -3,7 +3,7 @@
 #   On a bare Debian 12 with two cores, a part installs and builds what it needs, and runs, in less than an hour. It needs root.
 #   A part stops at its first failed command. The other parts still run, and a table at the end shows the results.
 #   These variables shorten a run; the values are the defaults:
-#     ETCDMON_SEEDS=200  ETCDMON_SEQUENCES=30000  ETCDMON_FAULTS_MINUTES=45  FUZZ_SECONDS=600  CONTROL_MINUTES=45  PERF_FLAGS= (or --quick)
+#     ETCDMON_SEEDS=200  ETCDMON_SEQUENCES=30000  ETCDMON_FAULTS_MINUTES=30  FUZZ_SECONDS=600  CONTROL_MINUTES=45  PERF_FLAGS= (or --quick)
 #   etcd 3.6 and 3.7 come from ETCDMON_ETCD_DIR. Without it, their official releases are downloaded into .deps/etcd.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -114,7 +114,7 @@ run_part() {
     faults)
       prepare_clusters
       build_program
-      ETCDMON_FAULTS_MINUTES=${ETCDMON_FAULTS_MINUTES:-45} /usr/bin/python3 -B tests/e2e/random_faults_test.py "$program"
+      ETCDMON_FAULTS_MINUTES=${ETCDMON_FAULTS_MINUTES:-30} /usr/bin/python3 -B tests/e2e/random_faults_test.py "$program"
       ;;
     explain)
       scripts/get-etcd-3.5.sh

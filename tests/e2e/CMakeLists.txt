@@ -97,6 +97,6 @@ foreach(part rolling_restart other_losses)
   add_test(NAME Maintenance.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/maintenance_test.py $<TARGET_FILE:etcd-monitor> -k ${part})
   set_tests_properties(Maintenance.${part} PROPERTIES LABELS e2e TIMEOUT 240)
 endforeach()
-# $ETCDMON_FAULTS_MINUTES has its duration: an hour in `make nightly`, which runs other tests beside it.
+# $ETCDMON_FAULTS_MINUTES has its duration; scripts/nightly.sh sets it.
 add_test(NAME Repairs.RandomFaults COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/random_faults_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Repairs.RandomFaults PROPERTIES LABELS nightly TIMEOUT 4800 PROCESSORS 2 COST 4000)

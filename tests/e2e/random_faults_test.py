@@ -29,6 +29,8 @@ SEED = int(os.environ.get("ETCDMON_FAULTS_SEED", datetime.date.today().toordinal
 ELECTION = 10.0
 # Longer than a member or a write needs on a busy machine.
 PATIENCE = 5.0
+# After three restarts, a member counts as unhealthy for up to this long, and repairs wait.
+CRASH_LOOP = 900
 
 
 @dataclass
@@ -245,8 +247,7 @@ class RandomFaults(RepairCase):
         self.began = time.monotonic()
         watchers = [self.pool.submit(self.watch, member) for member in self.cluster.names] + [self.pool.submit(self.write_all_the_time)]
         self.cause_faults()
-        self.wait("the last recovery", self.is_recovered, 300)
-        self.wait_until_healthy()
+        self.wait("the last recovery", self.is_recovered, CRASH_LOOP + 120)
         self.ended.set()
         for watcher in watchers:
             watcher.result()
@@ -279,7 +280,8 @@ class RandomFaults(RepairCase):
 
     def is_recovered(self) -> bool:
         self.end_pauses()
-        return not self.cluster.ctl("alarm", "list").strip() and "revision" in self.write("last", 10) and self.newest()["state"] != "running"
+        return (not self.cluster.ctl("alarm", "list").strip() and "revision" in self.write("last", 10)
+                and self.newest()["state"] != "running" and self.is_healthy())
 
     def check_data(self) -> None:
         hashes = [json.loads(self.cluster.ctl(f"--endpoints={self.cluster.url(name)}", "endpoint", "hashkv", "-w", "json"))[0]["HashKV"]

@@ -168,10 +168,11 @@ class RepairCase(unittest.TestCase):
             for thread in threads:
                 thread.join()
 
+    def is_healthy(self) -> bool:
+        return Http("127.0.0.1", self.port).json("/api/v1/cluster/status")["state"] == "healthy"
+
     def wait_until_healthy(self) -> None:
-        def healthy() -> bool:
-            return Http("127.0.0.1", self.port).json("/api/v1/cluster/status")["state"] == "healthy"
-        self.wait("the first check", healthy)
+        self.wait("the first check", self.is_healthy)
 
     def command(self, *arguments: str, timeout: float = 30) -> subprocess.CompletedProcess:
         return subprocess.run([MONITOR, *arguments, f"--server=http://127.0.0.1:{self.port}"],
