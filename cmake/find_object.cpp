@@ -23,11 +23,13 @@ int compare(dl_phdr_info* object, std::size_t, void* data) {
     if (part.p_type == PT_GNU_EH_FRAME) frames = &part;
     if (part.p_type != PT_LOAD || search.address - begin >= part.p_memsz) continue;
     contains = true;
+    // NOLINTBEGIN(performance-no-int-to-ptr): the loader has these addresses as numbers
     search.found->dlfo_map_start = reinterpret_cast<void*>(begin);
     search.found->dlfo_map_end = reinterpret_cast<void*>(begin + part.p_memsz);
   }
   if (!contains || frames == nullptr) return 0;
   search.found->dlfo_eh_frame = reinterpret_cast<void*>(object->dlpi_addr + frames->p_vaddr);
+  // NOLINTEND(performance-no-int-to-ptr)
   return 1;
 }
 

@@ -35,7 +35,7 @@ void expect_same(const std::vector<PastValue>& found, const std::vector<PastValu
 
 TEST(HourlyValues, KeepsFourWeeksInLittleMemory) {
   HourlyValues hours;
-  const auto values = growing_size(100 * kWeeks, 40 * 24);
+  const auto values = growing_size(100 * kWeeks, std::size_t{40} * 24);
   for (std::size_t i = 0; i < values.size(); ++i) {
     hours.add(values[i]);
     const auto now = values[i].seconds;
