@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "backup/distribution/distribution.hpp"
+#include "etcd/address_book.hpp"
 #include "model/etcd_release.hpp"
 #include "net/endpoint.hpp"
 
@@ -27,6 +28,19 @@ std::string client_url_of(const model::MemberEntry& member) {
   if (!endpoint) return member.name;
   endpoint->port = 2379;
   return endpoint->url();
+}
+
+// The name of a Service is not the host of a member.
+std::vector<model::MemberEntry> without_shared_urls(std::vector<model::MemberEntry> members) {
+  const etcd::AddressBook book(members);
+  for (auto& member : members) {
+    std::vector<std::string> urls = member.client_urls;
+    std::erase_if(urls, [&book](const std::string& url) {
+      return !etcd::is_local_address(url) && book.kind_of(url) == etcd::AddressKind::kShared;
+    });
+    member.client_urls = std::move(urls);
+  }
+  return members;
 }
 
 std::string check_flags(const CheckAccess& access, const std::vector<model::MemberEntry>& voters) {
@@ -180,7 +194,8 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
       .safe_bump = safe_bump,
       .last_revision = last_revision,
       .token = new_token(options.now)};
-  for (const auto& member : options.members.empty() ? backup.members : options.members) {
+  for (const auto& member :
+       without_shared_urls(options.members.empty() ? backup.members : options.members)) {
     if (member.name.empty() || member.peer_urls.empty()) continue;
     if (member.learner) {
       facts.learners.push_back(member.name);

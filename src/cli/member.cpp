@@ -238,7 +238,8 @@ std::string summary_of(const etcd::ClusterState& state) {
   return etcd::quorum_summary(state.voters(), state.voters_up());
 }
 
-// The configured endpoint may be that of the member that leaves.
+// The configured endpoint may be that of the member that leaves, or a Service that also leads to
+// the learner. It comes last: a published port may be the only way to the new member.
 void use_remaining_members(etcd::ClusterConnectionOptions& options, const etcd::ClusterState& state,
                            MemberId leaving) {
   std::vector<net::Endpoint> endpoints;
@@ -249,7 +250,11 @@ void use_remaining_members(etcd::ClusterConnectionOptions& options, const etcd::
     if (!endpoint->scheme_given) endpoint->tls = options.endpoints.front().tls;
     endpoints.push_back(*std::move(endpoint));
   }
-  if (!endpoints.empty()) options.endpoints = std::move(endpoints);
+  for (const auto& configured : options.endpoints) {
+    const auto is_same = [&](const auto& each) { return each.url() == configured.url(); };
+    if (std::ranges::none_of(endpoints, is_same)) endpoints.push_back(configured);
+  }
+  options.endpoints = std::move(endpoints);
 }
 
 bool is_confirmed() {

@@ -72,6 +72,9 @@ void Collector::start(std::function<void(Urgency)> on_change) {
   context_.failed = [this](const std::string& url, const Error& error) {
     membership_.on_failure(url, error);
   };
+  context_.seen = [this](const std::string& url, MemberId member) {
+    membership_.on_seen(url, member);
+  };
   if (!context_.options.discovery_srv.empty()) scope_.spawn("discovery", discover());
   update_watches();
 
@@ -195,6 +198,10 @@ void Collector::follow_up() {
   if (leader_view_changed && !pulses_.repeat_planned) scope_.spawn("repeat pulse", repeat_pulse());
   if (alarms_.is_outdated(watches)) scope_.spawn("alarms", check_alarms());
   check_for_successor();
+  membership_.set_lost(std::ranges::none_of(watches_.list(), [](const WatchPtr& watch) {
+    return !watch->id().none() &&
+           (watch->answering() || (watch->has_url() && !watch->facts().pulse));
+  }));
   if (membership_.has_new_answers()) update_watches();
 }
 

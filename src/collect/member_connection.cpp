@@ -53,7 +53,8 @@ void MemberConnection::open() {
     facts_.pulse = model::ProbeOutcome{now, now, std::move(endpoint).error()};
     return;
   }
-  facts_.endpoint = endpoint->url();
+  if (std::ranges::find(urls_, usual_url_) == urls_.end()) usual_url_ = url();
+  if (url() == usual_url_) facts_.endpoint = endpoint->url();
   current_ = make(std::move(*endpoint));
   const auto* opened = current_.get();
   current_->start([this, opened, owner = owner_](const etcd::ConnectionEvent& event) {
@@ -131,10 +132,12 @@ void MemberConnection::update_facts(const etcd::ConnectionEvent& event) {
       facts.last_up = event.at;
       facts.failures = 0;
       ++facts.connects;
+      usual_url_ = url();
+      if (const auto endpoint = endpoint_of(url())) facts_.endpoint = endpoint->url();
       break;
     case etcd::ConnectionEvent::Kind::kFailed:
       facts.state = State::kDown;
-      facts.last_error = event.error;
+      if (url() == usual_url_ || !facts.last_error) facts.last_error = event.error;
       ++facts.failures;
       break;
     case etcd::ConnectionEvent::Kind::kDisconnected:

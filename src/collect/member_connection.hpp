@@ -14,7 +14,8 @@ namespace etcdmon::collect {
 
 /// Keeps a connection to the first URL that works, and moves on to the next one when it fails.
 ///
-/// Updates `connection` and `endpoint` of the member's facts.
+/// Updates `connection` and `endpoint` of the member's facts. While no URL works, they describe the
+/// one that worked last, or else the best one: otherwise the reason would change with each attempt.
 ///
 /// Threads:  the loop only.
 /// Lifetime: close() must have completed before destruction. Context and facts outlive it.
@@ -59,6 +60,7 @@ class MemberConnection {
   std::function<void(const etcd::ConnectionEvent&)> on_event_;
   std::vector<std::string> urls_;
   std::size_t url_index_ = 0;
+  std::string usual_url_;
   SteadyTime url_chosen_at_;
   Ptr current_;
   std::vector<Ptr> closing_;  ///< also those of open_another()

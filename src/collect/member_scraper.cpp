@@ -83,6 +83,12 @@ Task<std::optional<Error>> MemberScraper::fetch(std::size_t url_index, Deadline 
   const auto wall = SystemClock{}.now().wall;
   if (!metrics_.on_page(answer->body, ended, wall, ended - began, facts_.entry.id)) {
     const auto other = metrics_.other_member();
+    if (!other.none()) {
+      if (url_index == 0 && context_.seen) context_.seen(facts_.endpoint, other);
+      // A new connection may lead to the right member.
+      page_.client->close();
+      page_.url.clear();
+    }
     co_return Error{ErrorCode::kUnavailable,
                     other.none() ? fmt::format("{} answers, but not as etcd", url)
                                  : fmt::format("{} is the page of member {}", url, to_hex(other)),

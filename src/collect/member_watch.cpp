@@ -23,6 +23,7 @@ constexpr std::string_view kProbeKey = "health";
 constexpr std::string_view kWriteProbeKey = "etcd-monitor/write-probe";
 // An advertised URL that did not work is tried again after this time.
 constexpr std::chrono::minutes kAdvertisedAgain{10};
+constexpr std::size_t kReconnectAfterOthers = 5;
 
 model::ProbeOutcome outcome(SteadyTime sent, std::optional<Error> error) {
   return model::ProbeOutcome{sent, steady_clock::now(), std::move(error)};
@@ -62,6 +63,7 @@ MemberWatch::MemberWatch(WatchContext& context, WatchTarget target)
       scraper_(context, facts_),
       certificates_(context, facts_, connection_, scraper_) {
   facts_.entry = std::move(target.entry);
+  advertised_.urls = std::move(target.own_addresses);
 }
 
 void MemberWatch::start() {
@@ -79,8 +81,12 @@ void MemberWatch::update(WatchTarget target) {
   facts_.entry = std::move(target.entry);
   if (scraper_.wanted().wants_any()) scraper_.name_series();
   // A member that starts again with its old id has no URL in the list yet: the old one stays.
-  if (!target.urls.empty() && target.urls != connection_.urls())
-    connection_.set_urls(std::move(target.urls));
+  if (target.urls.empty()) return;
+  advertised_.urls = std::move(target.own_addresses);
+  if (target.urls == connection_.urls()) return;
+  const auto before = facts_.endpoint;
+  connection_.set_urls(std::move(target.urls));
+  if (facts_.endpoint != before && facts_.scrape && !facts_.metrics) scrape_now();
 }
 
 void MemberWatch::on_connection_event(const etcd::ConnectionEvent& event) {
@@ -200,7 +206,8 @@ void MemberWatch::on_other_member(const model::StatusSample& sample) {
     facts_.answered_cluster = sample.cluster_id;
     facts_.status.reset();
   }
-  if (urls > 1) connection_.try_next_url();
+  // The only address may be a name that leads to the member again.
+  if (urls > 1 || other_members_ % kReconnectAfterOthers == 0) connection_.try_next_url();
 }
 
 void MemberWatch::on_missed(const Error& error, SteadyTime sent, SteadyTime now) {
@@ -332,11 +339,12 @@ Task<std::optional<model::ProbeOutcome>> MemberWatch::write(WriteProbe kind) {
 Task<> MemberWatch::check_advertised() {
   if (facts_.entry.client_urls.empty() || !connection_.current()) co_return;
   const auto now = steady_clock::now();
-  const bool again = facts_.fallback && now - advertised_checked_at_ > kAdvertisedAgain;
-  if (advertised_checked_ == facts_.entry.client_urls && !again) co_return;
-  advertised_checked_ = facts_.entry.client_urls;
-  advertised_checked_at_ = now;
-  const auto urls = advertised_checked_;
+  std::vector<std::string> urls = facts_.entry.client_urls;
+  if (!advertised_.urls.empty()) urls = advertised_.urls;
+  const bool again = facts_.fallback && now - advertised_.checked_at > kAdvertisedAgain;
+  if (advertised_.checked == urls && !again) co_return;
+  advertised_.checked = urls;
+  advertised_.checked_at = now;
   const auto used = facts_.endpoint;
   std::string problem;
   for (const auto& advertised : urls) {
@@ -363,6 +371,7 @@ Task<std::string> MemberWatch::problem_with(std::string advertised) {
     co_return fmt::format("advertised client URL {} leads to another member ({})", advertised,
                           to_hex(status->member_id));
   }
+  if (status && context_.seen) context_.seen(advertised, status->member_id);
   co_return std::string();
 }
 

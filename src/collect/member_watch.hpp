@@ -88,6 +88,12 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   const MemberScraper& scraper() const { return scraper_; }
 
  private:
+  struct AdvertisedUrls {
+    std::vector<std::string> urls;  ///< WatchTarget::own_addresses
+    std::vector<std::string> checked;
+    SteadyTime checked_at;
+  };
+
   void on_connection_event(const etcd::ConnectionEvent& event);
   Task<std::optional<model::StatusSample>> find_other_member(MemberConnection::Ptr connection,
                                                              SteadyTime sent, Deadline deadline);
@@ -109,8 +115,7 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   MemberScraper scraper_;
   MemberCertificates certificates_;
   std::size_t other_members_ = 0;  ///< URLs in a row at which another member answered
-  std::vector<std::string> advertised_checked_;
-  SteadyTime advertised_checked_at_;
+  AdvertisedUrls advertised_;
   bool read_by_other_member_ = false;
   bool reading_ = false;
   bool probing_ = false;

@@ -2,33 +2,13 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "net/endpoint.hpp"
 
 namespace etcdmon::collect {
 
 namespace {
-
-// From another machine, such an address does not lead to the member.
-bool is_local(const std::string& host) {
-  return net::is_loopback(host) || host == "0.0.0.0" || host == "::";
-}
-
-// Where other machines may reach a member that advertises a local address.
-std::vector<std::string> urls_at_peer_host(const model::MemberEntry& entry) {
-  std::vector<std::string> urls;
-  for (const auto& client_url : entry.client_urls) {
-    auto client = net::parse_endpoint(client_url);
-    if (!client || !is_local(client->host)) continue;
-    for (const auto& peer_url : entry.peer_urls) {
-      const auto peer = net::parse_endpoint(peer_url);
-      if (!peer || is_local(peer->host)) continue;
-      client->host = peer->host;
-      urls.push_back(client->url());
-    }
-  }
-  return urls;
-}
 
 // The same address, but the endpoint has no scheme and its default is the wrong one.
 bool differs_in_scheme(const std::string& endpoint, const std::string& advertised,
@@ -89,12 +69,6 @@ std::vector<std::string> unlisted_addresses(const model::MembershipFacts& list,
     if (const auto url = likely_client_url(member, list.members)) add(*url);
   }
   return urls;
-}
-
-bool same_authority(const std::string& a, const std::string& b) {
-  const auto left = net::parse_endpoint(a);
-  const auto right = net::parse_endpoint(b);
-  return left && right && left->host == right->host && left->port == right->port;
 }
 
 bool same_endpoint(const std::string& endpoint, const std::string& advertised) {
@@ -196,28 +170,73 @@ bool contradicts(const model::MembershipFacts& list, const model::MemberFacts& m
   });
 }
 
-std::vector<WatchTarget> plan_targets(const std::vector<model::MemberEntry>& members,
+namespace {
+
+using etcd::AddressKind;
+
+// A Service that no member advertises looks exclusive until a second member answers there. With
+// several endpoints, the user has named the members.
+bool may_be_shared(const etcd::AddressBook& book, const std::vector<KnownEndpoint>& endpoints,
+                   const std::vector<std::string>& own) {
+  const auto& url = endpoints.front().url;
+  return endpoints.size() == 1 && book.members().size() > 1 && !etcd::is_local_address(url) &&
+         std::ranges::none_of(own, [&url](const auto& each) { return same_authority(each, url); });
+}
+
+// A local address leads to one member, even if all of them advertise it.
+bool needs_shared(const etcd::AddressBook& book, const model::MemberEntry& entry,
+                  const std::string& url) {
+  if (etcd::is_local_address(url)) return !book.has_answered_at_own_address(entry);
+  return std::ranges::none_of(book.members(), [&book](const model::MemberEntry& each) {
+    return book.has_answered_at_own_address(each);
+  });
+}
+
+// The configured endpoints at which the member is asked.
+std::vector<std::string> endpoints_of(const etcd::AddressBook& book, const WatchTarget& target,
+                                      const std::vector<KnownEndpoint>& endpoints) {
+  const auto& entry = target.entry;
+  std::vector<std::string> urls;
+  for (const auto& [url, member] : endpoints) {
+    const auto is_here = [&url = url](const auto& own) { return same_endpoint(url, own); };
+    if (member ? *member != entry.id : std::ranges::none_of(target.own_addresses, is_here))
+      continue;
+    const bool is_needed = book.kind_of(url) == AddressKind::kShared
+                               ? needs_shared(book, entry, url)
+                               : !may_be_shared(book, endpoints, target.own_addresses) ||
+                                     !book.has_answered_at_own_address(entry);
+    if (is_needed) urls.push_back(url);
+  }
+  return urls;
+}
+
+// Another member at an advertised `localhost` shows what is wrong with that URL.
+std::vector<std::string> advertised_urls_of(const etcd::AddressBook& book,
+                                            const WatchTarget& target) {
+  auto urls = target.own_addresses;
+  for (const auto& url : target.entry.client_urls) {
+    const bool is_last_resort = book.kind_of(url) == AddressKind::kShared &&
+                                etcd::is_local_address(url) &&
+                                needs_shared(book, target.entry, url);
+    if (target.own_addresses.empty() || is_last_resort) urls.push_back(url);
+  }
+  return urls;
+}
+
+}  // namespace
+
+std::vector<WatchTarget> plan_targets(const etcd::AddressBook& book,
                                       const std::vector<KnownEndpoint>& endpoints,
                                       bool plain_by_default) {
   std::vector<WatchTarget> targets;
-  std::vector<bool> used(endpoints.size(), false);
-  for (const auto& entry : members) {
-    WatchTarget target{entry, {}};
-    for (std::size_t i = 0; i < endpoints.size(); ++i) {
-      const bool answered = endpoints[i].member == entry.id;
-      const bool advertised = !endpoints[i].member &&
-                              std::ranges::any_of(entry.client_urls, [&](const std::string& url) {
-                                return same_endpoint(endpoints[i].url, url);
-                              });
-      if (!answered && !advertised) continue;
-      used[i] = true;
-      target.urls.push_back(endpoints[i].url);
-    }
+  std::set<std::string> used;
+  for (const auto& entry : book.members()) {
+    WatchTarget target{.entry = entry, .urls = {}, .own_addresses = book.own_addresses(entry)};
+    target.urls = endpoints_of(book, target, endpoints);
+    used.insert(target.urls.begin(), target.urls.end());
     const bool answered = std::ranges::any_of(
         endpoints, [&](const KnownEndpoint& endpoint) { return endpoint.member == entry.id; });
-    auto advertised = urls_at_peer_host(entry);
-    advertised.insert(advertised.end(), entry.client_urls.begin(), entry.client_urls.end());
-    for (const auto& url : advertised) {
+    for (const auto& url : advertised_urls_of(book, target)) {
       const auto same = std::ranges::find_if(
           target.urls, [&](const std::string& u) { return same_endpoint(u, url); });
       if (same == target.urls.end()) {
@@ -228,9 +247,12 @@ std::vector<WatchTarget> plan_targets(const std::vector<model::MemberEntry>& mem
     }
     targets.push_back(std::move(target));
   }
-  for (std::size_t i = 0; i < endpoints.size(); ++i) {
-    // Also endpoints where only a removed member has answered: another one may follow.
-    if (!used[i]) targets.push_back(WatchTarget{{}, {endpoints[i].url}});
+  // Also endpoints where only a removed member has answered: another one may follow.
+  for (const auto& [url, member] : endpoints) {
+    if (used.contains(url)) continue;
+    const bool is_listed =
+        member && std::ranges::count(book.members(), *member, &model::MemberEntry::id) > 0;
+    targets.push_back({.entry = {}, .urls = {url}, .only_discovers = is_listed});
   }
   return targets;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/ids.hpp"
+#include "etcd/address_book.hpp"
 #include "model/member.hpp"
 #include "model/observation.hpp"
 
@@ -22,16 +23,18 @@ struct KnownEndpoint {
 struct WatchTarget {
   model::MemberEntry entry;
   std::vector<std::string> urls;
+  std::vector<std::string> own_addresses{};  ///< see etcd::AddressBook
+  bool only_discovers = false;  ///< an endpoint that leads to members with addresses of their own
 };
 
-/// Members are watched at the configured endpoints where they answered, else at the client URLs
-/// that they advertise. An endpoint where no member has answered yet is a target of its own, unless
-/// a member advertises the same address. Unstarted members have no URL.
+/// Members are watched at their exclusive addresses: the configured endpoints where they answered,
+/// then their own addresses. A shared address is the last resort while these have never answered.
+/// An endpoint where no member has answered yet is a target of its own, unless a member advertises
+/// the same address. Unstarted members have no URL.
 ///
-/// A member that advertises an address of its own machine only, such as etcd's default `localhost`,
-/// is also tried at the host of its peer URL. `plain_by_default`: endpoints without a scheme use no
-/// TLS; a member that advertises another scheme there is tried with that one first.
-std::vector<WatchTarget> plan_targets(const std::vector<model::MemberEntry>& members,
+/// `plain_by_default`: endpoints without a scheme use no TLS; a member that advertises another
+/// scheme there is tried with that one first.
+std::vector<WatchTarget> plan_targets(const etcd::AddressBook& book,
                                       const std::vector<KnownEndpoint>& endpoints,
                                       bool plain_by_default = true);
 
@@ -72,9 +75,8 @@ bool finds_new_member(const model::MembershipFacts& list, const model::MemberFac
 /// True if answers of a member since `list` was confirmed show another role, or other peers.
 bool contradicts(const model::MembershipFacts& list, const model::MemberFacts& member);
 
-/// True if host and port are equal, whatever the scheme.
-bool same_authority(const std::string& a, const std::string& b);
-/// True if also the schemes are equal, unless `endpoint` has none.
+using etcd::same_authority;
+/// True if host, port and scheme are equal. The scheme does not count if `endpoint` has none.
 bool same_endpoint(const std::string& endpoint, const std::string& advertised);
 
 }  // namespace etcdmon::collect

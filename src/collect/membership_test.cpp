@@ -17,6 +17,12 @@ model::MemberEntry member(std::uint64_t id, std::vector<std::string> urls) {
           .client_urls = std::move(urls)};
 }
 
+std::vector<WatchTarget> plan(std::vector<model::MemberEntry> members,
+                              const std::vector<KnownEndpoint>& endpoints,
+                              bool plain_by_default = true) {
+  return plan_targets(etcd::AddressBook(std::move(members)), endpoints, plain_by_default);
+}
+
 // An upgraded member lists those that still run etcd 3.5 without client URLs.
 TEST(MemberList, MissingNamesAndUrlsComeFromOtherLists) {
   const std::vector known{member(1, {"http://a:2379"}), member(2, {"http://b:2379"})};
@@ -89,7 +95,7 @@ TEST(MemberList, AnAnswerOfAnUnlistedMemberIsNoticed) {
 }
 
 TEST(PlanTargets, BeforeTheFirstListEveryEndpointIsATarget) {
-  const auto targets = plan_targets({}, {{"a:2379", {}}, {"b:2379", {}}});
+  const auto targets = plan({}, {{"a:2379", {}}, {"b:2379", {}}});
   ASSERT_EQ(targets.size(), 2U);
   EXPECT_TRUE(targets[0].entry.id.none());
   EXPECT_THAT(targets[1].urls, ElementsAre("b:2379"));
@@ -97,22 +103,21 @@ TEST(PlanTargets, BeforeTheFirstListEveryEndpointIsATarget) {
 
 TEST(PlanTargets, OneEndpointLeadsToAllMembers) {
   const auto targets =
-      plan_targets({member(1, {"http://10.0.0.1:2379"}), member(2, {"http://10.0.0.2:2379"})},
-                   {{"localhost:12379", MemberId{1}}});
+      plan({member(1, {"http://10.0.0.1:2379"}), member(2, {"http://10.0.0.2:2379"})},
+           {{"localhost:12379", MemberId{1}}});
   ASSERT_EQ(targets.size(), 2U);
   EXPECT_THAT(targets[0].urls, ElementsAre("localhost:12379", "http://10.0.0.1:2379"));
   EXPECT_THAT(targets[1].urls, ElementsAre("http://10.0.0.2:2379"));
 }
 
 TEST(PlanTargets, ADeadEndpointThatAMemberAdvertisesIsThatMember) {
-  const auto targets = plan_targets({member(1, {"http://10.0.0.1:2379"})}, {{"10.0.0.1:2379", {}}});
+  const auto targets = plan({member(1, {"http://10.0.0.1:2379"})}, {{"10.0.0.1:2379", {}}});
   ASSERT_EQ(targets.size(), 1U);
   EXPECT_THAT(targets[0].urls, ElementsAre("10.0.0.1:2379"));
 }
 
 TEST(PlanTargets, AnEndpointWithAnotherSchemeBelongsToNoMember) {
-  const auto targets =
-      plan_targets({member(1, {"https://10.0.0.1:2379"})}, {{"http://10.0.0.1:2379", {}}});
+  const auto targets = plan({member(1, {"https://10.0.0.1:2379"})}, {{"http://10.0.0.1:2379", {}}});
   ASSERT_EQ(targets.size(), 2U);
   EXPECT_THAT(targets[0].urls, ElementsAre("https://10.0.0.1:2379"));
   EXPECT_TRUE(targets[1].entry.id.none());
@@ -122,8 +127,7 @@ TEST(PlanTargets, AnEndpointWithAnotherSchemeBelongsToNoMember) {
 TEST(PlanTargets, AnEndpointWithoutASchemeTakesThatOfItsMember) {
   const std::vector list{member(1, {"http://a:2379"}), member(2, {"https://b:2379"})};
   const auto urls_of = [&](std::optional<MemberId> answered, bool plain_by_default) {
-    const auto targets =
-        plan_targets(list, {{"a:2379", answered}, {"b:2379", {}}}, plain_by_default);
+    const auto targets = plan(list, {{"a:2379", answered}, {"b:2379", {}}}, plain_by_default);
     EXPECT_EQ(targets.size(), 2U);
     return std::pair(targets[0].urls, targets[1].urls);
   };
@@ -151,23 +155,51 @@ TEST(PlanTargets, AMemberThatAdvertisesLocalhostIsTriedAtItsPeerHost) {
            {"http://10.0.0.2:2379", "http://10.9.0.2:2380", {"http://10.0.0.2:2379"}}}) {
     auto listed = member(2, {client_url});
     listed.peer_urls = {peer_url};
-    EXPECT_EQ(plan_targets({listed}, {}).front().urls, urls);
+    EXPECT_EQ(plan({listed}, {}).front().urls, urls);
   }
 }
 
 TEST(PlanTargets, TwoEndpointsOfOneMemberAreOneTarget) {
-  const auto targets = plan_targets({member(1, {"http://a:2379"})},
-                                    {{"a:2379", MemberId{1}}, {"b:2379", MemberId{1}}});
+  const auto targets =
+      plan({member(1, {"http://a:2379"})}, {{"a:2379", MemberId{1}}, {"b:2379", MemberId{1}}});
   ASSERT_EQ(targets.size(), 1U);
   EXPECT_THAT(targets[0].urls, ElementsAre("a:2379", "b:2379"));
 }
 
 TEST(PlanTargets, TheEndpointOfARemovedMemberStaysATarget) {
-  const auto targets = plan_targets({member(1, {"http://a:2379"})},
-                                    {{"a:2379", MemberId{1}}, {"c:2379", MemberId{3}}});
+  const auto targets =
+      plan({member(1, {"http://a:2379"})}, {{"a:2379", MemberId{1}}, {"c:2379", MemberId{3}}});
   ASSERT_EQ(targets.size(), 2U);
   EXPECT_TRUE(targets[1].entry.id.none());
   EXPECT_THAT(targets[1].urls, ElementsAre("c:2379"));
+}
+
+TEST(PlanTargets, AServiceOnlyDiscoversOnceAMemberHasAnsweredAtItsOwnAddress) {
+  for (const bool is_advertised : {true, false}) {
+    std::vector list{member(1, {"http://a:2379"}), member(2, {"http://b:2379"})};
+    for (auto& each : list)
+      if (is_advertised) each.client_urls.push_back("http://service:2379");
+    etcd::AddressBook book(list);
+    const std::vector<KnownEndpoint> endpoints{{"service:2379", MemberId{1}}};
+    auto targets = plan_targets(book, endpoints);
+    ASSERT_EQ(targets.size(), 2U);
+    EXPECT_THAT(targets[0].urls, ElementsAre("service:2379", "http://a:2379"));
+    EXPECT_THAT(targets[1].urls, ElementsAre("http://b:2379"));
+
+    book.add_answer("http://a:2379", MemberId{1});
+    targets = plan_targets(book, endpoints);
+    ASSERT_EQ(targets.size(), 3U);
+    EXPECT_THAT(targets[0].urls, ElementsAre("http://a:2379"));
+    EXPECT_TRUE(targets[2].only_discovers);
+  }
+}
+
+TEST(PlanTargets, AnotherClusterAtLocalhostIsNotAsked) {
+  auto listed = member(2, {"http://localhost:2379"});
+  listed.peer_urls = {"http://b:2380"};
+  etcd::AddressBook book({listed});
+  book.add_foreign_answer("localhost:2379");
+  EXPECT_THAT(plan_targets(book, {}).front().urls, ElementsAre("http://b:2379"));
 }
 
 TEST(MajorityList, NeedsMoreThanHalfOfItsVoters) {

@@ -26,6 +26,8 @@ void MembershipTracker::restore(const model::Observation& observation) {
     const auto before =
         std::ranges::find(observation.endpoints, endpoint.url, &model::EndpointFacts::url);
     if (before != observation.endpoints.end()) endpoint = *before;
+    if (endpoint.cluster_id != facts_.cluster_id) continue;
+    for (const auto member : endpoint.answered) addresses_.add_answer(endpoint.url, member);
   }
 }
 
@@ -40,7 +42,9 @@ bool MembershipTracker::on_answer(const std::string& url, const model::StatusSam
   if (!facts_.cluster_id) facts_.cluster_id = sample.cluster_id;
   if (sample.cluster_id == facts_.cluster_id) {
     revision_ = std::max(revision_, sample.revision);
+    on_seen(url, sample.member_id);
   } else {
+    new_answers_ |= addresses_.add_foreign_answer(url);
     other_revision_ = sample.revision;
   }
   const auto endpoint = std::ranges::find(endpoints_, url, &model::EndpointFacts::url);
@@ -54,6 +58,10 @@ bool MembershipTracker::on_answer(const std::string& url, const model::StatusSam
   answered.push_back(sample.member_id);
   new_answers_ = true;
   return !is_listed(sample.member_id);
+}
+
+void MembershipTracker::on_seen(const std::string& url, MemberId member) {
+  new_answers_ |= addresses_.add_answer(url, member);
 }
 
 void MembershipTracker::on_failure(const std::string& url, const Error& error) {
@@ -78,7 +86,10 @@ std::vector<KnownEndpoint> MembershipTracker::known_endpoints() const {
 std::vector<WatchTarget> MembershipTracker::targets(bool plain_by_default) {
   new_answers_ = false;
   for (auto& endpoint : endpoints_) endpoint.tried |= !endpoint.answered.empty();
-  return plan_targets(facts_.members, known_endpoints(), plain_by_default);
+  addresses_.set_members(facts_.members);
+  auto targets = plan_targets(addresses_, known_endpoints(), plain_by_default);
+  if (!is_lost_) std::erase_if(targets, [](const auto& target) { return target.only_discovers; });
+  return targets;
 }
 
 bool MembershipTracker::confirm(std::vector<model::MemberEntry> members, SteadyTime at) {
@@ -133,6 +144,7 @@ void MembershipTracker::start_over() {
   successor_since_.reset();
   revision_ = 0;
   facts_ = {};
+  addresses_ = {};
   for (auto& endpoint : endpoints_) {
     endpoint.answered.clear();
     endpoint.cluster_id = {};

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/clock.hpp"
@@ -25,9 +26,12 @@ class MembershipTracker {
 
   /// True if the member list seems to be outdated: there is none, or a new member answered.
   bool on_answer(const std::string& url, const model::StatusSample& sample);
+  /// A member was seen at `url` otherwise than by a pulse.
+  void on_seen(const std::string& url, MemberId member);
   void on_failure(const std::string& url, const Error& error);
-  /// True if a member answered for the first time at one of the endpoints since the last call of
-  /// targets(): they may be different now.
+  /// While no voter answers at its own address, the shared endpoints are asked too.
+  void set_lost(bool is_lost) { new_answers_ |= std::exchange(is_lost_, is_lost) != is_lost; }
+  /// True if targets() may be different from its last result.
   bool has_new_answers() const { return new_answers_; }
   std::vector<WatchTarget> targets(bool plain_by_default = true);
 
@@ -57,10 +61,12 @@ class MembershipTracker {
 
   model::MembershipFacts facts_;
   std::vector<model::EndpointFacts> endpoints_;
+  etcd::AddressBook addresses_;
   std::optional<SteadyTime> successor_since_;
   std::int64_t revision_ = 0;        ///< the highest one of this cluster
   std::int64_t other_revision_ = 0;  ///< the last one of another cluster at these endpoints
   bool new_answers_ = false;
+  bool is_lost_ = false;
 };
 
 }  // namespace etcdmon::collect

@@ -49,6 +49,8 @@ struct WatchContext {
   /// The result of a Status call or of an attempt to connect. Called for every pulse.
   std::function<void(const std::string& url, const model::StatusSample& sample)> answered;
   std::function<void(const std::string& url, const Error& error)> failed;
+  /// Another request has shown a member at this address.
+  std::function<void(const std::string& url, MemberId member)> seen{};
 };
 
 }  // namespace etcdmon::collect

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "async/when_all.hpp"
+#include "etcd/address_book.hpp"
 #include "etcd/client.hpp"
 #include "etcd/maintenance.hpp"
 #include "etcd/member_connections.hpp"
@@ -40,9 +41,17 @@ void set_status(ClusterState& state, MemberState& member, const wire::StatusResp
   }
 }
 
-// Tries all client URLs of the member.
-Task<> read_status(MemberConnections& connections, ClusterState& state, MemberState& member) {
-  for (const auto& url : member.client_urls) {
+AddressBook addresses_in(const ClusterState& state) {
+  std::vector<model::MemberEntry> members;
+  for (const auto& member : state.members)
+    members.push_back(
+        {.id = member.id, .peer_urls = member.peer_urls, .client_urls = member.client_urls});
+  return AddressBook(std::move(members));
+}
+
+Task<> read_status(MemberConnections& connections, ClusterState& state, MemberState& member,
+                   std::vector<std::string> urls) {
+  for (const auto& url : urls) {
     const auto connection = connections.connect_to_member(url);
     if (!connection) continue;
     Maintenance maintenance(**connection);
@@ -158,7 +167,11 @@ Task<Result<ClusterState>> read_cluster_state(MemberConnections& connections) {
   }
   co_await request_missing_attributes(connections, state);
   std::vector<Task<>> requests;
-  for (auto& member : state.members) requests.push_back(read_status(connections, state, member));
+  // Not at a shared address, where the next request may reach another member.
+  const auto book = addresses_in(state);
+  for (std::size_t i = 0; i < state.members.size(); ++i)
+    requests.push_back(
+        read_status(connections, state, state.members[i], book.own_addresses(book.members()[i])));
   co_await async::when_all(std::move(requests));
   co_await read_status_at_endpoints(connections, state);
   co_return state;

@@ -105,7 +105,8 @@ void add_reach_events(const Subject& subject, bool reachable_by_peers, MemberMem
   const auto& reach = member.reach;
   const bool down = is_down(reach.reach);
   const auto connects = subject.facts->connection.connects;
-  const bool reconnected = connects > member.reported.connects && member.reported.connects > 0;
+  const bool reconnected = connects > member.reported.connects && member.reported.connects > 0 &&
+                           subject.facts->connection.last_ended;
   const bool news = !member.reported.down || (reachable_by_peers && !member.reported.peers_see_it);
   if (down && news) {
     recorder.add_for(EventKind::kMemberDown, Severity::kWarning, subject,
