@@ -89,10 +89,10 @@ TEST(QuorumDanger, CountsTheMemberThatIsDefragmentedAsDown) {
       {"OneVoter", {{voter(1)}}, ""},
       {"TwoVoters", {{voter(1), voter(2)}}, "2 voters have no quorum"},
       {"ThreeVoters", {{voter(1), voter(2), voter(3)}}, ""},
-      {"OneOfThreeIsDown", {{voter(1), voter(2), voter(3, false)}}, "1 of 3 voters are down"},
+      {"OneOfThreeIsDown", {{voter(1), voter(2), voter(3, false)}}, "1 of 3 voters do not answer"},
       {"OneOfFiveIsDown",
        {{voter(1), voter(2), voter(3), voter(4), voter(5, false)}},
-       "1 of 5 voters are down"},
+       "1 of 5 voters do not answer"},
       {"ALearnerDoesNotCount", {{voter(1), voter(2), learner(3)}}, "2 voters have no quorum"},
   };
   for (const auto& c : cases) {

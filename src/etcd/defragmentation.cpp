@@ -83,7 +83,7 @@ std::vector<MemberId> defragment_order(const ClusterState& state,
 std::string quorum_danger(const ClusterState& state) {
   const auto voters = state.voters();
   const auto up = state.voters_up();
-  if (up < voters) return fmt::format("{} of {} voters are down", voters - up, voters);
+  if (up < voters) return fmt::format("{} of {} voters do not answer", voters - up, voters);
   if (voters > 1 && up - 1 < quorum_of(voters))
     return fmt::format("{} voters have no quorum while one of them is defragmented", voters);
   return {};

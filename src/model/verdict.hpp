@@ -52,6 +52,13 @@ std::string_view name_of(Reach reach);  ///< "reachable", "backend_busy", …
 /// True if the member's process runs and takes part in the cluster, also while it is busy.
 bool is_alive(Reach reach);
 
+/// Whether a member works, whatever the monitor's own path to it does.
+enum class Presence : std::uint8_t {
+  kUnknown,  ///< it does not answer the monitor, and no peer can report about it
+  kWorks,    ///< it answers the monitor or its peers
+  kDown,
+};
+
 /// A member that lacks at most this many entries of the log has caught up.
 inline constexpr std::uint64_t kCaughtUp = 1'000;
 
@@ -67,6 +74,7 @@ struct MemberAssessment {
   std::optional<bool> healthy;  ///< nullopt: not known yet
   std::uint64_t restarts_15m = 0;
   std::optional<std::uint64_t> lag;  ///< leader's applied index − this one's, entries
+  Presence presence = Presence::kUnknown;
 };
 
 struct QuorumAssessment {
@@ -77,6 +85,7 @@ struct QuorumAssessment {
   int failures_tolerated = 0;               ///< how many more voters may fail; never negative
   std::optional<bool> has_quorum;           ///< nullopt: not known yet
   std::optional<Duration> member_list_age;  ///< since quorum last confirmed the list
+  int unknown = 0;                          ///< voters that are not available, but may work
 
   /// `number` for publication: nullopt while the members are unknown.
   std::optional<int> if_known(int number) const {

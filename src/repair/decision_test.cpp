@@ -89,7 +89,7 @@ TEST(RepairDecision, ProposesARepairOnlyIfItIsNeededAndSafe) {
       {"SomethingIsWrongOrUnknown", [](Scene& s) { s.facts.obstacle = "m2 is hung"; }, What::kWait,
        "m2 is hung"},
       {"AVoterIsDown", [](Scene& s) { s.facts.state.members[2].up = false; }, What::kWait,
-       "1 of 3 voters are down"},
+       "1 of 3 voters do not answer"},
       {"OneVoter", [](Scene& s) { s.facts.state = fragmented(1); }, What::kWait, "single voter"},
       {"TwoVoters", [](Scene& s) { s.facts.state = fragmented(2); }, What::kWait,
        "2 voters have no quorum"},
@@ -182,7 +182,7 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          s.memory.current = running(Kind::kDefragment, {defragment(2)});
          s.facts.state.members[1].up = false;
        },
-       What::kWait, "1 of 3 voters are down"},
+       What::kWait, "1 of 3 voters do not answer"},
       {"PausedForTooLong",
        [&](Scene& s) {
          s.memory.current = running(Kind::kDefragment);

@@ -30,7 +30,7 @@ std::string find_quorum_danger(Kind kind, const ClusterState& state) {
     return etcd::quorum_danger(state);
   }
   if (const auto up = state.voters_up(); up < voters)
-    return fmt::format("{} of {} voters are down", voters - up, voters);
+    return fmt::format("{} of {} voters do not answer", voters - up, voters);
   if (kind == Kind::kMoveLeader && voters < 2)
     return "the cluster has a single voter: no other member can lead";
   return {};

@@ -28,14 +28,6 @@ std::string host_of_member(const model::MemberFacts& facts, const std::string& n
   return is_local_host(host) ? name : host;
 }
 
-// The diagonal of the matrix shows who runs, according to the monitor or to the peers.
-bool runs_by_peers(const model::PeerMatrix& peers, MemberId id) {
-  const auto found = std::ranges::find(peers.members, id);
-  if (found == peers.members.end()) return false;
-  const auto row = static_cast<std::size_t>(found - peers.members.begin());
-  return peers.at(row, row) == model::LinkState::kUp;
-}
-
 AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAssessment& judged,
                         const model::Assessment& assessment) {
   AdvisedMember member;
@@ -51,7 +43,7 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
   member.cause = judged.cause;
   member.voter = judged.voter;
   member.leader = judged.leader;
-  member.runs = model::is_alive(judged.reach) || runs_by_peers(assessment.peers, member.id);
+  member.runs = model::is_alive(judged.reach) || judged.presence == model::Presence::kWorks;
   member.claims_leadership =
       model::is_alive(judged.reach) && facts.status && facts.status->is_leader();
   const bool host_silent = judged.reach == Reach::kUnreachable &&

@@ -39,10 +39,9 @@ TEST(AdviceFacts, AMemberThatItsPeersReachRuns) {
   auto scene = Scene::of(2);
   auto& lost = scene.assessment.members[1];
   lost.reach = model::Reach::kUnreachable;
-  scene.assessment.peers.members = {MemberId{1}, MemberId{2}};
-  scene.assessment.peers.cells.assign(4, model::LinkState::kUp);
+  lost.presence = model::Presence::kWorks;
   EXPECT_TRUE(advice_facts(scene.seen, scene.assessment).members[1].runs);
-  scene.assessment.peers.cells[3] = model::LinkState::kUnknown;
+  lost.presence = model::Presence::kUnknown;
   EXPECT_FALSE(advice_facts(scene.seen, scene.assessment).members[1].runs);
 }
 

@@ -198,10 +198,8 @@ Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
                 .touches = fmt::format("{} only", name)};
   switch (member.cause) {
     case Cause::kDns:
-      return {.text = fmt::format("Correct the DNS name of {}. Restart nothing.", name),
-              .host = about.access.monitor_host,
-              .command = "getent hosts " + shell_word(address_of(member.url).host),
-              .touches = "nothing"};
+      advice.text += " A container loses its name when it stops. If etcd runs, check DNS.";
+      return advice;
     case Cause::kTls:
       return {.text = fmt::format("The TLS connection to {} fails. See whether its certificate has "
                                   "expired or is for another name. Restart nothing.",

@@ -49,10 +49,10 @@ TEST_P(Rules, Judge) {
 }
 
 const std::vector<Case> kMixin = {
-    {"OneMemberDown", "etcdMembersDown",
-     [](Scene& s) { s.assessment.members[1].reach = model::Reach::kUnreachable; }, kWarn},
-    {"NotForNineteenMinutes", "etcdMembersDown",
-     [](Scene& s) { s.assessment.members[1].reach = model::Reach::kUnreachable; }, kSilent, 19min},
+    {"OneMemberDown", "etcdMembersDown", [](Scene& s) { s.stop(1); }, kWarn},
+    {"OnlyTheMonitorHasLostIt", "etcdMembersDown",
+     [](Scene& s) { s.assessment.members[1].reach = model::Reach::kUnreachable; }, kSilent},
+    {"NotForNineteenMinutes", "etcdMembersDown", [](Scene& s) { s.stop(1); }, kSilent, 19min},
     {"MembersThatAreBusyAreNotDown", "etcdMembersDown",
      [](Scene& s) { s.assessment.members[1].reach = model::Reach::kBackendBusy; }, kSilent},
     {"MembersThatNeverStartedAreNotDown", "etcdMembersDown",
@@ -398,6 +398,12 @@ TEST(AvailableNodes, FloorIsTheQuorumAndCeilingTheVoters) {
     EXPECT_EQ(scene.fires("AvailableNodes", 1min).has_value(), row.want)
         << row.voters << '/' << row.available << '/' << row.flag;
   }
+}
+
+TEST(AvailableNodes, CountsVotersThatMayWork) {
+  auto scene = Scene::of(3);
+  scene.assessment.quorum = {.voters = 3, .quorum_size = 2, .available = 0, .unknown = 2};
+  EXPECT_FALSE(scene.fires("AvailableNodes", 2min));
 }
 
 TEST(HighLatency, NeedsAMedian) {

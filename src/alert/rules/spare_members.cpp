@@ -26,21 +26,13 @@ bool is_cut_off(const RuleInput& input, MemberId id) {
   return true;
 }
 
-// The monitor cannot reach it, but its peers can.
-bool is_reached_by_peers(const RuleInput& input, MemberId id) {
-  return std::ranges::any_of(input.assessment.verdicts, [id](const model::Verdict& verdict) {
-    return verdict.monitor_only && verdict.member == id;
-  });
-}
-
 bool is_down(const RuleInput& input, std::size_t i) {
   const auto& member = input.assessment.members[i];
   // MemberUnstarted reports a member that was added and has never started.
   if (member.id.none() || member.reach == model::Reach::kUnknown ||
       member.reach == model::Reach::kUnstarted)
     return false;
-  const bool alive = model::is_alive(member.reach) || is_reached_by_peers(input, member.id);
-  return !alive || is_cut_off(input, member.id);
+  return member.presence == model::Presence::kDown || is_cut_off(input, member.id);
 }
 
 void members_down(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
@@ -64,20 +56,21 @@ void say_members_down(const RuleInput& input, const Reading& /*reading*/, double
                             runs ? " or cut off from the other members" : "");
 }
 
-// Available voters, compared with min(voters, max(--min-available-nodes, quorum)).
+// Voters that may work, compared with min(voters, max(--min-available-nodes, quorum)).
 void required_voters(const RuleInput& input, RuleMemory& /*memory*/,
                      std::vector<Reading>& readings) {
   const auto& quorum = input.assessment.quorum;
   if (quorum.voters == 0) return;
   const int wanted =
       std::min(quorum.voters, std::max(input.thresholds.min_available_nodes, quorum.quorum_size));
-  readings.push_back(
-      {.value = static_cast<double>(quorum.available), .limit = static_cast<double>(wanted)});
+  readings.push_back({.value = static_cast<double>(quorum.available + quorum.unknown),
+                      .limit = static_cast<double>(wanted)});
 }
 
 void say_fewer_than_required(const RuleInput& input, const Reading& /*reading*/, double limit,
                              Finding& out) {
-  const auto& quorum = input.assessment.quorum;
+  auto quorum = input.assessment.quorum;
+  quorum.available += quorum.unknown;
   if (quorum.available < quorum.quorum_size) {
     out.summary = model::describe_lost_quorum(input.seen.cluster, quorum);
     return;

@@ -34,9 +34,7 @@ Change set(Metric a, double x, Metric b, double y) {
 }
 
 void lose_member(Scene& scene, int count = 1) {
-  for (int i = 1; i <= count; ++i)
-    scene.assessment.members[scene.members.size() - static_cast<std::size_t>(i)].reach =
-        model::Reach::kUnreachable;
+  for (int i = 1; i <= count; ++i) scene.stop(scene.members.size() - static_cast<std::size_t>(i));
   scene.assessment.quorum.available = 3 - count;
   scene.assessment.quorum.failures_tolerated = 0;
   scene.assessment.quorum.has_quorum = count < 2;

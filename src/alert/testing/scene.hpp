@@ -50,6 +50,10 @@ struct Scene {
         {.id = facts.entry.id, .name = facts.entry.name, .reach = model::Reach::kReachable});
     members.emplace_back();
   }
+  void stop(std::size_t member) {
+    assessment.members[member].reach = model::Reach::kUnreachable;
+    assessment.members[member].presence = model::Presence::kDown;
+  }
   Scene& set(model::Metric metric, double value, std::size_t member = 0) {
     members[member].values.set(metric, value);
     return *this;

@@ -223,14 +223,14 @@ bool is_down(model::Reach reach) {
 }
 
 bool is_proven_dead(const ReachMemory& reach) {
-  return reach.reach == model::Reach::kHung ||
+  return reach.is_gone || reach.reach == model::Reach::kHung ||
          (reach.reach == model::Reach::kUnreachable && reach.cause == Cause::kRefused);
 }
 
 std::string_view describe(const ReachMemory& reach) {
   switch (reach.reach) {
     case model::Reach::kUnreachable:
-      return describe_unreachable(reach.cause);
+      return describe_unreachable(reach.is_gone ? Cause::kRefused : reach.cause);
     case model::Reach::kHung:
       return "hangs";
     case model::Reach::kUnstarted:

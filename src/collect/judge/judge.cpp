@@ -58,6 +58,8 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
     member.voter = subject.voter;
     member.leader = context.leader.leader && *context.leader.leader == member.id;
     member.healthy = member_health(subject, memory, context.reachable_by_peers[i], verdicts);
+    member.presence =
+        judge_presence(context.input, context.memory.members, i, context.reachable_by_peers[i]);
     member.restarts_15m = memory.starts.recent.size();
     const auto& status = subject.facts->status;
     if (lead && status) {
@@ -133,6 +135,10 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
       input, reachable, assessment.quorum, assessment.leader, assessment.partition, *state};
   assessment.verdicts = find_verdicts(context);
   assessment.members = assess_members(context, assessment.verdicts);
+  const auto not_down = std::ranges::count_if(assessment.members, [](const auto& member) {
+    return member.voter && member.presence != model::Presence::kDown;
+  });
+  assessment.quorum.unknown = std::max(0, static_cast<int>(not_down) - assessment.quorum.available);
   assessment.healthy = cluster_health(context, assessment.verdicts);
   result.events = find_events(input, reachable, assessment, *state);
   result.state = std::move(state);

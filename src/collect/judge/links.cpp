@@ -262,7 +262,8 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
         (input.subjects[i].facts->answers == 0 && shows_live_host(reach.cause) &&
          is_active_for_all(input, members, members[i]));
     // When it starts again, its peers may notice that before the monitor does.
-    if (!reachable[i] && reach.cause == Cause::kRefused) reach.disturbed_at = input.now;
+    if (!reachable[i] && (reach.cause == Cause::kRefused || reach.is_gone))
+      reach.disturbed_at = input.now;
   }
   return reachable;
 }

@@ -40,6 +40,7 @@ struct ReachResult {
   Cause cause = Cause::kNone;
   std::string reason;
   bool silent = false;
+  bool is_gone = false;
 };
 
 // No sign of life from the host: the monitor's own network may be down.
@@ -48,7 +49,7 @@ bool is_host_silent(Cause cause) {
 }
 
 ReachResult as_before(const ReachMemory& memory) {
-  return {memory.reach, memory.cause, memory.reason, memory.silent};
+  return {memory.reach, memory.cause, memory.reason, memory.silent, memory.is_gone};
 }
 
 ReachResult unreachable(const Error& error) {
@@ -258,6 +259,20 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
   return as_before(memory);
 }
 
+// A container that stops loses its name, and another one may get its address. Only the peers can
+// tell this from a wrong address.
+void recognise_stopped_container(const JudgeInput& input, MemberMemories members,
+                                 const model::MemberFacts& facts, ReachResult& found) {
+  const bool is_reused = found.reach == Reach::kMisAddressed &&
+                         facts.answered_cluster == input.observation.membership.cluster_id;
+  const bool has_no_name = found.reach == Reach::kUnreachable && found.cause == Cause::kDns;
+  if (facts.entry.id.none() || (!is_reused && !has_no_name)) return;
+  found.is_gone = is_lost_by_peers(input, members, facts.entry.id);
+  if (!found.is_gone) return;
+  found.reach = Reach::kUnreachable;
+  found.cause = Cause::kDns;
+}
+
 // If all members become silent at the same moment, the monitor's own network may be down.
 bool all_silent(const JudgeInput& input, const std::vector<ReachResult>& results) {
   std::size_t asked = 0;
@@ -300,6 +315,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
   memory.cause = found.cause;
   memory.reason = std::move(found.reason);
   memory.silent = found.silent;
+  memory.is_gone = found.is_gone;
   if (is_down(memory.reach)) {
     if (!memory.down_since) {
       memory.down_since = input.now;
@@ -330,6 +346,7 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
           std::max(memory.disturbed_at.value_or(*memory.last_ended), *memory.last_ended);
     }
     results.push_back(classify(input, input.subjects[i], memory));
+    recognise_stopped_container(input, members, facts, results.back());
     if (facts.answers == 0 && is_down(results.back().reach) && awaits_first_pages(input, memory))
       results.back() = {};
   }

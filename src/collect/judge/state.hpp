@@ -27,8 +27,10 @@ struct ReachMemory {
   std::optional<SteadyTime> first_judged;
   bool has_run = false;        ///< it answered once, or another member reported that it ran
   bool runs_by_peers = false;  ///< its client URL is unknown, but other members report it as alive
-  bool silent_for_leader = false;        ///< the leader no longer receives answers from it
-  bool silent = false;                   ///< no answer, and no sign that the path to it works
+  bool silent_for_leader = false;  ///< the leader no longer receives answers from it
+  bool silent = false;             ///< no answer, and no sign that the path to it works
+  /// Its name is gone or leads to another member, and its peers have lost it: a stopped container.
+  bool is_gone = false;
   std::optional<SteadyTime> down_since;  ///< unreachable or hung since then
   /// It is silent, and only the next pages of its peers show whether it works.
   bool undecided = false;

@@ -23,6 +23,11 @@ void remember_pages(const JudgeInput& input, std::span<MemberMemory> members);
 void find_undecided(const JudgeInput& input, std::span<MemberMemory> members);
 /// By subject: the monitor cannot reach it, but its peers exchange messages with it.
 std::vector<bool> find_reachable_by_peers(const JudgeInput& input, std::span<MemberMemory> members);
+/// True if a member that has a leader reports that it has no contact with this one.
+bool is_lost_by_peers(const JudgeInput& input, MemberMemories members, MemberId id);
+/// The only function that calls a member down.
+model::Presence judge_presence(const JudgeInput& input, MemberMemories members, std::size_t subject,
+                               bool reachable_by_peers);
 
 model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMemory> members,
                                      LeaderMemory& memory);

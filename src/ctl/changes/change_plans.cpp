@@ -23,6 +23,18 @@ std::string unstarted_member(const ClusterState& state) {
   return {};
 }
 
+// A voter that does not answer this machine may still work.
+std::string describe_present(const ClusterState& state) {
+  const auto voters = state.voters();
+  const auto up = state.voters_up();
+  if (up >= quorum_of(voters)) {
+    return fmt::format("Now: {}.{}", quorum_summary(voters, up),
+                       up < voters ? " Only voters that answer this machine are counted." : "");
+  }
+  return fmt::format(
+      "Now: {} of {} voters answer this machine. The state of the others is unknown.", up, voters);
+}
+
 std::string megabytes(std::int64_t bytes) {
   return fmt::format("{:.1f} MB", static_cast<double>(bytes) / 1e6);
 }
@@ -38,7 +50,7 @@ ChangePlan plan_to_remove(const ClusterState& state, MemberId id) {
   ChangePlan plan{.question = fmt::format("Remove {}?", member->title())};
   const auto voters = state.voters();
   const auto up = state.voters_up();
-  plan.lines.push_back(fmt::format("Now: {}.", quorum_summary(voters, up)));
+  plan.lines.push_back(describe_present(state));
   if (member->learner) {
     plan.lines.emplace_back("It is a learner: the quorum does not change.");
     return plan;
@@ -54,7 +66,8 @@ ChangePlan plan_to_remove(const ClusterState& state, MemberId id) {
     plan.danger = fmt::format("removing {} would lose the quorum: {} of {} voters would be up",
                               member->title(), up_after, voters_after);
   } else if (member->up && up < voters) {
-    plan.lines.emplace_back("Another voter is down: remove or repair that one first.");
+    plan.lines.emplace_back(
+        "Another voter does not answer: if it is down, remove or repair that one first.");
   }
   return plan;
 }
@@ -63,7 +76,7 @@ ChangePlan plan_to_add(const ClusterState& state, const std::string& name, bool 
   ChangePlan plan{.question = fmt::format("Add {}?", name)};
   const auto voters = state.voters();
   const auto up = state.voters_up();
-  plan.lines.push_back(fmt::format("Now: {}.", quorum_summary(voters, up)));
+  plan.lines.push_back(describe_present(state));
   if (auto line = unstarted_member(state); !line.empty()) plan.lines.push_back(std::move(line));
   if (learner) {
     plan.lines.emplace_back(
@@ -73,7 +86,8 @@ ChangePlan plan_to_add(const ClusterState& state, const std::string& name, bool 
   plan.lines.push_back(fmt::format("After adding {}, until it has started: {}.", name,
                                    quorum_summary(voters + 1, up)));
   if (up < voters)
-    plan.lines.emplace_back("A voter is down: to replace it, remove it before adding another.");
+    plan.lines.emplace_back(
+        "A voter does not answer: to replace it, remove it before adding another.");
   if (up < quorum_of(voters + 1)) {
     plan.danger = fmt::format(
         "adding a voter would lose the quorum until it has started: {} of {} voters would be up",
@@ -87,7 +101,7 @@ ChangePlan plan_to_add(const ClusterState& state, const std::string& name, bool 
 ChangePlan plan_to_defragment(const ClusterState& state, const std::vector<MemberId>& order) {
   ChangePlan plan{.question = fmt::format("Defragment {} member{}?", order.size(),
                                           order.size() == 1 ? "" : "s")};
-  plan.lines.push_back(fmt::format("Now: {}.", quorum_summary(state.voters(), state.voters_up())));
+  plan.lines.push_back(describe_present(state));
   for (const auto id : order) {
     const auto* member = state.find(id);
     if (member == nullptr) continue;

@@ -52,7 +52,7 @@ TEST(PlanToRemove, IsDangerousIfTheQuorumWouldBeLost) {
        {{voter(1), voter(2), voter(3), voter(4), voter(5, false)}},
        1,
        "",
-       "Another voter is down"},
+       "Another voter does not answer"},
       {"TheOnlyVoter", {{voter(1)}}, 1, "it is the only voter", "After removing"},
       {"ALearner", {{voter(1), voter(2), learner(3)}}, 3, "", "does not change"},
       {"TheLeader", {{voter(1), voter(2, true, true), voter(3)}}, 2, "", "the leader"},
@@ -105,7 +105,7 @@ TEST(PlanToDefragment, IsDangerousWhileAVoterIsDown) {
   EXPECT_THAT(plan_to_defragment(all_up, {MemberId{1}}).danger, IsEmpty());
   const ClusterState one_down{{voter(1), voter(2), voter(3, false)}};
   EXPECT_THAT(plan_to_defragment(one_down, {MemberId{1}}).danger,
-              HasSubstr("1 of 3 voters are down"));
+              HasSubstr("1 of 3 voters do not answer"));
   const ClusterState two{{voter(1), voter(2)}};
   EXPECT_THAT(plan_to_defragment(two, {MemberId{1}}).danger, HasSubstr("no quorum while one"));
   // A cluster of one member stops in any case.

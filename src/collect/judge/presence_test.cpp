@@ -1,0 +1,59 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "collect/testing/test_cluster.hpp"
+
+namespace etcdmon::collect {
+namespace {
+
+using model::Presence;
+
+// "c" has stopped and lost its name or its address, or only the monitor has that problem.
+TEST(Presence, PeersDecideAboutAMemberWithoutAnAddress) {
+  const struct {
+    const char* name;
+    bool has_stopped;
+    bool is_reused;
+    Presence presence;
+    const char* summary;
+  } table[] = {
+      {"stopped, no name", true, false, Presence::kDown, "c of test is down."},
+      {"stopped, address reused", true, true, Presence::kDown, "c of test is down."},
+      {"runs, no name", false, false, Presence::kWorks, "c of test works, but"},
+  };
+  for (const auto& each : table) {
+    SCOPED_TRACE(each.name);
+    test::TestCluster cluster(3);
+    cluster.run(40);
+    cluster["c"].mode = each.has_stopped ? test::Mode::kDead : test::Mode::kBlackHoled;
+    cluster.run(30);
+    auto& facts = cluster.observation.members[2];
+    facts.connection.last_error = Error{ErrorCode::kUnavailable, "no such host", Cause::kDns};
+    if (each.is_reused) {
+      facts.connection = {.state = model::ConnectionFacts::State::kUp};
+      facts.pulse->error.reset();
+      facts.answered_by = MemberId{1};
+      facts.answered_cluster = *cluster.observation.membership.cluster_id;
+    }
+    cluster.judge_again();
+    EXPECT_EQ(cluster.problems(), "MemberUnreachable(c)");
+    EXPECT_EQ(cluster.assessment.members[2].presence, each.presence);
+    EXPECT_THAT(cluster.verdict(model::Check::kMemberUnreachable, "c").summary,
+                testing::StartsWith(each.summary));
+  }
+}
+
+TEST(Presence, IsUnknownWhenNoPeerCanReport) {
+  test::TestCluster cluster(3);
+  cluster.run(40);
+  for (const auto* name : {"b", "c"}) cluster[name].mode = test::Mode::kBlackHoled;
+  cluster.run(30);
+  cluster.kill("a");
+  cluster.run(30);
+  EXPECT_EQ(cluster.assessment.members[0].presence, Presence::kDown);
+  EXPECT_EQ(cluster.assessment.members[1].presence, Presence::kUnknown);
+  EXPECT_EQ(cluster.assessment.quorum.unknown, 2);
+}
+
+}  // namespace
+}  // namespace etcdmon::collect
