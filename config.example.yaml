@@ -22,6 +22,8 @@ clusters:
     # node_exporter on the members' hosts, for disk space and network: http://{host}:9100/metrics
     node_exporter_url: ""            # --node-exporter-url
     data_dir: /var/lib/etcd          # the members' data directory: the disk that node_exporter reports
+    # How etcd is run: systemd, kubeadm, k3s, rke2, talos, openshift, kops, docker or statefulset. Empty: detected if possible.
+    distribution: ""                 # --distribution
     # Directory of its snapshots: the newest valid one is the last backup (rule BackupAge). Or report each backup:
     # curl -X POST 'http://127.0.0.1:8080/api/v1/cluster/backup?cluster=NAME'
     backup_directory: ""             # /var/backups/etcd

@@ -20,7 +20,7 @@ if(ETCDMON_TESTS)
 endif()
 
 # In the order of src/layers.txt.
-set(modules base async config model series net rpc etcd membership store auth collect alert repair notify etcdlog backup bench insight api client ctl app top cli)
+set(modules base async config model distribution series net rpc etcd membership store auth collect alert repair notify etcdlog backup bench insight api client ctl app top cli)
 if(ETCDMON_CLIENT_ONLY)
   set(modules base async model net rpc etcd client)
 endif()

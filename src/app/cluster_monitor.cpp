@@ -1,6 +1,7 @@
 #include "app/cluster_monitor.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <utility>
 
@@ -8,6 +9,7 @@
 
 #include "alert/user_rule.hpp"
 #include "base/host_name.hpp"
+#include "base/shell_word.hpp"
 #include "collect/scrape/derive.hpp"
 #include "collect/scrape/wanted_series.hpp"
 #include "notify/sending/alert_notifier.hpp"
@@ -42,12 +44,26 @@ std::string absolute_path(const std::string& file) {
   return error ? file : path.string();
 }
 
+// The image has no shell, so commands are typed outside. The Helm chart names the pod.
+std::string command_to_enter_container() {
+  const char* const pod = std::getenv("POD_NAME");
+  const char* const space = std::getenv("POD_NAMESPACE");
+  if (pod != nullptr && space != nullptr)
+    return fmt::format("kubectl -n {} exec -it {} -- ", shell_word(space), shell_word(pod));
+  std::error_code unknown;
+  const bool is_in_docker = std::filesystem::exists("/.dockerenv", unknown) &&
+                            !std::filesystem::exists("/bin/sh", unknown);
+  return is_in_docker ? fmt::format("docker exec -it {} ", shell_word(host_name())) : std::string();
+}
+
 alert::EtcdAccess access_of(const collect::CollectOptions& options) {
   alert::EtcdAccess access{.user = options.credentials.user,
                            .root_user = options.privileged.user,
                            .monitor_host = host_name(),
                            .data_dir = options.data_dir};
   access.metrics_url = options.metrics_url;
+  access.cluster = options.cluster;
+  access.enter = command_to_enter_container();
   // Every cluster with authentication has this user.
   if (access.root_user.empty() && !access.user.empty()) access.root_user = "root";
   if (options.tls) {
@@ -56,7 +72,6 @@ alert::EtcdAccess access_of(const collect::CollectOptions& options) {
     access.cert_file = absolute_path(tls.cert_file);
     access.key_file = absolute_path(tls.key_file);
     access.insecure_skip_verify = tls.insecure_skip_verify;
-    access.kubeadm = access.ca_file.starts_with("/etc/kubernetes/");
   }
   return access;
 }

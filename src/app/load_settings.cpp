@@ -15,6 +15,7 @@
 #include "alert/rule_file.hpp"
 #include "alert/runbooks.hpp"
 #include "app/named_files.hpp"
+#include "distribution/distribution.hpp"
 
 namespace etcdmon::app {
 
@@ -90,8 +91,20 @@ void apply_file(const LoadRequest& request, Loaded& loaded, config::Loader& load
   loaded.issues.push_back(config::Issue{{asked_by, 0}, {}, text.error().message});
 }
 
+// On a control-plane node, etcd accepts only clients with the certificates of its distribution.
+void use_node_certificates(const config::ReadFile& read_file, ClusterSettings& cluster) {
+  for (const auto* const each : distribution::all()) {
+    const auto& client = each->client;
+    if (client.ca_file.empty() || !read_file(std::string(client.ca_file))) continue;
+    cluster.tls.ca_file = client.ca_file;
+    cluster.tls.cert_file = client.cert_file;
+    cluster.tls.key_file = client.key_file;
+    return;
+  }
+}
+
 // A cluster that no file mentions is the one on this machine, unless flags say where it is.
-void complete_clusters(Loaded& loaded, const config::Loader& loader) {
+void complete_clusters(const LoadRequest& request, Loaded& loaded, const config::Loader& loader) {
   auto& settings = loaded.settings;
   if (settings.clusters.empty()) settings.clusters.emplace_back();
   const auto in_file = [&loader](const char* path) {
@@ -100,7 +113,9 @@ void complete_clusters(Loaded& loaded, const config::Loader& loader) {
   if (in_file("clusters[0]") || in_file("etcd")) return;
   auto& only = settings.clusters.front();
   loaded.has_default_endpoint = only.endpoints.empty() && only.discovery_srv.empty();
-  if (loaded.has_default_endpoint) only.endpoints.emplace_back(kDefaultEndpoint);
+  if (!loaded.has_default_endpoint) return;
+  only.endpoints.emplace_back(kDefaultEndpoint);
+  if (!wants_tls(only.tls)) use_node_certificates(request.read_file, only);
 }
 
 void read_rule_files(const LoadRequest& request, Loaded& loaded) {
@@ -212,7 +227,7 @@ Loaded load_settings(const LoadRequest& request) {
   apply_file(request, loaded, loader);
   loader.apply_environment(environment);
   loader.apply_flags(flags);
-  complete_clusters(loaded, loader);
+  complete_clusters(request, loaded, loader);
   loader.check();
 
   append(loaded.issues, loader.issues());

@@ -6,9 +6,11 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "config/log_names.hpp"
 #include "config/time_zones.hpp"
+#include "distribution/distribution.hpp"
 #include "net/endpoint.hpp"
 #include "notify/sending/digest_time.hpp"
 
@@ -64,6 +66,18 @@ ValueError name_fault(const std::string& name) {
   return fmt::format(
       "\"{}\" is not a name; write 1 to {} letters, digits, dots, dashes and underscores", name,
       kLongest);
+}
+
+std::string distribution_names() {
+  std::vector<std::string_view> names;
+  for (const auto* const each : distribution::all()) names.push_back(each->name);
+  std::ranges::sort(names);
+  return fmt::format("{}", fmt::join(names, ", "));
+}
+
+ValueError distribution_fault(const std::string& name) {
+  if (distribution::find(name).name == name) return std::nullopt;
+  return fmt::format("unknown distribution \"{}\"; use one of {}", name, distribution_names());
 }
 
 // A URL with {host}, {port}, {name} and {id} as placeholders for the member's values.
@@ -209,6 +223,12 @@ const Schema& ClusterSettings::schema() {
            .flag_named("node-exporter-url"),
        field("data_dir", &T::data_dir,
              "The members' data directory on their hosts: the disk that node_exporter reports."),
+       field("distribution", &T::distribution,
+             "How etcd is run, for the commands in next steps: " + distribution_names() +
+                 ". Empty: detected if possible.")
+           .rule(distribution_fault)
+           .flag_named("distribution")
+           .applies_live(),
        field(
            "backup_directory", &T::backup_directory,
            "Directory of its snapshots, which may be in subdirectories. The newest one with a "

@@ -71,6 +71,7 @@ struct ClusterSettings {
   std::string metrics_url;
   std::string node_exporter_url;
   std::string data_dir = "/var/lib/etcd";
+  std::string distribution;
   std::string backup_directory;
   Milliseconds dial_timeout{5'000};
   net::TlsOptions tls;

@@ -191,6 +191,8 @@ void print(const model::ClusterView& view, const std::vector<SilentServer>& sile
                assessment.quorum.voters, assessment.quorum.failures_tolerated);
   }
   if (assessment.leader.leader) fmt::print(", leader {}", printable_line(assessment.leader.name));
+  if (!view.observation.distribution.empty())
+    fmt::print(", run by {}", view.observation.distribution);
   fmt::print("\n");
   for (const auto& verdict : assessment.verdicts) {
     fmt::print("  {:<8} {}: {}\n", model::name_of(verdict.severity), model::name_of(verdict.check),

@@ -114,6 +114,7 @@ int run_demo(const std::vector<std::string>& arguments) {
   auto& settings = start->loaded.settings;
   settings.clusters.resize(1);
   settings.clusters[0].name = "demo";
+  settings.clusters[0].distribution = "demo";
   settings.clusters[0].endpoints = etcd->endpoints();
   const auto logger = make_logger(settings.logging);
   // Closing the terminal ends the demo.

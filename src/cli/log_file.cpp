@@ -20,7 +20,7 @@
 #include <fmt/format.h>
 #include <zlib.h>
 
-#include "alert/advice/command.hpp"
+#include "base/shell_word.hpp"
 
 namespace etcdmon::cli {
 
@@ -120,7 +120,7 @@ const FileFormat* format_of(string_view begin) {
 // Empty: it may be a log.
 std::string why_no_text(string_view begin, const std::string& path) {
   if (const auto* const format = format_of(begin)) {
-    const auto file = path == "-" ? std::string("FILE") : alert::shell_word(path);
+    const auto file = path == "-" ? std::string("FILE") : shell_word(path);
     const auto command = format->program != nullptr
                              ? fmt::format("{} -dc {}", format->program, file)
                              : fmt::format(fmt::runtime(format->command), file);

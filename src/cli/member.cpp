@@ -18,8 +18,10 @@
 #include "cli/start_up.hpp"
 #include "collect/url_pattern.hpp"
 #include "config/list.hpp"
+#include "etcd/kv.hpp"
 #include "etcd/member_connections.hpp"
 #include "membership/change.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::cli {
 
@@ -92,6 +94,7 @@ struct MemberRequest {
   ChangeRequest change;
   std::vector<config::FlagValue> connection_flags;  ///< how the command reaches the cluster
   std::string data_dir;                             ///< of the new member
+  const distribution::Distribution* run_by = &distribution::unknown();
   std::chrono::nanoseconds wait = std::chrono::minutes(10);
   bool no_wait = false;
   bool dry_run = false;
@@ -215,6 +218,11 @@ class BlockingConnections {
   Result<etcd::ClusterState> read_state() {
     return run_on(loop_, membership::read_state(connections_));
   }
+  const distribution::Distribution* find_distribution(const etcd::ClusterState& state) {
+    const auto& urls = state.members.front().peer_urls;
+    const auto* const found = &distribution::find_by_peer_url(urls.empty() ? "" : urls.front());
+    return found->name.empty() ? run_on(loop_, find_by_keys()) : found;
+  }
   Result<void> confirm_down(const etcd::ClusterState& state, MemberId member) {
     return run_on(loop_, membership::confirm_down(state, member, confirm_));
   }
@@ -223,6 +231,19 @@ class BlockingConnections {
   }
 
  private:
+  Task<const distribution::Distribution*> find_by_keys() {
+    etcd::Kv kv(connections_.cluster());
+    for (const auto* const each : distribution::all()) {
+      if (each->key_prefix.empty()) continue;
+      etcd::GetOptions read{.range = etcd::KeyRange::prefix(std::string(each->key_prefix)),
+                            .consistency = etcd::Consistency::kSerializable,
+                            .count_only = true};
+      const auto reply = co_await kv.get(std::move(read), connections_.deadline());
+      if (!reply) break;
+      if (reply->count() > 0) co_return each;
+    }
+    co_return &distribution::unknown();
+  }
   Task<bool> close() {
     co_await connections_.close();
     co_return true;
@@ -289,8 +310,9 @@ int execute(const MemberRequest& request, const membership::Goal& goal,
       note_wait(request, "If this is interrupted, continue with: " +
                              add_command(*goal.joining, request.connection_flags));
     if (step.kind != Step::Kind::kStart) return;
-    report.start = membership::join_settings(*goal.joining, state, request.data_dir);
-    note_progress(request, "\n" + start_text(report.start));
+    report.start = membership::join_settings(*goal.joining, state, request.data_dir,
+                                             request.run_by->listens_on_loopback);
+    note_progress(request, "\n" + start_text(report.start, *request.run_by));
     must_start = request.no_wait;
   };
   options.on_wait = [&](const std::string& why) { note_wait(request, why); };
@@ -324,10 +346,11 @@ struct Inspection {
   std::string refusal{};  ///< the member that leaves does not answer, but works or may work
 };
 
-Result<Inspection> inspect(const MemberRequest& request, const app::ClusterSettings& cluster,
+Result<Inspection> inspect(MemberRequest& request, const app::ClusterSettings& cluster,
                            const etcd::ClusterConnectionOptions& connection) {
   BlockingConnections connections(connection, request, cluster.metrics_url);
   ETCDMON_TRY(auto state, connections.read_state());
+  if (request.run_by->name.empty()) request.run_by = connections.find_distribution(state);
   auto goal = membership::find_goal(request.change, state);
   const bool has_quorum = state.voters_up() >= etcd::quorum_of(state.voters());
   if (!goal || !goal->leaving_is_down || !has_quorum)
@@ -342,7 +365,7 @@ Result<Inspection> inspect(const MemberRequest& request, const app::ClusterSetti
   return found;
 }
 
-int change_cluster(const MemberRequest& request, const app::ClusterSettings& cluster,
+int change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
                    MemberReport& report) {
   const auto failed = [&](const Error& error, int exit) {
     report.error = error.message;
@@ -361,8 +384,8 @@ int change_cluster(const MemberRequest& request, const app::ClusterSettings& clu
   report.quorum = summary_of(state);
   report.plan = membership::make_plan(*goal, state);
   if (report.plan.at_start)
-    report.start =
-        membership::join_settings(*goal->joining, *report.plan.at_start, request.data_dir);
+    report.start = membership::join_settings(*goal->joining, *report.plan.at_start,
+                                             request.data_dir, request.run_by->listens_on_loopback);
   if (report.plan.steps.empty() && report.plan.refusal.empty()) {
     report.done = true;
     note_progress(request, fmt::format("Nothing to do: {}.", report.quorum));
@@ -372,7 +395,7 @@ int change_cluster(const MemberRequest& request, const app::ClusterSettings& clu
   if (!report.plan.refusal.empty())
     return failed({ErrorCode::kFailedPrecondition, "refused: " + report.plan.refusal}, kUnhealthy);
   if (request.dry_run) {
-    if (!report.start.empty()) note_progress(request, start_text(report.start));
+    if (!report.start.empty()) note_progress(request, start_text(report.start, *request.run_by));
     note_progress(request, "Nothing was changed (--dry-run).");
     return finish(request, report, kOk);
   }
@@ -400,6 +423,7 @@ int run_member(const std::vector<std::string>& arguments) {
   const auto* const cluster = find_cluster(start->loaded.settings, flags.last("cluster"), "member");
   if (cluster == nullptr) return kUsage;
   request.data_dir = cluster->data_dir;
+  request.run_by = &distribution::find(cluster->distribution);
   MemberReport report{
       .cluster = cluster->name, .operation = flags.arguments[0], .member = request.change.member};
   return change_cluster(request, *cluster, report);

@@ -42,7 +42,14 @@ std::string plan_text(const MemberReport& report) {
   return text;
 }
 
-std::string start_text(const std::vector<membership::JoinSetting>& settings) {
+std::string start_text(const std::vector<membership::JoinSetting>& settings,
+                       const distribution::Distribution& run_by) {
+  if (!run_by.join_settings.empty()) {
+    auto flags = fmt::format("{}\n\n", run_by.join_settings);
+    for (const auto& setting : settings)
+      flags += fmt::format("  --{}={}\n", setting.flag, printable_line(setting.value));
+    return flags;
+  }
   std::string text =
       "Run on the host of the new member, whose data directory must be empty:\n\n  etcd";
   for (const auto& setting : settings)
@@ -54,6 +61,9 @@ std::string start_text(const std::vector<membership::JoinSetting>& settings) {
     return setting.value.starts_with("https://");
   });
   if (has_tls) text += "\nwith the certificate settings of the other members.\n";
+  if (!run_by.rejoin.empty())
+    text += fmt::format("\n{} adds its members itself, so prefer `member remove`. {}\n",
+                        run_by.name, run_by.rejoin);
   return text;
 }
 

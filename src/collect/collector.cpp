@@ -5,6 +5,7 @@
 
 #include "async/when_all.hpp"
 #include "collect/discovery.hpp"
+#include "distribution/distribution.hpp"
 
 namespace etcdmon::collect {
 
@@ -269,6 +270,7 @@ Task<> Collector::check_health() {
   co_await check_members(*health_checks_.last_start);
   co_await rivals_.run(watches_.list(), membership_.facts(), *health_checks_.last_start);
   co_await identify_by_metrics();
+  if (context_.options.distribution.empty()) co_await distribution_.run(watches_.list());
   if (alarms_.is_due(watches)) co_await check_alarms();
   if (context_.options.monitoring.write_probe) co_await latencies_.write_puts(watches);
   health_checks_.running = false;
@@ -363,6 +365,11 @@ model::Observation Collector::observe(Now now) const {
   observation.probes = latencies_.latencies(now.steady);
   observation.longest_pause = pauses_.longest();
   if (context_.tokens) observation.login_error = etcd::last_login_error(*context_.tokens);
+  // An etcd in containers may store the keys of any distribution.
+  observation.distribution = context_.options.distribution;
+  if (observation.distribution.empty())
+    observation.distribution = distribution::find_by_addresses(observation).name;
+  if (observation.distribution.empty()) observation.distribution = distribution_.found();
   return observation;
 }
 

@@ -7,6 +7,7 @@
 
 #include "async/task_scope.hpp"
 #include "collect/alarm_check.hpp"
+#include "collect/distribution_check.hpp"
 #include "collect/hash_check.hpp"
 #include "collect/latency_probes.hpp"
 #include "collect/member_list_check.hpp"
@@ -113,6 +114,7 @@ class Collector {
   MemberListCheck member_list_{membership_};
   RivalCheck rivals_;
   AlarmCheck alarms_;
+  DistributionCheck distribution_;
   HashCheck hashes_;
   LatencyProbes latencies_;
   PulseRounds pulses_;

@@ -35,6 +35,7 @@ struct CollectOptions {
   std::string metrics_url;
   std::string node_exporter_url;
   std::string data_dir = "/var/lib/etcd";  ///< of the members: selects the disk in node_exporter
+  std::string distribution;                ///< empty: it is detected
   /// Shared by all members of the process to save memory; nullptr: each member has its own.
   std::shared_ptr<LinePool> line_pool;
   /// The metrics that users' rules need; nullptr: none.

@@ -105,14 +105,20 @@ std::string JoinSetting::variable() const {
 }
 
 std::vector<JoinSetting> join_settings(const NewMember& joining, const etcd::ClusterState& state,
-                                       std::string_view data_dir) {
+                                       std::string_view data_dir, bool on_loopback) {
   const auto client_urls = client_urls_of(joining, state);
+  auto listens = listen_urls(client_urls);
+  auto local = net::parse_endpoint(listens.substr(0, listens.find(',')));
+  if (on_loopback && local && local->host != "0.0.0.0" && local->host != "127.0.0.1") {
+    local->host = "127.0.0.1";
+    listens = fmt::format("{},{}", local->url(), listens);
+  }
   return {{"name", joining.name},
           {"data-dir", std::string(data_dir)},
           {"initial-advertise-peer-urls", joined(joining.peer_urls)},
           {"listen-peer-urls", listen_urls(joining.peer_urls)},
           {"advertise-client-urls", joined(client_urls)},
-          {"listen-client-urls", listen_urls(client_urls)},
+          {"listen-client-urls", listens},
           {"initial-cluster", initial_cluster(joining, state)},
           {"initial-cluster-state", "existing"}};
 }

@@ -19,7 +19,8 @@ struct JoinSetting {
 };
 
 /// `state` contains the new member. Certificates and tuning flags are those of the other members.
+/// `on_loopback`: it also listens at 127.0.0.1.
 std::vector<JoinSetting> join_settings(const NewMember& joining, const etcd::ClusterState& state,
-                                       std::string_view data_dir);
+                                       std::string_view data_dir, bool on_loopback = false);
 
 }  // namespace etcdmon::membership

@@ -86,6 +86,7 @@ struct Observation {
   /// The longest one since the start of the maintenance, or of the monitor. nullopt: none, or no
   /// maintenance runs.
   std::optional<WritePause> longest_pause{};
+  std::string distribution{};  ///< how etcd is run: "kubeadm"; empty: unknown
 };
 
 }  // namespace etcdmon::model

@@ -172,7 +172,10 @@ TEST(Binary, CheckReturnsTheVerdictAsExitCode) {
               HasSubstr("has been down since {since} or earlier."));
   EXPECT_THAT(unhealthy["verdicts"].dump(), HasSubstr("MemberUnreachable"));
   EXPECT_EQ(unhealthy["next"]["rule"], "MemberUnreachable");
-  EXPECT_THAT(unhealthy["next"]["command"].get<std::string>(), HasSubstr("systemctl start etcd"));
+  EXPECT_EQ(unhealthy["next"]["command"], json()) << "it is unknown how etcd is run";
+  const auto service =
+      run_monitor({"check", joined(cluster.endpoints()), "--distribution=systemd"});
+  EXPECT_THAT(service.out, HasSubstr("systemctl start etcd"));
 
   cluster.enable_auth("root-password", {{"guest", "g", ""}});
   const auto denied =

@@ -69,7 +69,6 @@ std::string value_of_placeholder(std::string_view name, const AdviceCase& about)
   if (name == "etcdctl_member") return etcdctl(about.access, urls);
   if (name == "check_permissions")
     return etcd_monitor(about.access, "check permissions", answering_urls(about.facts));
-  if (name == "log") return etcd_log(about.access, 200);
   if (name == "data_dir") return shell_word(about.access.data_dir);
   if (member == nullptr) return {};
   if (name == "client_port") return port_or(member->url, "2379");
@@ -109,6 +108,21 @@ std::string host_of(Place place, const AdviceCase& about) {
   return member == nullptr ? std::string() : member->host;
 }
 
+Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
+  constexpr std::string_view kLog = "{log}";
+  if (next.make != nullptr) return next.make(about);
+  auto text = fill(next.text, about);
+  const auto* const member = member_or_leader(about);
+  const bool reads_log = next.command.starts_with(kLog);
+  if (reads_log && member != nullptr)
+    return read_log(about.facts, *member, std::move(text), 200, next.command.substr(kLog.size()));
+  if (reads_log || next.command.empty()) return {.text = std::move(text)};
+  return {.text = std::move(text),
+          .host = host_of(next.place, about),
+          .command = fill(next.command, about),
+          .touches = "nothing"};
+}
+
 }  // namespace
 
 const AdvisedMember* member_in(const AdviceCase& about) {
@@ -137,12 +151,14 @@ std::string etcdctl_for_all(const AdviceCase& about, Role role) {
 Advice advise(const AdviceCase& about) {
   const auto* const next = find_advice(about.rule);
   if (next == nullptr) return {};
-  if (next->make != nullptr) return next->make(about);
-  if (next->command.empty()) return {.text = fill(next->text, about)};
-  return {.text = fill(next->text, about),
-          .host = host_of(next->place, about),
-          .command = fill(next->command, about),
-          .touches = "nothing"};
+  const auto access = with_client_of_members(about.access, about.facts);
+  const AdviceCase with_client{.facts = about.facts,
+                               .access = access,
+                               .rule = about.rule,
+                               .subject = about.subject,
+                               .member = about.member,
+                               .revision = about.revision};
+  return fit_to_host(next_step_of(*next, with_client), about.facts, access);
 }
 
 }  // namespace etcdmon::alert

@@ -66,7 +66,7 @@ void s2_has_no_cpu(AdvisedCluster& cluster) {
   cluster.facts.slowdown = {SlowdownCause::Kind::kCpu, "s2", "s2 gets too little CPU."};
 }
 void uses_kubeadm(AdvisedCluster& cluster) {
-  cluster.access.kubeadm = true;
+  cluster.facts.run_by = &distribution::find("kubeadm");
 }
 void s2_loses_packets_to_s3(AdvisedCluster& cluster) {
   cluster.facts.slow_links = {{cluster["s2"].id, cluster["s3"].id}};
@@ -112,13 +112,14 @@ const std::vector<StepCase> kSteps = {
      "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
      "(s3 only)"},
     {"MemberUnreachable", "s3",
-     [](AdvisedCluster& cluster) { cluster.down("s3").access.kubeadm = true; },
+     [](AdvisedCluster& cluster) {
+       cluster.down("s3").facts.run_by = &distribution::find("kubeadm");
+     },
      "Start s3, and restart nothing else. If its log says \"has already been bootstrapped\" or "
      "\"is "
      "out of range\", its data is lost or too old: use `etcd-monitor member remove s3`.\n"
-     "10.0.0.3$ systemctl start kubelet; crictl logs --tail 20 $(crictl ps -a --name etcd -q | "
-     "head "
-     "-n 1) 2>&1\n"
+     "10.0.0.3$ systemctl start kubelet; tail -n 20 \"$(ls -t "
+     "/var/log/pods/kube-system_etcd-*/etcd/*.log | head -n 1)\"\n"
      "(s3 only)"},
     {"QuorumAtRisk", "", s3_is_down,
      "Start s3, and restart nothing else. If its log says \"has already been bootstrapped\" or "
@@ -144,7 +145,7 @@ const std::vector<StepCase> kSteps = {
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) {
        s3_is_gone(cluster);
-       cluster.access.kubeadm = true;
+       cluster.facts.run_by = &distribution::find("kubeadm");
        cluster.access.root_user = "root";
      },
      "Start the host of s3, and restart no other member. If the host is lost for good, remove the "
@@ -359,8 +360,8 @@ const std::vector<StepCase> kSteps = {
     {"WatchesLost", "", uses_kubeadm,
      "Read why the API servers end. If etcd's certificates were renewed or replaced, they may need "
      "the new ones.\n"
-     "10.0.0.1$ crictl ps -a --name kube-apiserver; crictl logs --tail 20 \"$(crictl ps -a --name "
-     "kube-apiserver -q | head -n 1)\"\n"
+     "10.0.0.1$ tail -n 20 \"$(ls -t "
+     "/var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log | head -n 1)\"\n"
      "(nothing)"},
     {"HighLatency", "s1", s2_loses_packets_to_s3,
      "Check the disk of s1: stop or move other programs that use it. It leads, so it delays all "
@@ -471,6 +472,36 @@ TEST(Advice, NamesACommandThatFindsTheMemberAndItsMetrics) {
   EXPECT_THAT(
       cluster.advice("MemberUnreachable", "s2").command,
       HasSubstr("member replace a2 --metrics-url='http://{host}:2381/metrics' --endpoints="));
+}
+
+TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
+  const struct {
+    const char* distribution;
+    const char* enter;
+    const char* rule;
+    const char* host;
+    std::string command;  // its beginning
+  } table[] = {
+      {"", "", "MemberUnreachable", "", ""},
+      {"docker", "", "MemberUnreachable", "", "docker compose start 10.0.0.3; docker compose logs"},
+      {"talos", "", "MemberUnreachable", "", "talosctl -n 10.0.0.3 service etcd"},
+      {"talos", "", "FsyncSlow", "", "talosctl -n 10.0.0.3 logs etcd"},
+      {"kubeadm", "exec ", "AlarmNospace", "10.0.0.1", "/proc/$(pgrep -o -x etcd)/root/usr/local/"},
+      {"k3s", "exec ", "AlarmNospace", "", "exec etcd-monitor ctl --endpoints="},
+      {"k3s", "exec ", "NotAuthorised", "", "exec etcd-monitor check permissions --cluster=shop"},
+      {"k3s", "exec ", "MetricsUnavailable", "", "exec etcd-monitor check --cluster=shop"},
+  };
+  for (const auto& each : table) {
+    SCOPED_TRACE(fmt::format("{} on \"{}\"", each.rule, each.distribution));
+    AdvisedCluster cluster;
+    cluster.down("s3").facts.run_by = &distribution::find(each.distribution);
+    cluster.access.enter = each.enter;
+    const auto advice = cluster.advice(each.rule, "s3");
+    EXPECT_EQ(advice.host, each.host);
+    EXPECT_THAT(advice.command, testing::StartsWith(each.command));
+    EXPECT_EQ(advice.command.empty(), each.command.empty());
+    EXPECT_EQ(advice.text.find("unknown") != std::string::npos, each.command.empty());
+  }
 }
 
 TEST(Advice, DoesNotReplaceAMemberWhileAnotherIsDown) {

@@ -5,8 +5,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/printable_text.hpp"
-
 namespace etcdmon::alert {
 
 namespace {
@@ -54,6 +52,21 @@ std::string etcdctl_flags(const EtcdAccess& access, const std::vector<std::strin
   return (needs_tls_flag ? " --insecure-transport=false" : "") + access_flags(access, urls, role);
 }
 
+// The files that etcdctl and curl use.
+EtcdAccess files_of_client(EtcdAccess access) {
+  if (access.client == nullptr) return access;
+  access.ca_file = access.client->ca_file;
+  access.cert_file = access.client->cert_file;
+  access.key_file = access.client->key_file;
+  return access;
+}
+
+// `ctl` has the commands and flags of etcdctl.
+std::string etcdctl_program(const EtcdAccess& access) {
+  if (access.client != nullptr) return std::string(access.client->etcdctl);
+  return access.enter.empty() ? "etcdctl" : access.enter + "etcd-monitor ctl";
+}
+
 }  // namespace
 
 Address address_of(std::string_view url) {
@@ -74,38 +87,28 @@ bool is_local_host(std::string_view host) {
          host == "0.0.0.0" || host == "::";
 }
 
-std::string shell_word(std::string_view text) {
-  constexpr std::string_view kSafe =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_@%+:,./-";
-  if (!text.empty() && text.find_first_not_of(kSafe) == std::string_view::npos)
-    return std::string(text);
-  std::string word = "'";
-  for (const char c : printable_line(text)) {
-    if (c == '\'')
-      word += "'\\''";
-    else
-      word += c;
-  }
-  return word + "'";
-}
-
 std::string join_with_and(const std::vector<std::string>& names) {
   if (names.size() < 2) return names.empty() ? std::string() : names.front();
   return fmt::format("{} and {}", fmt::join(names.begin(), names.end() - 1, ", "), names.back());
 }
 
 std::string etcdctl(const EtcdAccess& access, const std::vector<std::string>& urls, Role role) {
-  return fmt::format("etcdctl --endpoints={}{}",
+  return fmt::format("{} --endpoints={}{}", etcdctl_program(access),
                      shell_word(fmt::format("{}", fmt::join(urls, ","))),
-                     etcdctl_flags(access, urls, role));
+                     etcdctl_flags(files_of_client(access), urls, role));
 }
 
 std::string etcdctl_in_loop(const EtcdAccess& access, const std::vector<std::string>& urls) {
-  return "etcdctl --endpoints=$url" + etcdctl_flags(access, urls, Role::kRoot);
+  return etcdctl_program(access) + " --endpoints=$url" +
+         etcdctl_flags(files_of_client(access), urls, Role::kRoot);
 }
 
 std::string etcd_monitor(const EtcdAccess& access, std::string_view command,
                          const std::vector<std::string>& urls, Role role) {
+  // The container has the configuration, with the passwords.
+  if (!access.enter.empty())
+    return fmt::format("{}etcd-monitor {} --cluster={}", access.enter, command,
+                       shell_word(access.cluster));
   const auto line = fmt::format("etcd-monitor {} --endpoints={}{}", command,
                                 shell_word(fmt::format("{}", fmt::join(urls, ","))),
                                 access_flags(access, urls, role));
@@ -113,26 +116,26 @@ std::string etcd_monitor(const EtcdAccess& access, std::string_view command,
   return user.empty() ? line : with_password(user, "ETCD_MONITOR_PASSWORD", line);
 }
 
-std::string start_etcd(const EtcdAccess& access) {
-  return fmt::format("systemctl start {}; {}", access.kubeadm ? "kubelet" : "etcd",
-                     etcd_log(access, 20));
+std::string monitor_ctl(const EtcdAccess& access, const std::vector<std::string>& urls) {
+  return fmt::format("{}etcd-monitor ctl --endpoints={}{}", access.enter,
+                     shell_word(fmt::format("{}", fmt::join(urls, ","))),
+                     etcdctl_flags(access, urls, Role::kReader));
 }
 
-std::string restart_etcd(const EtcdAccess& access) {
-  // kubelet starts the container again.
-  return fmt::format(
-      "{}; {}",
-      access.kubeadm ? "crictl stop $(crictl ps --name etcd -q)" : "systemctl restart etcd",
-      etcd_log(access, 20));
+EtcdAccess with_client_of_members(EtcdAccess access, const AdviceFacts& facts) {
+  if (facts.run_by->client.etcdctl.empty() || !access.user.empty()) return access;
+  for (const auto& member : facts.members) {
+    if (!member.runs) continue;
+    // Commands contain the monitor's URLs, and a local one is right only on that member's host.
+    if (access.client == nullptr || is_local_host(address_of(member.url).host))
+      access.client_host = member.host;
+    access.client = &facts.run_by->client;
+  }
+  return access;
 }
 
-std::string etcd_log(const EtcdAccess& access, int lines) {
-  if (!access.kubeadm) return fmt::format("journalctl -u etcd -n {} --no-pager", lines);
-  return fmt::format("crictl logs --tail {} $(crictl ps -a --name etcd -q | head -n 1) 2>&1",
-                     lines);
-}
-
-std::string curl(const EtcdAccess& access, std::string_view url) {
+std::string curl(const EtcdAccess& of_monitor, std::string_view url) {
+  const auto access = files_of_client(of_monitor);
   std::string flags;
   if (url.starts_with("https://")) {
     if (!access.ca_file.empty()) flags += " --cacert " + shell_word(access.ca_file);
@@ -146,11 +149,12 @@ std::string curl(const EtcdAccess& access, std::string_view url) {
 
 std::string script(const EtcdAccess& access, const std::vector<std::string>& lines) {
   auto text = fmt::format("{}", fmt::join(lines, "\n"));
-  if (access.root_user.empty() || lines.size() < 2) return text;
+  if (access.root_user.empty() || lines.size() < 2 || !access.enter.empty()) return text;
   return with_password(access.root_user, "ETCDCTL_PASSWORD", text);
 }
 
 std::string etcdctl_host(const EtcdAccess& access) {
+  if (access.client != nullptr) return access.client_host;
   return has_files(access) ? access.monitor_host : std::string();
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "alert/advice/facts.hpp"
+#include "base/shell_word.hpp"
 
 namespace etcdmon::alert {
 
@@ -16,10 +17,6 @@ struct Address {
 Address address_of(std::string_view url);
 /// True if `host` is empty or leads to the machine that asks.
 bool is_local_host(std::string_view host);
-
-/// One word for a POSIX shell. Names and URLs come from the cluster, so that they may contain
-/// anything.
-std::string shell_word(std::string_view text);
 
 /// "s1, s2 and s3".
 std::string join_with_and(const std::vector<std::string>& names);
@@ -36,15 +33,14 @@ std::string etcdctl_in_loop(const EtcdAccess& access, const std::vector<std::str
 std::string etcd_monitor(const EtcdAccess& access, std::string_view command,
                          const std::vector<std::string>& urls, Role role = Role::kReader);
 
-/// Starts etcd on a member's machine. A start that fails shows its reason at once.
-std::string start_etcd(const EtcdAccess& access);
-/// The same for a process that hangs.
-std::string restart_etcd(const EtcdAccess& access);
-/// Prints the last lines of etcd's log on a member's machine.
-std::string etcd_log(const EtcdAccess& access, int lines);
+/// "etcd-monitor ctl --endpoints=… --cacert=…", on the monitor's machine.
+std::string monitor_ctl(const EtcdAccess& access, const std::vector<std::string>& urls);
+
+/// `access`, with the etcdctl and the certificate of a member's host if the distribution has them.
+EtcdAccess with_client_of_members(EtcdAccess access, const AdviceFacts& facts);
 
 /// "curl -sS --cacert …".
-std::string curl(const EtcdAccess& access, std::string_view url);
+std::string curl(const EtcdAccess& of_monitor, std::string_view url);
 
 /// Commands that run one after the other. etcdctl asks for a password each time, so this asks once.
 std::string script(const EtcdAccess& access, const std::vector<std::string>& lines);

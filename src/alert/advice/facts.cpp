@@ -125,6 +125,7 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
     if (endpoint.last_error && endpoint.last_error->cause == Cause::kTls)
       facts.tls_faults.push_back(endpoint.url);
   }
+  facts.run_by = &distribution::find(seen.distribution);
   facts.voters = assessment.quorum.voters;
   facts.quorum_size = assessment.quorum.quorum_size;
   facts.has_quorum = assessment.quorum.has_quorum;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "alert/cause/cause.hpp"
+#include "distribution/distribution.hpp"
 #include "model/observation.hpp"
 #include "model/verdict.hpp"
 
@@ -23,8 +24,13 @@ struct EtcdAccess {
   std::string root_user{};                 ///< for requests that need the root role
   std::string monitor_host{};              ///< the machine that has these files
   std::string data_dir = "/var/lib/etcd";  ///< of the members
-  bool kubeadm = false;       ///< kubelet starts etcd, in a container; else systemd does
   std::string metrics_url{};  ///< pattern of /metrics besides the client URL; empty: none
+  std::string cluster{};
+  /// "kubectl exec -it POD -- ": the monitor runs in a container that has no other program.
+  std::string enter{};
+  /// etcdctl runs on `client_host` with these files. Null: it runs with the monitor's.
+  const distribution::Client* client = nullptr;
+  std::string client_host{};
 };
 
 struct AdvisedMember {
@@ -80,6 +86,7 @@ struct AdviceFacts {
   Filling filling{};
   std::optional<Slowdown> slowdown{};  ///< nullopt: nothing is slow, or it is unknown why
   bool leader_is_slow = false;         ///< its own linearizable reads are slow
+  const distribution::Distribution* run_by = &distribution::unknown();  ///< never null
 
   bool operator==(const AdviceFacts&) const = default;
 };

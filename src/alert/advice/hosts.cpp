@@ -79,12 +79,14 @@ Advice read_metrics_page(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
   const auto url = member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url;
+  auto access = about.access;
+  access.client = nullptr;  // it is the monitor's path that fails
   return {
       .text = fmt::format("Let this monitor read the metrics of {}, or configure where they are: "
                           "`--metrics-url`.",
                           member->name),
       .host = about.access.monitor_host,
-      .command = curl(about.access, url) + " | head -n 3",
+      .command = curl(access, url) + " | head -n 3",
       .touches = "nothing"};
 }
 

@@ -16,8 +16,6 @@ namespace {
 constexpr std::string_view kPeerPort = "2380";
 constexpr std::string_view kClientPort = "2379";
 
-using Members = std::vector<const AdvisedMember*>;
-
 template <class Condition>
 Members members_that(const AdviceFacts& facts, Condition condition) {
   Members found;
@@ -38,14 +36,6 @@ std::vector<std::string> names_in(const Members& members) {
   std::vector<std::string> names;
   for (const auto* member : members) names.push_back(member->name);
   return names;
-}
-
-std::string hosts_of(const Members& members) {
-  std::vector<std::string> hosts;
-  for (const auto* member : members) {
-    if (std::ranges::find(hosts, member->host) == hosts.end()) hosts.push_back(member->host);
-  }
-  return join_with_and(hosts);
 }
 
 Address peer_address(const AdvisedMember& member) {
@@ -130,16 +120,16 @@ std::string metrics_flag(const AdviceCase& about) {
 
 // The command prints its plan and asks before it changes anything.
 Advice replace_member(const AdviceCase& about, const AdvisedMember& member) {
-  const bool kubeadm = about.access.kubeadm;
-  const auto command = fmt::format("member {} {}{}", kubeadm ? "remove" : "replace",
+  const auto rejoin = about.facts.run_by->rejoin;
+  const auto command = fmt::format("member {} {}{}", rejoin.empty() ? "replace" : "remove",
                                    word_for(about.facts, member), metrics_flag(about));
   return {.text = fmt::format(
               "Start the host of {}, and restart no other member. If the host is lost for good, {}",
               member.name,
-              kubeadm ? "remove the member with this command. Then delete its Kubernetes node, and "
-                        "add a new one with `kubeadm join --control-plane`."
-                      : "replace the member with this command, which also prints how to start etcd "
-                        "on the new host. If that has another address, add `--peer-urls=URL`."),
+              !rejoin.empty()
+                  ? fmt::format("remove the member with this command. {}", rejoin)
+                  : "replace the member with this command, which also prints how to start etcd "
+                    "on the new host. If that has another address, add `--peer-urls=URL`."),
           .host = about.access.monitor_host,
           .command = etcd_monitor(about.access, command, answering_urls(about.facts), Role::kRoot),
           .touches = fmt::format("the member list: {} leaves the cluster", member.name)};
@@ -185,21 +175,18 @@ std::string describe_lost_data(const AdviceCase& about, const AdvisedMember& mem
   return fmt::format(
       " If its log says \"has already been bootstrapped\" or \"is out of range\", its data is lost "
       "or too old: use `etcd-monitor member {} {}`.",
-      about.access.kubeadm ? "remove" : "replace", word_for(about.facts, member));
+      about.facts.run_by->rejoin.empty() ? "replace" : "remove", word_for(about.facts, member));
 }
 
 Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
   const auto& name = member.name;
   if (member.runs) return repair_own_path(member, about.access);
   if (can_be_replaced(about.facts, member)) return replace_member(about, member);
-  Advice advice{.text = fmt::format("Start {}, and restart nothing else.", name),
-                .host = member.host,
-                .command = start_etcd(about.access),
-                .touches = fmt::format("{} only", name)};
+  auto text = fmt::format("Start {}, and restart nothing else.", name);
   switch (member.cause) {
     case Cause::kDns:
-      advice.text += " A container loses its name when it stops. If etcd runs, check DNS.";
-      return advice;
+      text += " A container loses its name when it stops. If etcd runs, check DNS.";
+      break;
     case Cause::kTls:
       return {.text = fmt::format("The TLS connection to {} fails. See whether its certificate has "
                                   "expired or is for another name. Restart nothing.",
@@ -209,18 +196,23 @@ Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
               .touches = "nothing"};
     case Cause::kTimeout:
     case Cause::kUnreachable:
-      advice.text = fmt::format(
+      text = fmt::format(
           "Start the host of {} or repair its network, then start etcd there.{} Restart nothing "
           "else.",
           name, may_hang(&member) ? kIfItHangs : "");
-      return advice;
+      break;
     default:
-      advice.text += describe_lost_data(about, member);
-      return advice;
+      text += describe_lost_data(about, member);
   }
+  return start_etcd(about.facts, {&member}, std::move(text));
 }
 
 Advice look_at_hung(const AdviceCase& about, const AdvisedMember& member) {
+  if (!about.facts.run_by->has_shell) {
+    return read_log(about.facts, member,
+                    fmt::format("Find out why {} hangs. Restart no other member.", member.name),
+                    20);
+  }
   return {.text = fmt::format("Find out why etcd on {} hangs: STAT T means that it is stopped, D "
                               "that it waits for its disk. Restart no other member.",
                               member.name),
@@ -338,13 +330,11 @@ Advice find_why_leader_changes(const AdviceCase& about) {
   const auto& members = about.facts.members;
   const auto leader = std::ranges::find(members, true, &AdvisedMember::leader);
   if (leader == members.end()) return test_peer_ports(about);
-  return {.text = fmt::format("Read in the log of {} why the members elected it. The usual causes "
+  return read_log(about.facts, *leader,
+                  fmt::format("Read in the log of {} why the members elected it. The usual causes "
                               "are a slow disk, too little CPU, and a network that loses packets.",
                               leader->name),
-          .host = leader->host,
-          .command = etcd_log(about.access, 2000) +
-                     " | grep -iE 'elect|leader|took too long' | tail -n 20",
-          .touches = "nothing"};
+                  2000, " | grep -iE 'elect|leader|took too long' | tail -n 20");
 }
 
 Advice look_at_slow_network(const AdviceCase& about) {
@@ -364,8 +354,11 @@ Advice find_failing_requests(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
   const auto url = member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url;
+  // Otherwise curl or the certificates are only on the monitor's machine.
+  const bool runs_there = about.facts.run_by->has_shell &&
+                          (about.access.client != nullptr || about.access.cert_file.empty());
   return {.text = fmt::format("See which requests fail on {}, and why.", member->name),
-          .host = member->host,
+          .host = runs_there ? member->host : about.access.monitor_host,
           .command = curl(about.access, url) +
                      " | grep grpc_server_handled_total | grep -v -e 'code=\"OK\"' -e ' 0$'",
           .touches = "nothing"};
@@ -375,14 +368,12 @@ Advice find_stopped_clients(const AdviceCase& about) {
   const auto& members = about.facts.members;
   const auto voter = std::ranges::find(members, true, &AdvisedMember::runs);
   const auto host = voter == members.end() ? std::string() : voter->host;
-  if (about.access.kubeadm) {
+  if (const auto api_server_log = about.facts.run_by->api_server_log) {
     return {.text =
                 "Read why the API servers end. If etcd's certificates were renewed or replaced, "
                 "they may need the new ones.",
             .host = host,
-            .command =
-                "crictl ps -a --name kube-apiserver; crictl logs --tail 20 \"$(crictl ps -a "
-                "--name kube-apiserver -q | head -n 1)\"",
+            .command = api_server_log(20),
             .touches = "nothing"};
   }
   const auto port = voter == members.end() ? std::string() : address_of(voter->url).port;
@@ -408,11 +399,10 @@ Advice look_at_hung_member(const AdviceCase& about) {
 Advice find_crash_reason(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
-  return {.text = fmt::format("Read in the log of {} why etcd ends.{}", member->name,
+  return read_log(about.facts, *member,
+                  fmt::format("Read in the log of {} why etcd ends.{}", member->name,
                               describe_lost_data(about, *member)),
-          .host = member->host,
-          .command = etcd_log(about.access, 200) + " | grep -iE 'fatal|panic|error' | tail -n 20",
-          .touches = "nothing"};
+                  200, " | grep -iE 'fatal|panic|error' | tail -n 20");
 }
 
 Advice correct_client_url(const AdviceCase& about) {
@@ -465,15 +455,10 @@ Advice start_missing_voters(const AdviceCase& about) {
     one.member = first.id;
     return first.reach == Reach::kHung ? look_at_hung(one, first) : start_one(one, first);
   }
-  const auto names = join_with_and(names_in(missing));
-  Advice advice{.text = describe_start(missing),
-                .host = hosts_of(missing),
-                .command = std::ranges::all_of(missing, hangs) ? restart_etcd(about.access)
-                                                               : start_etcd(about.access),
-                .touches = fmt::format("{} only", names)};
-  if (facts.has_quorum == false)
-    advice.text += " Delete no data, and do not add or remove members.";
-  return advice;
+  auto text = describe_start(missing);
+  if (facts.has_quorum == false) text += " Delete no data, and do not add or remove members.";
+  return std::ranges::all_of(missing, hangs) ? restart_etcd(facts, missing, std::move(text))
+                                             : start_etcd(facts, missing, std::move(text));
 }
 
 Advice promote_learner(const AdviceCase& about) {

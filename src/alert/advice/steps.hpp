@@ -7,6 +7,7 @@
 
 #include "alert/advice/advice.hpp"
 #include "alert/advice/command.hpp"
+#include "alert/advice/places.hpp"
 
 namespace etcdmon::alert {
 

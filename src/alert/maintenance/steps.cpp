@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "alert/advice/command.hpp"
+#include "alert/advice/places.hpp"
 
 namespace etcdmon::alert {
 
@@ -55,18 +56,16 @@ std::vector<Advice> planned_steps(const model::ClusterView& view, const Maintena
   const auto facts = advice_facts(view.observation, view.assessment);
   if (const auto* const stopped = first_in(maintenance, State::kStopped)) {
     const auto* const member = find(facts, stopped->id);
-    return {
-        {.text = fmt::format("Start {} again as soon as your work on it is done.", stopped->name),
-         .host = member == nullptr ? stopped->name : member->host,
-         .command = start_etcd(access),
-         .touches = fmt::format("{} only", stopped->name)}};
+    auto text = fmt::format("Start {} again as soon as your work on it is done.", stopped->name);
+    if (member == nullptr) return {{.text = std::move(text)}};
+    return {start_etcd(facts, {member}, std::move(text))};
   }
   if (const auto* const behind = first_in(maintenance, State::kCatchesUp))
     return {{.text = fmt::format("Wait until {} has caught up.", behind->name)}};
   const auto* const next = first_in(maintenance, State::kWaits);
   if (next == nullptr)
     return {{.text = "End the maintenance, so that all alerts are sent again.",
-             .command = fmt::format("etcd-monitor maintenance end --cluster={}",
+             .command = fmt::format("{}etcd-monitor maintenance end --cluster={}", access.enter,
                                     shell_word(maintenance.cluster)),
              .touches = "nothing"}};
   const auto* const member = find(facts, next->id);
@@ -74,11 +73,12 @@ std::vector<Advice> planned_steps(const model::ClusterView& view, const Maintena
     return {{.text = "Stop no member before the cause is removed."}};
   std::vector<Advice> steps;
   const auto* const target = member->leader ? find_new_leader(facts, maintenance) : nullptr;
-  if (target != nullptr) steps.push_back(move_leader(*member, *target, access));
-  steps.push_back({.text = fmt::format("Do your work on {}, and restart it.", next->name),
-                   .host = member->host,
-                   .command = restart_etcd(access),
-                   .touches = fmt::format("{} only", next->name)});
+  if (target != nullptr) {
+    const auto client = with_client_of_members(access, facts);
+    steps.push_back(fit_to_host(move_leader(*member, *target, client), facts, client));
+  }
+  steps.push_back(restart_etcd(facts, {member},
+                               fmt::format("Do your work on {}, and restart it.", next->name)));
   return steps;
 }
 

@@ -167,6 +167,7 @@ std::string status_page(const ClusterView& view) {
   json.member("leader_disputed", leader.disputed);
   json.member("split_brain", leader.split_brain);
   const auto [oldest, newest] = version_range(seen);
+  json.member_or_null("distribution", seen.distribution);
   json.member_or_null("version_min", oldest).member_or_null("version_max", newest);
   write_partition(json, view);
   write_verdicts(json, view);

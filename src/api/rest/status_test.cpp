@@ -46,7 +46,7 @@ TEST(StatusPage, HasAdditionalFields) {
     "leader_id_hex": "8e9e05c52164694d", "cluster_id": 255, "cluster_id_hex": "ff",
     "leader": "infra1", "failures_tolerated": 1, "has_quorum": true, "voters": 3, "learners": 0,
     "available": 3, "member_list_age_seconds": 12, "leader_disputed": false,
-    "split_brain": false, "version_min": "3.5.16", "version_max": "3.5.16", "verdicts": [],
+    "split_brain": false, "distribution": null, "version_min": "3.5.16", "version_max": "3.5.16", "verdicts": [],
     "partition": {"kind": "none", "suspected": false, "text": null, "cut_links": [], "groups": []},
     "monitor": {"pulse_on": true, "pulse_rounds": 600, "voided": 0, "round_void": false,
                 "missed_ticks": 0, "loop_lag_ms": 0, "auth_required": false, "login_error": null}

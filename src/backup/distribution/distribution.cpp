@@ -7,11 +7,9 @@ namespace etcdmon::backup {
 
 namespace {
 
-// Rows whose evidence also exists elsewhere come later: the first one that fits counts.
 constexpr std::array kDistributions{
     Distribution{
         .name = "openshift",
-        .evidence = "/kubernetes.io/",
         .documentation = "https://docs.redhat.com/en/documentation/openshift_container_platform/"
                          "4.22/html/backup_and_restore/control-plane-backup-and-restore",
         .is_rehearsed = false,
@@ -20,7 +18,6 @@ constexpr std::array kDistributions{
                  "same release as then. The steps are for OpenShift 4.18 or newer.",
         .steps = &openshift_steps},
     Distribution{.name = "rke2",
-                 .evidence = "/registry/helm.cattle.io/helmcharts/kube-system/rke2-",
                  .documentation = "https://docs.rke2.io/datastore/backup_restore",
                  .is_rehearsed = false,
                  .lacks = "A new machine also needs the token of the old cluster, "
@@ -28,14 +25,12 @@ constexpr std::array kDistributions{
                           "with their metadata, does not have this backup.",
                  .steps = &rke2_steps},
     Distribution{.name = "k3s",
-                 .evidence = "/registry/k3s.cattle.io/",
                  .documentation = "https://docs.k3s.io/cli/etcd-snapshot",
                  .is_rehearsed = false,
                  .lacks = "A new machine also needs the token of the old cluster, "
                           "/var/lib/rancher/k3s/server/token.",
                  .steps = &k3s_steps},
     Distribution{.name = "talos",
-                 .evidence = "/registry/configmaps/kube-system/kubeconfig-in-cluster",
                  .documentation = "https://docs.siderolabs.com/talos/v1.13/build-and-extend-talos/"
                                   "cluster-operations-and-maintenance/disaster-recovery",
                  .is_rehearsed = false,
@@ -43,23 +38,19 @@ constexpr std::array kDistributions{
                  .steps = &talos_steps},
     Distribution{
         .name = "kops",
-        .evidence = "/registry/pods/kube-system/etcd-manager-",
         .documentation = "https://kops.sigs.k8s.io/operations/etcd_backup_restore_encryption/",
         .is_rehearsed = false,
         .lacks = "kOps runs several clusters, at least `main` and `events`. Restore all of them to "
                  "the same time.",
         .steps = &kops_steps},
     Distribution{.name = "kubeadm",
-                 .evidence = "/registry/pods/kube-system/etcd-",
                  .documentation = "https://kubernetes.io/docs/tasks/administer-cluster/"
                                   "configure-upgrade-etcd/#restoring-an-etcd-cluster",
                  .is_rehearsed = true,
                  .lacks = "A new machine also needs /etc/kubernetes of the old one, with the "
                           "certificates and manifests.",
                  .steps = &kubeadm_steps},
-    // kubeadm without pods of etcd uses an etcd that runs outside of Kubernetes.
     Distribution{.name = "systemd",
-                 .evidence = "/registry/configmaps/kube-system/kubeadm-config",
                  .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
                  .is_rehearsed = true,
                  .lacks = "",
@@ -81,12 +72,13 @@ void DistributionFinder::add(std::string_view key) {
   has_namespaces_ = has_namespaces_ || key.ends_with("/namespaces/kube-system") ||
                     key.ends_with("/namespaces/default");
   for (std::size_t row = 0; row < row_; ++row) {
-    if (key.starts_with(kDistributions[row].evidence)) row_ = row;
+    const auto prefix = distribution::all()[row]->key_prefix;
+    if (!prefix.empty() && key.starts_with(prefix)) row_ = row;
   }
 }
 
 std::string_view DistributionFinder::name() const {
-  return row_ == kDistributions.size() ? std::string_view() : kDistributions[row_].name;
+  return row_ == distribution::all().size() ? std::string_view() : distribution::all()[row_]->name;
 }
 
 }  // namespace etcdmon::backup

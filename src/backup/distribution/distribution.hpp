@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "backup/restore_plan.hpp"
+#include "distribution/distribution.hpp"
 
 namespace etcdmon::backup {
 
@@ -40,9 +41,7 @@ struct PlanFacts {
 using PlanSteps = Result<std::vector<PlanStep>>;
 
 struct Distribution {
-  std::string_view name;  ///< value of --distribution
-  /// Keys that begin like this exist only in its clusters, or in those of earlier rows.
-  std::string_view evidence;
+  std::string_view name;           ///< value of --distribution
   std::string_view documentation;  ///< URL of the procedure that the steps follow
   bool is_rehearsed;               ///< a test runs the commands
   std::string_view lacks;          ///< what the procedure needs besides the snapshot
@@ -64,7 +63,7 @@ class DistributionFinder {
 
  private:
   bool has_namespaces_ = false;
-  std::size_t row_ = distributions().size();
+  std::size_t row_ = distribution::all().size();
 };
 
 PlanSteps systemd_steps(const PlanFacts& facts);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "config/flags.hpp"
+#include "distribution/distribution.hpp"
 #include "membership/join_settings.hpp"
 #include "membership/plan.hpp"
 
@@ -27,7 +28,8 @@ struct MemberReport {
 /// The quorum now, and each step with the quorum after it.
 std::string plan_text(const MemberReport& report);
 /// The command that starts the new member, and the same as environment variables.
-std::string start_text(const std::vector<membership::JoinSetting>& settings);
+std::string start_text(const std::vector<membership::JoinSetting>& settings,
+                       const distribution::Distribution& run_by);
 /// The command that adds `joining` after an interruption, with these flags of the interrupted one,
 /// but without passwords.
 std::string add_command(const membership::NewMember& joining,

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "collect/judge/checks.hpp"
+#include "distribution/distribution.hpp"
 #include "etcd/client.hpp"
 
 namespace etcdmon::collect {
@@ -77,6 +78,17 @@ bool has_alarm(const CheckContext& context) {
   return !present_alarms(context, context.memory.alarms).empty();
 }
 
+namespace {
+
+std::string describe_what_works(const CheckContext& context) {
+  return distribution::find(context.input.observation.distribution).is_kubernetes
+             ? " Reads still work. `kubectl delete pod` and `kubectl scale` fail, because they "
+               "write."
+             : " Reads and deletions still work.";
+}
+
+}  // namespace
+
 void report_alarms(const CheckContext& context, VerdictCollector& verdicts) {
   auto& memory = context.memory.alarms;
   memory.present = present_alarms(context, memory);
@@ -95,7 +107,7 @@ void report_alarms(const CheckContext& context, VerdictCollector& verdicts) {
                     alarm.member,
                     subject,
                     fmt::format("The database of {} is full, so etcd refuses all writes.", cluster),
-                    raised + " Reads and deletions still work.",
+                    raised + describe_what_works(context),
                     {}});
     } else {
       verdicts.add(

@@ -62,6 +62,7 @@ MemberId TestCluster::id(const std::string& name) {
 
 TestCluster::TestCluster(const std::string& cluster, const std::vector<std::string>& voters) {
   observation.cluster = cluster;
+  observation.distribution = "systemd";
   observation.membership.cluster_id = ClusterId{77};
   for (const auto& name : voters) add(name, false, true);
 }

@@ -71,7 +71,11 @@ spec:
             {{- with .Values.extraArgs }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- $env := dict }}
+          {{- /* For the commands that are run in the pod, and for those that the monitor prints. */}}
+          {{- $env := dict "ETCD_MONITOR_CONFIG" (dict "value" "/etc/etcd-monitor/config.yaml") }}
+          {{- range $name, $field := dict "POD_NAME" "metadata.name" "POD_NAMESPACE" "metadata.namespace" }}
+          {{- $_ := set $env $name (dict "valueFrom" (dict "fieldRef" (dict "fieldPath" $field))) }}
+          {{- end }}
           {{- with .Values.etcd.auth }}{{ if .existingSecret }}
           {{- $_ := set $env "ETCD_MONITOR_USER" (dict "valueFrom" (dict "secretKeyRef" (dict "name" .existingSecret "key" .userKey))) }}
           {{- end }}{{ end }}

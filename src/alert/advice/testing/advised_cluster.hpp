@@ -15,7 +15,7 @@ namespace etcdmon::alert {
 /// Healthy voters s1, s2 and so on, of which s1 leads.
 struct AdvisedCluster {
   AdviceFacts facts;
-  EtcdAccess access{.monitor_host = "mon"};
+  EtcdAccess access{.monitor_host = "mon", .cluster = "shop"};
 
   explicit AdvisedCluster(int voters = 3) {
     for (int i = 1; i <= voters; ++i) {
@@ -32,6 +32,7 @@ struct AdvisedCluster {
       facts.members.push_back(member);
     }
     facts.cluster = "shop";
+    facts.run_by = &distribution::find("systemd");
     facts.voters = voters;
     facts.quorum_size = voters / 2 + 1;
     facts.has_quorum = true;

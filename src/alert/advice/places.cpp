@@ -1,0 +1,107 @@
+#include "alert/advice/places.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "alert/advice/command.hpp"
+
+namespace etcdmon::alert {
+
+using model::Advice;
+
+namespace {
+
+constexpr int kLinesAfterStart = 20;
+
+distribution::Member target_of(const AdvisedMember& member) {
+  return {.name = member.name, .host = member.host};
+}
+
+// Where members have a shell, each of their hosts runs the same command.
+template <class Line>
+Advice with_command(const AdviceFacts& facts, const Members& members, std::string text,
+                    const Line& line, bool changes) {
+  const auto& run_by = *facts.run_by;
+  if (!run_by.note.empty()) text += fmt::format(" {}", run_by.note);
+  std::vector<std::string> lines;
+  std::vector<std::string> names;
+  for (const auto* const member : members) {
+    auto next = line(target_of(*member));
+    if (next.empty()) return {.text = std::move(text)};
+    if (std::ranges::find(lines, next) == lines.end()) lines.push_back(std::move(next));
+    names.push_back(member->name);
+  }
+  return {.text = std::move(text),
+          .host = run_by.has_shell ? hosts_of(members) : std::string(),
+          .command = fmt::format("{}", fmt::join(lines, "\n")),
+          .touches = changes ? join_with_and(names) + " only" : "nothing"};
+}
+
+Advice run_and_read_log(const AdviceFacts& facts, const Members& members, std::string text,
+                        std::string (*command)(const distribution::Member&), bool changes) {
+  const auto line = [&](const distribution::Member& member) {
+    if (command == nullptr) return std::string();
+    return fmt::format("{}; {}", command(member), facts.run_by->log(member, kLinesAfterStart));
+  };
+  return with_command(facts, members, std::move(text), line, changes);
+}
+
+bool names_host(const std::string& hosts, const std::string& host) {
+  return hosts == host || hosts.starts_with(host + ", ") || hosts.starts_with(host + " and ");
+}
+
+}  // namespace
+
+std::string hosts_of(const Members& members) {
+  std::vector<std::string> hosts;
+  for (const auto* member : members) {
+    if (std::ranges::find(hosts, member->host) == hosts.end()) hosts.push_back(member->host);
+  }
+  return join_with_and(hosts);
+}
+
+Advice start_etcd(const AdviceFacts& facts, const Members& members, std::string text) {
+  const auto& run_by = *facts.run_by;
+  if (run_by.status == nullptr)
+    return run_and_read_log(facts, members, std::move(text), run_by.start, true);
+  text += " etcd is started automatically here, and this command shows what prevents that.";
+  return run_and_read_log(facts, members, std::move(text), run_by.status, false);
+}
+
+Advice restart_etcd(const AdviceFacts& facts, const Members& members, std::string text) {
+  return run_and_read_log(facts, members, std::move(text), facts.run_by->restart, true);
+}
+
+Advice read_log(const AdviceFacts& facts, const AdvisedMember& member, std::string text, int lines,
+                std::string_view filter) {
+  const auto line = [&](const distribution::Member& target) {
+    const auto log = facts.run_by->log;
+    return log == nullptr ? std::string() : log(target, lines) + std::string(filter);
+  };
+  return with_command(facts, {&member}, std::move(text), line, false);
+}
+
+Advice fit_to_host(Advice advice, const AdviceFacts& facts, const EtcdAccess& access) {
+  if (advice.host.empty()) return advice;
+  if (advice.host == access.monitor_host && !access.enter.empty()) {
+    advice.host.clear();
+    if (advice.command.find(access.enter) != std::string::npos) return advice;
+    // `check` makes the same connections as the missing programs would.
+    advice.command = advice.command.starts_with("etcd-monitor ")
+                         ? access.enter + advice.command
+                         : etcd_monitor(access, "check", {});
+    return advice;
+  }
+  const auto member = std::ranges::find_if(facts.members, [&advice](const AdvisedMember& each) {
+    return names_host(advice.host, each.host);
+  });
+  if (facts.run_by->has_shell || member == facts.members.end()) return advice;
+  return read_log(facts, *member,
+                  advice.text + " There is no shell beside etcd, so this command shows its log.",
+                  kLinesAfterStart);
+}
+
+}  // namespace etcdmon::alert

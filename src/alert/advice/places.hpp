@@ -1,0 +1,31 @@
+// alert/advice/places.hpp: commands that work on the host where an operator is asked to run them.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "alert/advice/facts.hpp"
+#include "model/advice.hpp"
+
+namespace etcdmon::alert {
+
+using Members = std::vector<const AdvisedMember*>;
+
+/// "10.0.0.1 and 10.0.0.2".
+std::string hosts_of(const Members& members);
+
+// Each of these returns `text` with the command of the cluster's distribution. If there is no such
+// command, the text says why.
+
+/// Starts the members and prints their logs, so that a failure shows its reason at once.
+model::Advice start_etcd(const AdviceFacts& facts, const Members& members, std::string text);
+model::Advice restart_etcd(const AdviceFacts& facts, const Members& members, std::string text);
+/// `filter`: " | grep panic".
+model::Advice read_log(const AdviceFacts& facts, const AdvisedMember& member, std::string text,
+                       int lines, std::string_view filter = {});
+
+/// Replaces a command for a shell if its host is a container that has none.
+model::Advice fit_to_host(model::Advice advice, const AdviceFacts& facts, const EtcdAccess& access);
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,79 @@
+#include "distribution/distribution.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "distribution/detail/known.hpp"
+
+namespace etcdmon::distribution {
+
+namespace {
+
+std::string_view host_in(std::string_view url) {
+  if (const auto scheme = url.find("://"); scheme != std::string_view::npos)
+    url.remove_prefix(scheme + 3);
+  return url.substr(0, url.find_first_of(":/"));
+}
+
+// Its name exists only inside the containers, and the monitor uses a published port instead.
+bool is_published_container(const model::MemberFacts& member) {
+  if (!member.fallback || member.entry.peer_urls.empty()) return false;
+  const auto name = host_in(member.entry.peer_urls.front());
+  const auto used = host_in(member.endpoint);
+  return name.find_first_of(".[") == std::string_view::npos && name != "localhost" &&
+         member.fallback_reason.find(name) != std::string::npos &&
+         (used == "localhost" || used.starts_with("127."));
+}
+
+}  // namespace
+
+std::span<const Distribution* const> all() {
+  using namespace detail;
+  static const std::array kAll{&openshift(), &rke2(),    &k3s(),    &talos(),       &kops(),
+                               &kubeadm(),   &systemd(), &docker(), &statefulset(), &demo()};
+  return kAll;
+}
+
+const Distribution& unknown() {
+  static constexpr Distribution kUnknown{
+      .name = {},
+      .note =
+          "The command depends on how etcd is run, which is unknown: set `distribution`, for "
+          "example to systemd."};
+  return kUnknown;
+}
+
+const Distribution& find(std::string_view name) {
+  const auto found = std::ranges::find(all(), name, &Distribution::name);
+  return found == all().end() ? unknown() : **found;
+}
+
+// The pods of a StatefulSet are POD.SERVICE.NAMESPACE.svc.
+const Distribution& find_by_peer_url(std::string_view url) {
+  const auto host = host_in(url);
+  const auto suffix = host.ends_with(".svc") ? host.size() - 4 : host.find(".svc.");
+  const bool is_pod =
+      suffix != std::string_view::npos && std::ranges::count(host.substr(0, suffix), '.') == 2;
+  return is_pod ? detail::statefulset() : unknown();
+}
+
+const Distribution& find_by_addresses(const model::Observation& seen) {
+  if (std::ranges::any_of(seen.members, is_published_container)) return detail::docker();
+  const auto& members = seen.membership.members;
+  if (members.empty() || members.front().peer_urls.empty()) return unknown();
+  return find_by_peer_url(members.front().peer_urls.front());
+}
+
+std::string detail::static_pod_log(std::string_view pod, std::string_view container, int lines) {
+  return fmt::format(R"sh(tail -n {} "$(ls -t /var/log/pods/{}-*/{}/*.log | head -n 1)")sh", lines,
+                     pod, container);
+}
+
+std::string detail::end_process(std::string_view pattern) {
+  return fmt::format(
+      "pid=$(pgrep -f {}) && kill $pid && {{ timeout 20 tail --pid=$pid -f /dev/null || kill -KILL "
+      "$pid; }}",
+      shell_word(pattern));
+}
+
+}  // namespace etcdmon::distribution

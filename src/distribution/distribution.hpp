@@ -1,0 +1,65 @@
+// distribution/distribution.hpp: how etcd is run, and the commands that follow from that. Pure.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "model/observation.hpp"
+
+namespace etcdmon::distribution {
+
+/// The member that a command is for.
+struct Member {
+  std::string name;
+  std::string host;  ///< from its peer URL: a machine, a container or a pod
+};
+
+/// The etcdctl and the client certificate that every member's host has.
+struct Client {
+  std::string_view etcdctl{};  ///< a word for the shell; empty: the hosts have none
+  std::string_view ca_file{};  ///< empty: the hosts have no certificate
+  std::string_view cert_file{};
+  std::string_view key_file{};
+};
+
+/// Functions return a line for a shell, and are null if the distribution has no such command.
+struct Distribution {
+  std::string_view name;  ///< the value of the option `distribution`; empty: unknown
+  /// Keys with this prefix exist only in its clusters, or in those of earlier distributions.
+  std::string_view key_prefix{};
+  bool is_kubernetes = false;  ///< etcd stores the objects of Kubernetes
+  /// True: commands run on the member's host, which has the usual tools. False: etcd runs in a
+  /// container without a shell, and commands run wherever their program is set up.
+  bool has_shell = true;
+  std::string (*start)(const Member& member) = nullptr;
+  /// Instead of `start`, where a controller starts the members: shows why one does not run.
+  std::string (*status)(const Member& member) = nullptr;
+  /// Also ends a process that hangs.
+  std::string (*restart)(const Member& member) = nullptr;
+  std::string (*log)(const Member& member, int lines) = nullptr;
+  std::string (*api_server_log)(int lines) = nullptr;
+  std::string_view
+      note{};  ///< a sentence that belongs to these commands, or says why one is missing
+  /// What follows `member remove` if the distribution adds members itself. Empty: `member replace`
+  /// does it.
+  std::string_view rejoin{};
+  /// Where the settings of `member add` belong. Empty: etcd is started with them.
+  std::string_view join_settings{};
+  bool listens_on_loopback = false;  ///< the clients on a member's host need it at 127.0.0.1
+  Client client{};
+};
+
+/// In the order in which their keys count as evidence. Without unknown().
+std::span<const Distribution* const> all();
+/// Has no commands.
+const Distribution& unknown();
+/// unknown() if there is none with this name.
+const Distribution& find(std::string_view name);
+
+/// The distribution that the members' addresses prove; else unknown().
+const Distribution& find_by_addresses(const model::Observation& seen);
+/// The same for the peer URL of a member.
+const Distribution& find_by_peer_url(std::string_view url);
+
+}  // namespace etcdmon::distribution
