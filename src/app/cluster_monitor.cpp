@@ -132,9 +132,20 @@ ClusterMonitor::State ClusterMonitor::take_state() {
 }
 
 void ClusterMonitor::restore(State state) {
+  reports_ = std::move(state.reports);
+  const auto& endpoints = options_.collect.endpoints;
+  const bool keeps_an_endpoint =
+      endpoints.empty() ||
+      std::ranges::any_of(state.view->observation.endpoints, [&](const auto& before) {
+        return std::ranges::count(endpoints, before.url) > 0;
+      });
+  // Otherwise it may be another cluster, so its members are found again.
+  if (!keeps_an_endpoint) {
+    view_ = std::move(state.view);
+    return restore_alerts(std::move(state.alerts));
+  }
   judged_ = std::move(state.judged);
   engine_.restore(std::move(state.alerts), std::chrono::steady_clock::now() + kRestorePatience);
-  reports_ = std::move(state.reports);
   view_ = std::move(state.view);
   collector_.restore(view_->observation);
 }

@@ -77,6 +77,10 @@ class ClusterMonitor {
   void restore_alerts(alert::EngineState alerts);
   /// Those of the last hour before a restart. Call it after restore_alerts() and before start().
   void restore_leader_changes(std::vector<model::LeaderChange> changes);
+  /// Call it after restore_alerts() and before start().
+  void report_changes_since(const model::KnownCluster& known) {
+    collect::restore_known_cluster(*judged_, known);
+  }
   /// For the rules, from the next step on.
   void set_benchmark(std::optional<alert::BenchmarkTrend> trend) {
     reports_.benchmark = std::move(trend);

@@ -206,7 +206,8 @@ const Schema& ClusterSettings::schema() {
              "Members to start from, as host:port or URL; the others are found automatically. "
              "Default, if no file configures a cluster: 127.0.0.1:2379.")
            .rule(endpoint_fault)
-           .flag_named("endpoints"),
+           .flag_named("endpoints")
+           .applies_live(),
        field("discovery_srv", &T::discovery_srv, "Domain whose SRV records name the endpoints.")
            .flag_named("discovery-srv"),
        field("discovery_srv_name", &T::discovery_srv_name,

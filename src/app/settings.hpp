@@ -23,6 +23,7 @@
 #include "insight/anomalies/settings.hpp"
 #include "insight/objectives/settings.hpp"
 #include "insight/prefixes/settings.hpp"
+#include "model/known_cluster.hpp"
 #include "net/tls.hpp"
 #include "notify/heartbeat/heartbeat.hpp"
 #include "notify/queue_settings.hpp"
@@ -83,6 +84,7 @@ struct ClusterSettings {
   bench::BenchmarkOverrides benchmark;
   repair::RemediationSettings remediation;
   insight::ObjectiveOverrides objectives;
+  model::KnownCluster known{};  ///< what a command has found in state.db; not an option
 
   static const config::Schema& schema();
   std::vector<config::ValidationError> check() const;

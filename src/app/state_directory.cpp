@@ -10,10 +10,13 @@
 #include <fmt/format.h>
 
 #include "notify/registry.hpp"
+#include "store/known_clusters.hpp"
 
 namespace etcdmon::app {
 
 namespace {
+
+constexpr std::string_view kFallbackDirectory = "data";
 
 // These features need state.db or a spool file.
 bool needs_directory(const Settings& settings) {
@@ -48,7 +51,7 @@ Result<std::string> state_directory(const Settings& settings) {
     }
   }
   if (directory.empty() && !needs_directory(settings)) return std::string();
-  if (directory.empty()) directory = "data";
+  if (directory.empty()) directory = kFallbackDirectory;
   std::error_code failure;
   std::filesystem::create_directories(directory, failure);
   if (failure) {
@@ -60,6 +63,18 @@ Result<std::string> state_directory(const Settings& settings) {
         Cause::kLocal};
   }
   return directory;
+}
+
+void recall_members(Settings& settings) {
+  auto directory = settings.storage.directory;
+  if (directory.empty()) directory = default_state_directory();
+  if (directory.empty() && needs_directory(settings)) directory = kFallbackDirectory;
+  if (directory.empty()) return;
+  auto saved = store::read_known_clusters(std::filesystem::path(directory) / "state.db");
+  for (auto& cluster : settings.clusters) {
+    auto& known = saved[cluster.name];
+    if (known.is_of(cluster.endpoints)) cluster.known = std::move(known);
+  }
 }
 
 Result<std::string> state_path(const Settings& settings) {

@@ -19,6 +19,8 @@ Result<std::string> state_directory(const Settings& settings);
 
 /// The path of state.db in that directory; kInMemory if nothing is kept. Errors: the same.
 Result<std::string> state_path(const Settings& settings);
+/// Gives each cluster the members that a monitor with these settings has saved. Creates nothing.
+void recall_members(Settings& settings);
 inline constexpr std::string_view kInMemory = ":memory:";
 
 }  // namespace etcdmon::app

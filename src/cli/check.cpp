@@ -212,11 +212,12 @@ int exit_code_of(const model::ClusterView& view) {
 // Every endpoint refuses connections or is not etcd, so waiting would not help.
 bool has_no_member(const model::ClusterView& view) {
   const auto& endpoints = view.observation.endpoints;
-  return !endpoints.empty() && std::ranges::all_of(endpoints, [](const auto& endpoint) {
-    const auto& error = endpoint.last_error;
-    return endpoint.answered.empty() && error && error->cause != Cause::kTimeout &&
-           error->cause != Cause::kUnreachable;
-  });
+  return view.observation.membership.members.empty() && !endpoints.empty() &&
+         std::ranges::all_of(endpoints, [](const auto& endpoint) {
+           const auto& error = endpoint.last_error;
+           return endpoint.answered.empty() && error && error->cause != Cause::kTimeout &&
+                  error->cause != Cause::kUnreachable;
+         });
 }
 
 // Some seconds pass until a lost quorum is certain, or until the members have elected a new leader.

@@ -18,6 +18,7 @@
 #include "cli/start_up.hpp"
 #include "collect/url_pattern.hpp"
 #include "config/list.hpp"
+#include "etcd/address_book.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/member_connections.hpp"
 #include "membership/change.hpp"
@@ -365,6 +366,28 @@ Result<Inspection> inspect(MemberRequest& request, const app::ClusterSettings& c
   return found;
 }
 
+// The configured endpoint may be that of the member that is down. Another cluster may have the
+// remembered addresses by now.
+Result<Inspection> inspect_known_members(MemberRequest& request,
+                                         const app::ClusterSettings& cluster,
+                                         etcd::ClusterConnectionOptions& connection) {
+  auto found = inspect(request, cluster, connection);
+  if (found || cluster.known.members.empty()) return found;
+  auto others = connection;
+  others.endpoints.clear();
+  const etcd::AddressBook book(cluster.known.members);
+  for (const auto& member : book.members()) {
+    for (const auto& url : book.own_addresses(member))
+      if (const auto endpoint = net::parse_endpoint(url)) others.endpoints.push_back(*endpoint);
+  }
+  others.endpoints.insert(others.endpoints.end(), connection.endpoints.begin(),
+                          connection.endpoints.end());
+  auto again = inspect(request, cluster, others);
+  if (!again || again->state.id != cluster.known.id) return found;
+  connection = std::move(others);
+  return again;
+}
+
 int change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
                    MemberReport& report) {
   const auto failed = [&](const Error& error, int exit) {
@@ -373,7 +396,7 @@ int change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
   };
   auto connection = root_connection(cluster);
   if (!connection) return failed(connection.error(), kUsage);
-  const auto inspection = inspect(request, cluster, *connection);
+  const auto inspection = inspect_known_members(request, cluster, *connection);
   if (!inspection) return failed(inspection.error(), kUnhealthy);
   const auto& [state, goal, refusal] = *inspection;
   if (!goal) return failed(goal.error(), kUsage);

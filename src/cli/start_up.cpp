@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "app/state_directory.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/default_endpoint.hpp"
 #include "config/flags.hpp"
@@ -113,6 +114,9 @@ StartUpResult start_up(const std::vector<std::string>& arguments, const Usage& u
     return {std::nullopt, kUsage};
   }
   warn_about_default_endpoint(usage, out);
+  // The monitor itself reads them when it has opened its state.
+  if (!usage.settings.empty() && has_flag(flags_of(usage, {}), "endpoints"))
+    app::recall_members(out.loaded.settings);
   return {std::move(out), kOk};
 }
 

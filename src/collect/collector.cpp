@@ -18,6 +18,8 @@ namespace {
 // Even if a cluster changes all the time, health checks start no more often than this.
 constexpr seconds kShortestHealthInterval{5};
 constexpr seconds kDiscoveryInterval{10};
+// Later, another cluster at an endpoint is a fault of that endpoint.
+constexpr seconds kEndpointsDecideWithin{10};
 // The first answers show which members have a vote.
 constexpr seconds kFirstLatencyProbe{1};
 // After a member names another leader, a second pulse follows this soon: two equal answers confirm
@@ -57,6 +59,10 @@ Collector::Collector(Executor executor, net::Resolver& resolver, Schedule& sched
   context_.tokens = tokens_for(context_.options.credentials);
   context_.privileged_tokens = tokens_for(context_.options.privileged);
   if (!context_.privileged_tokens) context_.privileged_tokens = context_.tokens;
+  const auto known = std::exchange(context_.options.known, {});
+  if (known.members.empty() || !known.is_of(context_.options.endpoints)) return;
+  membership_.remember(known, steady_clock::now() + kEndpointsDecideWithin);
+  distribution_.restore(known.distribution);
 }
 
 void Collector::restore(const model::Observation& observation) {
@@ -191,7 +197,8 @@ void Collector::follow_up() {
       if (watch->answering()) scope_.spawn("read in doubt", watch, watch->linearizable_read());
     }
   }
-  if (in_doubt != pulses_.in_doubt || !membership_.has_members()) check_health_soon();
+  if (in_doubt != pulses_.in_doubt || !membership_.has_members() || !health_checks_.last_start)
+    check_health_soon();
   pulses_.in_doubt = in_doubt;
 
   bool leader_view_changed = false;

@@ -31,6 +31,19 @@ void MembershipTracker::restore(const model::Observation& observation) {
   }
 }
 
+void MembershipTracker::remember(const model::KnownCluster& known, SteadyTime until) {
+  facts_.members = known.members;
+  facts_.cluster_id = known.id;
+  revision_ = known.revision;
+  in_doubt_until_ = until;
+  for (const auto& [url, answered] : known.endpoints) {
+    const auto endpoint = std::ranges::find(endpoints_, url, &model::EndpointFacts::url);
+    if (endpoint == endpoints_.end()) continue;
+    endpoint->answered = answered;
+    for (const auto member : answered) addresses_.add_answer(url, member);
+  }
+}
+
 void MembershipTracker::add_endpoints(const std::vector<std::string>& urls) {
   for (const auto& url : urls) {
     if (std::ranges::find(endpoints_, url, &model::EndpointFacts::url) == endpoints_.end())
@@ -39,6 +52,10 @@ void MembershipTracker::add_endpoints(const std::vector<std::string>& urls) {
 }
 
 bool MembershipTracker::on_answer(const std::string& url, const model::StatusSample& sample) {
+  const auto endpoint = std::ranges::find(endpoints_, url, &model::EndpointFacts::url);
+  if (endpoint != endpoints_.end() && sample.sent < std::exchange(in_doubt_until_, {}) &&
+      sample.cluster_id != facts_.cluster_id)
+    start_over();
   if (!facts_.cluster_id) facts_.cluster_id = sample.cluster_id;
   if (sample.cluster_id == facts_.cluster_id) {
     revision_ = std::max(revision_, sample.revision);
@@ -47,7 +64,6 @@ bool MembershipTracker::on_answer(const std::string& url, const model::StatusSam
     new_answers_ |= addresses_.add_foreign_answer(url);
     other_revision_ = sample.revision;
   }
-  const auto endpoint = std::ranges::find(endpoints_, url, &model::EndpointFacts::url);
   if (endpoint == endpoints_.end()) return !has_members();
   endpoint->last_error.reset();
   endpoint->cluster_id = sample.cluster_id;

@@ -9,6 +9,7 @@
 
 #include "base/clock.hpp"
 #include "collect/membership.hpp"
+#include "model/known_cluster.hpp"
 #include "model/observation.hpp"
 
 namespace etcdmon::collect {
@@ -22,6 +23,9 @@ class MembershipTracker {
 
   /// Continues from the last observation of an earlier collector.
   void restore(const model::Observation& observation);
+  /// Continues with the members of an earlier run, unless another cluster answers at a configured
+  /// endpoint before this one does, and before `until`: the configuration has the last word.
+  void remember(const model::KnownCluster& known, SteadyTime until);
   void add_endpoints(const std::vector<std::string>& urls);
 
   /// True if the member list seems to be outdated: there is none, or a new member answered.
@@ -63,6 +67,7 @@ class MembershipTracker {
   std::vector<model::EndpointFacts> endpoints_;
   etcd::AddressBook addresses_;
   std::optional<SteadyTime> successor_since_;
+  SteadyTime in_doubt_until_{};      ///< see remember()
   std::int64_t revision_ = 0;        ///< the highest one of this cluster
   std::int64_t other_revision_ = 0;  ///< the last one of another cluster at these endpoints
   bool new_answers_ = false;

@@ -64,6 +64,26 @@ TEST_F(MembershipTrackerTest, AListWithoutAClientUrlKeepsTheKnownOne) {
   EXPECT_EQ(tracker_.facts().members[1], started);
 }
 
+TEST(RememberedMembers, AreWatchedUnlessAnEndpointLeadsToAnotherClusterAtTheStart) {
+  const struct {
+    ClusterId answers;
+    SteadyTime at;
+    std::size_t members;
+  } table[] = {{kCluster, kStart, 2}, {kSuccessor, kStart, 0}, {kSuccessor, kStart + 1min, 2}};
+  for (const auto& [answers, at, members] : table) {
+    MembershipTracker tracker({"a:2379"});
+    tracker.remember({.id = kCluster,
+                      .members = {entry_of(1), entry_of(2)},
+                      .endpoints = {{"a:2379", {MemberId{1}}}}},
+                     kStart + 10s);
+    EXPECT_THAT(tracker.targets().front().urls, testing::ElementsAre("a:2379"));
+    auto status = status_of(1, answers);
+    status.sent = at;
+    tracker.on_answer("a:2379", status);
+    EXPECT_THAT(tracker.facts().members, SizeIs(members));
+  }
+}
+
 TEST_F(MembershipTrackerTest, KnowsWhenMembersLastChanged) {
   EXPECT_EQ(tracker_.facts().changed_at, std::nullopt) << "the first list is no change";
   tracker_.confirm({entry_of(1), entry_of(2)}, kStart + 5s);

@@ -9,6 +9,7 @@
 #include "base/secret.hpp"
 #include "collect/monitoring_options.hpp"
 #include "etcd/client.hpp"
+#include "model/known_cluster.hpp"
 #include "net/tls.hpp"
 
 namespace etcdmon::collect {
@@ -36,6 +37,7 @@ struct CollectOptions {
   std::string node_exporter_url;
   std::string data_dir = "/var/lib/etcd";  ///< of the members: selects the disk in node_exporter
   std::string distribution;                ///< empty: it is detected
+  model::KnownCluster known;               ///< from an earlier run of the monitor
   /// Shared by all members of the process to save memory; nullptr: each member has its own.
   std::shared_ptr<LinePool> line_pool;
   /// The metrics that users' rules need; nullptr: none.

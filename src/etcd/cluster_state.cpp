@@ -156,7 +156,7 @@ Task<Result<ClusterState>> read_cluster_state(MemberConnections& connections) {
   Membership membership(connections.cluster());
   const auto list = co_await membership.list(Consistency::kLinearizable, connections.deadline());
   if (!list) co_return with_context(list.error(), "reading the member list");
-  ClusterState state;
+  ClusterState state{.id = ClusterId{list->header().cluster_id()}};
   for (const auto& member : list->members()) {
     state.members.push_back(
         {.id = MemberId{member.id()},

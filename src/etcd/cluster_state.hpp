@@ -44,6 +44,7 @@ struct MemberState {
 struct ClusterState {
   std::vector<MemberState> members{};
   std::vector<model::AlarmEntry> alarms{};  ///< active ones, as the members report them
+  ClusterId id{};
 
   std::size_t voters() const;
   std::size_t voters_up() const;

@@ -45,7 +45,8 @@ bool is_about_busy_leader(const model::ClusterView& view, const model::Verdict& 
 
 std::string find_unready_member(const model::ClusterView& view) {
   for (const auto& member : view.assessment.members) {
-    if (is_busy_leader(view, member)) continue;
+    // Without an id, it is an endpoint that leads to no member.
+    if (member.id.none() || is_busy_leader(view, member)) continue;
     if (member.reach != Reach::kReachable)
       return fmt::format("{} is {}", member.name, name_of(member.reach));
     if (!member.healthy) return fmt::format("it is not known whether {} is healthy", member.name);

@@ -8,6 +8,7 @@
 #include "async/when_all.hpp"
 #include "base/version.hpp"
 #include "collect/scrape/page_reader.hpp"
+#include "store/known_clusters.hpp"
 #include "store/leader_changes.hpp"
 
 namespace etcdmon::app {
@@ -44,14 +45,19 @@ Result<void> MonitoredClusters::create() {
   ETCDMON_TRY(auto options, load_options(settings_, warnings));
   for (const auto& warning : warnings) logger_.warn(warning);
   ETCDMON_TRY(auto leader_changes, store::load_leader_changes(notifications_.store()));
+  ETCDMON_TRY(auto known_clusters, store::load_known_clusters(notifications_.store()));
   for (const auto& configured : settings_.clusters) {
     const auto& name = configured.name;
+    const auto& known = known_clusters[name];
+    options.at(name).collect.known = known;
     auto alerts = notifications_.load_alerts(name);
     auto& cluster = *clusters_.emplace_back(std::make_unique<ClusterMonitor>(
         executor_, resolver_, schedule_, std::move(options.at(name)), logger_));
     positions_.emplace(name, names_.size());
     names_.push_back(name);
     if (!alerts.empty()) cluster.restore_alerts(std::move(alerts));
+    if (!known.members.empty() && known.is_of(configured.endpoints))
+      cluster.report_changes_since(known);
     if (const auto saved = leader_changes.find(name); saved != leader_changes.end())
       cluster.restore_leader_changes(std::move(saved->second));
   }
@@ -61,7 +67,16 @@ Result<void> MonitoredClusters::create() {
 void MonitoredClusters::start() {
   scope_.spawn("schedule", schedule_.run());
   scope_.spawn("huge pages", heap_.run());
-  for (const auto& cluster : clusters_) cluster->start(make_listener_());
+  for (const auto& cluster : clusters_) start(*cluster);
+}
+
+void MonitoredClusters::start(ClusterMonitor& cluster) {
+  auto listener = make_listener_();
+  listener.on_view = [this, next = std::move(listener.on_view)](const model::ClusterViewPtr& view) {
+    if (auto change = memory_.update(*view)) notifications_.writer().add(*std::move(change));
+    if (next) next(view);
+  };
+  cluster.start(std::move(listener));
 }
 
 Task<> MonitoredClusters::stop() {
@@ -81,7 +96,7 @@ Task<> MonitoredClusters::reload(OptionsByName options, const std::set<std::stri
     cluster = std::make_unique<ClusterMonitor>(executor_, resolver_, schedule_, std::move(changed),
                                                logger_);
     cluster->restore(std::move(state));
-    cluster->start(make_listener_());
+    start(*cluster);
   }
 }
 

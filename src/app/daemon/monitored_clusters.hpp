@@ -12,6 +12,7 @@
 #include "api/alerts/rules.hpp"
 #include "api/view_source.hpp"
 #include "app/cluster_monitor.hpp"
+#include "app/daemon/cluster_memory.hpp"
 #include "app/daemon/large_heap.hpp"
 #include "app/settings.hpp"
 #include "async/task_scope.hpp"
@@ -25,6 +26,7 @@ class Notifications;
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the references outlive it.
+// lint: allow(members): what all clusters share
 class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
  public:
   using MakeListener = std::function<ClusterMonitor::Listener()>;
@@ -33,8 +35,8 @@ class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
   MonitoredClusters(Executor executor, const Settings& settings, Notifications& notifications,
                     MakeListener make_listener, const Logger& logger);
 
-  /// Creates the clusters with the alerts and leader changes that were saved before a restart.
-  /// Blocks. Errors: those of load_options(); kDataLoss.
+  /// Creates the clusters with the members, alerts and leader changes that were saved before a
+  /// restart. Blocks. Errors: those of load_options(); kDataLoss.
   Result<void> create();
   void start();
   Task<> stop();
@@ -59,6 +61,8 @@ class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
   api::MonitorFacts monitor() const override;
 
  private:
+  void start(ClusterMonitor& cluster);
+
   Executor executor_;
   const Settings& settings_;
   Notifications& notifications_;
@@ -73,6 +77,7 @@ class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
   std::map<std::string, std::size_t, std::less<>> positions_;  ///< in clusters_, by name
   notify::ClusterStatusTracker status_tracker_;
   LargeHeap heap_;
+  ClusterMemory memory_;
   async::TaskScope scope_;
 };
 

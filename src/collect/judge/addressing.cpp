@@ -225,10 +225,28 @@ void report_grpc_proxies(const CheckContext& context, VerdictCollector& verdicts
   }
 }
 
+void report_former_member(const CheckContext& context, const EndpointFacts& endpoint,
+                          VerdictCollector& verdicts) {
+  const auto is_listed = [&context](MemberId id) { return in_list(context, id); };
+  if (!endpoint.last_error || endpoint.answered.empty() ||
+      std::ranges::any_of(endpoint.answered, is_listed) || belongs_to_member(context, endpoint.url))
+    return;
+  verdicts.add({Check::kEndpointUnusable,
+                Severity::kInfo,
+                {},
+                endpoint.url,
+                fmt::format("The endpoint {} belonged to {}, which is no longer a member of {}.",
+                            endpoint.url, context.input.label_of(endpoint.answered.back()),
+                            context.input.cluster()),
+                "Remove it from `endpoints`.",
+                {}});
+}
+
 void report_endpoints(const CheckContext& context, VerdictCollector& verdicts) {
   const auto& endpoints = context.input.observation.endpoints;
   for (const auto& endpoint : endpoints) {
     report_load_balancer(context, endpoint, verdicts);
+    report_former_member(context, endpoint, verdicts);
     if (!has_failed(endpoint)) continue;
     if (endpoint.last_error->code == ErrorCode::kCancelled ||
         belongs_to_member(context, endpoint.url))

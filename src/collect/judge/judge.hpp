@@ -8,6 +8,7 @@
 #include "collect/monitoring_options.hpp"
 #include "model/alert.hpp"
 #include "model/event.hpp"
+#include "model/known_cluster.hpp"
 #include "model/observation.hpp"
 #include "model/verdict.hpp"
 
@@ -27,6 +28,9 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
 
 /// After a restart of the monitor: counts these changes by their wall times, oldest first.
 void restore_leader_changes(JudgeState& state, std::vector<model::LeaderChange> changes, Now now);
+
+/// After a restart of the monitor: changes of the members and of the data since then are reported.
+void restore_known_cluster(JudgeState& state, const model::KnownCluster& known);
 
 struct Judgement {
   JudgeStatePtr state;

@@ -81,6 +81,16 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
   return state;
 }
 
+void restore_known_cluster(JudgeState& state, const model::KnownCluster& known) {
+  state.reported.members = known.members;
+  state.reported.position = LogPosition{.cluster = known.id, .revision = known.revision};
+  state.cluster.revision = known.revision;
+  state.cluster.voters =
+      static_cast<int>(std::ranges::count(known.members, false, &model::MemberEntry::learner));
+  for (const auto& member : known.members)
+    if (!member.name.empty()) state.labels[member.id] = member.name;
+}
+
 void restore_leader_changes(JudgeState& state, std::vector<model::LeaderChange> changes, Now now) {
   for (auto& change : changes)
     change.at_steady = now.steady - std::max(Duration(0), Duration(now.wall - change.at));

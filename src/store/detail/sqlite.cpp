@@ -138,6 +138,18 @@ Result<Database> Database::open(const std::string& path, Sharing sharing) {
   return database;
 }
 
+Result<Database> Database::open_to_read(const std::string& path) {
+  Database database;
+  sqlite3* handle = nullptr;
+  // A read-only connection would leave a log beside a file that no monitor uses.
+  const int code =
+      sqlite3_open_v2(path.c_str(), &handle, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, nullptr);
+  database.handle_.reset(handle);
+  if (code != SQLITE_OK) return sqlite_error(handle, code);
+  if (auto set = database.run("PRAGMA query_only=ON"); !set) return std::move(set).error();
+  return database;
+}
+
 Query Database::query(const char* sql) {
   auto& cached = statements_[sql];
   if (cached == nullptr) {

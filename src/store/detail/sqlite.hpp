@@ -64,6 +64,8 @@ class Database {
   /// Creates the file if it is missing, readable only for its owner. WAL, synchronous=FULL.
   /// Errors: kUnavailable: another process uses the file, and one of them needs exclusive access.
   static Result<Database> open(const std::string& path, Sharing sharing = Sharing::kExclusive);
+  /// An existing file, also while another process shares it. Does not wait for locks.
+  static Result<Database> open_to_read(const std::string& path);
 
   /// `sql` must stay valid at the same address, as a literal does: it is the key of the prepared
   /// statement.

@@ -1,0 +1,31 @@
+// app/daemon/cluster_memory.hpp: decides when the members and the revision of a cluster are saved.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "model/cluster_view.hpp"
+#include "model/known_cluster.hpp"
+#include "store/state_store.hpp"
+
+namespace etcdmon::app {
+
+/// Threads: one owner.
+class ClusterMemory {
+ public:
+  /// The change of state.db: at once for other members or addresses, else every five minutes if the
+  /// revision has changed.
+  std::optional<store::Change> update(const model::ClusterView& view);
+
+ private:
+  struct Saved {
+    model::KnownCluster cluster;
+    SteadyTime at;
+    std::optional<SteadyTime> health_check;  ///< the last one that was looked at
+  };
+
+  std::map<std::string, Saved> saved_;
+};
+
+}  // namespace etcdmon::app

@@ -1,0 +1,37 @@
+// model/known_cluster.hpp: what the monitor remembers of a cluster after its own restart.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "model/member.hpp"
+
+namespace etcdmon::model {
+
+struct KnownCluster {
+  /// A configured endpoint, and the members that have answered there.
+  struct Endpoint {
+    std::string url;
+    std::vector<MemberId> answered;
+
+    bool operator==(const Endpoint&) const = default;
+  };
+
+  ClusterId id{};
+  std::vector<MemberEntry> members{};  ///< empty: nothing is known
+  std::vector<Endpoint> endpoints{};
+  std::string distribution{};
+  std::int64_t revision = 0;  ///< that all answering voters had
+
+  /// False if the name now stands for entirely different endpoints, and so perhaps another cluster.
+  bool is_of(const std::vector<std::string>& configured) const {
+    return configured.empty() || std::ranges::any_of(endpoints, [&](const Endpoint& endpoint) {
+             return std::ranges::count(configured, endpoint.url) > 0;
+           });
+  }
+  bool operator==(const KnownCluster&) const = default;
+};
+
+}  // namespace etcdmon::model
