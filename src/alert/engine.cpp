@@ -538,6 +538,18 @@ void Engine::resolve_unknown_rules(Now now, Events& events) {
   }
 }
 
+std::vector<AlertEvent> Engine::end_all(Now now) {
+  Events events;
+  for (auto& [id, record] : state_) {
+    if (record.alert.state == AlertState::kFiring)
+      resolve(record, unwatched_text(record.alert), now, events);
+  }
+  state_.clear();
+  reorder();
+  set_rules({});
+  return events;
+}
+
 // Reminders and escalations send the next step without a new event.
 void Engine::renew_advice(const RuleInput& input, Events& events) {
   if (!state_.empty()) {

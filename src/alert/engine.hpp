@@ -64,6 +64,8 @@ class Engine {
 
   /// Changes the limits from the next step on. Alerts of disabled rules resolve then.
   void set_rules(const std::vector<ActiveRule>& rules);
+  /// Resolves all alerts and drops the rules, because the cluster is no longer watched.
+  std::vector<model::AlertEvent> end_all(Now now);
 
   /// For next steps, from the next step on.
   void set_filling(Filling filling) { advice_.set_filling(std::move(filling)); }

@@ -180,6 +180,15 @@ void ClusterMonitor::restore_alerts(alert::EngineState alerts) {
   engine_.restore(std::move(alerts), std::chrono::steady_clock::now() + kRestorePatience);
 }
 
+void ClusterMonitor::end_alerts() {
+  const auto alerts = engine_.end_all(SystemClock{}.now());
+  if (auto* const notifier = listener_.notifier)
+    static_cast<void>(notifier->handle_step(name(), alerts, engine_.state()));
+  for (const auto& event : alerts) {
+    if (listener_.on_alert) listener_.on_alert(event);
+  }
+}
+
 void ClusterMonitor::restore_leader_changes(std::vector<model::LeaderChange> changes) {
   collect::restore_leader_changes(*judged_, std::move(changes), SystemClock{}.now());
 }
@@ -240,7 +249,7 @@ void ClusterMonitor::step() {
   view->alerts = engine_.active();
   view->backup = reports_.backup;
   view->forecasts = reports_.forecasts;
-  view->version = view_->version + 1;
+  view->version = std::max(view_->version, versions_above_) + 1;
   view->cluster = name();
   if (listener_.find_maintenance) view->maintenance = listener_.find_maintenance(*view);
   collector_.measure_pauses(view->maintenance != nullptr);

@@ -75,6 +75,10 @@ class ClusterMonitor {
   /// Restores the state from before a restart. Call it before start(). For some time, alerts that
   /// are not found do not resolve.
   void restore_alerts(alert::EngineState alerts);
+  /// The versions of its views are above this one.
+  void continue_versions(std::uint64_t last) { versions_above_ = last; }
+  /// After stop(), if the cluster is no longer configured.
+  void end_alerts();
   /// Those of the last hour before a restart. Call it after restore_alerts() and before start().
   void restore_leader_changes(std::vector<model::LeaderChange> changes);
   /// Call it after restore_alerts() and before start().
@@ -130,6 +134,7 @@ class ClusterMonitor {
   async::Event decided_;
   SteadyTime step_by_ = SteadyTime::max();
   SteadyTime started_;
+  std::uint64_t versions_above_ = 0;
 };
 
 }  // namespace etcdmon::app

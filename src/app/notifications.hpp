@@ -79,6 +79,11 @@ class Notifications final : public api::AlertService, public api::DeadLetterServ
   /// The same, but fails if PostgreSQL has not confirmed it: for steps that must not run on two
   /// monitors.
   Task<Result<void>> saved_in_fleet();
+  /// After a reload: the cluster of test messages, and the hash that the fleet compares.
+  void set_monitor(std::string first_cluster, std::string configuration) {
+    first_cluster_ = std::move(first_cluster);
+    if (parts_.ownership) parts_.ownership->set_configuration(std::move(configuration));
+  }
   /// Null: there is no fleet.
   const store::Ownership* fleet() const { return parts_.ownership.get(); }
   /// Why another monitor may be the owner of the clusters; empty: this one is.

@@ -402,7 +402,8 @@ const Schema& Settings::schema() {
       "",
       {field("clusters", &T::clusters, "The monitored etcd clusters.")
            .allow_single_as("etcd")
-           .identified_by_key("name"),
+           .identified_by_key("name")
+           .applies_live(),
        field("monitoring", &T::monitoring, "Intervals and methods of the checks."),
        field("api", &T::api, "The HTTP server."),
        field("alerts", &T::alerts, "Rules, channels and routing."),

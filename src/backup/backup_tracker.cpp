@@ -35,70 +35,79 @@ ScheduleState parse_failures(const std::string& body) {
 
 }  // namespace
 
-BackupTracker::BackupTracker(Executor executor, const Directories& directories,
-                             store::StateStore& store, OnBackup on_backup, const Logger& logger)
-    : store_(store), on_backup_(std::move(on_backup)), logger_(logger), scope_(executor, logger) {
+BackupTracker::BackupTracker(Executor executor, store::StateStore& store, OnBackup on_backup,
+                             const Logger& logger)
+    : store_(store), on_backup_(std::move(on_backup)), logger_(logger), scope_(executor, logger) {}
+
+Result<void> BackupTracker::add(const Directories& directories) {
+  ETCDMON_TRY(const auto records, store_.load(store::Kind::kBackup));
   for (const auto& [name, directory] : directories) {
-    auto& cluster = clusters_[name];
+    auto& cluster = clusters_[name] = {};
     if (!directory.empty()) cluster.directory = std::make_shared<SnapshotDirectory>(directory);
   }
+  for (const auto& record : records) {
+    const auto name = record.key.substr(record.key.find('/') + 1);
+    if (directories.contains(name)) restore(record, name, clusters_.at(name));
+  }
+  added_.set();
+  if (!std::exchange(scans_, true)) scope_.spawn("backups", scan_directories());
+  return {};
 }
 
-Result<void> BackupTracker::start() {
-  ETCDMON_TRY(const auto records, store_.load(store::Kind::kBackup));
-  for (const auto& record : records) {
-    const bool in_directory = record.key.starts_with(kInDirectory);
-    const bool is_made = record.key.starts_with(kMade);
-    const auto slash = record.key.find('/');
-    const auto cluster = clusters_.find(record.key.substr(slash + 1));
-    if (cluster != clusters_.end() && record.key.starts_with(kFailures)) {
-      cluster->second.failures = parse_failures(record.body);
-      continue;
-    }
-    std::int64_t time = 0;
-    const auto* const end = record.body.data() + record.body.size();
-    const bool valid = std::from_chars(record.body.data(), end, time).ptr == end;
-    if (cluster == clusters_.end() || !valid) continue;
-    if (is_made) {
-      cluster->second.last_made = WallTime(Duration(time));
-      continue;
-    }
-    if (in_directory) {
-      cluster->second.saved = WallTime(Duration(time));
-      if (cluster->second.directory)
-        cluster->second.directory->restore_last_valid(*cluster->second.saved);
-      continue;
-    }
-    cluster->second.reported = WallTime(Duration(time));
-    publish(cluster->first, cluster->second);
+void BackupTracker::restore(const store::Record& record, const std::string& name,
+                            Cluster& cluster) const {
+  if (record.key.starts_with(kFailures)) {
+    cluster.failures = parse_failures(record.body);
+    return;
   }
-  scope_.spawn("backups", scan_directories());
-  return {};
+  std::int64_t time = 0;
+  const auto* const end = record.body.data() + record.body.size();
+  if (std::from_chars(record.body.data(), end, time).ptr != end) return;
+  const WallTime at{Duration(time)};
+  if (record.key.starts_with(kMade)) {
+    cluster.last_made = at;
+  } else if (record.key.starts_with(kInDirectory)) {
+    cluster.saved = at;
+    if (cluster.directory) cluster.directory->restore_last_valid(at);
+  } else {
+    cluster.reported = at;
+    publish(name, cluster);
+  }
 }
 
 Task<> BackupTracker::scan_directories() {
   while (true) {
-    for (auto& [name, cluster] : clusters_) {
+    added_.reset();
+    std::vector<std::string> names;
+    for (const auto& [name, cluster] : clusters_) names.push_back(name);
+    for (const auto& name : names) {
       co_await correct_reported(name);
-      if (!cluster.directory) continue;
-      auto job = [directory = cluster.directory] {
-        return directory->scan(SystemClock{}.now().wall);
-      };
-      auto found = co_await pool_.run(std::move(job));
-      if (!found) continue;
-      if (found->trouble != cluster.found.trouble && !found->trouble.empty())
-        logger_.warn("invalid backup ignored", {{"cluster", name}, {"why", found->trouble}});
-      cluster.found = *std::move(found);
-      publish(name, cluster);
-      co_await save_last_valid(name);
+      co_await scan_directory(name);
     }
-    co_await async::sleep_for(kScanInterval);
+    co_await added_.wait_until(std::chrono::steady_clock::now() + kScanInterval);
   }
+}
+
+// A reload may remove the cluster during each wait, here and below.
+Task<> BackupTracker::scan_directory(std::string name) {
+  auto cluster = clusters_.find(name);
+  if (cluster == clusters_.end() || !cluster->second.directory) co_return;
+  const auto directory = cluster->second.directory;
+  auto job = [directory] { return directory->scan(SystemClock{}.now().wall); };
+  auto found = co_await pool_.run(std::move(job));
+  cluster = clusters_.find(name);
+  if (!found || cluster == clusters_.end() || cluster->second.directory != directory) co_return;
+  if (found->trouble != cluster->second.found.trouble && !found->trouble.empty())
+    logger_.warn("invalid backup ignored", {{"cluster", name}, {"why", found->trouble}});
+  cluster->second.found = *std::move(found);
+  publish(name, cluster->second);
+  co_await save_last_valid(std::move(name));
 }
 
 // The clock was ahead when the backup was reported.
 Task<> BackupTracker::correct_reported(std::string name) {
   const auto now = SystemClock{}.now().wall;
+  if (!clusters_.contains(name)) co_return;
   const auto& reported = clusters_.at(name).reported;
   if (!reported || !is_from_future(*reported, now)) co_return;
   // After an error, the next scan tries again.
@@ -107,14 +116,14 @@ Task<> BackupTracker::correct_reported(std::string name) {
 
 // Otherwise a restart would make a directory without valid snapshots as good as new.
 Task<> BackupTracker::save_last_valid(std::string name) {
-  auto& cluster = clusters_.at(name);
+  const auto& cluster = clusters_.at(name);
   const auto last = cluster.directory->last_valid();
   if (!last || last == cluster.saved) co_return;
   store::Change change;
   change.put.push_back(record_of(std::string(kInDirectory) + name, *last));
   // After an error, the next scan tries again.
   const auto saved = co_await store_.commit(std::move(change));
-  if (saved) cluster.saved = last;
+  if (saved && clusters_.contains(name)) clusters_.at(name).saved = last;
 }
 
 // Otherwise a restart would make a monitor whose backups always fail as good as new.

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "async/blocking_pool.hpp"
+#include "async/event.hpp"
 #include "async/task_scope.hpp"
 #include "backup/schedule.hpp"
 #include "backup/snapshot_directory.hpp"
@@ -32,12 +33,13 @@ class BackupTracker {
   /// Backup directory by cluster name; empty: the cluster has none.
   using Directories = std::map<std::string, std::string>;
 
-  BackupTracker(Executor executor, const Directories& directories, store::StateStore& store,
-                OnBackup on_backup, const Logger& logger);
+  BackupTracker(Executor executor, store::StateStore& store, OnBackup on_backup,
+                const Logger& logger);
 
-  /// Blocks while it loads the reported backups; before anything else uses the store.
+  /// Begins to track these clusters. Blocks while it loads their reported backups.
   /// Errors: kDataLoss.
-  Result<void> start();
+  Result<void> add(const Directories& directories);
+  void remove(const std::string& cluster) { clusters_.erase(cluster); }
   Task<> stop(Deadline deadline);
 
   /// Records a good backup that another program made. It is saved when this returns.
@@ -64,7 +66,9 @@ class BackupTracker {
     ScheduleState failures;  ///< at the start
   };
 
+  void restore(const store::Record& record, const std::string& name, Cluster& cluster) const;
   Task<> scan_directories();
+  Task<> scan_directory(std::string name);
   Task<> correct_reported(std::string name);
   Task<> save_last_valid(std::string name);
   Task<> save(store::Change change);
@@ -75,6 +79,8 @@ class BackupTracker {
   Logger logger_;
   std::map<std::string, Cluster> clusters_;
   async::BlockingPool pool_{{.name = "backups", .threads = 1}};
+  async::Event added_;
+  bool scans_ = false;
   async::TaskScope scope_;
 };
 

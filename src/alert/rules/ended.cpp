@@ -176,6 +176,12 @@ std::string ended_user_text(const model::Alert& alert, const Ending& ending, boo
                      alert.subject.empty() ? "" : alert.subject + " of ", alert.cluster, duration);
 }
 
+std::string unwatched_text(const model::Alert& alert) {
+  return fmt::format(
+      "{} was removed from the configuration, so it is unknown whether {} continues.",
+      alert.cluster, alert.rule);
+}
+
 std::string retired_text(const model::Alert& alert) {
   return fmt::format("The rule {} is no longer used for {}, so its alert has ended.", alert.rule,
                      alert.cluster);

@@ -38,5 +38,7 @@ std::string left_text(std::string_view subject, std::string_view cluster, Durati
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary);
 /// The rule was removed or disabled.
 std::string retired_text(const model::Alert& alert);
+/// The cluster was removed from the configuration.
+std::string unwatched_text(const model::Alert& alert);
 
 }  // namespace etcdmon::alert

@@ -39,43 +39,51 @@ bool is_near(const std::vector<WallTime>& times, WallTime at) {
 
 }  // namespace
 
-Anomalies::Anomalies(const Insight::Parts& parts)
-    : parts_(parts), scope_(parts.executor, parts.logger) {
-  for (const auto& name : parts_.clusters.clusters())
-    clusters_.emplace(name, Cluster{ClusterAnomalies(name, parts_.settings.anomalies)});
-}
+Anomalies::Anomalies(const Insight::Parts& parts) : parts_(parts) {}
 
-Result<void> Anomalies::start() {
-  ETCDMON_TRY(auto records, parts_.notifications.store().load(store::Kind::kMonitor));
-  std::ranges::sort(records, {}, &store::Record::key);
-  for (auto& [name, cluster] : clusters_) {
-    const auto folder = cluster.anomalies.folder();
-    auto record = std::ranges::lower_bound(records, folder, {}, &store::Record::key);
-    for (; record != records.end() && record->key.starts_with(folder); ++record) {
-      if (const auto restored = cluster.anomalies.restore(*record); !restored)
-        parts_.logger.warn("saved values are ignored and learned again",
-                           {{"record", record->key}, {"why", restored.error().message}});
-    }
-    for (const auto& record : cluster.anomalies.series_records()) cluster.saved.insert(record.key);
-    cluster.save_at = std::chrono::steady_clock::now() + kSaveSeriesEvery;
-    update_alerts(cluster);
-    scope_.spawn("history of " + name, learn_from_history(cluster));
+Result<void> Anomalies::reload() {
+  std::vector<store::Record> records;
+  if (clusters_.size() < parts_.settings.clusters.size()) {
+    ETCDMON_TRY(records, parts_.notifications.store().load(store::Kind::kMonitor));
+    std::ranges::sort(records, {}, &store::Record::key);
   }
+  for (auto& [name, cluster] : clusters_) cluster.anomalies.set_settings(parts_.settings.anomalies);
+  for (const auto& configured : parts_.settings.clusters) {
+    if (!clusters_.contains(configured.name)) add_cluster(configured.name, records);
+  }
+  for (auto& [name, cluster] : clusters_)
+    cluster.scope->spawn("history of " + name, learn_from_history(cluster));
   return {};
 }
 
-Task<> Anomalies::stop() {
-  scope_.cancel();
-  co_await scope_.close();
-  for (auto& [name, cluster] : clusters_) save_series(cluster);
+void Anomalies::add_cluster(const std::string& name, const std::vector<store::Record>& records) {
+  auto& cluster =
+      clusters_.emplace(name, Cluster{ClusterAnomalies(name, parts_.settings.anomalies)})
+          .first->second;
+  const auto folder = cluster.anomalies.folder();
+  auto record = std::ranges::lower_bound(records, folder, {}, &store::Record::key);
+  for (; record != records.end() && record->key.starts_with(folder); ++record) {
+    if (const auto restored = cluster.anomalies.restore(*record); !restored)
+      parts_.logger.warn("saved values are ignored and learned again",
+                         {{"record", record->key}, {"why", restored.error().message}});
+  }
+  for (const auto& series : cluster.anomalies.series_records()) cluster.saved.insert(series.key);
+  cluster.save_at = std::chrono::steady_clock::now() + kSaveSeriesEvery;
+  cluster.scope = std::make_unique<async::TaskScope>(parts_.executor, parts_.logger);
+  update_alerts(cluster);
 }
 
-void Anomalies::reload() {
-  const auto& settings = parts_.settings.anomalies;
-  for (auto& [name, cluster] : clusters_) {
-    cluster.anomalies.set_settings(settings);
-    scope_.spawn("history of " + name, learn_from_history(cluster));
-  }
+Task<> Anomalies::remove(std::string name) {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end()) co_return;
+  co_await found->second.scope->close();
+  save_series(found->second);
+  clusters_.erase(found);
+}
+
+Task<> Anomalies::stop() {
+  for (auto& [name, cluster] : clusters_) cluster.scope->cancel();
+  while (!clusters_.empty()) co_await remove(clusters_.begin()->first);
 }
 
 Task<> Anomalies::learn_from_history(Cluster& cluster) {

@@ -23,12 +23,13 @@ class Anomalies final : public api::AnomalyService {
  public:
   explicit Anomalies(const Insight::Parts& parts);
 
-  /// Blocks while it loads what was learned. Errors: those of StateStore::load().
-  Result<void> start();
+  /// Applies the settings. Blocks while it loads what was learned about clusters that are new.
+  /// Errors: those of StateStore::load().
+  Result<void> reload();
   /// Saves what was learned.
+  Task<> remove(std::string name);
+  /// The same for all clusters.
   Task<> stop();
-  /// Applies changed settings.
-  void reload();
   void add(const model::ClusterView& view);
 
   std::string page(const std::string& cluster, std::optional<WallTime> from,
@@ -41,8 +42,11 @@ class Anomalies final : public api::AnomalyService {
     insight::ClusterAnomalies anomalies;
     SteadyTime save_at{};
     std::set<std::string> saved{};  ///< keys of the records of its series
+    std::unique_ptr<async::TaskScope> scope{};
   };
 
+  /// `records`: sorted by key.
+  void add_cluster(const std::string& name, const std::vector<store::Record>& records);
   Task<> learn_from_history(Cluster& cluster);
   Task<> learn_from_history(Cluster& cluster, const insight::WatchedMetric& metric);
   Task<std::vector<WallTime>> disturbances(std::string cluster, WallTime from);
@@ -54,7 +58,6 @@ class Anomalies final : public api::AnomalyService {
   Insight::Parts parts_;
   SystemClock clock_;
   std::map<std::string, Cluster> clusters_;
-  async::TaskScope scope_;
 };
 
 }  // namespace etcdmon::app

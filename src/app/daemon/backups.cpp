@@ -45,13 +45,6 @@ Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
   return records;
 }
 
-backup::BackupTracker::Directories directories_of(const Settings& settings) {
-  backup::BackupTracker::Directories directories;
-  for (const auto& cluster : settings.clusters)
-    directories[cluster.name] = cluster.backup_directory;
-  return directories;
-}
-
 std::string location_in(const std::string& page) {
   return nlohmann::json::parse(page).value("location", std::string());
 }
@@ -63,38 +56,49 @@ Backups::Backups(Executor executor, Parts parts, const Logger& logger)
       parts_(parts),
       logger_(logger),
       tracker_(
-          executor, directories_of(parts_.settings), parts_.store,
+          executor, parts_.store,
           [this](const std::string& cluster, const model::BackupFacts& backup) {
             if (auto* const monitor = parts_.clusters.find(cluster)) monitor->set_backup(backup);
           },
-          logger),
-      scope_(executor, logger) {
-  for (const auto& cluster : parts_.settings.clusters)
-    clusters_[cluster.name].page.cluster = cluster.name;
-}
+          logger) {}
 
-Result<void> Backups::start() {
-  if (auto started = tracker_.start(); !started) return started;
-  for (auto& [name, cluster] : clusters_) {
+Result<void> Backups::add_new() {
+  backup::BackupTracker::Directories added;
+  for (const auto& configured : parts_.settings.clusters) {
+    if (!clusters_.contains(configured.name)) added[configured.name] = configured.backup_directory;
+  }
+  if (added.empty()) return {};
+  if (auto tracked = tracker_.add(added); !tracked) return tracked;
+  for (const auto& [name, directory] : added) {
+    auto& cluster = clusters_[name];
+    cluster.page.cluster = name;
     cluster.schedule = tracker_.failures(name);
     cluster.schedule.retries_at_once = true;
     report_failures(name, failures_in_a_row(cluster.schedule, {}));
-    scope_.spawn("backups of " + name, serve(name));
+    cluster.scope = std::make_unique<async::TaskScope>(executor_, logger_);
+    cluster.scope->spawn("backups of " + name, serve(name));
   }
   return {};
 }
 
+Task<> Backups::remove(std::string name) {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end()) co_return;
+  const auto child = found->second.child;
+  found->second.scope->cancel();
+  if (child) static_cast<void>(co_await child->stop(kStopGrace));
+  co_await found->second.scope->close();
+  clusters_.erase(found);
+  tracker_.remove(name);
+}
+
 Task<> Backups::stop() {
-  scope_.cancel();
-  std::vector<Task<async::ExitStatus>> ends;
-  std::vector<std::shared_ptr<async::Subprocess>> children;
+  std::vector<Task<>> ends;
   for (const auto& [name, cluster] : clusters_) {
-    if (!cluster.child) continue;
-    children.push_back(cluster.child);
-    ends.push_back(cluster.child->stop(kStopGrace));
+    cluster.scope->cancel();
+    ends.push_back(remove(name));
   }
   co_await async::when_all(std::move(ends));
-  co_await scope_.close();
   co_await tracker_.stop(steady_clock::now() + 100ms);
 }
 

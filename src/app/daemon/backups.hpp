@@ -43,10 +43,12 @@ class Backups final : public api::BackupService {
 
   Backups(Executor executor, Parts parts, const Logger& logger);
 
-  /// Blocks while it loads the reported backups; before anything else uses the store.
-  /// Errors: kDataLoss.
-  Result<void> start();
-  /// Ends running backups. Nothing of them remains.
+  /// Begins with the configured clusters that it does not have yet. Blocks while it loads their
+  /// reported backups. Errors: kDataLoss.
+  Result<void> add_new();
+  /// Ends the running backup of the cluster. Nothing of it remains.
+  Task<> remove(std::string name);
+  /// The same for all clusters.
   Task<> stop();
   /// Applies changed settings soon.
   void reload() {
@@ -79,6 +81,7 @@ class Backups final : public api::BackupService {
     /// When the newest backup was made that needs no event any more; nullopt: not read yet.
     std::optional<WallTime> reported{};
     std::shared_ptr<async::Subprocess> child{};  ///< null: none runs
+    std::unique_ptr<async::TaskScope> scope{};
   };
   /// The output of a child process, or why it failed.
   using Output = Result<std::string>;
@@ -108,7 +111,6 @@ class Backups final : public api::BackupService {
   std::map<std::string, Cluster> clusters_;
   async::Semaphore places_{2};
   async::Event changed_;
-  async::TaskScope scope_;
 };
 
 }  // namespace etcdmon::app

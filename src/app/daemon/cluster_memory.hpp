@@ -17,6 +17,7 @@ class ClusterMemory {
   /// The change of state.db: at once for other members or addresses, else every five minutes if the
   /// revision has changed.
   std::optional<store::Change> update(const model::ClusterView& view);
+  void forget(const std::string& cluster) { saved_.erase(cluster); }
 
  private:
   struct Saved {

@@ -17,6 +17,7 @@
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/repairs.hpp"
 #include "app/daemon/settings_changes.hpp"
+#include "app/daemon/standby.hpp"
 #include "app/notifications.hpp"
 #include "app/state_directory.hpp"
 #include "config/describe.hpp"
@@ -130,7 +131,10 @@ Result<void> Daemon::create_clusters() {
       loop_.get_executor(), settings_, *notifications_, [this] { return make_listener(); },
       logger_);
   access_ = std::make_unique<ClusterAccess>(settings_, *clusters_);
-  return clusters_->create();
+  std::vector<std::string> warnings;
+  ETCDMON_TRY(auto options, clusters_->load_options(settings_, warnings));
+  for (const auto& warning : warnings) logger_.warn(warning);
+  return clusters_->add_new(std::move(options));
 }
 
 Result<void> Daemon::start_backups() {
@@ -141,7 +145,7 @@ Result<void> Daemon::start_backups() {
                                                               .events = *this},
                                                logger_);
   lifecycle_.started("backups", stop_of(*workers_.backups));
-  return workers_.backups->start();
+  return workers_.backups->add_new();
 }
 
 Result<void> Daemon::load_maintenances() {
@@ -175,6 +179,7 @@ ClusterMonitor::Listener Daemon::make_listener() {
   };
   listener.on_alert = [this](const model::AlertEvent& event) {
     workers_.maintenances->add(event);
+    if (workers_.repairs) workers_.repairs->look_at_database(event.alert.cluster);
     if (console_) console_->print(event);
     if (api_) api_->publish(event);
   };
@@ -226,7 +231,7 @@ Result<void> Daemon::start_repairs() {
                         .benchmarks = &workers_.benchmarks->runner(),
                         .repairs = workers_.repairs.get()});
   lifecycle_.started("repairs", stop_of(*workers_.repairs));
-  return workers_.repairs->start(settings_);
+  return workers_.repairs->start();
 }
 
 Result<void> Daemon::start_insight() {
@@ -292,6 +297,14 @@ Task<bool> Daemon::stop(milliseconds limit) {
   return lifecycle_.stop(limit);
 }
 
+// The API no longer finds the cluster when its other parts end.
+Task<> Daemon::remove_cluster(std::string name) {
+  co_await workers_.repairs->remove(name);
+  co_await clusters_->remove(name);
+  co_await workers_.backups->remove(name);
+  co_await insight_->remove(name);
+}
+
 Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
   auto changes = compare(settings_, settings);
   if (!changes.need_restart.empty()) {
@@ -300,6 +313,11 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
                                 fmt::join(changes.need_restart, ", "))};
   }
   // Checks everything before it applies anything.
+  for (const auto& name : changes.removed) {
+    if (access_->repair_in_progress(name).empty()) continue;
+    co_return Error{ErrorCode::kFailedPrecondition,
+                    fmt::format("{} cannot be removed while it is repaired", name)};
+  }
   std::vector<std::string> warnings;
   auto options = clusters_->load_options(settings, warnings);
   if (!options) co_return std::move(options).error();
@@ -309,16 +327,24 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
     co_return std::move(reloaded).error();
   for (const auto& warning : warnings) logger_.warn(warning);
 
+  for (const auto& name : changes.removed) co_await remove_cluster(name);
   settings_ = std::move(settings);
+  notifications_->set_monitor(settings_.clusters.front().name,
+                              monitor_facts(settings_).configuration);
   co_await notifications_->reload(settings_.alerts);
   co_await api_->reload(settings_.api);
   if (const auto& sink = logger_.sink()) sink->set_level(settings_.logging.level);
   console_ = make_console();
   workers_.backups->reload();
   history_->reload(settings_.storage, settings_.monitoring.metrics_interval);
-  co_await clusters_->reload(*std::move(options), changes.reconnect);
-  workers_.repairs->reload(settings_);
-  insight_->reload();
+  co_await clusters_->reload(*options, changes.reconnect);
+  // Without a wait in between, so that no request finds a new cluster in only some parts.
+  for (const auto& done : {clusters_->add_new(*std::move(options)), workers_.backups->add_new(),
+                           workers_.repairs->reload(), insight_->reload()}) {
+    if (!done)
+      logger_.error("a new cluster is not watched completely: restart the monitor",
+                    {{"why", done.error().message}});
+  }
   for (const auto& event : events_of(changes, clusters_->clusters(), SystemClock{}.now().wall))
     publish(event);
   co_return std::move(changes.lines);

@@ -60,7 +60,8 @@ class Daemon final : private EventPublisher {
   Task<bool> stop(std::chrono::milliseconds limit);
   /// Applies changed settings while running. Clusters with changed connection settings reconnect
   /// and keep their state. Returns one line for each change.
-  /// Errors: kFailedPrecondition if a changed option needs a restart; nothing is applied then.
+  /// Errors: kFailedPrecondition if a changed option needs a restart, or if a cluster would be
+  /// removed during its repair; nothing is applied then.
   Task<Result<std::vector<std::string>>> reload(Settings settings);
 
   const Settings& settings() const { return settings_; }
@@ -93,6 +94,8 @@ class Daemon final : private EventPublisher {
   Result<void> start_repairs();
   Result<void> start_insight();
   Result<void> start_api(api::StandbyClients clients);
+
+  Task<> remove_cluster(std::string name);
 
   Loop& loop_;
   Settings settings_;

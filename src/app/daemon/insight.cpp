@@ -19,10 +19,8 @@ Insight::Insight(const Parts& parts)
 Insight::~Insight() = default;
 
 Result<void> Insight::start() {
-  if (auto started = objectives_->start(); !started) return started;
+  if (auto started = reload(); !started) return started;
   reports_->start();
-  if (auto started = anomalies_->start(); !started) return started;
-  if (auto started = prefixes_->start(); !started) return started;
   forecasts_->start();
   return {};
 }
@@ -35,10 +33,16 @@ Task<> Insight::stop() {
   co_await forecasts_->stop();
 }
 
-void Insight::reload() {
-  objectives_->reload();
-  anomalies_->reload();
-  prefixes_->reload();
+Result<void> Insight::reload() {
+  if (auto done = objectives_->reload(); !done) return done;
+  if (auto done = anomalies_->reload(); !done) return done;
+  return prefixes_->reload();
+}
+
+Task<> Insight::remove(std::string cluster) {
+  objectives_->remove(cluster);
+  co_await anomalies_->remove(cluster);
+  co_await prefixes_->remove(cluster);
 }
 
 void Insight::add(const model::ClusterView& view) {

@@ -60,8 +60,9 @@ class Insight {
   /// Blocks while it loads saved state. Errors: those of StateStore::load().
   Result<void> start();
   Task<> stop();
-  /// Applies changed settings.
-  void reload();
+  /// Applies changed settings, and begins with the clusters that are new. Errors: those of start().
+  Result<void> reload();
+  Task<> remove(std::string cluster);
 
   /// Each published view of a cluster.
   void add(const model::ClusterView& view);

@@ -1,5 +1,6 @@
 #include "app/daemon/monitored_clusters.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -40,34 +41,62 @@ Result<MonitoredClusters::OptionsByName> MonitoredClusters::load_options(
   return all;
 }
 
-Result<void> MonitoredClusters::create() {
-  std::vector<std::string> warnings;
-  ETCDMON_TRY(auto options, load_options(settings_, warnings));
-  for (const auto& warning : warnings) logger_.warn(warning);
+Result<void> MonitoredClusters::add_new(OptionsByName options) {
+  std::erase_if(options, [this](const auto& each) { return find(each.first) != nullptr; });
+  if (options.empty()) {
+    index();
+    return {};
+  }
   ETCDMON_TRY(auto leader_changes, store::load_leader_changes(notifications_.store()));
   ETCDMON_TRY(auto known_clusters, store::load_known_clusters(notifications_.store()));
-  for (const auto& configured : settings_.clusters) {
-    const auto& name = configured.name;
+  for (auto& [name, added] : options) {
     const auto& known = known_clusters[name];
-    options.at(name).collect.known = known;
-    auto alerts = notifications_.load_alerts(name);
+    const bool is_known = !known.members.empty() && known.is_of(added.collect.endpoints);
+    added.collect.known = known;
     auto& cluster = *clusters_.emplace_back(std::make_unique<ClusterMonitor>(
-        executor_, resolver_, schedule_, std::move(options.at(name)), logger_));
-    positions_.emplace(name, names_.size());
-    names_.push_back(name);
-    if (!alerts.empty()) cluster.restore_alerts(std::move(alerts));
-    if (!known.members.empty() && known.is_of(configured.endpoints))
-      cluster.report_changes_since(known);
+        executor_, resolver_, schedule_, std::move(added), logger_));
+    if (auto alerts = notifications_.load_alerts(name); !alerts.empty())
+      cluster.restore_alerts(std::move(alerts));
+    if (is_known) cluster.report_changes_since(known);
     if (const auto saved = leader_changes.find(name); saved != leader_changes.end())
       cluster.restore_leader_changes(std::move(saved->second));
+    cluster.continue_versions(last_removed_version_);
   }
+  index();
+  if (!runs_) return {};
+  for (const auto& [name, added] : options) start(*find(name));
   return {};
 }
 
+void MonitoredClusters::index() {
+  std::map<std::string_view, std::size_t> places;
+  for (const auto& configured : settings_.clusters) places.emplace(configured.name, places.size());
+  std::ranges::sort(clusters_, {}, [&places](const auto& each) { return places.at(each->name()); });
+  names_.clear();
+  positions_.clear();
+  for (const auto& cluster : clusters_) {
+    positions_.emplace(cluster->name(), names_.size());
+    names_.push_back(cluster->name());
+  }
+}
+
 void MonitoredClusters::start() {
+  runs_ = true;
   scope_.spawn("schedule", schedule_.run());
   scope_.spawn("huge pages", heap_.run());
   for (const auto& cluster : clusters_) start(*cluster);
+}
+
+Task<> MonitoredClusters::remove(std::string name) {
+  auto* const cluster = find(name);
+  if (cluster == nullptr) co_return;
+  co_await cluster->stop();
+  cluster->end_alerts();
+  last_removed_version_ = std::max(last_removed_version_, cluster->view()->version);
+  std::erase_if(clusters_, [cluster](const auto& each) { return each.get() == cluster; });
+  index();
+  status_tracker_.forget(name);
+  memory_.forget(name);
 }
 
 void MonitoredClusters::start(ClusterMonitor& cluster) {
@@ -86,15 +115,15 @@ Task<> MonitoredClusters::stop() {
   co_await scope_.close();
 }
 
-Task<> MonitoredClusters::reload(OptionsByName options, const std::set<std::string>& reconnect) {
+Task<> MonitoredClusters::reload(const OptionsByName& options,
+                                 const std::set<std::string>& reconnect) {
   for (auto& cluster : clusters_) {
-    auto& changed = options.at(cluster->name());
+    const auto& changed = options.at(cluster->name());
     cluster->set_rules(changed.thresholds, changed.rules);
     if (!reconnect.contains(cluster->name())) continue;
     co_await cluster->stop();
     auto state = cluster->take_state();
-    cluster = std::make_unique<ClusterMonitor>(executor_, resolver_, schedule_, std::move(changed),
-                                               logger_);
+    cluster = std::make_unique<ClusterMonitor>(executor_, resolver_, schedule_, changed, logger_);
     cluster->restore(std::move(state));
     start(*cluster);
   }

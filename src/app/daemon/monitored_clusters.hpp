@@ -35,20 +35,22 @@ class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
   MonitoredClusters(Executor executor, const Settings& settings, Notifications& notifications,
                     MakeListener make_listener, const Logger& logger);
 
-  /// Creates the clusters with the members, alerts and leader changes that were saved before a
-  /// restart. Blocks. Errors: those of load_options(); kDataLoss.
-  Result<void> create();
+  /// Creates the configured clusters that do not exist yet, with the members, alerts and leader
+  /// changes that were saved. After start(), they run at once. Blocks. Errors: kDataLoss.
+  Result<void> add_new(OptionsByName options);
   void start();
   Task<> stop();
+  /// Ends the alerts of the cluster, and no longer watches it.
+  Task<> remove(std::string name);
 
   /// Reads certificates. Adds what an operator should know to `warnings`. Errors: kInvalidArgument.
   Result<OptionsByName> load_options(const Settings& settings,
                                      std::vector<std::string>& warnings) const;
   /// Applies new rules and thresholds to all clusters. Those in `reconnect` also get new
   /// connections to their members, and keep their state.
-  Task<> reload(OptionsByName options, const std::set<std::string>& reconnect);
+  Task<> reload(const OptionsByName& options, const std::set<std::string>& reconnect);
 
-  /// Null: there is no such cluster. Valid until the next reload().
+  /// Null: there is no such cluster. Valid until the next reload() or remove().
   ClusterMonitor* find(std::string_view name) const;
   /// For the heartbeat.
   std::vector<notify::ClusterStatus> statuses();
@@ -62,6 +64,8 @@ class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
 
  private:
   void start(ClusterMonitor& cluster);
+  /// Puts the clusters into the order of the configuration.
+  void index();
 
   Executor executor_;
   const Settings& settings_;
@@ -78,6 +82,8 @@ class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
   notify::ClusterStatusTracker status_tracker_;
   LargeHeap heap_;
   ClusterMemory memory_;
+  bool runs_ = false;
+  std::uint64_t last_removed_version_ = 0;  ///< a cluster may be added again
   async::TaskScope scope_;
 };
 

@@ -30,17 +30,23 @@ std::string level_key(const std::string& cluster) {
 
 Objectives::Objectives(const Insight::Parts& parts) : parts_(parts) {}
 
-Result<void> Objectives::start() {
-  ETCDMON_TRY(const auto records, parts_.notifications.store().load(store::Kind::kMonitor));
-  for (const auto& name : parts_.clusters.clusters()) clusters_[name];
-  reload();
-  for (auto& [name, cluster] : clusters_) {
+Result<void> Objectives::reload() {
+  std::vector<store::Record> records;
+  if (clusters_.size() < parts_.settings.clusters.size()) {
+    ETCDMON_TRY(records, parts_.notifications.store().load(store::Kind::kMonitor));
+  }
+  for (const auto& configured : parts_.settings.clusters) {
+    const auto& name = configured.name;
+    const auto [cluster, is_new] = clusters_.try_emplace(name);
+    cluster->second.settings =
+        insight::objectives_of(parts_.settings.objectives, configured.objectives);
+    if (!is_new) continue;
     register_metrics(name);
     const auto saved = std::ranges::find(records, level_key(name), &store::Record::key);
     if (saved == records.end()) continue;
     auto level = insight::ServiceLevel::parse(saved->body);
     if (level) {
-      cluster.level = *std::move(level);
+      cluster->second.level = *std::move(level);
     } else {
       parts_.logger.error("the service level begins again",
                           {{"cluster", name}, {"why", level.error().message}});
@@ -49,13 +55,12 @@ Result<void> Objectives::start() {
   return {};
 }
 
-void Objectives::reload() {
-  for (auto& [name, cluster] : clusters_) cluster.settings = parts_.settings.objectives;
-  for (const auto& configured : parts_.settings.clusters) {
-    if (const auto found = clusters_.find(configured.name); found != clusters_.end())
-      found->second.settings =
-          insight::objectives_of(parts_.settings.objectives, configured.objectives);
-  }
+void Objectives::remove(const std::string& name) {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end()) return;
+  save(name, found->second, SystemClock{}.now().steady);
+  parts_.registry.remove("cluster", name);
+  clusters_.erase(found);
 }
 
 void Objectives::register_metrics(const std::string& name) {

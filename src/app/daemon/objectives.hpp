@@ -23,10 +23,11 @@ class Objectives final : public api::ObjectiveService {
  public:
   explicit Objectives(const Insight::Parts& parts);
 
-  /// Blocks while it loads the saved counts. Errors: those of StateStore::load().
-  Result<void> start();
+  /// Applies the settings. Blocks while it loads the saved counts of clusters that are new.
+  /// Errors: those of StateStore::load().
+  Result<void> reload();
+  void remove(const std::string& name);
   void save();
-  void reload();
   void add(const model::ClusterView& view);
 
   std::string objectives(std::string_view cluster) const override;

@@ -102,41 +102,48 @@ struct Prefixes::Cluster {
   bool may_watch = true;  ///< the monitor's user has the permission
   SteadyTime no_watch_before{};
   std::unique_ptr<etcd::ClusterConnections> watch_connections{};
+  std::unique_ptr<async::TaskScope> scope{};
 };
 
-Prefixes::Prefixes(const Insight::Parts& parts)
-    : parts_(parts), scope_(parts.executor, parts.logger) {}
+Prefixes::Prefixes(const Insight::Parts& parts) : parts_(parts) {}
 Prefixes::~Prefixes() = default;
 
-Result<void> Prefixes::start() {
-  ETCDMON_TRY(const auto records, parts_.notifications.store().load(store::Kind::kMonitor));
+Result<void> Prefixes::reload() {
+  std::vector<store::Record> records;
+  if (clusters_.size() < parts_.settings.clusters.size()) {
+    ETCDMON_TRY(records, parts_.notifications.store().load(store::Kind::kMonitor));
+  }
+  // The monitor may have another user now.
+  for (const auto& [name, cluster] : clusters_) cluster->may_watch = true;
+  changed_.set();
+  changed_.reset();
   for (const auto& configured : parts_.settings.clusters) {
+    if (clusters_.contains(configured.name)) continue;
     auto& cluster = *(clusters_[configured.name] = std::make_unique<Cluster>());
     cluster.name = configured.name;
     cluster.not_before = SystemClock{}.now().steady + kFirstMeasurement;
     cluster.history = parse_saved<UsageHistory>(records, usage_key(cluster.name), parts_.logger)
                           .value_or(UsageHistory());
     cluster.count = parse_saved<KeyCount>(records, count_key(cluster.name), parts_.logger);
+    cluster.scope = std::make_unique<async::TaskScope>(parts_.executor, parts_.logger);
+    cluster.scope->spawn("key usage of " + cluster.name, run(cluster));
   }
-  for (const auto& [name, cluster] : clusters_)
-    scope_.spawn("key usage of " + cluster->name, run(*cluster));
   return {};
 }
 
-Task<> Prefixes::stop() {
-  co_await scope_.close();
-  for (const auto& [name, cluster] : clusters_) {
-    co_await close(cluster->connections);
-    co_await close(cluster->watch_connections);
-    save_count(*cluster);
-  }
+Task<> Prefixes::remove(std::string name) {
+  auto* const cluster = find(name);
+  if (cluster == nullptr) co_return;
+  co_await cluster->scope->close();
+  co_await close(cluster->connections);
+  co_await close(cluster->watch_connections);
+  save_count(*cluster);
+  clusters_.erase(name);
 }
 
-void Prefixes::reload() {
-  // The monitor may have another user now.
-  for (const auto& [name, cluster] : clusters_) cluster->may_watch = true;
-  changed_.set();
-  changed_.reset();
+Task<> Prefixes::stop() {
+  for (const auto& [name, cluster] : clusters_) cluster->scope->cancel();
+  while (!clusters_.empty()) co_await remove(clusters_.begin()->first);
 }
 
 void Prefixes::add(const model::ClusterView& view) {
@@ -308,7 +315,7 @@ void Prefixes::follow_growth(Cluster& cluster, const model::ClusterView& view) {
   // A benchmark or a restored backup explains the growth.
   if (!parts_.access.work_in_progress(cluster.name).empty()) return;
   cluster.is_watched = true;
-  scope_.spawn("writes to " + cluster.name, find_growing_keys(cluster));
+  cluster.scope->spawn("writes to " + cluster.name, find_growing_keys(cluster));
 }
 
 Task<> Prefixes::find_growing_keys(Cluster& cluster) {

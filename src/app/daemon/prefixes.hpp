@@ -31,10 +31,11 @@ class Prefixes final : public api::KeyUsageSource {
   Prefixes(const Prefixes&) = delete;
   Prefixes& operator=(const Prefixes&) = delete;
 
-  /// Blocks while it loads the saved usage. Errors: those of StateStore::load().
-  Result<void> start();
+  /// Applies the settings. Blocks while it loads the saved usage of clusters that are new.
+  /// Errors: those of StateStore::load().
+  Result<void> reload();
+  Task<> remove(std::string name);
   Task<> stop();
-  void reload();
   void add(const model::ClusterView& view);
 
   api::KeyUsage key_usage(std::string_view cluster) const override;
@@ -67,7 +68,6 @@ class Prefixes final : public api::KeyUsageSource {
   std::map<std::string, std::unique_ptr<Cluster>, std::less<>> clusters_;  ///< by name
   async::Semaphore places_{1};
   async::Event changed_;  ///< settings
-  async::TaskScope scope_;
 };
 
 }  // namespace etcdmon::app

@@ -33,7 +33,20 @@ Repairs::Cluster::Cluster(const Repairs& repairs, const std::string& name)
       name_(name),
       lock_(repairs.locks_ ? std::make_unique<RedisRepairLock>(*repairs.locks_, name) : nullptr),
       loop_(name,
-            {.cluster = *this, .lock = lock_.get(), .clock = clock_, .logger = parts_.logger}) {}
+            {.cluster = *this, .lock = lock_.get(), .clock = clock_, .logger = parts_.logger}),
+      scope_(parts_.executor, parts_.logger) {}
+
+void Repairs::Cluster::start() {
+  scope_.spawn("keys that fill " + name_, watch_filling());
+  scope_.spawn("repairs of " + name_, loop_.run());
+  if (lock_) scope_.spawn("repair lock of " + name_, loop_.share());
+}
+
+Task<> Repairs::Cluster::stop() {
+  co_await scope_.close();
+  co_await disconnect();
+  co_await loop_.release();
+}
 
 std::string Repairs::Cluster::record_key(const std::string& cluster) {
   return "repairs/" + cluster;
@@ -110,6 +123,15 @@ void Repairs::Cluster::end_other_work() {
   parts_.logger.warn("a backup ends, because it keeps a full database from being repaired",
                      {{"cluster", name_}});
   parts_.backups.interrupt(name_);
+}
+
+Task<> Repairs::Cluster::watch_filling() {
+  constexpr std::chrono::seconds kEvery{15};
+  while (true) {
+    looks_.reset();
+    co_await update_filling();
+    co_await looks_.wait_until(clock_.now().steady + kEvery);
+  }
 }
 
 Task<> Repairs::Cluster::update_filling() {

@@ -43,12 +43,13 @@ class Repairs::Cluster final : public repair::RepairedCluster {
   /// The key of the saved repairs in state.db.
   static std::string record_key(const std::string& cluster);
   const std::string& name() const { return name_; }
-  bool has_lock() const { return lock_ != nullptr; }
   repair::RepairLoop& loop() { return loop_; }
   const repair::RepairLoop& loop() const { return loop_; }
   void configure(const ClusterSettings& settings);
-  /// Finds out which keys fill the database, if it is nearly full.
-  Task<> update_filling();
+  void start();
+  void cancel() { scope_.cancel(); }
+  Task<> stop();
+  void look_at_database() { looks_.set(); }
 
   model::ClusterViewPtr view() const override;
   std::string other_name() const override;
@@ -70,6 +71,10 @@ class Repairs::Cluster final : public repair::RepairedCluster {
   void expire_silence(const std::string& silence) override;
 
  private:
+  Task<> watch_filling();
+  /// Finds out which keys fill the database, if it is nearly full.
+  Task<> update_filling();
+
   const Repairs& repairs_;
   const Parts& parts_;
   std::string name_;
@@ -79,6 +84,8 @@ class Repairs::Cluster final : public repair::RepairedCluster {
   alert::Filling filling_{};
   SteadyTime filling_at_{};
   repair::RepairLoop loop_;
+  async::Event looks_;
+  async::TaskScope scope_;
 };
 
 }  // namespace etcdmon::app

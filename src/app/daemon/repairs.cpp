@@ -40,10 +40,10 @@ Error unknown_cluster(std::string_view name) {
 Repairs::Repairs(Parts parts) : parts_(std::move(parts)), scope_(parts_.executor, parts_.logger) {}
 Repairs::~Repairs() = default;
 
-Result<void> Repairs::start(const Settings& settings) {
+Result<void> Repairs::start() {
   ETCDMON_TRY(const auto records, parts_.notifications.store().load(store::Kind::kMonitor));
-  if (settings.queue.type == notify::QueueType::kRedis) {
-    ETCDMON_TRY(const auto redis, notify::redis_options(settings.queue.redis));
+  if (const auto& queue = parts_.settings.queue; queue.type == notify::QueueType::kRedis) {
+    ETCDMON_TRY(const auto redis, notify::redis_options(queue.redis));
     locks_ = std::make_unique<store::RedisLocks>(parts_.clusters.resolver(), redis);
   }
   if (locks_) stop_lock_ = std::make_unique<RedisRepairLock>(*locks_, std::string(kStopLock));
@@ -51,54 +51,59 @@ Result<void> Repairs::start(const Settings& settings) {
       clock_, stop_lock_.get(), [this](const repair::StopState& state) { on_stop_changed(state); });
   const auto stop = std::ranges::find(records, kStopKey, &store::Record::key);
   if (stop != records.end()) stop_->restore(stop->body);
-  for (const auto& configured : settings.clusters) {
-    auto& cluster = *clusters_.emplace_back(std::make_unique<Cluster>(*this, configured.name));
-    const auto saved =
-        std::ranges::find(records, Cluster::record_key(cluster.name()), &store::Record::key);
-    if (saved != records.end()) cluster.loop().restore(saved->body);
-  }
-  reload(settings);
   if (stop_->state().is_stopped)
     parts_.logger.warn("all repairs are stopped; `etcd-monitor repair start-all` allows them again",
                        {{"why", stop_->state().obstacle()}});
   if (stop_lock_) scope_.spawn("stop of all repairs", stop_->share());
-  scope_.spawn("keys that fill databases", watch_filling());
-  for (const auto& cluster : clusters_) {
-    scope_.spawn("repairs of " + cluster->name(), cluster->loop().run());
-    if (cluster->has_lock())
-      scope_.spawn("repair lock of " + cluster->name(), cluster->loop().share());
-  }
-  return {};
-}
-
-Task<> Repairs::watch_filling() {
-  constexpr std::chrono::seconds kEvery{15};
-  while (true) {
-    for (const auto& cluster : clusters_) co_await cluster->update_filling();
-    co_await async::sleep_for(kEvery);
-  }
+  return reload();
 }
 
 Task<> Repairs::stop() {
+  for (const auto& cluster : clusters_) cluster->cancel();
   co_await scope_.close();
-  for (const auto& cluster : clusters_) {
-    co_await cluster->disconnect();
-    co_await cluster->loop().release();
-  }
+  for (const auto& cluster : clusters_) co_await cluster->stop();
 }
 
-void Repairs::reload(const Settings& settings) {
-  std::vector<std::string> automatic;
-  for (const auto& cluster : clusters_) {
-    const auto configured =
-        std::ranges::find(settings.clusters, cluster->name(), &ClusterSettings::name);
-    if (configured == settings.clusters.end()) continue;
-    if (configured->remediation.mode == Mode::kAuto &&
-        cluster->loop().settings().mode != Mode::kAuto)
-      automatic.push_back(cluster->name());
-    cluster->configure(*configured);
+Task<> Repairs::remove(std::string name) {
+  auto* const cluster = find(name);
+  if (cluster == nullptr) co_return;
+  co_await cluster->stop();
+  std::erase_if(clusters_, [cluster](const auto& each) { return each.get() == cluster; });
+}
+
+Result<void> Repairs::reload() {
+  const auto& configured = parts_.settings.clusters;
+  std::vector<store::Record> records;
+  if (clusters_.size() < configured.size()) {
+    ETCDMON_TRY(records, parts_.notifications.store().load(store::Kind::kMonitor));
   }
+  std::vector<std::string> automatic;
+  // In the order of the configuration, which decides who repairs a cluster that has two names.
+  auto before = std::exchange(clusters_, {});
+  std::vector<Cluster*> added;
+  for (const auto& settings : configured) {
+    const auto known = std::ranges::find_if(
+        before, [&settings](const auto& each) { return each && each->name() == settings.name; });
+    auto& cluster = *clusters_.emplace_back(known != before.end()
+                                                ? std::move(*known)
+                                                : std::make_unique<Cluster>(*this, settings.name));
+    if (known == before.end()) {
+      const auto saved =
+          std::ranges::find(records, Cluster::record_key(settings.name), &store::Record::key);
+      if (saved != records.end()) cluster.loop().restore(saved->body);
+      added.push_back(&cluster);
+    }
+    if (settings.remediation.mode == Mode::kAuto && cluster.loop().settings().mode != Mode::kAuto)
+      automatic.push_back(settings.name);
+    cluster.configure(settings);
+  }
+  for (auto* const cluster : added) cluster->start();
   warn_about_auto(parts_.logger, automatic);
+  return {};
+}
+
+void Repairs::look_at_database(std::string_view cluster) {
+  if (auto* const found = find(cluster)) found->look_at_database();
 }
 
 std::vector<api::ClusterRepairs> Repairs::repairs() const {

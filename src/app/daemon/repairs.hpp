@@ -43,10 +43,14 @@ class Repairs final : public api::RepairService {
   ~Repairs() override;
 
   /// Blocks while it loads the saved repairs. Errors: those of StateStore::load().
-  Result<void> start(const Settings& settings);
+  Result<void> start();
   /// A step that runs is abandoned; etcd completes it.
   Task<> stop();
-  void reload(const Settings& settings);
+  /// Applies the settings, and begins with the clusters that are new. Errors: those of start().
+  Result<void> reload();
+  Task<> remove(std::string name);
+  /// An alert has changed, so the database may be full: the message should say who has filled it.
+  void look_at_database(std::string_view cluster);
 
   std::vector<api::ClusterRepairs> repairs() const override;
   Result<repair::Plan> approve(std::string_view id, api::RepairDecision decision) override;
@@ -66,8 +70,6 @@ class Repairs final : public api::RepairService {
   /// nullptr: there is none.
   Cluster* find(std::string_view name) const;
   void on_stop_changed(const repair::StopState& state);
-  /// Finds out which keys fill the databases.
-  Task<> watch_filling();
 
   Parts parts_;
   SystemClock clock_;

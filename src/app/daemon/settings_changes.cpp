@@ -56,6 +56,10 @@ SettingsChanges compare(const Settings& before, const Settings& after) {
       if (needs_reconnect(path, cluster.name)) changes.reconnect.insert(cluster.name);
     }
   }
+  for (const auto& cluster : before.clusters) {
+    if (std::ranges::count(after.clusters, cluster.name, &ClusterSettings::name) == 0)
+      changes.removed.push_back(cluster.name);
+  }
   // The contents of rule files are not an option.
   const auto& rules = after.alerts.file_rules;
   if (before.alerts.file_rules != rules) {

@@ -16,6 +16,7 @@ struct SettingsChanges {
   std::vector<std::string> paths;         ///< "monitoring.pulse_interval"
   std::vector<std::string> need_restart;  ///< paths of options that only a restart can change
   std::set<std::string> reconnect;        ///< clusters that need new connections to their members
+  std::vector<std::string> removed;       ///< clusters
 };
 
 SettingsChanges compare(const Settings& before, const Settings& after);

@@ -43,6 +43,7 @@ class ClusterStatusTracker {
   std::vector<ClusterStatus> update(const std::vector<std::string>& names,
                                     const std::vector<model::ClusterViewPtr>& views,
                                     Duration interval, SteadyTime now);
+  void forget(const std::string& cluster) { progress_.erase(cluster); }
 
  private:
   struct Progress {

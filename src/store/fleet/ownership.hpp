@@ -46,6 +46,7 @@ class Ownership {
 
   /// Blocks while it prepares `store`. Errors: those of StateStore::record_changes().
   Result<void> start(StateStore& store);
+  void set_configuration(std::string hash) { options_.facts.configuration = std::move(hash); }
   /// state.db has changed: stores it soon.
   void wake() { changed_.set(); }
   /// Stores the rest, and lets another monitor take the lease at once.
