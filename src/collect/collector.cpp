@@ -371,7 +371,10 @@ model::Observation Collector::observe(Now now) const {
   observation.auth_required = std::ranges::any_of(watches, &MemberWatch::refuses_login);
   observation.probes = latencies_.latencies(now.steady);
   observation.longest_pause = pauses_.longest();
-  if (context_.tokens) observation.login_error = etcd::last_login_error(*context_.tokens);
+  if (context_.tokens) {
+    observation.login_error = etcd::last_login_error(*context_.tokens);
+    observation.token_rejections = etcd::token_rejections(*context_.tokens);
+  }
   // An etcd in containers may store the keys of any distribution.
   observation.distribution = context_.options.distribution;
   if (observation.distribution.empty())

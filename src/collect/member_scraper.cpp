@@ -98,6 +98,19 @@ Task<std::optional<Error>> MemberScraper::fetch(std::size_t url_index, Deadline 
   co_return std::nullopt;
 }
 
+// Once for each start of etcd. The gateway refuses a GET itself, so etcd has no work with it.
+Task<> MemberScraper::look_for_gateway(Deadline deadline) {
+  const auto& page_facts = metrics_.facts();
+  const auto start = page_facts ? page_facts->process_start_time : std::nullopt;
+  const auto endpoint = net::parse_endpoint(facts_.endpoint);
+  // If the client URL does not serve /metrics, HTTP may have another port.
+  if (url_index_ != 0 || !endpoint || std::exchange(gateway_start_, start) == start) co_return;
+  Page page;
+  if (!connect(page, endpoint->url() + "/v3/maintenance/status")) co_return;
+  const auto answer = co_await page.client->get(deadline);
+  facts_.has_gateway = answer ? std::optional(answer->status != 404) : std::nullopt;
+}
+
 // The labels that Prometheus would add, and those of the monitor.
 void MemberScraper::name_series() {
   const auto endpoint = net::parse_endpoint(facts_.endpoint);
@@ -137,6 +150,7 @@ Task<> MemberScraper::scrape(milliseconds timeout) {
       error->message += "; " + second->message;
     }
   }
+  if (!error && !closed_) co_await look_for_gateway(deadline);
   scraping_ = false;
   if (closed_ || (error && is_own_delay(*error, deadline))) co_return;
   // Without reason for haste, the regular judgement of the next second reads the page.

@@ -16,7 +16,7 @@
 
 namespace etcdmon::collect {
 
-/// Updates `metrics`, `scrape` and `metrics_url` of the member's facts.
+/// Updates `metrics`, `scrape`, `metrics_url` and `has_gateway` of the member's facts.
 ///
 /// Threads:  the loop only; of each kind of page one scrape at a time.
 /// Lifetime: context and facts outlive it.
@@ -54,14 +54,16 @@ class MemberScraper {
   void update_urls();
   Result<void> connect(Page& page, const std::string& url) const;
   Task<std::optional<Error>> fetch(std::size_t url_index, Deadline deadline);
+  Task<> look_for_gateway(Deadline deadline);
   void keep_wanted(std::string_view body);
 
   WatchContext& context_;
   model::MemberFacts& facts_;
   MemberMetrics metrics_;
   WantedSeries wanted_;
-  std::vector<std::string> urls_;  ///< that may serve /metrics
-  std::size_t url_index_ = 0;      ///< of the one that last did
+  std::vector<std::string> urls_;        ///< that may serve /metrics
+  std::size_t url_index_ = 0;            ///< of the one that last did
+  std::optional<double> gateway_start_;  ///< start time of the process that was asked for it
   Page page_;
   Page node_page_;
   bool resume_ = true;

@@ -89,6 +89,8 @@ std::shared_ptr<TokenSource> make_token_source(Credentials credentials);
 std::optional<std::string_view> login_failure(const Error& error);
 /// The error of the last login, if it failed.
 std::optional<Error> last_login_error(const TokenSource& tokens);
+/// The members that have needed a token of their own.
+std::vector<model::TokenRejection> token_rejections(const TokenSource& tokens);
 
 /// Calls to the member at one endpoint. Errors keep the gRPC status code; use is_not_authorised()
 /// to recognise missing permissions.

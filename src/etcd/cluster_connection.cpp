@@ -212,8 +212,8 @@ Task<Result<std::unique_ptr<rpc::MessageStream>>> ClusterConnection::open(Stream
       logged_in = Error{ErrorCode::kUnavailable, "the member does not accept the auth token yet"};
     if (logged_in) {
       rpc::Metadata metadata;
-      if (tokens_ && !tokens_->current().empty())
-        metadata.emplace_back("token", tokens_->current());
+      if (tokens_ && !tokens_->current(connection).empty())
+        metadata.emplace_back("token", tokens_->current(connection));
       if (options.require_leader) metadata.emplace_back("hasleader", "true");
       rpc::Call call{options.path, options.request, options.deadline, &metadata};
       auto stream = co_await connection.open(std::move(call), options.half_close);

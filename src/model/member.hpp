@@ -179,6 +179,7 @@ struct MemberFacts {
   ClusterId answered_cluster;
   /// etcd's gRPC proxy answers at `endpoint`: its member list names only proxies, without ids.
   bool grpc_proxy = false;
+  std::optional<bool> has_gateway;  ///< it serves /v3/ over HTTP; nullopt: unknown
 };
 
 }  // namespace etcdmon::model

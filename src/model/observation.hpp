@@ -54,6 +54,12 @@ struct RivalServer {
   std::int64_t revision = 0;
 };
 
+/// A member that rejects the auth tokens of another one. Both are host and port.
+struct TokenRejection {
+  std::string member;
+  std::string issuer;
+};
+
 /// Lists are sorted by member id; unidentified endpoints come last.
 struct Observation {
   std::string cluster;  ///< the configured name
@@ -87,6 +93,7 @@ struct Observation {
   /// maintenance runs.
   std::optional<WritePause> longest_pause{};
   std::string distribution{};  ///< how etcd is run: "kubeadm"; empty: unknown
+  std::vector<TokenRejection> token_rejections{};
 };
 
 }  // namespace etcdmon::model

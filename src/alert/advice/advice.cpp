@@ -30,6 +30,9 @@ constexpr std::array kNotices = std::to_array<NoticeRow>({
     {model::Check::kMemberRestarted,
      {.text = "If this restart was not planned, read its reason in the log.", .command = "{log}"}},
     {model::Check::kAdvertisedUnreachable, {.make = &correct_client_url}},
+    {model::Check::kGatewayOff,
+     {.text = "If a client needs the gateway, set `enable-grpc-gateway: true` on every member, and "
+              "restart one after the other."}},
     {model::Check::kLoadBalancer,
      {.text = "Nothing is urgent. Configure the members' own addresses as endpoints, so that the "
               "monitor works without the load balancer."}},

@@ -37,6 +37,19 @@ std::vector<Rule> access_rules() {
                           "{check_permissions}"),
        .relations = {.explains = {{.rules = {"NotAuthorised", "MetricsUnavailable", "ReadFailing",
                                              "DeadRule"}}}}},
+      {.name = "TokenKeysDiffer",
+       .help = "Members reject each other's JWT tokens.",
+       .tuning = after(60s, 60s),
+       .check = Check::kTokenKeysDiffer,
+       .meaning = {.headline = "Members reject each other's logins."},
+       .ended =
+           {Condition::kClusterWorks,
+            "The members of {cluster} accept each other's tokens again. They rejected them for "
+            "{duration}."},
+       .next = on_member("Give all members the same key in `--auth-token`, and restart one after "
+                         "the other. Run this on each member to compare their keys and clocks.",
+                         "date; pgrep -a -x etcd | grep -o 'priv-key=[^, ]*' | cut -d= -f2 | xargs "
+                         "-r sha256sum")},
       {.name = "MisAddressed",
        .help = "Another member answers at a member's URL.",
        .tuning = after(60s, 30s),

@@ -186,6 +186,17 @@ const CheckCase kCheckCases[] = {
      "Clients no longer watch test: their 171 watches ended. If it belongs to Kubernetes, no API "
      "server works.",
      [](TestCluster& c) { set_watchers(c, 57), c.run(31), set_watchers(c, 0), c.run(90); }},
+    {Check::kTokenKeysDiffer, "", kWarning,
+     "The members of test reject each other's JWT tokens, so requests fail when a client changes "
+     "to another member.",
+     [](TestCluster& c) {
+       c.observation.token_rejections = {{"10.0.0.3:2379", "10.0.0.1:2379"}};
+       c.run(1);
+     }},
+    {Check::kGatewayOff, "", kInfo,
+     "The gRPC gateway is off on b of test, so clients that use HTTP, such as Patroni and APISIX, "
+     "cannot work there.",
+     [](TestCluster& c) { c.observation.members[1].has_gateway = false, c.run(1); }},
     {Check::kMonitorStalled, "", kWarning,
      "This monitor runs too slowly: its last check of test was late by 30 s.",
      [](TestCluster& c) { c.stall(30s); }},

@@ -35,10 +35,9 @@ Deadline part_of(Deadline deadline, int parts, Duration at_most) {
   return now + std::min<Duration>((deadline - now) / parts, at_most);
 }
 
-enum class Probe : std::uint8_t { kAnswered, kTimedOut, kNotReached };
+enum class Probe : std::uint8_t { kAnswered, kRejected, kTimedOut, kNotReached };
 
-// Every version of etcd checks the token for a local read, and learners serve it too. A rejection
-// is an answer.
+// Every version of etcd checks the token for a local read, and learners serve it too.
 Task<Probe> probe(rpc::Connection& connection, std::string token, Deadline deadline) {
   wire::RangeRequest request;
   request.set_key("health");
@@ -52,6 +51,7 @@ Task<Probe> probe(rpc::Connection& connection, std::string token, Deadline deadl
   const auto response = co_await connection.unary(std::move(call));
   if (response) co_return Probe::kAnswered;
   if (sent && has_expired(response.error(), deadline)) co_return Probe::kTimedOut;
+  if (is_unknown_token(response.error())) co_return Probe::kRejected;
   co_return response.error().cause == Cause::kNone ? Probe::kAnswered : Probe::kNotReached;
 }
 
@@ -60,7 +60,7 @@ Task<bool> blocks_token(rpc::Connection& connection, std::string token, Deadline
       co_await probe(connection, std::move(token), part_of(deadline, 4, kProbeTimeout));
   if (with_token != Probe::kTimedOut) co_return false;
   const auto without = co_await probe(connection, {}, part_of(deadline, 3, kProbeTimeout));
-  co_return without == Probe::kAnswered;
+  co_return without == Probe::kAnswered || without == Probe::kRejected;
 }
 
 std::string address_of(const rpc::Connection& connection) {
@@ -114,6 +114,28 @@ std::optional<Error> last_login_error(const TokenSource& tokens) {
   return tokens.last_error();
 }
 
+std::vector<model::TokenRejection> token_rejections(const TokenSource& tokens) {
+  return tokens.rejections().confirmed();
+}
+
+const std::string& TokenSource::current(const rpc::Connection& connection) const {
+  if (own_tokens_.empty()) return token_;
+  const auto own = own_tokens_.find(address_of(connection));
+  return own == own_tokens_.end() ? token_ : own->second;
+}
+
+void TokenSource::on_answer(const rpc::Connection& connection, std::string_view method,
+                            const std::string& token, const Error* error) {
+  const bool is_rejected = error != nullptr && is_unknown_token(*error);
+  const bool is_accepted = error == nullptr || error->code == ErrorCode::kPermissionDenied;
+  if (!is_rejected && (!is_accepted || rejections_.empty())) return;
+  const bool is_jwt = std::ranges::count(token, '.') == 2;
+  if (!is_jwt || fixed_ || token != token_) return;
+  const auto address = address_of(connection);
+  rejections_.on_answer(address, method, is_rejected);
+  if (!rejections_.needs_own_token(address)) own_tokens_.erase(address);
+}
+
 Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::string refused,
                                              Deadline deadline) {
   const bool is_idle = co_await wait_for_login(deadline);
@@ -121,18 +143,31 @@ Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::s
     co_return Error{ErrorCode::kDeadlineExceeded, "timed out while another login was in progress",
                     Cause::kTimeout};
   }
-  if (!token_.empty() && token_ != refused) co_return token_;
+  const auto address = address_of(connection);
+  const bool needs_own = rejections_.needs_own_token(address);
+  const bool has_own = own_tokens_.contains(address);
+  const auto& present = current(connection);
+  if (!present.empty() && present != refused && needs_own == has_own) co_return present;
   if (fixed_) co_return Error{ErrorCode::kUnauthenticated, "etcdserver: invalid auth token"};
   const auto now = std::chrono::steady_clock::now();
   if (now < not_before_ && last_error_) co_return *last_error_;
 
   const LoginInProgress login(busy_, idle_);
+  // The members may have the same key again.
+  if (has_own && !token_.empty()) {
+    const auto common = co_await probe(connection, token_, part_of(deadline, 3, kProbeTimeout));
+    if (common == Probe::kAnswered) {
+      rejections_.forget(address);
+      own_tokens_.erase(address);
+      co_return token_;
+    }
+  }
   auto token = co_await authenticate(connection, deadline);
   if (!token) {
     on_failure(token.error(), std::chrono::steady_clock::now());
     co_return token.error();
   }
-  on_login(*token);
+  on_login(connection, *token);
   co_return std::move(*token);
 }
 
@@ -176,7 +211,7 @@ Task<bool> TokenSource::replace(rpc::Connection& connection, std::string token, 
   if (now - replacements_.not_before > kReplacementsForgotten) replacements_.recent = 0;
   replacements_.not_before = now + *kReplacementBackoff.next(++replacements_.recent, random_);
   replacements_.learner_waits = false;
-  if (renewed) on_login(*renewed);
+  if (renewed) on_login(connection, *renewed);
   // The password has changed, or the restored cluster has an older one.
   if (!renewed && is_not_authorised(renewed.error())) {
     token_.clear();
@@ -195,10 +230,19 @@ Task<bool> TokenSource::wait_for_login(Deadline deadline) {
   co_return true;
 }
 
-void TokenSource::on_login(std::string token) {
+void TokenSource::on_login(const rpc::Connection& connection, std::string token) {
   failures_ = 0;
   last_error_.reset();
   replacements_.learner_waits = false;
+  const auto address = address_of(connection);
+  if (token.empty()) {
+    rejections_ = {};
+    own_tokens_.clear();
+  } else if (rejections_.needs_own_token(address)) {
+    own_tokens_[address] = std::move(token);
+    return;
+  }
+  rejections_.on_login(address);
   token_ = std::move(token);
 }
 

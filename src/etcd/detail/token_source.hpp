@@ -1,6 +1,7 @@
 // etcd/detail/token_source.hpp: one auth token for all members of a cluster.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -8,6 +9,7 @@
 #include "async/event.hpp"
 #include "async/retry.hpp"
 #include "etcd/client.hpp"
+#include "etcd/token_rejections.hpp"
 
 namespace etcdmon::etcd {
 
@@ -20,6 +22,8 @@ bool has_expired(const Error& error, Deadline deadline);
 /// A member does not reject every token that it cannot use. A simple token contains the raft index
 /// of its login, and the member waits until it has applied that index. After a restore, the indexes
 /// start again, so calls with an old token block: check() finds and replaces such a token.
+///
+/// A member that signs JWT tokens with another key gets a token of its own.
 class TokenSource {
  public:
   explicit TokenSource(Credentials credentials) : credentials_(std::move(credentials)) {}
@@ -27,6 +31,12 @@ class TokenSource {
 
   /// Empty if there was no login yet, or if the cluster needs none.
   const std::string& current() const { return token_; }
+  /// The same for calls to one member.
+  const std::string& current(const rpc::Connection& connection) const;
+  /// The member has answered a call with this token. `error`: nullptr after a success.
+  void on_answer(const rpc::Connection& connection, std::string_view method,
+                 const std::string& token, const Error* error);
+  const TokenRejections& rejections() const { return rejections_; }
 
   /// Returns a token other than `refused`, and logs in through `connection` if there is none. An
   /// empty token means that authentication is turned off in the cluster.
@@ -56,7 +66,7 @@ class TokenSource {
   Task<Result<std::string>> authenticate(rpc::Connection& connection, Deadline deadline) const;
   /// False: another login is still in progress at `deadline`.
   Task<bool> wait_for_login(Deadline deadline);
-  void on_login(std::string token);
+  void on_login(const rpc::Connection& connection, std::string token);
   void on_failure(const Error& error, SteadyTime now);
 
   Credentials credentials_;
@@ -70,6 +80,8 @@ class TokenSource {
   async::Event idle_;
   std::set<std::string> suspects_;  ///< addresses of members
   Replacements replacements_;
+  TokenRejections rejections_;
+  std::map<std::string, std::string> own_tokens_;  ///< by the address of a member
 };
 
 }  // namespace etcdmon::etcd

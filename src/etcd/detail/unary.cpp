@@ -60,7 +60,7 @@ Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
     co_return co_await call_once(connection, std::move(call), outputs);
   }
   rpc::Metadata metadata;
-  std::string token = tokens->current();
+  std::string token = tokens->current(connection);
   if (!token.empty()) metadata.emplace_back("token", token);
   rpc::Call first{method, request, deadline, &metadata};
   auto attempt = tokens->needs_check(connection)
@@ -73,6 +73,7 @@ Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
     co_return Error{ErrorCode::kDeadlineExceeded, "the member did not check the auth token in time",
                     Cause::kTimeout};
   }
+  tokens->on_answer(connection, method, token, response ? nullptr : &response.error());
   if (response || !is_not_authorised(response.error())) co_return response;
   // The token was accepted: the user lacks the permission, and a new token would not add it.
   if (response.error().code == ErrorCode::kPermissionDenied && !token.empty()) co_return response;
@@ -82,9 +83,12 @@ Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
   if (!renewed || *renewed == token) co_return response;
   // Empty if authentication was turned off meanwhile: etcd 3.4 then rejects any token.
   metadata.clear();
-  if (!renewed->empty()) metadata.emplace_back("token", std::move(*renewed));
+  if (!renewed->empty()) metadata.emplace_back("token", *renewed);
   rpc::Call second{method, std::move(request), deadline, &metadata};
-  co_return co_await call_once(connection, std::move(second), outputs);
+  response = co_await call_once(connection, std::move(second), outputs);
+  if (response || !has_expired(response.error(), deadline))
+    tokens->on_answer(connection, method, *renewed, response ? nullptr : &response.error());
+  co_return response;
 }
 
 }  // namespace etcdmon::etcd

@@ -219,6 +219,15 @@ tests:
       - {eval_time: 10s, alertname: MajorityRemoved, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
       - {eval_time: 78s, alertname: MajorityRemoved, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
       - {eval_time: 79s, alertname: MajorityRemoved}
+  - name: TokenKeysDiffer
+    interval: 1s
+    input_series:
+      - {series: 'etcdmon_verdict{instance="infra1", check="TokenKeysDiffer", severity="warning"}', values: '0x9 1x69 0x65'}
+    alert_rule_test:
+      - {eval_time: 69s, alertname: TokenKeysDiffer}
+      - {eval_time: 70s, alertname: TokenKeysDiffer, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 138s, alertname: TokenKeysDiffer, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 139s, alertname: TokenKeysDiffer}
   - name: DataRolledBack
     interval: 1s
     input_series:
