@@ -161,7 +161,10 @@ class UnmetConditions {
 
 // A severity of a user rule that is none of these counts as a warning. Teams have their own, such
 // as "ticket", so only similar ones are errors.
-std::string misspelt_severity(const std::string& severity) {
+std::string misspelt_severity(std::string severity) {
+  std::ranges::transform(severity, severity.begin(), [](char c) {
+    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  });
   static const Names kSeverities{"info", "warning", "critical"};
   if (severity.find("{{") != std::string::npos) return {};
   const auto abbreviated = std::ranges::find_if(kSeverities, [&severity](const auto& known) {

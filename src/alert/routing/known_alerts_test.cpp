@@ -124,7 +124,8 @@ TEST(UserRuleConditions, NameWhatDoesNotExist) {
     EXPECT_THAT(found("up{cluster=\"prod\", zone=\"a\"} == 0", severity), IsEmpty()) << severity;
   EXPECT_THAT(found("up == 0", "critcal"),
               ElementsAre("rule Own: \"critcal\" is not a severity; did you mean critical?"));
-  EXPECT_THAT(found("up == 0", "crit"), ElementsAre(HasSubstr("did you mean critical?")));
+  for (const auto* severity : {"crit", "CRIT"})
+    EXPECT_THAT(found("up == 0", severity), ElementsAre(HasSubstr("did you mean critical?")));
   EXPECT_THAT(found("up{cluster=\"prd\"} == 0", "info"),
               ElementsAre(HasSubstr("did you mean prod?")));
   EXPECT_THAT(found("ALERTS{alertname=\"QuorumLst\"}", "info"),
