@@ -100,7 +100,7 @@ std::vector<Rule> member_rules() {
        .next = {&promote_learner},
        .relations = {.cause = kNoCause}},
       {.name = "MajorityRemoved",
-       .help = "Most voters disappeared from the member list at once.",
+       .help = "Most voters have left the member list.",
        .tuning = after(0s, 60s),
        .check = Check::kMajorityRemoved,
        .meaning = {.headline = "The cluster has lost most of its members."},

@@ -1,5 +1,5 @@
 // Changes of the whole cluster, found by comparison with what it was like before: older data, and
-// members that left the list all at once.
+// most members having left the list.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -58,32 +58,41 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
       lower.since,
       fmt::format("The cluster {} has older data than before: its revision fell from {} to {}, so "
                   "the changes since then are lost.",
-                  context.input.cluster(), cluster.revision, revisions.highest)};
+                  context.input.cluster(), cluster.revision, revisions.highest),
+      "It was restored from a snapshot, or created again. Clients that watch or cache keys do not "
+      "notice it."};
   cluster.revision = revisions.lowest;
 }
 
-// etcd removes one member at a time, and each removal needs a majority. Only a restart with
-// --force-new-cluster, or a restored cluster, has so many members fewer at once.
+bool is_minority(int voters, int of) {
+  return of - voters >= 2 && voters < of / 2 + 1;
+}
+
 void find_removed_majority(const CheckContext& context, ClusterMemory& cluster) {
   const int voters = context.input.voters;
   if (voters == 0 || !context.input.observation.membership.confirmed_at) return;
   const int before = std::exchange(cluster.voters, voters);
-  if (before - voters >= 2 && voters < before / 2 + 1) {
-    cluster.majority_removed = ReportedChange{
-        context.input.now,
-        fmt::format("The cluster {} has only {} of its {} members left: the others disappeared "
-                    "from the member list at once.",
-                    context.input.cluster(), voters, before)};
-  }
+  if (before >= kSafeVoters) cluster.safe_voters = before;
   if (voters >= kSafeVoters) cluster.majority_removed.reset();
+  if (voters >= std::min(before, kSafeVoters) || !is_minority(voters, cluster.safe_voters)) return;
+  // etcd removes one member at a time. But the monitor may not have seen each step.
+  const bool is_sudden = is_minority(voters, before);
+  cluster.majority_removed = ReportedChange{
+      context.input.now,
+      fmt::format("The cluster {} has only {} of its {} members left: the others {}.",
+                  context.input.cluster(), voters, cluster.safe_voters,
+                  is_sudden ? "disappeared from the member list at once"
+                            : "were removed one after the other"),
+      is_sudden ? "Probably a member was started with --force-new-cluster. The data has fewer "
+                  "copies now."
+                : "The data has fewer copies now, and any failure stops the cluster."};
 }
 
-void report_change(Check check, std::string detail, SteadyTime now,
-                   std::optional<ReportedChange>& change, VerdictCollector& verdicts) {
+void report_change(Check check, SteadyTime now, std::optional<ReportedChange>& change,
+                   VerdictCollector& verdicts) {
   if (change && now - change->since >= kReportedFor) change.reset();
   if (!change) return;
-  verdicts.add(
-      {check, Severity::kWarning, {}, {}, change->summary, std::move(detail), change->since});
+  verdicts.add({check, Severity::kWarning, {}, {}, change->summary, change->detail, change->since});
 }
 
 }  // namespace
@@ -93,14 +102,8 @@ void report_changes(const CheckContext& context, VerdictCollector& verdicts) {
   const auto now = context.input.now;
   find_older_data(context, cluster);
   find_removed_majority(context, cluster);
-  report_change(Check::kDataRolledBack,
-                "It was restored from a snapshot, or created again. Clients that watch or cache "
-                "keys do not notice it.",
-                now, cluster.rolled_back, verdicts);
-  report_change(Check::kMajorityRemoved,
-                "Probably a member was started with --force-new-cluster. The data has fewer copies "
-                "now.",
-                now, cluster.majority_removed, verdicts);
+  report_change(Check::kDataRolledBack, now, cluster.rolled_back, verdicts);
+  report_change(Check::kMajorityRemoved, now, cluster.majority_removed, verdicts);
 }
 
 }  // namespace etcdmon::collect

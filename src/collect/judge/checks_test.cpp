@@ -234,6 +234,19 @@ TEST_P(Checks, FindTheirFault) {
   EXPECT_EQ(cluster.broken_invariants, "");
 }
 
+TEST(Checks, FindVotersThatWereRemovedOneAfterTheOther) {
+  TestCluster cluster(3, 0);
+  cluster.run(31);
+  cluster.remove("c");
+  cluster.run(60);
+  EXPECT_FALSE(cluster.has(Check::kMajorityRemoved, ""));
+  cluster.remove("b");
+  cluster.run(5);
+  EXPECT_EQ(cluster.verdict(Check::kMajorityRemoved, "").summary,
+            "The cluster test has only 1 of its 3 members left: the others were removed one after "
+            "the other.");
+}
+
 // Alerts wait 90 s for the judgement after a restart of the monitor.
 TEST_P(Checks, FindTheirFaultAgainAfterARestart) {
   const auto& tested = GetParam();

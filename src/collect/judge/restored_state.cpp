@@ -66,9 +66,9 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
     if (!check) continue;
     if (check == Check::kVersionSkew) state->mixed_versions_since = since - kLongAgo;
     if (check == Check::kDataRolledBack)
-      state->cluster.rolled_back = ReportedChange{since, alert.summary};
+      state->cluster.rolled_back = ReportedChange{since, alert.summary, alert.detail};
     if (check == Check::kMajorityRemoved)
-      state->cluster.majority_removed = ReportedChange{since, alert.summary};
+      state->cluster.majority_removed = ReportedChange{since, alert.summary, alert.detail};
     if (check == Check::kWatchesLost)
       state->watches = {
           .usual = kManyWatches, .usual_at = since, .gone_since = since, .summary = alert.summary};

@@ -190,11 +190,13 @@ struct EventMemory {
 struct ReportedChange {
   SteadyTime since;
   std::string summary;
+  std::string detail;
 };
 
 /// What the cluster was like before (changes.cpp).
 struct ClusterMemory {
   int voters = 0;             ///< in the last list that quorum confirmed
+  int safe_voters = 0;        ///< in the last one with enough voters to survive a failure
   std::int64_t revision = 0;  ///< that a majority of the voters has had
   std::optional<ReportedChange> majority_removed;
   std::optional<ReportedChange> rolled_back;
