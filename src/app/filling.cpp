@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "app/daemon/prefix_writes.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 
@@ -26,6 +27,23 @@ bool is_nearly_full(const model::ClusterView& view) {
   const bool is_large = size && quota && *quota > 0 && *size * 100 >= *quota * kNearlyFullPercent;
   return is_large || std::ranges::find(view.assessment.verdicts, model::Check::kAlarmNospace,
                                        &model::Verdict::check) != view.assessment.verdicts.end();
+}
+
+Task<std::optional<alert::Filling>> find_last_writer(etcd::ClusterConnection& connection,
+                                                     model::ClusterViewPtr view) {
+  // etcd sends all of them at once, and each may have more than a megabyte.
+  constexpr std::int64_t kRevisions = 30;
+  const auto last = alert::common_revision(view->observation);
+  auto first = std::max<std::int64_t>(1, last - kRevisions + 1);
+  for (const auto& member : view->observation.members) {
+    const auto compacted = member.metrics ? member.metrics->compact_revision : std::nullopt;
+    first = std::max(first, static_cast<std::int64_t>(compacted.value_or(0)) + 1);
+  }
+  if (first > last) co_return std::nullopt;
+  const auto sample = co_await read_past_writes(connection, first, last);
+  const auto largest = sample ? sample->largest() : std::nullopt;
+  if (!largest || largest->share <= 0.5) co_return std::nullopt;
+  co_return describe_last_writes(*largest);
 }
 
 }  // namespace
@@ -52,6 +70,13 @@ std::optional<alert::Filling> describe_filling(const etcd::LargestPrefix& found,
           found.writer.empty() ? "" : ", mostly written by ", printable_line(found.writer))};
 }
 
+alert::Filling describe_last_writes(const alert::RapidGrowth& writes) {
+  return {.last_writes = printable_line(
+              fmt::format("Most of the last writes went to {}{}{}{}{}.", writes.prefix,
+                          writes.name_space.empty() ? "" : " in the namespace ", writes.name_space,
+                          writes.writer.empty() ? "" : ", from ", writes.writer))};
+}
+
 Task<std::optional<alert::Filling>> find_filling(Executor executor, net::Resolver& resolver,
                                                  etcd::ClusterConnectionOptions connection,
                                                  model::ClusterViewPtr view, Logger logger) {
@@ -60,9 +85,11 @@ Task<std::optional<alert::Filling>> find_filling(Executor executor, net::Resolve
                                        logger);
   const auto found = co_await etcd::find_largest_prefix(
       connections.cluster(), std::chrono::steady_clock::now() + kMaxReading);
+  std::optional<alert::Filling> filling;
+  if (found) filling = describe_filling(*found, *view->metrics.db_size_in_use);
+  if (found && !filling) filling = co_await find_last_writer(connections.cluster(), view);
   co_await connections.close();
-  if (!found) co_return std::nullopt;
-  co_return describe_filling(*found, *view->metrics.db_size_in_use);
+  co_return filling;
 }
 
 }  // namespace etcdmon::app

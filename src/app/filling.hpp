@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "alert/advice/facts.hpp"
+#include "alert/rules/prefix_growth.hpp"
 #include "async/task.hpp"
 #include "base/log.hpp"
 #include "etcd/member_connections.hpp"
@@ -20,8 +21,11 @@ bool may_be_filled_by_keys(const model::ClusterView& view);
 std::optional<alert::Filling> describe_filling(const etcd::LargestPrefix& found,
                                                std::uint64_t in_use);
 
-/// Sends some small reads to a member. nullopt: a compaction or a defragmentation would free space,
-/// or the keys cannot be read.
+/// Where most of the last writes went, if old revisions fill the database.
+alert::Filling describe_last_writes(const alert::RapidGrowth& writes);
+
+/// Sends some small reads to a member. nullopt: a defragmentation would free space, or the keys
+/// cannot be read.
 Task<std::optional<alert::Filling>> find_filling(Executor executor, net::Resolver& resolver,
                                                  etcd::ClusterConnectionOptions connection,
                                                  model::ClusterViewPtr view, Logger logger);

@@ -504,6 +504,20 @@ TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
   }
 }
 
+TEST(Advice, SaysWhyAFullDatabaseWouldFillUpAgain) {
+  using testing::HasSubstr;
+  AdvisedCluster cluster;
+  cluster.facts.filling.last_writes = "Most of the last writes went to /a.";
+  cluster.facts.never_compacted = true;
+  for (const auto* rule : {"AlarmNospace", "QuotaSteps"}) {
+    EXPECT_THAT(cluster.advice(rule, "s1").text,
+                HasSubstr("went to /a. This database has never been compacted"));
+  }
+  cluster.facts.run_by = &distribution::find("kubeadm");
+  EXPECT_THAT(cluster.advice("AlarmNospace", "s1").text,
+              HasSubstr("went to /a. To stop an application that writes too much"));
+}
+
 TEST(Advice, DoesNotReplaceAMemberWhileAnotherIsDown) {
   AdvisedCluster cluster(5);
   s3_is_gone(cluster);

@@ -78,6 +78,25 @@ Advice compare_hashes(const AdviceCase& about, std::string text) {
 
 constexpr std::string_view kSaves = "nothing in etcd; writes files to the current directory";
 
+// A pod ends by a write, but a binding by a deletion, which a full database still accepts.
+std::string how_to_stop_writer(const AdviceFacts& facts) {
+  if (!facts.run_by->is_kubernetes) return {};
+  return " To stop an application that writes too much, delete its RoleBinding or "
+         "ClusterRoleBinding: that works while the database is full.";
+}
+
+// Sentences about why old revisions fill the database.
+std::string describe_history(const AdviceFacts& facts) {
+  std::string text;
+  if (!facts.filling.last_writes.empty()) text += " " + facts.filling.last_writes;
+  if (facts.never_compacted && !facts.run_by->is_kubernetes) {
+    text +=
+        " This database has never been compacted, so it will fill up again: set "
+        "`--auto-compaction-retention=1h` on every member.";
+  }
+  return text;
+}
+
 // Frees the space that a compaction and a defragmentation would not.
 Advice delete_keys(const AdviceCase& about, std::string_view then) {
   const auto& filling = about.facts.filling;
@@ -102,13 +121,15 @@ Advice free_space_and_disarm(const AdviceCase& about) {
   }
   if (!about.facts.filling.prefix.empty())
     return delete_keys(about,
-                       " Then compact, defragment and disarm the alarm, as the runbook says.");
+                       " Then compact, defragment and disarm the alarm, as the runbook says." +
+                           how_to_stop_writer(about.facts));
   auto lines = commands_for_space(about);
   lines.push_back(etcdctl_for_all(about, Role::kRoot) + " alarm disarm");
   std::string text =
       "Compact, defragment one member at a time with the leader last, then disarm the alarm. Each "
       "disk needs free space for a copy of the data. If the database is full again soon, delete "
-      "keys or raise `--quota-backend-bytes`.";
+      "keys or raise `--quota-backend-bytes`." +
+      describe_history(about.facts) + how_to_stop_writer(about.facts);
   if (const auto missing = missing_names(about.facts); !missing.empty())
     text = fmt::format("Bring {} back first if you can. {}", join_with_and(missing), text);
   return {.text = std::move(text),
@@ -127,7 +148,8 @@ Advice free_space(const AdviceCase& about) {
     return delete_keys(about, " Find out which client writes so much.");
   return {.text =
               "Compact, then defragment one member at a time with the leader last. Each disk needs "
-              "free space for a copy of the data. Then find out which client writes so much.",
+              "free space for a copy of the data. Then find out which client writes so much." +
+              describe_history(about.facts),
           .host = etcdctl_host(about.access),
           .command = script(about.access, commands_for_space(about)),
           .touches = std::string(kSpaceTouches)};

@@ -28,6 +28,16 @@ std::string host_of_member(const model::MemberFacts& facts, const std::string& n
   return is_local_host(host) ? name : host;
 }
 
+bool was_never_compacted(const model::Observation& seen) {
+  bool is_known = false;
+  for (const auto& member : seen.members) {
+    if (!member.metrics || !member.metrics->compact_revision) continue;
+    if (*member.metrics->compact_revision > 0) return false;
+    is_known = true;
+  }
+  return is_known;
+}
+
 AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAssessment& judged,
                         const model::Assessment& assessment) {
   AdvisedMember member;
@@ -126,6 +136,7 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
       facts.tls_faults.push_back(endpoint.url);
   }
   facts.run_by = &distribution::find(seen.distribution);
+  facts.never_compacted = was_never_compacted(seen);
   facts.voters = assessment.quorum.voters;
   facts.quorum_size = assessment.quorum.quorum_size;
   facts.has_quorum = assessment.quorum.has_quorum;

@@ -55,6 +55,8 @@ struct AdvisedMember {
 struct Filling {
   std::string prefix{};  ///< "/registry/events/payments/"; empty: unknown, or there is none
   std::string text{};    ///< a sentence with its size, and who writes it
+  /// Instead, if old revisions fill it: a sentence on who has written most of the last ones.
+  std::string last_writes{};
 
   bool operator==(const Filling&) const = default;
 };
@@ -85,7 +87,8 @@ struct AdviceFacts {
   std::vector<AdvisedMember> rivals{};
   Filling filling{};
   std::optional<Slowdown> slowdown{};  ///< nullopt: nothing is slow, or it is unknown why
-  bool leader_is_slow = false;         ///< its own linearizable reads are slow
+  bool never_compacted = false;
+  bool leader_is_slow = false;  ///< its own linearizable reads are slow
   const distribution::Distribution* run_by = &distribution::unknown();  ///< never null
 
   bool operator==(const AdviceFacts&) const = default;

@@ -1,6 +1,7 @@
 #include "app/daemon/prefix_writes.hpp"
 
 #include <chrono>
+#include <limits>
 #include <optional>
 #include <utility>
 
@@ -18,17 +19,30 @@ constexpr std::chrono::seconds kWatchFor{5};
 constexpr std::int64_t kMaxWatchedBytes = 8 << 20;
 
 // nullopt: enough has arrived.
-Task<std::optional<Error>> count_writes(etcd::Watch& watch, insight::WriteSample& sample) {
-  while (sample.bytes() < kMaxWatchedBytes) {
+Task<std::optional<Error>> count_writes(etcd::Watch& watch, std::int64_t last,
+                                        insight::WriteSample& sample) {
+  while (sample.bytes() < kMaxWatchedBytes && watch.next_revision() <= last) {
     const auto response = co_await watch.next();
     if (!response) co_return response.error();
     for (const auto& event : response->events()) {
       const auto& kv = event.kv();
+      if (event.type() == wire::Event::DELETE) continue;
       sample.add(kv.key(), static_cast<std::int64_t>(kv.key().size() + kv.value().size()),
                  etcd::writer_of(kv.value()));
     }
   }
   co_return std::nullopt;
+}
+
+Task<Result<insight::WriteSample>> sample_writes(etcd::ClusterConnection& connection,
+                                                 etcd::WatchOptions options, std::int64_t last) {
+  etcd::Watch watch(connection, std::move(options));
+  insight::WriteSample sample;
+  auto counting = count_writes(watch, last, sample);
+  const auto ended = co_await async::with_deadline(std::move(counting),
+                                                   std::chrono::steady_clock::now() + kWatchFor);
+  if (ended && *ended) co_return **ended;
+  co_return sample;
 }
 
 }  // namespace
@@ -45,14 +59,17 @@ std::string choose_watched_member(const model::ClusterView& view) {
 }
 
 Task<Result<insight::WriteSample>> watch_writes(etcd::ClusterConnection& connection) {
-  etcd::Watch watch(connection,
-                    {.range = etcd::KeyRange::all(), .fragment = true, .no_delete = true});
-  insight::WriteSample sample;
-  auto counting = count_writes(watch, sample);
-  const auto ended = co_await async::with_deadline(std::move(counting),
-                                                   std::chrono::steady_clock::now() + kWatchFor);
-  if (ended && *ended) co_return **ended;
-  co_return sample;
+  return sample_writes(connection,
+                       {.range = etcd::KeyRange::all(), .fragment = true, .no_delete = true},
+                       std::numeric_limits<std::int64_t>::max());
+}
+
+// With deletions, since the last revision may be one.
+Task<Result<insight::WriteSample>> read_past_writes(etcd::ClusterConnection& connection,
+                                                    std::int64_t first, std::int64_t last) {
+  return sample_writes(connection,
+                       {.range = etcd::KeyRange::all(), .start_revision = first, .fragment = true},
+                       last);
 }
 
 }  // namespace etcdmon::app

@@ -21,5 +21,8 @@ std::string choose_watched_member(const model::ClusterView& view);
 /// only measured, and searched for the name of their writer.
 /// Errors: those with which the member refuses the watch. An unreachable member is not one.
 Task<Result<insight::WriteSample>> watch_writes(etcd::ClusterConnection& connection);
+/// The same for the writes from revision `first` to `last`, which etcd reads from its history.
+Task<Result<insight::WriteSample>> read_past_writes(etcd::ClusterConnection& connection,
+                                                    std::int64_t first, std::int64_t last);
 
 }  // namespace etcdmon::app
