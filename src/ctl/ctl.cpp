@@ -20,8 +20,11 @@ int print_error(const Exit& exit) {
   return static_cast<int>(exit.code);
 }
 
-tl::expected<OutputOptions, Exit> read_output_flags(const FlagValues& flags) {
-  const auto format = parse_format(flags.text("write-out"));
+tl::expected<OutputOptions, Exit> read_output_flags(std::string_view command,
+                                                    const FlagValues& flags) {
+  // etcdctl has no such format.
+  const bool is_yaml = command == "decode" && flags.text("write-out") == "yaml";
+  const auto format = parse_format(is_yaml ? "simple" : flags.text("write-out"));
   if (!format) return tl::unexpected(Exit{ExitCode::kBadFeature, format.error().message});
   const auto compat = parse_compat(flags.text("compat"));
   if (!compat) return tl::unexpected(Exit{ExitCode::kBadFeature, compat.error().message});
@@ -59,7 +62,7 @@ int run_command_line(const std::vector<std::string>& words, Environment environm
     fmt::print("{}", line->help);
     return 0;
   }
-  const auto output = read_output_flags(line->flags);
+  const auto output = read_output_flags(line->command->path, line->flags);
   if (!output) return print_error(output.error());
   Printer printer(*output, {[](std::string_view text) { return write_all(STDOUT_FILENO, text); },
                             [](std::string_view text) { return write_all(STDERR_FILENO, text); }});

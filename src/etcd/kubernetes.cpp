@@ -17,6 +17,7 @@
 
 #include "base/base64.hpp"
 #include "base/json_text.hpp"
+#include "etcd/detail/kubernetes_json.hpp"
 
 namespace etcdmon::etcd {
 
@@ -77,6 +78,12 @@ class Schema {
     return kSchema;
   }
 
+  /// API servers store new kinds in a beta version that they do not serve.
+  std::string_view served_version(std::string_view version, std::string_view kind) const {
+    const auto found = stable_versions_.find(fmt::format("{}/{}", version, kind));
+    return found == stable_versions_.end() ? version : found->second;
+  }
+
   /// `name`: "apps/v1/Deployment". Unknown kinds have only metadata.
   const Fields& kind(const std::string& name) const {
     const auto found = messages_.find(name);
@@ -87,6 +94,10 @@ class Schema {
   Schema() {
     each_line([this](std::string_view name, std::string_view) { messages_[name]; });
     each_line([this](std::string_view name, std::string_view rest) {
+      if (rest.starts_with('=')) {
+        stable_versions_.emplace(name, rest.substr(1));
+        return;
+      }
       auto& fields = messages_[name];
       while (!rest.empty()) {
         const auto word = rest.substr(0, rest.find(' '));
@@ -134,6 +145,7 @@ class Schema {
   }
 
   std::unordered_map<std::string_view, Fields> messages_;
+  std::unordered_map<std::string_view, std::string_view> stable_versions_;
   Fields unknown_kind_;
 };
 
@@ -431,7 +443,7 @@ std::string writer_of(std::string_view value) {
 
 Result<std::string> kubernetes_json(std::string_view value) {
   if (value.starts_with("k8s:enc:")) return encrypted(value);
-  if (value.starts_with('{') && nlohmann::json::accept(value)) return std::string(value);
+  if (value.starts_with('{') && nlohmann::json::accept(value)) return served_json(value);
   if (!value.starts_with(kObjectStart))
     return Error{ErrorCode::kInvalidArgument, "not a Kubernetes object"};
   const Error broken{ErrorCode::kDataLoss, "the Kubernetes object is damaged"};
@@ -439,8 +451,8 @@ Result<std::string> kubernetes_json(std::string_view value) {
   if (!envelope) return broken;
   const auto type = parse_fields(field_of(*envelope, 1).bytes);
   if (!type) return broken;
-  const auto version = field_of(*type, 1).bytes;
   const auto kind = field_of(*type, 2).bytes;
+  const auto version = Schema::get().served_version(field_of(*type, 1).bytes, kind);
   std::string out = "{";
   JsonRenderer json(out);
   json.member("apiVersion", version);

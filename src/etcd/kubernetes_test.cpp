@@ -87,6 +87,31 @@ TEST(KubernetesJson, DecodesStableApisWhole) {
   }
 }
 
+TEST(KubernetesJson, UsesTheVersionsThatTheApiServerAccepts) {
+  const struct {
+    std::string stored;
+    const char* json;
+  } cases[] = {
+      {object("resource.k8s.io/v1beta2", "DeviceClass", text(2, text(1, text(1, text(1, "true"))))),
+       R"({"apiVersion":"resource.k8s.io/v1","kind":"DeviceClass",)"
+       R"("spec":{"selectors":[{"cel":{"expression":"true"}}]}})"},
+      {"{\"kind\":\n\"Custom\"}\n", R"({"kind":"Custom"})"},
+      {R"({"kind":"CustomResourceDefinition","apiVersion":"apiextensions.k8s.io/v1beta1","spec":{)"
+       R"("version":"v1","validation":{"openAPIV3Schema":{}},"versions":[{"name":"v1"}],)"
+       R"("additionalPrinterColumns":[{"JSONPath":".a"}],"preserveUnknownFields":false,)"
+       R"("conversion":{"strategy":"Webhook","webhookClientConfig":{"url":"u"}}}})",
+       R"({"kind":"CustomResourceDefinition","apiVersion":"apiextensions.k8s.io/v1","spec":{)"
+       R"("versions":[{"name":"v1","schema":{"openAPIV3Schema":{}},)"
+       R"("additionalPrinterColumns":[{"jsonPath":".a"}]}],)"
+       R"("conversion":{"strategy":"Webhook","webhook":{"clientConfig":{"url":"u"}}}}})"},
+      {R"({"kind":"CustomResourceDefinition","apiVersion":"apiextensions.k8s.io/v1beta1","spec":{)"
+       R"("validation":1,"versions":[2,{"additionalPrinterColumns":3}],"conversion":4}})",
+       R"({"kind":"CustomResourceDefinition","apiVersion":"apiextensions.k8s.io/v1","spec":{)"
+       R"("versions":[2,{"additionalPrinterColumns":3,"schema":1}],"conversion":4}})"},
+  };
+  for (const auto& c : cases) EXPECT_EQ(json_of(c.stored), c.json);
+}
+
 TEST(KubernetesWriter, IsTheLastManagerOrTheReporterOfAnEvent) {
   const auto managed = [](const char* manager, int time) {
     return text(17,

@@ -383,6 +383,11 @@ TEST_P(CtlCommands, DecodesWhatKubernetesStores) {
   const auto all = ctl(cluster, {"decode", "--prefix", "/", "-w", "json"});
   EXPECT_EQ(all.status.code, 0) << all.err;
   EXPECT_THAT(all.out, AllOf(HasSubstr("\"kind\":\"Secret\""), HasSubstr("\"kind\":\"Lease\"")));
+  EXPECT_THAT(ctl(cluster, {"decode", "--prefix", "/", "-w", "yaml"}).out,
+              AllOf(HasSubstr("\n---\napiVersion: "), HasSubstr("\n  holderIdentity: me")));
+  const auto missing = ctl(cluster, {"decode", "lease/b", "-n", "default"});
+  EXPECT_EQ(missing.status.code, 1);
+  EXPECT_THAT(missing.err, HasSubstr("does not exist"));
   const auto at_screen = [&cluster](const char* command) {
     return at_terminal(cluster, {command, "/copy/of/a/secret"}, "true").out;
   };

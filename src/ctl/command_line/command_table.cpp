@@ -199,9 +199,10 @@ constexpr std::string_view kCheckPerfDetails =
     "and the standard deviation is below 100 ms. Ctrl-C deletes the keys. `etcd-monitor bench`\n"
     "measures more.";
 constexpr std::string_view kDecodeDetails =
-    "Prints objects as the API server does; with -w json, one line for each key. Without a key,\n"
-    "decodes one value from standard input.\n\n"
-    "  decode lease/kube-scheduler -n kube-system\n"
+    "Prints objects as the API server does; with -w json, one line for each key; with -w yaml, as\n"
+    "YAML. Fails if the one key or object does not exist. Without a key, decodes one value from\n"
+    "standard input.\n\n"
+    "  decode lease/kube-scheduler -n kube-system -w yaml\n"
     "  decode --prefix /registry/pods/default/ -w json | jq -r .object.spec.nodeName";
 constexpr std::string_view kDelDetails =
     "With range_end: all keys from <key> up to, but not including, range_end. On a terminal, asks\n"
@@ -263,8 +264,8 @@ constexpr std::array kCommandSpecs = {
     CommandSpec{
         "compaction", "<revision>", "delete the history before a revision", {}, kCompaction},
     CommandSpec{"completion", "bash|zsh|fish", "print a completion script for a shell"},
-    CommandSpec{"decode", "[key] [range_end]", "print Kubernetes objects as JSON", kDecodeDetails,
-                kDecode},
+    CommandSpec{"decode", "[key] [range_end]", "print Kubernetes objects as JSON or YAML",
+                kDecodeDetails, kDecode},
     CommandSpec{"defrag", "", "release free space of the database to the file system", {}, kDefrag},
     CommandSpec{"del", "<key> [range_end]", "delete keys", kDelDetails, kDel},
     CommandSpec{"diff", "[endpoints of another cluster]", "compare two clusters, or the members",

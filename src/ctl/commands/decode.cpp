@@ -1,10 +1,11 @@
-// `ctl decode`: prints Kubernetes objects as JSON.
+// `ctl decode`: prints Kubernetes objects as JSON or YAML.
 #include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "config/node.hpp"
 #include "ctl/command_line/command_table.hpp"
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
@@ -19,10 +20,31 @@ namespace etcdmon::ctl {
 
 namespace {
 
-/// Prints values. Errors go to standard error, so that standard output contains only JSON.
+using Json = nlohmann::ordered_json;
+
+// Indenting is recursive, and its output grows with the square of the depth.
+constexpr int kMaxDepth = 200;
+
+// NOLINTNEXTLINE(misc-no-recursion): limited by kMaxDepth
+config::Node to_node(const Json& value) {
+  if (value.is_string()) return config::Node::text_of(value.get<std::string>());
+  if (!value.is_structured()) return config::Node::plain(value.dump());
+  auto node = value.is_array() ? config::Node::list() : config::Node::map();
+  for (const auto& item : value.items()) {
+    if (value.is_array())
+      node.add(to_node(item.value()));
+    else
+      node.set(item.key(), to_node(item.value()));
+  }
+  return node;
+}
+
+/// Prints values. Errors go to standard error, so that standard output contains only objects.
 class Decoder {
  public:
-  Decoder(Printer& printer, bool one_line) : printer_(printer), one_line_(one_line) {}
+  Decoder(Printer& printer, std::string format) : printer_(printer), format_(std::move(format)) {}
+
+  bool is_empty() const { return seen_ == 0; }
 
   void print(const wire::KeyValue& kv) {
     ++seen_;
@@ -30,7 +52,7 @@ class Decoder {
       return skip(kv, "it is a Secret, hidden on a terminal: --show-secrets prints it");
     const auto json = etcd::kubernetes_json(kv.value());
     if (!json) return skip(kv, json.error().message);
-    if (!one_line_) return printer_.line(nlohmann::ordered_json::parse(*json).dump(2));
+    if (format_ != "json") return print_indented(kv, *json);
     std::string line;
     GoJsonWriter out(line);
     out.open('{').field("key", std::string_view(kv.key())).field("mod_revision", kv.mod_revision());
@@ -45,6 +67,21 @@ class Decoder {
   }
 
  private:
+  void print_indented(const wire::KeyValue& kv, const std::string& json) {
+    bool is_too_deep = false;
+    const auto object =
+        Json::parse(json, [&is_too_deep](int depth, Json::parse_event_t, const Json&) {
+          is_too_deep = is_too_deep || depth > kMaxDepth;
+          return !is_too_deep;
+        });
+    if (is_too_deep)
+      return skip(kv, fmt::format("it has more than {} levels: use -w json", kMaxDepth));
+    if (format_ == "simple") return printer_.line(object.dump(2));
+    auto yaml = config::to_yaml(to_node(object));
+    yaml.pop_back();
+    printer_.line(seen_ - skipped_ > 1 ? "---\n" + yaml : yaml);
+  }
+
   void skip(const wire::KeyValue& kv, std::string_view reason) {
     ++skipped_;
     Terminal::note(
@@ -52,7 +89,7 @@ class Decoder {
   }
 
   Printer& printer_;
-  bool one_line_;
+  std::string format_;
   std::size_t seen_ = 0;
   std::size_t skipped_ = 0;
 };
@@ -77,17 +114,17 @@ Task<Exit> decode_input(CommandContext& context, const FlagValues& flags, Decode
 Task<Exit> run_decode(CommandContext& context, const Request& request, Printer& printer) {
   const auto& flags = request.flags;
   const auto format = flags.text("write-out");
-  if (format != "simple" && format != "json")
-    co_return Exit{
-        ExitCode::kBadFeature,
-        "decode supports the output formats simple (indented JSON) and json (one line per "
-        "key)"};
-  Decoder decoder(printer, format == "json");
+  if (format != "simple" && format != "json" && format != "yaml")
+    co_return Exit{ExitCode::kBadFeature,
+                   "decode supports the output formats simple (indented JSON), json (one line per "
+                   "key) and yaml"};
+  Decoder decoder(printer, std::string(format));
   if (request.arguments.empty()) co_return co_await decode_input(context, flags, decoder);
   auto range = parse_range(flags, request.arguments);
   if (!range) co_return std::move(range).error();
   const auto consistency = parse_consistency(flags);
   if (!consistency) co_return consistency.error();
+  const bool is_one_key = range->end.empty();
   etcd::RangePages pages(context.cluster(),
                          {.range = *std::move(range),
                           .limit = flags.number("limit"),
@@ -99,6 +136,9 @@ Task<Exit> run_decode(CommandContext& context, const Request& request, Printer& 
     for (const auto& kv : (*page)->kvs()) decoder.print(kv);
     if (!printer.flush()) co_return output_closed();
   }
+  if (is_one_key && decoder.is_empty())
+    co_return Exit{ExitCode::kError,
+                   fmt::format("{} does not exist", go_quoted(request.arguments.front()))};
   co_return decoder.exit();
 }
 
