@@ -6,7 +6,6 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "config/log_names.hpp"
 #include "config/time_zones.hpp"
@@ -68,16 +67,9 @@ ValueError name_fault(const std::string& name) {
       kLongest);
 }
 
-std::string distribution_names() {
-  std::vector<std::string_view> names;
-  for (const auto* const each : distribution::all()) names.push_back(each->name);
-  std::ranges::sort(names);
-  return fmt::format("{}", fmt::join(names, ", "));
-}
-
 ValueError distribution_fault(const std::string& name) {
   if (distribution::find(name).name == name) return std::nullopt;
-  return fmt::format("unknown distribution \"{}\"; use one of {}", name, distribution_names());
+  return distribution::describe_unknown(name);
 }
 
 // A URL with {host}, {port}, {name} and {id} as placeholders for the member's values.
@@ -225,7 +217,7 @@ const Schema& ClusterSettings::schema() {
        field("data_dir", &T::data_dir,
              "The members' data directory on their hosts: the disk that node_exporter reports."),
        field("distribution", &T::distribution,
-             "How etcd is run, for the commands in next steps: " + distribution_names() +
+             "How etcd is run, for the commands in next steps: " + distribution::names() +
                  ". Empty: detected if possible.")
            .rule(distribution_fault)
            .flag_named("distribution")

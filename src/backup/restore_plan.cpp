@@ -70,8 +70,19 @@ std::optional<bool> is_main_etcd(const BackupRecord& backup) {
   return backup.has_kubernetes_keys ? backup.has_namespaces : false;
 }
 
-Result<const Distribution*> choose_distribution(const BackupRecord& backup, std::string wanted) {
-  if (wanted.empty()) wanted = backup.has_kubernetes_keys ? backup.distribution : "systemd";
+Result<const Distribution*> choose_distribution(const BackupRecord& backup,
+                                                const RestorePlanOptions& options,
+                                                std::vector<std::string>& notes) {
+  auto wanted = options.distribution;
+  const auto& members = options.members.empty() ? backup.members : options.members;
+  if (wanted.empty() && !members.empty() && !members.front().peer_urls.empty())
+    wanted = distribution::find_by_peer_url(members.front().peer_urls.front()).name;
+  if (wanted.empty() && backup.has_kubernetes_keys) wanted = backup.distribution;
+  if (wanted.empty() && !backup.has_kubernetes_keys) {
+    wanted = "systemd";
+    notes.emplace_back(
+        "How etcd is run is unknown. If it is not a systemd service, say it with --distribution.");
+  }
   if (const auto* const found = find_distribution(wanted)) return found;
   if (!wanted.empty())
     return Error{ErrorCode::kInvalidArgument, fmt::format("unknown distribution \"{}\"", wanted)};
@@ -172,7 +183,7 @@ Result<std::vector<model::MemberEntry>> parse_initial_cluster(std::string_view t
 
 Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOptions& options) {
   RestorePlan plan;
-  ETCDMON_TRY(const auto* const distribution, choose_distribution(backup, options.distribution));
+  ETCDMON_TRY(const auto* const distribution, choose_distribution(backup, options, plan.notes));
   const auto newest_entry = backup.newest_entry.value_or(backup.revision);
   const auto last_revision = std::max(options.last_revision, backup.revision);
   const auto safe_bump =
@@ -193,7 +204,8 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
       .bump = options.bump_revision.value_or(backup.has_kubernetes_keys ? safe_bump : 0),
       .safe_bump = safe_bump,
       .last_revision = last_revision,
-      .token = new_token(options.now)};
+      .token = new_token(options.now),
+      .run_by = &distribution::find(distribution->name)};
   for (const auto& member :
        without_shared_urls(options.members.empty() ? backup.members : options.members)) {
     if (member.name.empty() || member.peer_urls.empty()) continue;

@@ -31,7 +31,8 @@ struct RestorePlanOptions {
   WallTime now{};
   std::vector<model::MemberEntry> members{};  ///< of the new cluster; empty: those of the backup
   std::string etcd_version{};  ///< of the programs on the hosts; empty: that of the backup
-  std::string distribution{};  ///< its name; empty: that of the backup
+  /// Its name. Empty: the addresses of the members or the keys of the backup show it.
+  std::string distribution{};
   CheckAccess check{};
 };
 

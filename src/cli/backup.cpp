@@ -79,7 +79,8 @@ std::vector<config::FlagSpec> backup_flags() {
        "seen; else 0.",
        "", "", "Backup"},
       {"distribution", "name",
-       fmt::format("restore-plan: how etcd is run: {}. Default: found from the backup.",
+       fmt::format("restore-plan: how etcd is run: {}. Default: the configured one, or found from "
+                   "the members and the backup.",
                    distribution_names()),
        "", "", "Backup"},
       {"initial-cluster", "list",

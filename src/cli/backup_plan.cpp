@@ -192,18 +192,19 @@ Result<backup::RestorePlan> make_plan(const BackupRequest& request,
   }
   if (!current.note.empty()) planned.notes.push_back(current.note);
   const auto* const distribution = request.start_up->loaded.flags.last("distribution");
-  ETCDMON_TRY(auto plan, backup::restore_plan(
-                             planned.record,
-                             {.snapshot = planned.file,
-                              .download = planned.download,
-                              .data_dir = cluster.data_dir,
-                              .bump_revision = request.bump_revision,
-                              .last_revision = std::max(planned.last_revision, current.revision),
-                              .now = SystemClock{}.now().wall,
-                              .members = std::move(current.members),
-                              .etcd_version = std::move(current.etcd_version),
-                              .distribution = distribution != nullptr ? *distribution : "",
-                              .check = access_for_check(*request.start_up, cluster)}));
+  ETCDMON_TRY(auto plan,
+              backup::restore_plan(
+                  planned.record,
+                  {.snapshot = planned.file,
+                   .download = planned.download,
+                   .data_dir = cluster.data_dir,
+                   .bump_revision = request.bump_revision,
+                   .last_revision = std::max(planned.last_revision, current.revision),
+                   .now = SystemClock{}.now().wall,
+                   .members = std::move(current.members),
+                   .etcd_version = std::move(current.etcd_version),
+                   .distribution = distribution != nullptr ? *distribution : current.distribution,
+                   .check = access_for_check(*request.start_up, cluster)}));
   plan.notes.insert(plan.notes.begin(), planned.notes.begin(), planned.notes.end());
   return plan;
 }

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "backup/distribution/distribution.hpp"
 #include "cli/bench_inspection.hpp"
 #include "cli/detail/backup_plan.hpp"
 #include "cli/detail/chosen_cluster.hpp"
@@ -66,15 +67,24 @@ Result<CurrentMembers> find_members(const BackupRequest& request,
   std::vector<std::string> warnings;
   const auto view = inspect_cluster(request.settings, as_root(cluster), stop, warnings);
   auto current = view ? members_of(**view) : CurrentMembers{};
+  // The keys of the backup show the others, and also whether it belongs to this cluster.
+  const auto& found =
+      distribution::find(view ? (*view)->observation.distribution : cluster.known.distribution);
+  current.distribution = found.containers != nullptr ? found.name : "";
+  if (backup::find_distribution(cluster.distribution) != nullptr)
+    current.distribution = cluster.distribution;
+  const bool has_answer = current.revision > 0;
+  current.revision = std::max(current.revision, cluster.known.revision);
+  if (current.members.empty()) current.members = cluster.known.members;
   if (const auto* const list = request.start_up->loaded.flags.last("initial-cluster")) {
     ETCDMON_TRY(current.members, backup::parse_initial_cluster(*list));
     return current;
   }
   // The default address may be that of a monitor for other clusters.
-  if (!current.members.empty() || config_file_of(*request.start_up).empty()) return current;
-  current.members = ask_monitor(*request.start_up, cluster.name);
-  if (!current.members.empty())
-    current.note = "No member answers, so these are the members that the running monitor last saw.";
+  if (current.members.empty() && !config_file_of(*request.start_up).empty())
+    current.members = ask_monitor(*request.start_up, cluster.name);
+  if (!current.members.empty() && !has_answer)
+    current.note = "No member answers, so these are the members that the monitor last saw.";
   return current;
 }
 

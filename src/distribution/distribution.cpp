@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include <fmt/ranges.h>
+
 #include "distribution/detail/known.hpp"
 
 namespace etcdmon::distribution {
@@ -48,6 +50,17 @@ const Distribution& find(std::string_view name) {
   return found == all().end() ? unknown() : **found;
 }
 
+std::string names() {
+  std::vector<std::string_view> sorted;
+  for (const auto* const each : all()) sorted.push_back(each->name);
+  std::ranges::sort(sorted);
+  return fmt::format("{}", fmt::join(sorted, ", "));
+}
+
+std::string describe_unknown(std::string_view name) {
+  return fmt::format("unknown distribution \"{}\"; use one of {}", name, names());
+}
+
 // The pods of a StatefulSet are POD.SERVICE.NAMESPACE.svc.
 const Distribution& find_by_peer_url(std::string_view url) {
   const auto host = host_in(url);
@@ -71,8 +84,8 @@ std::string detail::static_pod_log(std::string_view pod, std::string_view contai
 
 std::string detail::end_process(std::string_view pattern) {
   return fmt::format(
-      "pid=$(pgrep -f {}) && kill $pid && {{ timeout 20 tail --pid=$pid -f /dev/null || kill -KILL "
-      "$pid; }}",
+      "for pid in $(pgrep -f {}); do kill $pid; timeout 20 tail --pid=$pid -f /dev/null || kill "
+      "-KILL $pid; done",
       shell_word(pattern));
 }
 

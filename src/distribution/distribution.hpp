@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "model/observation.hpp"
 
@@ -23,6 +24,18 @@ struct Client {
   std::string_view key_file{};
 };
 
+/// How to replace the data of members whose containers have no shell. A helper is a container with
+/// BusyBox and the volumes of a member. Functions return lines for a shell.
+struct Containers {
+  std::vector<std::string> (*start_helper)(const Member& member);
+  /// The words before a command that runs in the helper, with standard input.
+  std::string (*in_helper)(const Member& member);
+  std::string (*remove_helper)(const Member& member);
+  /// Ends when all of them have stopped.
+  std::vector<std::string> (*stop_all)(std::span<const Member> members);
+  std::string (*start_all)(std::span<const Member> members);
+};
+
 /// Functions return a line for a shell, and are null if the distribution has no such command.
 struct Distribution {
   std::string_view name;  ///< the value of the option `distribution`; empty: unknown
@@ -32,8 +45,11 @@ struct Distribution {
   /// True: commands run on the member's host, which has the usual tools. False: etcd runs in a
   /// container without a shell, and commands run wherever their program is set up.
   bool has_shell = true;
+  /// Null where a controller starts the members.
   std::string (*start)(const Member& member) = nullptr;
-  /// Instead of `start`, where a controller starts the members: shows why one does not run.
+  /// Until `start`.
+  std::string (*stop)(const Member& member) = nullptr;
+  /// Shows why the member does not run.
   std::string (*status)(const Member& member) = nullptr;
   /// Also ends a process that hangs.
   std::string (*restart)(const Member& member) = nullptr;
@@ -48,6 +64,7 @@ struct Distribution {
   std::string_view join_settings{};
   bool listens_on_loopback = false;  ///< the clients on a member's host need it at 127.0.0.1
   Client client{};
+  const Containers* containers = nullptr;  ///< null: the data is in a directory of the host
 };
 
 /// In the order in which their keys count as evidence. Without unknown().
@@ -56,6 +73,10 @@ std::span<const Distribution* const> all();
 const Distribution& unknown();
 /// unknown() if there is none with this name.
 const Distribution& find(std::string_view name);
+/// "demo, docker, …".
+std::string names();
+/// The error message for a name that find() does not know.
+std::string describe_unknown(std::string_view name);
 
 /// The distribution that the members' addresses prove; else unknown().
 const Distribution& find_by_addresses(const model::Observation& seen);

@@ -3,14 +3,42 @@
 
 namespace etcdmon::distribution::detail {
 
+namespace {
+
+std::string helper_of(const Member& member) {
+  return shell_word(member.host + "-restore");
+}
+
+std::string compose(std::string_view verb, std::span<const Member> members) {
+  auto line = fmt::format("docker compose {}", verb);
+  for (const auto& member : members) line += " " + shell_word(member.host);
+  return line;
+}
+
+constexpr Containers kContainers{
+    .start_helper =
+        [](const Member& member) {
+          return std::vector{
+              fmt::format("docker rm -f {} >/dev/null 2>&1 || true", helper_of(member)),
+              fmt::format("docker run -d --name {} --volumes-from \"$({})\" busybox sleep 86400",
+                          helper_of(member), compose("ps -a -q", {&member, 1}))};
+        },
+    .in_helper = [](const Member& member) { return "docker exec -i " + helper_of(member); },
+    .remove_helper = [](const Member& member) { return "docker rm -f " + helper_of(member); },
+    .stop_all =
+        [](std::span<const Member> members) { return std::vector{compose("stop", members)}; },
+    .start_all = [](std::span<const Member> members) { return compose("start", members); }};
+
+}  // namespace
+
 const Distribution& docker() {
   static constexpr Distribution kDistribution{
       .name = "docker",
       .has_shell = false,
-      .start =
-          [](const Member& member) { return "docker compose start " + shell_word(member.host); },
-      .restart =
-          [](const Member& member) { return "docker compose restart " + shell_word(member.host); },
+      .start = [](const Member& member) { return compose("start", {&member, 1}); },
+      .stop = [](const Member& member) { return compose("stop", {&member, 1}); },
+      .status = [](const Member& member) { return compose("ps -a", {&member, 1}); },
+      .restart = [](const Member& member) { return compose("restart", {&member, 1}); },
       .log =
           [](const Member& member, int lines) {
             return fmt::format("docker compose logs --tail {} {}", lines, shell_word(member.host));
@@ -20,7 +48,8 @@ const Distribution& docker() {
           "`compose`.",
       .join_settings =
           "Empty the volume of the member, and start its container with these flags in addition to "
-          "its other ones."};
+          "its other ones.",
+      .containers = &kContainers};
   return kDistribution;
 }
 

@@ -9,6 +9,8 @@ const Distribution& k3s() {
       .key_prefix = "/registry/k3s.cattle.io/",
       .is_kubernetes = true,
       .start = [](const Member&) { return std::string("systemctl start k3s"); },
+      .stop = [](const Member&) { return std::string("systemctl stop k3s"); },
+      .status = [](const Member&) { return std::string("systemctl status k3s"); },
       .restart = [](const Member&) { return std::string("systemctl restart k3s"); },
       .log = [](const Member&,
                 int lines) { return fmt::format("journalctl -u k3s -n {} --no-pager", lines); },

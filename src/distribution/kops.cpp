@@ -9,6 +9,7 @@ const Distribution& kops() {
       .key_prefix = "/registry/pods/kube-system/etcd-manager-",
       .is_kubernetes = true,
       .start = [](const Member&) { return std::string("systemctl start kubelet"); },
+      .status = [](const Member&) { return std::string("systemctl status kubelet"); },
       .log = [](const Member&,
                 int lines) { return fmt::format("tail -n {} /var/log/etcd*.log", lines); },
       .note = "etcd-manager starts and restarts etcd.",

@@ -4,15 +4,16 @@
 namespace etcdmon::distribution::detail {
 
 const Distribution& kubeadm() {
+  static constexpr std::string_view kProcess =
+      "^etcd .*--cert-file=/etc/kubernetes/pki/etcd/server.crt";
   static constexpr Distribution kDistribution{
       .name = "kubeadm",
       .key_prefix = "/registry/pods/kube-system/etcd-",
       .is_kubernetes = true,
       .start = [](const Member&) { return std::string("systemctl start kubelet"); },
-      .restart =
-          [](const Member&) {
-            return end_process("^etcd .*--cert-file=/etc/kubernetes/pki/etcd/server.crt");
-          },
+      .stop = [](const Member&) { return "systemctl stop kubelet && " + end_process(kProcess); },
+      .status = [](const Member&) { return std::string("systemctl status kubelet"); },
+      .restart = [](const Member&) { return end_process(kProcess); },
       .log = [](const Member&,
                 int lines) { return static_pod_log("kube-system_etcd", "etcd", lines); },
       .api_server_log =

@@ -9,6 +9,12 @@ const Distribution& openshift() {
       .key_prefix = "/kubernetes.io/",
       .is_kubernetes = true,
       .start = [](const Member&) { return std::string("systemctl start kubelet"); },
+      .stop =
+          [](const Member&) {
+            return std::string(
+                "systemctl stop kubelet && crictl stop $(crictl ps --name '^etcd$' -q)");
+          },
+      .status = [](const Member&) { return std::string("crictl ps -a --name '^etcd$'"); },
       .restart =
           [](const Member&) { return std::string("crictl stop $(crictl ps --name '^etcd$' -q)"); },
       .log = [](const Member&,

@@ -4,14 +4,17 @@
 namespace etcdmon::distribution::detail {
 
 const Distribution& rke2() {
+  static constexpr std::string_view kProcess = "^etcd --config-file=/var/lib/rancher/rke2/";
   static constexpr Distribution kDistribution{
       .name = "rke2",
       .key_prefix = "/registry/helm.cattle.io/helmcharts/kube-system/rke2-",
       .is_kubernetes = true,
       .start = [](const Member&) { return std::string("systemctl start rke2-server"); },
+      .stop =
+          [](const Member&) { return "systemctl stop rke2-server && " + end_process(kProcess); },
+      .status = [](const Member&) { return std::string("systemctl status rke2-server"); },
       // A restart of the service leaves the pods running.
-      .restart =
-          [](const Member&) { return end_process("^etcd --config-file=/var/lib/rancher/rke2/"); },
+      .restart = [](const Member&) { return end_process(kProcess); },
       .log = [](const Member&,
                 int lines) { return static_pod_log("kube-system_etcd", "etcd", lines); },
       .api_server_log =

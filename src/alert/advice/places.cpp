@@ -65,7 +65,7 @@ std::string hosts_of(const Members& members) {
 
 Advice start_etcd(const AdviceFacts& facts, const Members& members, std::string text) {
   const auto& run_by = *facts.run_by;
-  if (run_by.status == nullptr)
+  if (run_by.start != nullptr || run_by.status == nullptr)
     return run_and_read_log(facts, members, std::move(text), run_by.start, true);
   text += " etcd is started automatically here, and this command shows what prevents that.";
   return run_and_read_log(facts, members, std::move(text), run_by.status, false);

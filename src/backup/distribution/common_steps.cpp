@@ -25,31 +25,6 @@ std::uint64_t applied_bump(const PlanFacts& facts) {
   return can_raise_revision(facts.etcd_version) ? facts.bump : 0;
 }
 
-std::string about_revision(const PlanFacts& facts, const std::string& program) {
-  const auto revision = expected_after_prepare(facts).revision;
-  if (facts.bump > 0 && !can_raise_revision(facts.etcd_version)) {
-    return fmt::format(
-        "{0} {1} cannot raise the revision. Clients with caches, such as Kubernetes' controllers "
-        "and kubelets, may miss changes: restart them all after the restore. Or use {0} {2} or "
-        "newer, and add --bump-revision={3} --mark-compacted.",
-        program, facts.etcd_version, is_before(facts.etcd_version, 5) ? "3.4.27" : "3.5.10",
-        facts.bump);
-  }
-  if (facts.bump >= facts.safe_bump) {
-    return "--bump-revision raises the revision above any that a client has seen, so that clients "
-           "with caches read everything again. To restore again later, print a new plan.";
-  }
-  const auto known = facts.last_revision > revision
-                         ? fmt::format(", but clients may have seen {}", facts.last_revision)
-                         : std::string(", and clients may have seen a higher one");
-  const auto raise =
-      can_raise_revision(facts.etcd_version)
-          ? fmt::format(", or print the plan with --bump-revision={}", facts.safe_bump)
-          : std::string();
-  return fmt::format("The new revision is {}{}. Restart clients that watch or cache keys{}.",
-                     revision, known, raise);
-}
-
 std::string in_data_dir(const PlanFacts& facts, std::string_view name) {
   return shell_word(facts.data_dir + std::string(name));
 }
@@ -155,32 +130,63 @@ PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> m
   return step;
 }
 
+std::string about_revision(const PlanFacts& facts, const std::string& program) {
+  const auto revision = expected_after_prepare(facts).revision;
+  if (facts.bump > 0 && !can_raise_revision(facts.etcd_version)) {
+    return fmt::format(
+        "{0} {1} cannot raise the revision. Clients with caches, such as Kubernetes' controllers "
+        "and kubelets, may miss changes: restart them all after the restore. Or use {0} {2} or "
+        "newer, and add --bump-revision={3} --mark-compacted.",
+        program, facts.etcd_version, is_before(facts.etcd_version, 5) ? "3.4.27" : "3.5.10",
+        facts.bump);
+  }
+  if (facts.bump >= facts.safe_bump) {
+    return "--bump-revision raises the revision above any that a client has seen, so that clients "
+           "with caches read everything again. To restore again later, print a new plan.";
+  }
+  const auto known = facts.last_revision > revision
+                         ? fmt::format(", but clients may have seen {}", facts.last_revision)
+                         : std::string(", and clients may have seen a higher one");
+  const auto raise =
+      can_raise_revision(facts.etcd_version)
+          ? fmt::format(", or print the plan with --bump-revision={}", facts.safe_bump)
+          : std::string();
+  return fmt::format("The new revision is {}{}. Restart clients that watch or cache keys{}.",
+                     revision, known, raise);
+}
+
+std::string restore_command(const PlanFacts& facts, const std::string& program,
+                            const model::MemberEntry& member, const std::string& file,
+                            const std::string& directory) {
+  const auto bump = applied_bump(facts) > 0
+                        ? fmt::format(" --bump-revision={} --mark-compacted", facts.bump)
+                        : std::string();
+  return fmt::format(
+      "{}{} snapshot restore {} --name={} --data-dir={} --initial-cluster={} "
+      "--initial-cluster-token={} --initial-advertise-peer-urls={}{}",
+      program == "etcdctl" ? "ETCDCTL_API=3 " : "", program, shell_word(file),
+      shell_word(member.name), directory, shell_word(initial_cluster(facts)),
+      shell_word(facts.token), shell_word(fmt::format("{}", fmt::join(member.peer_urls, ","))),
+      bump);
+}
+
 // The data directory itself stays: it may be a mount point, and its owner is that of the new data.
 // The new data gets its name only when it is complete.
 PlanStep prepare_step(const PlanFacts& facts, const std::string& program,
                       const std::vector<std::string>& first) {
   const auto unfinished = in_data_dir(facts, "/restoring");
-  const auto bump = applied_bump(facts) > 0
-                        ? fmt::format(" --bump-revision={} --mark-compacted", facts.bump)
-                        : std::string();
   PlanStep step{.title = "Prepare the new data on every member",
                 .why = "etcd may keep running: its data is not changed yet. " +
                        about_revision(facts, program)};
   step.commands = on_each(facts.voters, [&](const model::MemberEntry& member) {
     std::vector lines{check_hash(facts, copy_of(facts))};
     lines.insert(lines.end(), first.begin(), first.end());
-    lines.insert(
-        lines.end(),
-        {require_program("flock", "util-linux"),
-         fmt::format("rm -rf {} {}", unfinished, prepared_dir(facts)),
-         fmt::format("{}{} snapshot restore {} --name={} --data-dir={} --initial-cluster={} "
-                     "--initial-cluster-token={} --initial-advertise-peer-urls={}{}",
-                     program == "etcdctl" ? "ETCDCTL_API=3 " : "", program,
-                     shell_word(copy_of(facts)), shell_word(member.name), unfinished,
-                     shell_word(initial_cluster(facts)), shell_word(facts.token),
-                     shell_word(fmt::format("{}", fmt::join(member.peer_urls, ","))), bump),
-         fmt::format("chown -R --reference={} {}", in_data_dir(facts, ""), unfinished),
-         fmt::format("mv {} {}", unfinished, prepared_dir(facts))});
+    lines.insert(lines.end(),
+                 {require_program("flock", "util-linux"),
+                  fmt::format("rm -rf {} {}", unfinished, prepared_dir(facts)),
+                  restore_command(facts, program, member, copy_of(facts), unfinished),
+                  fmt::format("chown -R --reference={} {}", in_data_dir(facts, ""), unfinished),
+                  fmt::format("mv {} {}", unfinished, prepared_dir(facts))});
     return lines;
   });
   return step;

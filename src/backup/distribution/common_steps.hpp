@@ -34,6 +34,12 @@ Result<void> require_main_etcd(const PlanFacts& facts, std::string_view distribu
 /// Copies the snapshot to the hosts of these members.
 PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> members);
 
+/// What the restore does to the revision, and what clients must do.
+std::string about_revision(const PlanFacts& facts, const std::string& program);
+/// Creates the data of a member from `file`. `directory`: a word for the shell.
+std::string restore_command(const PlanFacts& facts, const std::string& program,
+                            const model::MemberEntry& member, const std::string& file,
+                            const std::string& directory);
 /// Restores every member with `program`, etcdutl or etcdctl, into a directory beside its data.
 /// `first`: lines that check the host, and create the data directory if the disk was lost.
 PlanStep prepare_step(const PlanFacts& facts, const std::string& program,

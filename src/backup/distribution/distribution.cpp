@@ -50,6 +50,18 @@ constexpr std::array kDistributions{
                  .lacks = "A new machine also needs /etc/kubernetes of the old one, with the "
                           "certificates and manifests.",
                  .steps = &kubeadm_steps},
+    Distribution{.name = "docker",
+                 .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
+                 .is_rehearsed = false,
+                 .lacks = "Run the commands in the folder of the Compose file. The services must "
+                          "have the host names of the members.",
+                 .steps = &container_steps},
+    Distribution{.name = "statefulset",
+                 .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
+                 .is_rehearsed = false,
+                 .lacks = "All pods must exist, even if etcd does not start in them. Pause "
+                          "operators and other programs that would scale the StatefulSet.",
+                 .steps = &container_steps},
     Distribution{.name = "systemd",
                  .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
                  .is_rehearsed = true,

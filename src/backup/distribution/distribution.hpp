@@ -35,6 +35,7 @@ struct PlanFacts {
   std::int64_t last_revision = 0;  ///< the highest one that the cluster is known to have had
   std::string token{};             ///< of the new cluster
   std::string check_flags{};       ///< how `etcd-monitor check` reaches it; begins with a space
+  const distribution::Distribution* run_by = &distribution::unknown();
 };
 
 /// Errors: kFailedPrecondition: the procedure might replace the wrong data.
@@ -66,6 +67,8 @@ class DistributionFinder {
   std::size_t row_ = distribution::all().size();
 };
 
+/// Needs `facts.run_by->containers`.
+PlanSteps container_steps(const PlanFacts& facts);
 PlanSteps systemd_steps(const PlanFacts& facts);
 PlanSteps kubeadm_steps(const PlanFacts& facts);
 PlanSteps k3s_steps(const PlanFacts& facts);

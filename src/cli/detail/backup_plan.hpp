@@ -14,6 +14,7 @@ struct CurrentMembers {
   std::string etcd_version{};                 ///< the oldest that runs; empty: unknown
   std::int64_t revision = 0;                  ///< the highest one of a member; 0: unknown
   std::string note{};                         ///< where they come from, if no member answered
+  std::string distribution{};                 ///< configured or found; empty: unknown
 };
 
 /// From --initial-cluster, else from a member that answers, else from the monitor that runs with
