@@ -3,7 +3,10 @@
 #pragma once
 
 #include <span>
+#include <string>
 #include <string_view>
+
+#include "distribution/distribution.hpp"
 
 namespace etcdmon::alert {
 
@@ -16,5 +19,7 @@ struct Runbook {
 std::span<const Runbook> runbooks();
 /// nullptr: unknown name.
 const Runbook* find_runbook(std::string_view name);
+/// The text with the commands of a distribution. Runbooks are written for systemd.
+std::string runbook_for(const Runbook& page, const distribution::Distribution& run_by);
 
 }  // namespace etcdmon::alert

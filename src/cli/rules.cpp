@@ -37,7 +37,7 @@ const Usage& rules_usage() {
           "flags, arguments or files.",
       .examples =
           "  etcd-monitor rules list --cluster=prod\n"
-          "  etcd-monitor rules show QuorumLost\n"
+          "  etcd-monitor rules show QuorumLost --distribution=kubeadm\n"
           "  etcd-monitor rules docs\n"
           "  etcd-monitor rules test tests/*.yml\n"
           "  etcd-monitor rules test own_rules.yml -w json\n",
@@ -145,9 +145,14 @@ std::vector<const alert::Runbook*> pages_of(std::string_view name) {
 }
 
 int show(std::span<const std::string> arguments) {
-  const auto flags = config::parse_flags({}, arguments);
+  const std::vector<config::FlagSpec> own{{"distribution", "name", "", "", "", ""}};
+  const auto flags = config::parse_flags(own, arguments);
   const auto& names = flags.arguments;
   auto wrong = config::to_string(flags.issues);
+  const auto* const wanted = flags.last("distribution");
+  const auto& run_by = distribution::find(wanted == nullptr ? "" : *wanted);
+  if (wanted != nullptr && run_by.name.empty())
+    wrong += fmt::format("--distribution: {}\n", distribution::describe_unknown(*wanted));
   if (names.empty()) wrong += "name an alert: etcd-monitor rules show QuorumLost\n";
   std::vector<std::string> known;
   for (const auto& page : alert::runbooks()) known.emplace_back(page.name);
@@ -164,7 +169,7 @@ int show(std::span<const std::string> arguments) {
     return kUsage;
   }
   for (const auto& name : names) {
-    for (const auto* page : pages_of(name)) fmt::print("{}\n", page->text);
+    for (const auto* page : pages_of(name)) fmt::print("{}\n", alert::runbook_for(*page, run_by));
   }
   return kOk;
 }

@@ -85,8 +85,8 @@ function Block({ part }: { part: Part }) {
 const Blocks = ({ parts }: { parts: readonly Part[] }) =>
   parts.map((part, index) => <Block key={`${index}`} part={part} />);
 
-async function load(rule: string): Promise<string> {
-  const response = await send(`/docs/runbooks/${encodeURIComponent(rule)}`);
+async function load(rule: string, cluster: string): Promise<string> {
+  const response = await send(`/docs/runbooks/${encodeURIComponent(rule)}?cluster=${encodeURIComponent(cluster)}`);
   return response.ok ? response.text() : read(response);
 }
 
@@ -101,14 +101,14 @@ export function Runbook({ rule, cluster, members }: Props) {
   const [problem, setProblem] = useState<string>();
   useEffect(() => {
     let shown = true;
-    load(rule).then(
+    load(rule, cluster).then(
       (loaded) => shown && setText(loaded),
       (error: Error) => shown && setProblem(error.message),
     );
     return () => {
       shown = false;
     };
-  }, [rule]);
+  }, [rule, cluster]);
   if (problem) return <p className="second">{problem}</p>;
   if (text === undefined) return <Loading />;
   // The title and the line of conditions stand in the alert itself.
