@@ -26,6 +26,7 @@ stringData:
     api:
       host: 127.0.0.1
     etcd:
+      distribution: k3s
       endpoints:
       - https://127.0.0.1:2379
       metrics_url: http://{host}:2381/metrics
@@ -74,7 +75,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/config: c2619414a3d969062f24f7ef37781dde901d35a547954a3aac426a0c51ed6f59
+        checksum/config: 73b187941d6a38f4cdc6b090c711ccd0aae357c7fe1458b2888ea6269c2b335e
       labels:
         app.kubernetes.io/name: etcd-monitor
         app.kubernetes.io/instance: etcd-monitor
@@ -96,6 +97,17 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - --config=/etc/etcd-monitor/config.yaml
+          env:
+            - name: ETCD_MONITOR_CONFIG
+              value: /etc/etcd-monitor/config.yaml
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
           ports:
             - {name: api, containerPort: 8080}
           livenessProbe:

@@ -127,6 +127,17 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - --config=/etc/etcd-monitor/config.yaml
+          env:
+            - name: ETCD_MONITOR_CONFIG
+              value: /etc/etcd-monitor/config.yaml
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
           ports:
             - {name: api, containerPort: 8080}
           livenessProbe:

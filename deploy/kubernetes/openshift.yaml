@@ -24,6 +24,7 @@ metadata:
 stringData:
   config.yaml: |
     etcd:
+      distribution: openshift
       endpoints:
       - https://etcd.openshift-etcd.svc:2379
       metrics_url: https://{host}:9978/metrics
@@ -87,7 +88,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/config: f334baa65c30157a881c15e89bc536bce5099b5ca542e881ab2b908096ec6de0
+        checksum/config: 26b75edf5209eb0326a3109a80bf33bfdfb72bd96e2ccf4cb473e74a4a9fd4d2
       labels:
         app.kubernetes.io/name: etcd-monitor
         app.kubernetes.io/instance: etcd-monitor
@@ -105,6 +106,17 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - --config=/etc/etcd-monitor/config.yaml
+          env:
+            - name: ETCD_MONITOR_CONFIG
+              value: /etc/etcd-monitor/config.yaml
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
           ports:
             - {name: api, containerPort: 8080}
           livenessProbe:

@@ -26,6 +26,7 @@ stringData:
     api:
       host: 127.0.0.1
     etcd:
+      distribution: rke2
       endpoints:
       - https://127.0.0.1:2379
       metrics_url: http://{host}:2381/metrics
@@ -73,7 +74,7 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/config: 9c79cb2e9d9f62b59bd8c7474c1200ce25918b9e7d65263f9a15b64d93aa313b
+        checksum/config: 1e796ccdac1d4eb465c42e95254be3ab35be8648d09354c5850c27518f4b6fd1
       labels:
         app.kubernetes.io/name: etcd-monitor
         app.kubernetes.io/instance: etcd-monitor
@@ -95,6 +96,17 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - --config=/etc/etcd-monitor/config.yaml
+          env:
+            - name: ETCD_MONITOR_CONFIG
+              value: /etc/etcd-monitor/config.yaml
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
           ports:
             - {name: api, containerPort: 8080}
           livenessProbe:

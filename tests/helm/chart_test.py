@@ -131,6 +131,19 @@ class Chart(unittest.TestCase):
         self.assertNotEqual(checksum(), checksum("--set=clusterName=a"))
         self.assertEqual(checksum(), checksum("--set=commonLabels.a=b"))
 
+    def test_an_upgrade_checks_the_configuration_first(self):
+        for path in CHART.glob("ci/*.yaml"):
+            objects = render("--is-upgrade", f"--values={path}", "--set=extraObjects=null")
+            check, monitor = one(objects, "Pod", "etcd-monitor-check"), pod_of(objects)
+            self.assertEqual(check["metadata"]["annotations"]["helm.sh/hook"], "pre-upgrade")
+            self.assertEqual(one(objects, "Secret", "etcd-monitor-check")["stringData"]["config.yaml"], config_of(objects))
+            for field in ("image", "env", "volumeMounts", "securityContext"):
+                self.assertEqual(check["spec"]["containers"][0][field], monitor["containers"][0][field], f"{path.name}: {field}")
+            self.assertEqual(check["spec"]["volumes"][2:], monitor["volumes"][2:])
+            self.assertEqual(object_types.errors([(path.name, check)], TOOLS), [])
+        for flags in ([], ["--is-upgrade", "--set=configCheck.enabled=false"]):
+            self.assertNotIn("etcd-monitor-check", [item["metadata"]["name"] for item in render(*flags)])
+
     def test_everything_has_the_dashboards_and_rules(self):
         objects = self.cases["everything"]
         boards = {key for item in objects if item["kind"] == "ConfigMap" for key in item["data"] if key.endswith(".json")}

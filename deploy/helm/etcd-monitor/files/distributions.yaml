@@ -1,4 +1,5 @@
 # What differs between the distributions of Kubernetes. `etcd` and `monitoring` are parts of etcd-monitor's configuration.
+# kubeadm is the default, and its etcd may run outside of Kubernetes, so the monitor finds out itself.
 kubeadm:
   etcdPods: {component: etcd}          # labels; in kube-system
   endpoints: {host: ["https://127.0.0.1:2379"]}
@@ -6,22 +7,23 @@ kubeadm:
 k3s:
   endpoints: {host: ["https://127.0.0.1:2379"]}
   certificates: {path: /var/lib/rancher/k3s/server/tls/etcd, ca: server-ca.crt, cert: client.crt, key: client.key}
-  etcd: {metrics_url: "http://{host}:2381/metrics"}
+  etcd: {distribution: k3s, metrics_url: "http://{host}:2381/metrics"}
   # The page on port 2381 is that of the whole k3s process.
   monitoring: {election_timeout: 5s, max_body: 64MiB}
 rke2:
   endpoints: {host: ["https://127.0.0.1:2379"]}
   certificates: {path: /var/lib/rancher/rke2/server/tls/etcd, ca: server-ca.crt, cert: client.crt, key: client.key}
-  etcd: {metrics_url: "http://{host}:2381/metrics"}
+  etcd: {distribution: rke2, metrics_url: "http://{host}:2381/metrics"}
   monitoring: {election_timeout: 5s}
 talos:
-  etcd: {metrics_url: "https://{host}:2383/metrics"}
+  etcd: {distribution: talos, metrics_url: "https://{host}:2383/metrics"}
 openshift:
   endpoints: {secret: ["https://etcd.openshift-etcd.svc:2379"]}
-  etcd: {metrics_url: "https://{host}:9978/metrics"}
+  etcd: {distribution: openshift, metrics_url: "https://{host}:9978/metrics"}
   # The security context constraints choose the user.
   assignsUser: true
 kops:
+  etcd: {distribution: kops}
   clusters:
     - {name: main, endpoints: ["https://127.0.0.1:4001"], tls: {server_name: 127.0.0.1}}
     - {name: events, endpoints: ["https://127.0.0.1:4002"], tls: {server_name: 127.0.0.1}}
