@@ -1,5 +1,6 @@
 """How etcd and the monitor are run. Each other file in this folder has one subclass of Deployment, which is found by its `name`."""
 
+import os
 import shlex
 import shutil
 import signal
@@ -9,6 +10,7 @@ from rig.clients import Client, Failed, encode
 from rig.host import Host, run
 from rig.monitor import Monitor
 from rig.network import PREFIX
+from rig.stand_in import Refused
 from rig.waiting import RigError, poll, require
 
 DATA_DIR = "/var/lib/etcd"
@@ -64,6 +66,13 @@ class Member:
         """The member stays down until it is started."""
         self.host.kill("etcd", how)
 
+    def terminate(self):
+        """As a container runtime stops it."""
+        with suppress(ProcessLookupError, TypeError):
+            os.kill(self.pid(), signal.SIGTERM)
+        poll(lambda: not self.pid(), 10, pause=0.1)
+        self.stop()
+
     def lose_data(self):
         for entry in self.data.iterdir():
             shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
@@ -87,6 +96,7 @@ class Deployment:
     features = frozenset()  # what stories may need: "tls", "login"
     left_out = {}           # story: why it makes no sense here
     no_pair = None          # why it cannot run a monitor and its standby
+    supervised = False      # a controller starts the members, so no command of an operator does
     weight = 1              # how many ordinary cells one of its cells counts as
     start_seconds = 30      # from the start of a member until it must work
     host_type, member_type, monitor_type = Host, Member, Monitor
@@ -122,6 +132,13 @@ class Deployment:
     def host_named(self, name):
         """The host that an operator would go to for this name in a next step, or None."""
         return next((host for host in self.network.hosts if name in (host.name, host.address)), None)
+
+    def member_named(self, name):
+        """For stand-ins."""
+        for member in self.members:
+            if member.name == name:
+                return member
+        raise Refused(f"there is no host {name}")
 
     def initial_cluster(self):
         return ",".join(f"{member.name}={member.peer_url}" for member in self.members)

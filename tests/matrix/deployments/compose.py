@@ -3,6 +3,7 @@
 import signal
 
 from deployments import Deployment, Member
+from rig import stand_in
 from rig.host import Container, end
 from rig.network import PREFIX, NameServer
 
@@ -52,6 +53,25 @@ class Compose(Deployment):
     def __init__(self, network, cell):
         self.container_dns = NameServer(network.folder, f"{PREFIX}.253")
         super().__init__(network, cell)
+        self._install_docker()
+
+    def _install_docker(self):
+        helpers = stand_in.Helpers()
+
+        def control(_, verb, names):
+            members = [self.member_named(name) for name in names.split()]
+            for member in members if verb != "start" else ():
+                member.terminate()
+            for member in members if verb != "stop" else ():
+                member.start()
+
+        stand_in.install(self.monitor.hosts, "docker", {
+            r"compose (start|stop|restart) (.+)": control,
+            r"compose logs --tail (\d+) (\S+)": lambda call, lines, name: call.print_log(self.member_named(name), lines),
+            r"compose ps -a -q (\S+)": lambda call, name: call.print(self.member_named(name).name),
+            r"run -d --name (\S+) --volumes-from (\S+) busybox sleep \d+": lambda _, helper, name: helpers.start(helper, self.member_named(name)),
+            r"exec -i (\S+) (.+)": helpers.run,
+            r"rm -f (\S+)": helpers.remove})
 
     def start(self):
         self.monitor.host.spawn("env", "GOMAXPROCS=1", "etcd", "--name=unrelated", "--data-dir=/var/lib/unrelated",

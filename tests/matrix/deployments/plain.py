@@ -32,3 +32,6 @@ class Service(Member):
 class Plain(Deployment):
     name = "plain"
     member_type = Service
+
+    def access(self):
+        return {**super().access(), "distribution": "systemd"}

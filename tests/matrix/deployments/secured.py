@@ -74,7 +74,7 @@ class Secured(Plain):
     def access(self):
         def login(user):
             return {"user": user, "password_file": f"{SECRETS}/{user}.password"}
-        return {"endpoints": [self.members[0].client_url], **login(USER), "privileged": login(PRIVILEGED_USER),
+        return {**super().access(), "endpoints": [self.members[0].client_url], **login(USER), "privileged": login(PRIVILEGED_USER),
                 "tls": {"ca_file": f"{SECRETS}/ca.crt", "cert_file": f"{SECRETS}/client.crt", "key_file": f"{SECRETS}/client.key"}}
 
     def etcdctl(self, member):

@@ -3,6 +3,7 @@
 import signal
 
 from deployments import Deployment, Member
+from rig import stand_in
 from rig.host import Container
 from rig.network import PREFIX
 
@@ -40,7 +41,32 @@ class Pod(Member):
 
 class StatefulSet(Deployment):
     name = "statefulset"
+    supervised = True
     host_type, member_type = Container, Pod
+
+    def __init__(self, network, cell):
+        super().__init__(network, cell)
+        helpers, pod = stand_in.Helpers(), self.member_named
+
+        def delete(_, name):
+            pod(name).terminate()
+            pod(name).start()
+
+        def scale(_, replicas):
+            for member in self.members:
+                member.start() if int(replicas) else member.terminate()
+
+        commands = {
+            r"describe pod (\S+)": lambda call, name: call.print(f"Name: {pod(name).name}"),
+            r"logs (\S+) --tail (\d+)": lambda call, name, lines: call.print_log(pod(name), lines),
+            r"delete pod (\S+)": delete,
+            r"get pod (\S+) -o 'jsonpath=.+'": lambda call, name: call.print(pod(name).name),
+            r"debug (\S+) --copy-to=(\S+) .+": lambda _, name, copy: helpers.start(copy, pod(name)),
+            r"wait --for=\S+ --timeout=5m pod \S+": lambda _: None,
+            r"exec -i (\S+) -- (.+)": helpers.run,
+            r"delete pod (\S+-restore) --ignore-not-found --now": helpers.remove,
+            rf"scale statefulset \S+ --replicas=(0|{len(self.members)})": scale}
+        stand_in.install(self.monitor.hosts, "kubectl", {f"-n default {pattern}": function for pattern, function in commands.items()})
 
     def update_services(self):
         """What CoreDNS and kube-proxy do."""

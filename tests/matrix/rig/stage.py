@@ -107,6 +107,10 @@ class Stage:
         if ends and not (self.overlapping and self.overlapping.is_alive()):
             self.expect(step["text"], ends, self.deployment.start_seconds)
 
+    def start_of(self, *members):
+        """What a next step about these dead members has to achieve."""
+        return None if self.deployment.supervised else lambda: all(member.works() for member in members)
+
     def expect(self, action, condition, seconds):
         helped = bool(poll(condition, seconds, pause=1))
         self.record.followed.append(Followed(time.time(), action, helped))

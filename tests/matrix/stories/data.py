@@ -107,13 +107,13 @@ def second_restore(stage):
 
 @story(settings=NO_SCHEDULE)
 def failed_restore(stage):
-    """The plan is pasted block by block, and the operator misses that its first command on the members fails."""
+    """The plan is pasted block by block, and the operator misses that its first use of etcdutl fails."""
     backup = back_up(stage)
     stage.wait_for_other_story()
     with stage.fault("data"):
-        for member in stage.members:
+        for host in (stage.monitor.host, *(member.host for member in stage.members)):
             for program in ("etcdctl", "etcdutl"):
-                member.host.write(f"/usr/local/bin/{program}", "#!/bin/sh\necho 'Error: no space left on device' >&2\nexit 1\n", 0o755)
+                host.write(f"/usr/local/bin/{program}", "#!/bin/sh\necho 'Error: no space left on device' >&2\nexit 1\n", 0o755)
         type_restore_plan(stage, backup, stop_at_error=False)
         for member in stage.members:
             member.start()

@@ -19,7 +19,7 @@ def die(stage, *members):
     with stage.fault("process", *members) as fault:
         for member in members:
             member.stop()
-        stage.follow_advice(fault, ends=lambda: all(member.works() for member in members))
+        stage.follow_advice(fault, ends=stage.start_of(*members))
         for member in members:
             member.start()
 

@@ -173,5 +173,5 @@ def disk_full(stage):
         require(lambda: write_values(other, 4, MEGABYTE // 4, keys=4) or member.pid() != pid, 120, "the full disk to end etcd")
         stage.wait_for_notification(fault)
         filler.unlink()
-        stage.follow_advice(fault, ends=member.works)
+        stage.follow_advice(fault, ends=stage.start_of(member))
         member.start()
