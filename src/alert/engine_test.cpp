@@ -487,7 +487,7 @@ TEST(Engine, ARestartedMemberResolvesNothing) {
 
 TEST(Engine, NothingIsReportedTwice) {
   auto scene = Scene::of(3);
-  scene.assessment.members[0].reach = model::Reach::kUnreachable;
+  scene.stop(0);
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning);
   Engine engine("prod");
   (void)engine.step(scene.now, scene.input());

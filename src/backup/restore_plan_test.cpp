@@ -45,9 +45,17 @@ std::string restore_command_of(const RestorePlan& plan) {
   return plan.steps.at(1).commands.at(0).lines.at(5);
 }
 
+TEST(RestorePlan, SaysIfItOnlyAssumesSystemd) {
+  auto backup = three_members("3.5.16");
+  const auto assumed = plan_of(backup);
+  EXPECT_EQ(assumed.distribution, "systemd");
+  EXPECT_THAT(assumed.notes, ElementsAre(HasSubstr("How etcd is run is unknown")));
+  backup.members[0].peer_urls = {"http://etcd-0.etcd.shop.svc:2380"};
+  EXPECT_EQ(plan_of(backup).distribution, "statefulset");
+}
+
 TEST(RestorePlan, HasEveryCommandForEveryMember) {
-  const auto plan = plan_of(three_members("3.5.16"));
-  EXPECT_EQ(plan.distribution, "systemd");
+  const auto plan = plan_of(three_members("3.5.16"), {.distribution = "systemd"});
   EXPECT_THAT(plan.notes, IsEmpty());
   const auto& steps = plan.steps;
   ASSERT_EQ(steps.size(), 7U);
@@ -186,7 +194,8 @@ TEST(RestorePlan, UsesTheProgramsOfTheHosts) {
                {"3.4.23", "3.6.1", "etcdutl snapshot restore ", "Install etcd 3.4"},
                {"3.6.1", "3.5.16", "etcdutl snapshot restore ", "Install etcd 3.6"}};
   for (const auto& [backup, hosts, command, note] : table) {
-    const auto plan = plan_of(three_members(backup), {.etcd_version = hosts});
+    const auto plan =
+        plan_of(three_members(backup), {.etcd_version = hosts, .distribution = "systemd"});
     EXPECT_THAT(restore_command_of(plan), testing::StartsWith(command));
     if (note.empty()) {
       EXPECT_THAT(plan.notes, IsEmpty());

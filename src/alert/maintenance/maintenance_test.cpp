@@ -447,6 +447,7 @@ TEST(MaintenanceHeadline, FollowsTheTable) {
 
 TEST(MaintenanceSteps, MoveTheLeaderBeforeItsRestart) {
   Work work;
+  work.view.observation.distribution = "systemd";
   for (auto& member : work.view.observation.members)
     member.endpoint = "http://" + member.entry.name + ":2379";
   auto steps = planned_steps(work.view, work.maintenance, {});

@@ -41,7 +41,7 @@ std::vector<Rule> access_rules() {
        .help = "Members reject each other's JWT tokens.",
        .tuning = after(60s, 60s),
        .check = Check::kTokenKeysDiffer,
-       .meaning = {.headline = "Members reject each other's logins."},
+       .meaning = {.headline = "Members have different keys for logins."},
        .ended =
            {Condition::kClusterWorks,
             "The members of {cluster} accept each other's tokens again. They rejected them for "

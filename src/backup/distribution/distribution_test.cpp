@@ -98,6 +98,13 @@ TEST(Distributions, FollowTheirDocumentation) {
         "-name etcd.yaml -o -name kube-apiserver.yaml ", "infra2: while pgrep -f ",
         "infra1: mv /etc/kubernetes/stopped/*.yaml /etc/kubernetes/manifests/\n",
         "infra1: systemctl restart kubelet\n"}},
+      {"docker",
+       {": etcdutl snapshot restore /b/prod.db --name=infra1 ", ": docker run -d --name ",
+        "--name=infra3 ", ": docker compose stop ", "mv member member.before-",
+        ": docker compose start "}},
+      {"statefulset",
+       {": etcdutl snapshot restore /b/prod.db --name=infra1 ", " --copy-to=", "--name=infra3 ",
+        " --replicas=0\n", " wait --for=delete ", "mv member member.before-", " --replicas=3\n"}},
       {"systemd",
        {"infra3: etcdutl snapshot restore ", "infra1: systemctl stop etcd\n",
         "infra1: systemctl start --no-block etcd\n"}}};
@@ -115,6 +122,7 @@ TEST(Distributions, FollowTheirDocumentation) {
   for (std::size_t i = 0; i < distributions().size(); ++i) {
     const auto& distribution = distributions()[i];
     ASSERT_EQ(distribution.name, table[i].name);
+    facts.run_by = &etcdmon::distribution::find(distribution.name);
     const auto all = commands_of(distribution.steps(facts).value());
     std::size_t at = 0;
     for (const auto& command : table[i].commands) {
