@@ -22,11 +22,15 @@ constexpr std::uint64_t kInUsePercent = 80;
 constexpr double kDataPercent = 60;
 constexpr std::chrono::seconds kMaxReading{10};
 
+bool is_full(const model::ClusterView& view) {
+  return std::ranges::count(view.assessment.verdicts, model::Check::kAlarmNospace,
+                            &model::Verdict::check) > 0;
+}
+
 bool is_nearly_full(const model::ClusterView& view) {
   const auto& [size, quota] = std::pair(view.metrics.db_size, view.metrics.db_quota);
   const bool is_large = size && quota && *quota > 0 && *size * 100 >= *quota * kNearlyFullPercent;
-  return is_large || std::ranges::find(view.assessment.verdicts, model::Check::kAlarmNospace,
-                                       &model::Verdict::check) != view.assessment.verdicts.end();
+  return is_large || is_full(view);
 }
 
 Task<std::optional<alert::Filling>> find_last_writer(etcd::ClusterConnection& connection,
@@ -52,6 +56,10 @@ bool may_be_filled_by_keys(const model::ClusterView& view) {
   const auto size = view.metrics.db_size;
   const auto in_use = view.metrics.db_size_in_use;
   return size && in_use && *in_use * 100 >= *size * kInUsePercent && is_nearly_full(view);
+}
+
+bool needs_filling(const model::ClusterView& view) {
+  return is_full(view) || may_be_filled_by_keys(view);
 }
 
 std::optional<alert::Filling> describe_filling(const etcd::LargestPrefix& found,
@@ -80,14 +88,16 @@ alert::Filling describe_last_writes(const alert::RapidGrowth& writes) {
 Task<std::optional<alert::Filling>> find_filling(Executor executor, net::Resolver& resolver,
                                                  etcd::ClusterConnectionOptions connection,
                                                  model::ClusterViewPtr view, Logger logger) {
-  if (!may_be_filled_by_keys(*view)) co_return std::nullopt;
+  if (!needs_filling(*view)) co_return std::nullopt;
   etcd::ClusterConnections connections(executor, resolver, {.connection = std::move(connection)},
                                        logger);
-  const auto found = co_await etcd::find_largest_prefix(
-      connections.cluster(), std::chrono::steady_clock::now() + kMaxReading);
   std::optional<alert::Filling> filling;
-  if (found) filling = describe_filling(*found, *view->metrics.db_size_in_use);
-  if (found && !filling) filling = co_await find_last_writer(connections.cluster(), view);
+  if (may_be_filled_by_keys(*view)) {
+    const auto found = co_await etcd::find_largest_prefix(
+        connections.cluster(), std::chrono::steady_clock::now() + kMaxReading);
+    if (found) filling = describe_filling(*found, view->metrics.db_size_in_use.value_or(0));
+  }
+  if (!filling) filling = co_await find_last_writer(connections.cluster(), view);
   co_await connections.close();
   co_return filling;
 }

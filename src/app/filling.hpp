@@ -16,6 +16,8 @@ namespace etcdmon::app {
 
 /// Whether the database is nearly full, and a defragmentation would free little.
 bool may_be_filled_by_keys(const model::ClusterView& view);
+/// The same, or the database is full.
+bool needs_filling(const model::ClusterView& view);
 
 /// nullopt: a compaction would free space, since the keys are much smaller than the `in_use` bytes.
 std::optional<alert::Filling> describe_filling(const etcd::LargestPrefix& found,
@@ -24,8 +26,7 @@ std::optional<alert::Filling> describe_filling(const etcd::LargestPrefix& found,
 /// Where most of the last writes went, if old revisions fill the database.
 alert::Filling describe_last_writes(const alert::RapidGrowth& writes);
 
-/// Sends some small reads to a member. nullopt: a defragmentation would free space, or the keys
-/// cannot be read.
+/// Sends some small reads to a member. nullopt: it is not needed, or the keys cannot be read.
 Task<std::optional<alert::Filling>> find_filling(Executor executor, net::Resolver& resolver,
                                                  etcd::ClusterConnectionOptions connection,
                                                  model::ClusterViewPtr view, Logger logger);

@@ -281,7 +281,7 @@ Task<> find_filling_keys(app::ClusterMonitor& cluster, Executor executor, net::R
                          const app::ClusterSettings& settings) {
   const auto view = cluster.view();
   auto connection = root_connection(settings);
-  if (!connection || !app::may_be_filled_by_keys(*view)) co_return;
+  if (!connection || !app::needs_filling(*view)) co_return;
   auto filling = co_await app::find_filling(executor, resolver, *std::move(connection), view, {});
   if (!filling) co_return;
   cluster.set_filling(*std::move(filling));

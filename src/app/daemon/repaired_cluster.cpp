@@ -142,7 +142,7 @@ Task<> Repairs::Cluster::update_filling() {
   if (!seen || is_known) co_return;
   auto connection = parts_.access.connection_options(name_);
   std::optional<alert::Filling> found;
-  if (connection && may_be_filled_by_keys(*seen)) {
+  if (connection && needs_filling(*seen)) {
     filling_at_ = now;
     found = co_await find_filling(parts_.executor, parts_.clusters.resolver(),
                                   *std::move(connection), seen, parts_.logger);
