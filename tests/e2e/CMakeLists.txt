@@ -12,7 +12,7 @@ set_tests_properties(FetchContent PROPERTIES LABELS e2e TIMEOUT 120)
 etcdmon_test(e2e_test
              SOURCES binary_test.cpp demo_test.cpp health_test.cpp delivery_test.cpp bench_test.cpp history_test.cpp alerts_command_test.cpp queue_test.cpp full_disk_test.cpp
                      storm_test.cpp alert_stories_test.cpp access_test.cpp commands_test.cpp config_check_test.cpp next_step_test.cpp
-                     anomalies_test.cpp explain_command_test.cpp member_command_test.cpp check_upgrade_test.cpp
+                     anomalies_test.cpp explain_command_test.cpp member_command_test.cpp check_upgrade_test.cpp installations_test.cpp
                      released.cpp released_schema.cpp released_interface_test.cpp released_data_test.cpp downgrade_test.cpp
              LIBS etcdmon_kit etcdmon_store etcdmon_alert etcdmon_api nlohmann_json::nlohmann_json LABEL e2e TIMEOUT 240)
 add_dependencies(e2e_test etcd-monitor etcdmon etcdmon_client_library) # InstalledLibrary installs them

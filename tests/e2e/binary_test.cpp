@@ -381,49 +381,6 @@ TEST_F(Daemon, MonitorsTwoClusters) {
   EXPECT_EQ(monitor.until(is_healthy, 5s, "small again", status("small"))["member_count"], 1);
 }
 
-TEST_F(Daemon, AReloadAddsAndRemovesClusters) {
-  const EtcdCluster other({.members = 1});
-  const TempDir dir;
-  const auto big = fmt::format("  - {{name: big, endpoints: ['{}']}}\n", cluster_->endpoint(0));
-  const auto small = fmt::format("  - {{name: small, endpoints: ['{}']}}\n", other.endpoint(0));
-  const auto write = [&dir](const std::string& clusters) {
-    return dir.write("config.yaml",
-                     fmt::format("clusters:\n{}backup: {{directory: '{}/backups'}}\nalerts:\n"
-                                 "  rules: [{{name: Always, expr: up == 1, for: 0s}}]\n",
-                                 clusters, dir.path().string()));
-  };
-  Monitor monitor({.flags = {"--config=" + write(big)}});
-  const auto reload = [&](const std::string& clusters, std::size_t count) {
-    write(clusters);
-    monitor.program().signal(SIGHUP);
-    const auto has_all = [count](const json& page) { return page["clusters"].size() == count; };
-    monitor.until(has_all, 10s, "the reload", "/api/v1/clusters");
-  };
-  const auto has_backup = [](const json& page) { return !page["backups"].empty(); };
-  monitor.until(is_healthy, 10s, "big");
-  // The second round finds what the first one has saved.
-  for (int round = 0; round < 2; ++round) {
-    reload(small + big, 2);
-    monitor.until(is_healthy, 10s, "small", "/api/v1/cluster/status?cluster=small");
-    monitor.until(has_backup, 30s, "a backup", "/api/v1/backups?cluster=small");
-    for (const std::string page : {"objectives", "anomalies", "repairs"})
-      EXPECT_EQ(kit::fetch(monitor.url("/api/v1/" + page + "?cluster=small")).status, 200) << page;
-    const auto fires = [](const json& page) {
-      return page.dump().find("Always") != std::string::npos;
-    };
-    monitor.until(fires, 30s, "an alert", "/api/v1/alerts?cluster=small&state=firing");
-
-    reload(big, 1);
-    EXPECT_EQ(kit::fetch(monitor.url("/api/v1/cluster/status?cluster=small")).status, 404);
-    ASSERT_TRUE(monitor.program().await_text("small was removed from the configuration", 5s));
-    const auto has_no_metrics = [&monitor] {
-      return kit::fetch(monitor.url("/metrics")).body.find("\"small\"") == std::string::npos;
-    };
-    EXPECT_TRUE(kit::eventually(has_no_metrics, 5s));
-    EXPECT_TRUE(is_healthy(monitor.json("/api/v1/cluster/status")));
-  }
-}
-
 // --- signals
 
 // Connects, and sends an incomplete request.

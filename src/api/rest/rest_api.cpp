@@ -16,6 +16,7 @@
 #include "api/metrics/prometheus.hpp"
 #include "api/openapi.hpp"
 #include "api/rest/pages.hpp"
+#include "distribution/distribution.hpp"
 
 namespace etcdmon::api {
 

@@ -55,5 +55,30 @@ TEST(Presence, IsUnknownWhenNoPeerCanReport) {
   EXPECT_EQ(cluster.assessment.quorum.unknown, 2);
 }
 
+TEST(RemovedMember, LeavesAnInfoAboutItsEndpoint) {
+  test::TestCluster cluster(3);
+  cluster.run(31);
+  cluster.remove("c");
+  const Error refused{ErrorCode::kUnavailable, "connection refused", Cause::kRefused};
+  cluster.observation.endpoints = {{"http://old:2379", {MemberId{3}}, {}, refused, true}};
+  cluster.run(2);
+  EXPECT_EQ(cluster.problems(), "");
+  EXPECT_EQ(cluster.verdict(model::Check::kEndpointUnusable, "http://old:2379").summary,
+            "The endpoint http://old:2379 belonged to c, which is no longer a member of test.");
+}
+
+TEST(RestartedMonitor, ReportsWhatChangedWhileItWasStopped) {
+  test::TestCluster cluster(4);
+  auto state = make_judge_state();
+  restore_known_cluster(*state, {.id = ClusterId{77},
+                                 .members = cluster.observation.membership.members,
+                                 .revision = 1'000'000});
+  cluster.restore(std::move(state));
+  cluster.remove("d");
+  cluster.run(10);
+  EXPECT_THAT(cluster.event_texts(), testing::HasSubstr("The member d was removed."));
+  EXPECT_TRUE(cluster.has(model::Check::kDataRolledBack));
+}
+
 }  // namespace
 }  // namespace etcdmon::collect
