@@ -47,6 +47,10 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
   member.url = facts.endpoint;
   if (member.url.empty() && !facts.entry.client_urls.empty())
     member.url = facts.entry.client_urls.front();
+  member.advertises_url = std::ranges::any_of(facts.entry.client_urls, [&member](const auto& url) {
+    const auto [advertised, used] = std::pair(address_of(url), address_of(member.url));
+    return advertised.host == used.host && advertised.port == used.port;
+  });
   member.metrics_url = facts.metrics_url;
   member.peer_urls = facts.entry.peer_urls;
   member.reach = judged.reach;

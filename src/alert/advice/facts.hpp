@@ -46,6 +46,7 @@ struct AdvisedMember {
   bool leader = false;
   bool claims_leadership = false;  ///< by its own answer
   bool runs = false;               ///< it answers the monitor, or its peers reach it
+  bool advertises_url = true;      ///< false: `url` is a published port, or the host of a peer URL
   bool may_be_lost = false;  ///< its host has not answered for an hour: it may never come back
 
   bool operator==(const AdvisedMember&) const = default;

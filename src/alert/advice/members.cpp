@@ -89,6 +89,12 @@ Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
         "endpoints of this monitor.",
         "getent hosts " + shell_word(address.host));
   }
+  if (is_local_host(address.host) && !member.advertises_url) {
+    return advise(
+        fmt::format("Check the published port or the tunnel at {}, and its way to the member.",
+                    member.url),
+        etcdctl(access, {member.url}) + " endpoint status");
+  }
   if (is_local_host(address.host)) {
     return advise(
         fmt::format("It advertises {}, which only its own machine can use: add an address that "

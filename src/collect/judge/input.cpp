@@ -223,7 +223,7 @@ bool is_down(model::Reach reach) {
 }
 
 bool is_proven_dead(const ReachMemory& reach) {
-  return reach.is_gone || reach.reach == model::Reach::kHung ||
+  return reach.is_gone || (reach.reach == model::Reach::kHung && !reach.is_forwarded) ||
          (reach.reach == model::Reach::kUnreachable && reach.cause == Cause::kRefused);
 }
 

@@ -193,10 +193,15 @@ struct PeerReports {
   bool sends_messages = false;  ///< one of them received raft messages from it
 };
 
+// Earlier pages of its peers say nothing about a member that the monitor has lost.
+SteadyTime evidence_since(const ReachMemory& lost) {
+  return std::max(*lost.down_since, lost.not_well_since + kLastMessages);
+}
+
 PeerReports reports_of_peers(const JudgeInput& input, MemberMemories members,
                              const MemberMemory& lost) {
   PeerReports reports;
-  const auto since = std::max(*lost.reach.down_since, lost.reach.not_well_since + kLastMessages);
+  const auto since = evidence_since(lost.reach);
   for (const auto& peer : members) {
     const auto& page = peer.page;
     // Ignore pages that were scraped before the monitor lost the member.
@@ -237,11 +242,19 @@ void find_undecided(const JudgeInput& input, std::span<MemberMemory> members) {
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& reach = members[i].reach;
     reach.undecided = false;
-    if (!is_down(reach.reach) || !reach.down_since || reach.cause != Cause::kTimeout) continue;
-    if (!input.subjects[i].listed || input.now - *reach.down_since >= kPeersDecideWithin) continue;
+    if (!is_down(reach.reach) || reach.cause == Cause::kRefused) reach.worked_for_peers = false;
+    if (!is_down(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
+    const auto reports = [&](const MemberMemory& peer) {
+      return &peer != &members[i] && reports_peers(input, peer);
+    };
+    // The monitor has lost its peers too.
+    reach.undecided = reach.worked_for_peers && std::ranges::none_of(members, reports);
+    if (reach.undecided || reach.cause != Cause::kTimeout ||
+        input.now - *reach.down_since >= kPeersDecideWithin)
+      continue;
     reach.undecided = std::ranges::any_of(members, [&](const MemberMemory& peer) {
-      return &peer != &members[i] && reports_peers(input, peer) &&
-             (!peer.page.previous_at || *peer.page.previous_at < *reach.down_since);
+      return reports(peer) &&
+             (!peer.page.previous_at || *peer.page.previous_at < evidence_since(reach));
     });
   }
 }
@@ -261,6 +274,7 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
         (reach.reach == Reach::kUnreachable && reports.active && reports.answers_probes) ||
         (input.subjects[i].facts->answers == 0 && shows_live_host(reach.cause) &&
          is_active_for_all(input, members, members[i]));
+    if (reachable[i] || !reach.undecided) reach.worked_for_peers = reachable[i];
     // When it starts again, its peers may notice that before the monitor does.
     if (!reachable[i] && (reach.cause == Cause::kRefused || reach.is_gone))
       reach.disturbed_at = input.now;

@@ -55,6 +55,32 @@ TEST(Presence, IsUnknownWhenNoPeerCanReport) {
   EXPECT_EQ(cluster.assessment.quorum.unknown, 2);
 }
 
+// docker-proxy keeps its connections open, whatever happens behind it.
+TEST(Presence, AnOpenConnectionToAPublishedPortProvesNothing) {
+  for (const bool is_forwarded : {false, true}) {
+    test::TestCluster cluster(3);
+    for (auto& facts : cluster.observation.members) facts.fallback = is_forwarded;
+    cluster.run(40);
+    for (const auto* name : {"a", "b", "c"}) cluster[name].mode = test::Mode::kStopped;
+    cluster.run(60);
+    EXPECT_EQ(cluster.has(model::Check::kQuorumLost), !is_forwarded);
+    EXPECT_EQ(cluster.assessment.members[0].presence,
+              is_forwarded ? Presence::kUnknown : Presence::kDown);
+    EXPECT_TRUE(cluster.has(model::Check::kMonitorIsolated));
+  }
+}
+
+TEST(Presence, AMemberThatWorkedIsNotDownBecauseItsPeersAreLostToo) {
+  test::TestCluster cluster(3);
+  cluster.run(40);
+  cluster["c"].mode = test::Mode::kBlackHoled;
+  cluster.run(60);
+  for (const auto* name : {"a", "b"}) cluster[name].mode = test::Mode::kBlackHoled;
+  cluster.run(60);
+  EXPECT_THAT(cluster.verdict(model::Check::kMemberUnreachable, "c").summary,
+              testing::HasSubstr("Whether the other members reach it is not known"));
+}
+
 TEST(RemovedMember, LeavesAnInfoAboutItsEndpoint) {
   test::TestCluster cluster(3);
   cluster.run(31);

@@ -123,7 +123,9 @@ std::optional<bool> all_silent_verdict(const JudgeInput& input, MemberMemories m
                                        const MonitorMemory& monitor, std::optional<bool> before) {
   if (monitor.held_back) return before;
   for (std::size_t i = 0; i < members.size(); ++i) {
-    if (input.subjects[i].voter && members[i].reach.reach != Reach::kHung) return std::nullopt;
+    const auto& reach = members[i].reach;
+    if (input.subjects[i].voter && (reach.reach != Reach::kHung || reach.is_forwarded))
+      return std::nullopt;
   }
   if (input.now - *monitor.silent_since < kAllHung) return std::nullopt;
   return false;

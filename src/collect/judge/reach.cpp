@@ -339,6 +339,7 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     count_misses(facts, memory);
     memory.has_run |= facts.answers > 0;
     memory.runs_by_peers = false;
+    memory.is_forwarded = facts.fallback;
     if (facts.endpoint.empty()) read_peers(input, members, facts.entry.id, memory);
     if (facts.connection.last_ended && facts.connection.last_ended != memory.last_ended) {
       memory.last_ended = facts.connection.last_ended;
@@ -377,9 +378,10 @@ std::string last_error(const std::string& reason) {
 void report_undecided(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {
   const auto& subject = context.input.subjects[i];
   const auto& reach = context.memory.members[i].reach;
+  const bool hangs = reach.reach == Reach::kHung && !reach.worked_for_peers;
   verdicts.add(
-      {reach.reach == Reach::kHung ? Check::kMemberHung : Check::kMemberUnreachable,
-       Severity::kWarning, subject.facts->entry.id, subject.label,
+      {hangs ? Check::kMemberHung : Check::kMemberUnreachable, Severity::kWarning,
+       subject.facts->entry.id, subject.label,
        fmt::format("{} does not answer this monitor. Whether the other members reach it is "
                    "not known yet.",
                    context.input.name_of(subject)),

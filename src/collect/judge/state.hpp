@@ -34,6 +34,9 @@ struct ReachMemory {
   std::optional<SteadyTime> down_since;  ///< unreachable or hung since then
   /// It is silent, and only the next pages of its peers show whether it works.
   bool undecided = false;
+  bool worked_for_peers = false;  ///< their last word, since the monitor lost it
+  /// The monitor uses a published port or a tunnel, which accepts connections on its own.
+  bool is_forwarded = false;
   /// Of a member that is down: when the first sign of it appeared.
   SteadyTime not_well_since;
   /// When it last started, was added, or lost a connection. Its links to peers say nothing until
