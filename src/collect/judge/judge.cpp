@@ -113,7 +113,7 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   Judgement result;
   auto& assessment = result.assessment;
   assessment.at = observation.at;
-  find_undecided(input, state->members);
+  find_undecided(input, state->monitor, state->members);
   const auto reachable = find_reachable_by_peers(input, state->members);
   assessment.leader = judge_leader(input, state->members, state->leader);
   assessment.quorum =

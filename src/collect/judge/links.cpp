@@ -238,7 +238,8 @@ bool is_active_for_all(const JudgeInput& input, MemberMemories members, const Me
 
 }  // namespace
 
-void find_undecided(const JudgeInput& input, std::span<MemberMemory> members) {
+void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
+                    std::span<MemberMemory> members) {
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& reach = members[i].reach;
     reach.undecided = false;
@@ -247,8 +248,14 @@ void find_undecided(const JudgeInput& input, std::span<MemberMemory> members) {
     const auto reports = [&](const MemberMemory& peer) {
       return &peer != &members[i] && reports_peers(input, peer);
     };
-    // The monitor has lost its peers too.
-    reach.undecided = reach.worked_for_peers && std::ranges::none_of(members, reports);
+    // The monitor has lost its peers too, or has only just reached them again.
+    const auto is_back = [&](const MemberMemory& peer) {
+      return model::is_alive(peer.reach.reach) && input.now - peer.reach.since >= kMetricsNeededFor;
+    };
+    reach.worked_for_peers |= monitor.silent_since && members.size() > 1 &&
+                              !is_proven_dead(reach) && *reach.down_since >= *monitor.silent_since;
+    reach.undecided = reach.worked_for_peers && std::ranges::none_of(members, reports) &&
+                      std::ranges::none_of(members, is_back);
     if (reach.undecided || reach.cause != Cause::kTimeout ||
         input.now - *reach.down_since >= kPeersDecideWithin)
       continue;

@@ -77,8 +77,11 @@ TEST(Presence, AMemberThatWorkedIsNotDownBecauseItsPeersAreLostToo) {
   cluster.run(60);
   for (const auto* name : {"a", "b"}) cluster[name].mode = test::Mode::kBlackHoled;
   cluster.run(60);
-  EXPECT_THAT(cluster.verdict(model::Check::kMemberUnreachable, "c").summary,
-              testing::HasSubstr("Whether the other members reach it is not known"));
+  for (const auto* name : {"a", "b", "c"}) {
+    EXPECT_THAT(cluster.verdict(model::Check::kMemberUnreachable, name).summary,
+                testing::HasSubstr("Whether the other members reach it is not known"));
+  }
+  EXPECT_EQ(cluster.assessment.healthy, std::nullopt);
 }
 
 TEST(RemovedMember, LeavesAnInfoAboutItsEndpoint) {

@@ -20,7 +20,8 @@ void judge_starts(const JudgeInput& input, std::span<MemberMemory> members);
 void remember_pages(const JudgeInput& input, std::span<MemberMemory> members);
 
 /// Marks members that are silent for the monitor, until their peers have reported about them.
-void find_undecided(const JudgeInput& input, std::span<MemberMemory> members);
+void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
+                    std::span<MemberMemory> members);
 /// By subject: the monitor cannot reach it, but its peers exchange messages with it.
 std::vector<bool> find_reachable_by_peers(const JudgeInput& input, std::span<MemberMemory> members);
 /// True if a member that has a leader reports that it has no contact with this one.
