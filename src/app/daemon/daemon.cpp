@@ -179,7 +179,6 @@ ClusterMonitor::Listener Daemon::make_listener() {
   };
   listener.on_alert = [this](const model::AlertEvent& event) {
     workers_.maintenances->add(event);
-    if (workers_.repairs) workers_.repairs->look_at_database(event.alert.cluster);
     if (console_) console_->print(event);
     if (api_) api_->publish(event);
   };
@@ -188,6 +187,7 @@ ClusterMonitor::Listener Daemon::make_listener() {
   };
   listener.on_view = [this](const model::ClusterViewPtr& view) {
     history_->record(*view);
+    if (workers_.repairs) workers_.repairs->look_at_database(*view);
     if (insight_) insight_->add(*view);
     if (api_) api_->publish(*view);
   };

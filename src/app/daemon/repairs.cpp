@@ -9,6 +9,7 @@
 #include "app/daemon/event_publisher.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/repaired_cluster.hpp"
+#include "app/filling.hpp"
 #include "app/notifications.hpp"
 
 namespace etcdmon::app {
@@ -102,8 +103,9 @@ Result<void> Repairs::reload() {
   return {};
 }
 
-void Repairs::look_at_database(std::string_view cluster) {
-  if (auto* const found = find(cluster)) found->look_at_database();
+void Repairs::look_at_database(const model::ClusterView& view) {
+  if (!needs_filling(view)) return;
+  if (auto* const found = find(view.cluster)) found->look_at_database();
 }
 
 std::vector<api::ClusterRepairs> Repairs::repairs() const {

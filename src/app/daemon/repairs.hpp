@@ -49,8 +49,8 @@ class Repairs final : public api::RepairService {
   /// Applies the settings, and begins with the clusters that are new. Errors: those of start().
   Result<void> reload();
   Task<> remove(std::string name);
-  /// An alert has changed, so the database may be full: the message should say who has filled it.
-  void look_at_database(std::string_view cluster);
+  /// Finds out who fills a database before it is full, so that the first message can say it.
+  void look_at_database(const model::ClusterView& view);
 
   std::vector<api::ClusterRepairs> repairs() const override;
   Result<repair::Plan> approve(std::string_view id, api::RepairDecision decision) override;

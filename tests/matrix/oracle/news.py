@@ -43,7 +43,8 @@ def complete(record, truth):
         due = began + seconds + AFTER_RESTART * any(began < restart < began + seconds for restart in record.restarts)
         # A member that has just been reported and fails again need not be reported again.
         earlier = [message for at, message in record.messages if at < began][-1:]
-        in_time = [message for at, message in record.messages if began <= at <= due]
+        # The monitor may notice it before the next request of a client does.
+        in_time = [message for at, message in record.messages if began - 2 <= at <= due]
         if due <= record.ended and not any(re.search(pattern, bad_news(message)) for message in earlier + in_time):
             yield due, f"{what} for {seconds:.0f} s, and no notification reported it"
     newest = {message["dedup_key"]: message for _, message in record.messages}
