@@ -85,21 +85,15 @@ alert::Filling describe_last_writes(const alert::RapidGrowth& writes) {
                           writes.writer.empty() ? "" : ", from ", writes.writer))};
 }
 
-Task<std::optional<alert::Filling>> find_filling(Executor executor, net::Resolver& resolver,
-                                                 etcd::ClusterConnectionOptions connection,
-                                                 model::ClusterViewPtr view, Logger logger) {
-  if (!needs_filling(*view)) co_return std::nullopt;
-  etcd::ClusterConnections connections(executor, resolver, {.connection = std::move(connection)},
-                                       logger);
-  std::optional<alert::Filling> filling;
+Task<std::optional<alert::Filling>> find_filling(etcd::ClusterConnection& connection,
+                                                 model::ClusterViewPtr view) {
   if (may_be_filled_by_keys(*view)) {
     const auto found = co_await etcd::find_largest_prefix(
-        connections.cluster(), std::chrono::steady_clock::now() + kMaxReading);
-    if (found) filling = describe_filling(*found, view->metrics.db_size_in_use.value_or(0));
+        connection, std::chrono::steady_clock::now() + kMaxReading);
+    const auto in_use = view->metrics.db_size_in_use.value_or(0);
+    if (auto filling = found ? describe_filling(*found, in_use) : std::nullopt) co_return filling;
   }
-  if (!filling) filling = co_await find_last_writer(connections.cluster(), view);
-  co_await connections.close();
-  co_return filling;
+  co_return co_await find_last_writer(connection, std::move(view));
 }
 
 }  // namespace etcdmon::app

@@ -7,8 +7,6 @@
 #include "alert/advice/facts.hpp"
 #include "alert/rules/prefix_growth.hpp"
 #include "async/task.hpp"
-#include "base/log.hpp"
-#include "etcd/member_connections.hpp"
 #include "etcd/stored_data.hpp"
 #include "model/cluster_view.hpp"
 
@@ -26,9 +24,8 @@ std::optional<alert::Filling> describe_filling(const etcd::LargestPrefix& found,
 /// Where most of the last writes went, if old revisions fill the database.
 alert::Filling describe_last_writes(const alert::RapidGrowth& writes);
 
-/// Sends some small reads to a member. nullopt: it is not needed, or the keys cannot be read.
-Task<std::optional<alert::Filling>> find_filling(Executor executor, net::Resolver& resolver,
-                                                 etcd::ClusterConnectionOptions connection,
-                                                 model::ClusterViewPtr view, Logger logger);
+/// Sends some small reads to a member. nullopt: the keys cannot be read, or have many writers.
+Task<std::optional<alert::Filling>> find_filling(etcd::ClusterConnection& connection,
+                                                 model::ClusterViewPtr view);
 
 }  // namespace etcdmon::app

@@ -24,6 +24,7 @@
 #include "cli/start_up.hpp"
 #include "config/list.hpp"
 #include "etcd/errors.hpp"
+#include "etcd/member_connections.hpp"
 
 namespace etcdmon::cli {
 
@@ -282,7 +283,10 @@ Task<> find_filling_keys(app::ClusterMonitor& cluster, Executor executor, net::R
   const auto view = cluster.view();
   auto connection = root_connection(settings);
   if (!connection || !app::needs_filling(*view)) co_return;
-  auto filling = co_await app::find_filling(executor, resolver, *std::move(connection), view, {});
+  etcd::ClusterConnections connections(executor, resolver, {.connection = *std::move(connection)},
+                                       {});
+  auto filling = co_await app::find_filling(connections.cluster(), view);
+  co_await connections.close();
   if (!filling) co_return;
   cluster.set_filling(*std::move(filling));
   // The view has changed during the read, but only the next one contains the keys.

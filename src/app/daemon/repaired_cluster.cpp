@@ -44,6 +44,7 @@ void Repairs::Cluster::start() {
 
 Task<> Repairs::Cluster::stop() {
   co_await scope_.close();
+  if (filling_connections_) co_await filling_connections_->close();
   co_await disconnect();
   co_await loop_.release();
 }
@@ -139,13 +140,17 @@ Task<> Repairs::Cluster::update_filling() {
   const auto now = clock_.now().steady;
   const Duration max_age = filling_.prefix.empty() ? Duration(kNoFillingAge) : kFillingAge;
   const bool is_known = filling_at_ != SteadyTime{} && now - filling_at_ < max_age;
-  if (!seen || is_known) co_return;
+  if (!seen || is_known || filling_connections_) co_return;
   auto connection = parts_.access.connection_options(name_);
   std::optional<alert::Filling> found;
   if (connection && needs_filling(*seen)) {
     filling_at_ = now;
-    found = co_await find_filling(parts_.executor, parts_.clusters.resolver(),
-                                  *std::move(connection), seen, parts_.logger);
+    filling_connections_ = std::make_unique<etcd::ClusterConnections>(
+        parts_.executor, parts_.clusters.resolver(),
+        etcd::ClusterConnections::Options{.connection = *std::move(connection)}, parts_.logger);
+    found = co_await find_filling(filling_connections_->cluster(), seen);
+    co_await filling_connections_->close();
+    filling_connections_.reset();
   }
   filling_ = found.value_or(alert::Filling());
   if (auto* const monitor = parts_.clusters.find(name_)) monitor->set_filling(filling_);

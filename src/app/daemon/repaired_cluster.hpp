@@ -83,6 +83,7 @@ class Repairs::Cluster final : public repair::RepairedCluster {
   std::unique_ptr<RedisRepairLock> lock_;  ///< null: this monitor shares no queue with others
   alert::Filling filling_{};
   SteadyTime filling_at_{};
+  std::unique_ptr<etcd::ClusterConnections> filling_connections_{};  ///< while it is looked for
   repair::RepairLoop loop_;
   async::Event looks_;
   async::TaskScope scope_;
