@@ -207,7 +207,7 @@ void Collector::follow_up() {
   if (alarms_.is_outdated(watches)) scope_.spawn("alarms", check_alarms());
   check_for_successor();
   membership_.set_lost(std::ranges::none_of(watches_.list(), [](const WatchPtr& watch) {
-    return !watch->id().none() &&
+    return !watch->id().none() && watch->facts().answered_by.none() &&
            (watch->answering() || (watch->has_url() && !watch->facts().pulse));
   }));
   if (membership_.has_new_answers()) update_watches();
