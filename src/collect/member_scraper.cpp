@@ -109,6 +109,7 @@ Task<> MemberScraper::look_for_gateway(Deadline deadline) {
   if (!connect(page, endpoint->url() + "/v3/maintenance/status")) co_return;
   const auto answer = co_await page.client->get(deadline);
   facts_.has_gateway = answer ? std::optional(answer->status != 404) : std::nullopt;
+  if (facts_.has_gateway == false && !closed_) context_.changed(Urgency::kSoon);
 }
 
 // The labels that Prometheus would add, and those of the monitor.
@@ -150,7 +151,6 @@ Task<> MemberScraper::scrape(milliseconds timeout) {
       error->message += "; " + second->message;
     }
   }
-  if (!error && !closed_) co_await look_for_gateway(deadline);
   scraping_ = false;
   if (closed_ || (error && is_own_delay(*error, deadline))) co_return;
   // Without reason for haste, the regular judgement of the next second reads the page.
@@ -164,6 +164,7 @@ Task<> MemberScraper::scrape(milliseconds timeout) {
     facts_.metrics = metrics_.facts();
   }
   if (awaited) context_.changed(Urgency::kSoon);
+  if (!error) co_await look_for_gateway(steady_clock::now() + timeout);
 }
 
 Task<> MemberScraper::scrape_node(milliseconds timeout) {
