@@ -93,12 +93,11 @@ TEST_P(Dns, ARemovedNameFailsOnlyNewConnections) {
   const auto lost = running.until(
       [](const json& status) {
         return std::ranges::any_of(status["verdicts"], [](const json& verdict) {
-          return verdict["check"] == "MemberUnreachable";
+          return verdict["summary"] == "m3 of default works, but this monitor cannot reach it.";
         });
       },
-      10s, "the restarted member is reported by name");
-  EXPECT_THAT(lost.dump(),
-              HasSubstr("m3 of default cannot be reached: its host name does not resolve."));
+      30s, "its peers show that the restarted member works");
+  EXPECT_THAT(lost["next"].dump(), HasSubstr("cannot resolve its host name"));
   EXPECT_THAT(lost.dump(), HasSubstr("m3.etcd.test"));
   EXPECT_EQ(lost["has_quorum"], true);
   for (int i = 1; i <= 3; ++i) dns_->add_address(fmt::format("m{}.etcd.test", i), "127.0.0.1");

@@ -252,7 +252,7 @@ class Plain(PlanCase):
         self.assertEqual(set(owner.split()), {self.user})
         for each in self.members[1:]:
             each.run("systemctl stop etcd")
-        plan = self.backup("restore-plan")
+        plan = self.backup("restore-plan", "--distribution=systemd")
         self.assertEqual(plan["notes"], [], "the member that still answers knows the others")
         self.follow(plan)  # also with the old data of the first time
         self.assertEqual(self.ctl("get", "a").split(), ["a", "old"])
@@ -321,7 +321,7 @@ class Plain(PlanCase):
         wait_for(lambda: new.name in [each["name"] for each in self.page("cluster/members", "members")], 30, "the new member")
         self.lose_disks()
         plan = self.backup("restore-plan")
-        self.assertIn("the running monitor last saw", "".join(plan["notes"]))
+        self.assertIn("the monitor last saw", "".join(plan["notes"]))
         self.follow(plan)
         wait_for(lambda: self.restores(), 30, "the event")
         self.assertEqual(self.restores(), ["prod was restored: revision 3 → 2. Restart clients that watch."])
@@ -392,7 +392,7 @@ class Secured(PlanCase):
         wait_for(lambda: self.page("cluster/status", "healthy"), 30, "the monitor")
         self.lose_disks()
         plan = self.backup("restore-plan")
-        self.assertIn("the running monitor last saw", plan["notes"][0])
+        self.assertIn("the monitor last saw", plan["notes"][0])
         self.follow(plan)
         self.assertEqual(self.ctl("get", "a").split(), ["a", "1"])
         wait_for(lambda: self.restores() and self.page("cluster/status", "healthy"), 60, "the monitor to follow the restore")
