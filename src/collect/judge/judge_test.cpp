@@ -129,9 +129,11 @@ TEST(Judge, IfAllAreSilentTheMonitorSuspectsItself) {
   EXPECT_EQ(cluster.problems(), "MonitorIsolated()");
   EXPECT_EQ(cluster.assessment.quorum.has_quorum, true);
   cluster.run(3);
-  EXPECT_EQ(cluster.problems(), "MonitorIsolated() MemberHung(a) MemberHung(b) MemberHung(c)");
+  EXPECT_EQ(cluster.problems(),
+            "MonitorIsolated() MemberUnreachable(a) MemberUnreachable(b) MemberUnreachable(c)");
   EXPECT_EQ(cluster.assessment.quorum.has_quorum, std::nullopt);
   cluster.run(30);
+  EXPECT_THAT(cluster.problems(), HasSubstr("MemberHung(a) MemberHung(b) MemberHung(c)"));
   EXPECT_TRUE(cluster.has(Check::kQuorumLost));
   for (const auto* name : {"a", "b", "c"}) cluster[name].mode = Mode::kUp;
   cluster.run(5);

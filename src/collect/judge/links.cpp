@@ -252,8 +252,9 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
     const auto is_back = [&](const MemberMemory& peer) {
       return model::is_alive(peer.reach.reach) && input.now - peer.reach.since >= kMetricsNeededFor;
     };
-    reach.worked_for_peers |= monitor.silent_since && members.size() > 1 &&
-                              !is_proven_dead(reach) && *reach.down_since >= *monitor.silent_since;
+    const auto& isolated = monitor.silent_since;
+    if (isolated && members.size() > 1 && *reach.down_since >= *isolated)
+      reach.worked_for_peers = !is_proven_dead(reach) || input.now - *isolated < kAllHung;
     reach.undecided = reach.worked_for_peers && std::ranges::none_of(members, reports) &&
                       std::ranges::none_of(members, is_back);
     if (reach.undecided || reach.cause != Cause::kTimeout ||

@@ -17,10 +17,6 @@ using std::chrono::seconds;
 
 namespace {
 
-// If all members hang at once, the monitor's network may be down. In that case TCP closes the
-// connections after twenty seconds; if they are still open after this time, the members hang.
-constexpr seconds kAllHung{30};
-
 struct Count {
   int alive = 0;
   int unknown = 0;  ///< may be alive: never asked, or cut off from the monitor only

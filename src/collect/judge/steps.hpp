@@ -11,6 +11,10 @@
 
 namespace etcdmon::collect {
 
+/// If all members hang at once, the monitor's network may be down. In that case TCP closes the
+/// connections after twenty seconds; if they are still open after this time, the members hang.
+inline constexpr std::chrono::seconds kAllHung{30};
+
 using MemberMemories = std::span<const MemberMemory>;
 
 // Each is a pure function of the input, of the results of earlier steps and of its own memory.
