@@ -35,7 +35,8 @@ void add_verdicts(model::Check check, const RuleInput& input, std::vector<Findin
                         .detail = verdict.detail,
                         .value = std::nullopt,
                         .threshold = std::nullopt,
-                        .since = verdict.since});
+                        .since = verdict.since,
+                        .monitor_only = verdict.monitor_only});
   }
 }
 

@@ -392,6 +392,7 @@ void Engine::found(Slot& slot, Finding finding, Now now, Events& events) {
   const auto severity = finding.severity;
   auto& record = record_of(slot, finding, now, events);
   const bool may_fire = !finding.stays_pending || record.alert.state == AlertState::kFiring;
+  record.monitor_only = finding.monitor_only;
   renew(record, std::move(finding));
   hold(slot, record, severity, now, events, may_fire ? std::optional(severity) : std::nullopt);
 }

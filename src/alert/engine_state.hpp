@@ -23,8 +23,9 @@ struct AlertRecord {
   /// Since when the condition has held with at least this severity, by severity.
   std::array<SteadyTime, kSeverities> held_since{kNotHeld, kNotHeld, kNotHeld};
   model::Severity at_most = model::Severity::kCritical;  ///< as in the last Reading
-  bool remembered = false;  ///< restored after a restart and not found since
-  model::AlertPtr shown;    ///< `alert` as it was last published; null: it has changed since
+  bool remembered = false;    ///< restored after a restart and not found since
+  bool monitor_only = false;  ///< as in the last Finding
+  model::AlertPtr shown;      ///< `alert` as it was last published; null: it has changed since
 };
 using EngineState = std::map<std::string, AlertRecord>;  ///< by alert id
 using IncidentIds = std::map<std::string, std::string>;  ///< by alert id

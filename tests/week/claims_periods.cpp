@@ -196,6 +196,7 @@ bool is_unacknowledged(const Past& past, Said said) {
 
 constexpr auto kPeriodClaims = std::to_array<Claim>({
     {"It was down for {10 min}", &was_down},
+    {"This monitor could not reach it for {10 min}", &lasted<kDown, kHung>},
     {"It hung for {10 min}", &lasted<kHung>},
     {"Its database was busy for {10 min}", &lasted<kHung>},
     {"It was missing for {10 min}", &lasted<kUnstarted>},

@@ -148,6 +148,10 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
   const bool concerns_member = needs == kMemberWorks || needs == kMemberHasLoad ||
                                subject.ends_with(model::CertificateFacts::kClientUrl);
   if (concerns_member && !member) return left_text(subject, alert.cluster, ending.lasted);
+  if (ending.monitor_only) {
+    return fmt::format("{} of {} answers again. This monitor could not reach it for {}.", subject,
+                       alert.cluster, duration);
+  }
   if (!ending.has_values) {
     return fmt::format(
         "{} may continue on {}{}: there have been no values for 10 minutes. It lasted at least {}.",

@@ -301,6 +301,9 @@ TEST(Texts, EveryRuleHasATextForItsEnd) {
   }
   EXPECT_EQ(ended_text(scene.input(), alert_of("MemberUnreachable", "infra3", "3"), {220s}),
             "infra3 of prod answers again. It was down for 3 min 40 s.");
+  EXPECT_EQ(ended_text(scene.input(), alert_of("MemberUnreachable", "infra3", "3"),
+                       {.lasted = 220s, .monitor_only = true}),
+            "infra3 of prod answers again. This monitor could not reach it for 3 min 40 s.");
 }
 
 void raise_nospace(Scene& scene) {
