@@ -8,7 +8,8 @@ ROUNDING, MEASUREMENT = 2, 15
 
 
 def state(output):
-    return {True: "healthy", False: "unhealthy", None: "unknown"}[output["healthy"]]
+    """The API's `healthy` is also false while the state is unknown."""
+    return output.get("state") or {True: "healthy", False: "unhealthy", None: "unknown"}[output["healthy"]]
 
 
 def cause(output):
