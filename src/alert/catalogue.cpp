@@ -90,6 +90,11 @@ std::optional<double> Chart::threshold(double of_rule, const model::MetricValues
   return all ? std::optional(of_rule * factor * *all) : std::nullopt;
 }
 
+Scope scope_of(std::string_view rule) {
+  const auto* const known = find_rule(rule);
+  return known == nullptr ? Scope::kSubject : known->scope;
+}
+
 std::optional<Chart> chart_of(std::string_view rule) {
   const auto* const known = find_rule(rule);
   return known == nullptr ? std::nullopt : known->chart;

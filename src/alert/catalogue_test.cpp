@@ -65,6 +65,8 @@ TEST(Catalogue, EveryRuleHasAllTexts) {
   for (const auto& rule : catalogue()) {
     SCOPED_TRACE(rule.name);
     EXPECT_FALSE(rule.ended.text.empty());
+    const bool names_subject = rule.ended.text.find("{subject}") != std::string_view::npos;
+    EXPECT_EQ(names_subject, rule.scope == Scope::kSubject);
     EXPECT_TRUE(rule.next.make != nullptr || !rule.next.text.empty());
     if (rule.meaning.problem != ProblemKind::kOther) continue;
     EXPECT_THAT(std::string(rule.meaning.headline), testing::MatchesRegex("[A-Ze].{4,48}\\."));

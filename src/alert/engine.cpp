@@ -318,9 +318,10 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
         now.steady - known->last_true >= rule.values.recent.pause)
       continue;
     // The text about a member depends on the value only, so it is rewritten only with a new value.
-    const bool is_same =
-        known != nullptr && !known->alert.is_hidden && reading.member != Reading::kCluster &&
-        known->alert.value == finding.value && known->alert.threshold == finding.threshold;
+    const bool is_same = known != nullptr && known->alert.evidence != model::Evidence::kHidden &&
+                         reading.member != Reading::kCluster &&
+                         known->alert.value == finding.value &&
+                         known->alert.threshold == finding.threshold;
     if (!is_same) rule.say(input, reading, limit, finding);
     auto& record = is_same ? *known : record_of(slot, finding, now, events);
     if (!is_same) renew(record, std::move(finding));
@@ -510,7 +511,8 @@ bool Engine::yields(const Slot& slot, const Alert& alert) const {
       // A value below the limit does not count as one beyond it.
       const bool is_less_severe =
           other.active.rule->measures() && record->alert.severity < alert.severity;
-      const bool is_hidden = record->alert.is_hidden && last_step_ - record->last_true >= kHidden;
+      const bool is_hidden = record->alert.evidence == model::Evidence::kHidden &&
+                             last_step_ - record->last_true >= kHidden;
       if (record->alert.state != AlertState::kFiring || is_hidden || is_less_severe) return false;
       const auto same_for = slot.active.rule->relations.yields_if;
       if (same_for != SameFor::kMember)
@@ -584,7 +586,8 @@ std::optional<model::NextStep> Engine::next_step(const RuleInput& input) {
     const auto& alert = record->alert;
     if (alert.severity <= severity) break;
     // An alert fires for some time after its condition has ended.
-    const bool holds = record->last_found == last_step_ && !alert.is_hidden;
+    const bool holds =
+        record->last_found == last_step_ && alert.evidence != model::Evidence::kHidden;
     if (holds && alert.state == AlertState::kFiring && !alert.next->text.empty())
       return model::NextStep{alert.rule, alert.subject, alert.severity, *alert.next};
   }

@@ -11,6 +11,7 @@ namespace etcdmon::alert {
 using model::Alert;
 using model::AlertEvent;
 using model::AlertState;
+using model::Evidence;
 using model::Severity;
 
 namespace {
@@ -47,11 +48,9 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
   if (slot.active.user) return false;
   auto doubt = doubt_about_end(input, record.alert);
   if (!doubt) return false;
-  record.alert.is_assumed = true;
-  record.alert.is_ending = false;
   auto& alert = record.alert;
-  alert.is_hidden = !doubt->text.empty();
-  if (!alert.is_hidden) {
+  alert.evidence = doubt->text.empty() ? Evidence::kAssumed : Evidence::kHidden;
+  if (alert.evidence == Evidence::kAssumed) {
     record.last_true = input.seen.at.steady;
   } else if (alert.summary != doubt->text) {
     alert.summary = std::move(doubt->text);
@@ -66,7 +65,7 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
 bool Engine::has_pending_cause(const Alert& alert) const {
   // That requests succeed again is news at once.
   if (impact_of(alert.rule, alert.subject) > model::Impact::kSlow) return false;
-  const bool concerns_member = !ends_for_cluster(alert.rule);
+  const bool concerns_member = scope_of(alert.rule) == Scope::kSubject;
   return std::ranges::any_of(explanations_of(alert.rule), [&](const Consequence& row) {
     if (row.joins != Joins::kEither || (row.cause == alert.rule && concerns_member)) return false;
     const auto slot = std::ranges::find(slots_, row.cause,
@@ -98,13 +97,12 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
   std::vector<std::string> ended;
   std::erase_if(slot.records, [&](AlertRecord* record) {
     auto& alert = record->alert;
-    alert.is_assumed = false;
-    // Values that cover minutes may exceed the limit although the last minute did not.
-    alert.is_ending = record->last_true < now.steady;
     if (record->last_found == now.steady) {
-      alert.is_hidden = false;
+      // Values that cover minutes may exceed the limit although the last minute did not.
+      alert.evidence = record->last_true < now.steady ? Evidence::kEnding : Evidence::kFound;
       return false;
     }
+    if (alert.evidence != Evidence::kHidden) alert.evidence = Evidence::kEnding;
     // An alert whose rule cannot be evaluated yet does not resolve.
     if (patient && record->remembered) {
       if (alert.state == AlertState::kFiring) (void)may_continue(*record, slot, input);
@@ -123,7 +121,6 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
       return false;
     }
     const auto over_at = record->last_found + keep;
-    alert.is_ending = firing;
     if (firing && now.steady < over_at) {
       due_.built_in = std::min<SteadyTime>(due_.built_in, over_at);
       return false;

@@ -14,6 +14,7 @@
 #include "alert/rule_input.hpp"
 #include "alert/rule_relations.hpp"
 #include "alert/rule_texts.hpp"
+#include "alert/rule_topic.hpp"
 #include "model/check.hpp"
 
 namespace etcdmon::alert {
@@ -107,6 +108,8 @@ struct Rule {
   /// with the finding, because the finding changes between MemberHung and MemberUnreachable.
   bool absence = false;
 
+  Topic topic = Topic::kOwn;
+  Scope scope = Scope::kSubject;
   Meaning meaning{};
   Ended ended{};
   RuleAdvice next{};
@@ -126,6 +129,8 @@ struct Rule {
 std::span<const Rule> catalogue();
 /// nullptr: there is no built-in rule of this name.
 const Rule* find_rule(std::string_view name);
+/// Scope::kSubject for the rules of users.
+Scope scope_of(std::string_view rule);
 /// The metric whose chart shows what a rule measures. nullopt: no metric shows it, or it is a
 /// user's rule.
 std::optional<Chart> chart_of(std::string_view rule);

@@ -19,6 +19,17 @@ namespace etcdmon::model {
 enum class AlertState : std::uint8_t { kPending, kFiring, kResolved };
 std::string_view name_of(AlertState state);
 
+/// What the last evaluation has shown about the problem of an alert that fires.
+enum class Evidence : std::uint8_t {
+  kFound,
+  kEnding,  ///< not found: the alert resolves soon, unless the problem returns
+  /// Not found, but not known to be over: the problem of a member that is down, for example.
+  kAssumed,
+  /// Something worse hides it: no request is slow without a quorum. The summary names that other
+  /// problem, until the rule finds its own again.
+  kHidden,
+};
+
 struct Alert {
   std::string id;  ///< fingerprint: hash of cluster, rule and subject, 16 hex digits; never changes
   std::string cluster;
@@ -39,15 +50,7 @@ struct Alert {
   WallTime pending_since;
   std::optional<WallTime> firing_since;
   std::optional<WallTime> resolved_at;
-  /// Something worse hides its problem: no request is slow without a quorum. True until its rule
-  /// finds the problem again.
-  bool is_hidden = false;
-  /// Its problem was not found in the last evaluation: it resolves soon, unless the problem
-  /// returns.
-  bool is_ending = false;
-  /// Its problem was not found, but is not known to be over: that of a member that is down, for
-  /// example.
-  bool is_assumed = false;
+  Evidence evidence = Evidence::kFound;
 };
 /// Shared by all views between two changes of the alert.
 using AlertPtr = std::shared_ptr<const Alert>;

@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 
 #include "alert/headline/headline.hpp"
+#include "alert/incident/situation.hpp"
 #include "alert/rule.hpp"
-#include "alert/rules/ended.hpp"
 
 namespace etcdmon::alert {
 
@@ -44,7 +44,7 @@ bool began_in_time(Joins joins, Duration later) {
 // Returns whether the title has changed.
 bool update_title(const model::Alert& alert, model::Incident& incident) {
   // The summary of a hidden alert names another problem.
-  const bool is_named = incident.cause == alert.id && !alert.is_hidden;
+  const bool is_named = incident.cause == alert.id && alert.evidence != model::Evidence::kHidden;
   if (!is_named || incident.title == alert.summary) return false;
   incident.title = alert.summary;
   return true;
@@ -80,7 +80,7 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   }
   // A problem that returns continues: what began before its return may be its consequence.
   part.since = std::min(part.since, alert.pending_since);
-  part.hidden = alert.is_hidden;
+  part.hidden = alert.evidence == model::Evidence::kHidden;
   count(entry, part, true, alert.severity);
   add_effect(alert, incident.effect);
   const bool is_renamed = update_title(alert, incident);
@@ -99,7 +99,8 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
     const auto& part = known->second;
     auto& incident = entries_.at(part.incident).record.incident;
     const bool has_only_new_texts = part.fires && part.severity == alert.severity &&
-                                    part.hidden == alert.is_hidden && !incident.effect.until;
+                                    part.hidden == (alert.evidence == model::Evidence::kHidden) &&
+                                    !incident.effect.until;
     if (has_only_new_texts) {
       if (update_title(alert, incident)) ++version_;
       return;
@@ -110,6 +111,10 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
 
 // The alert fires again. Its incident may have ended, or continue for another reason.
 void IncidentBook::move_to_open_incident(const model::Alert& alert, Part& part) {
+  if (auto* const same = with_same_problem(alert)) {
+    move(alert.id, part, *same);
+    return;
+  }
   const auto& old = entries_.at(part.incident).record.incident;
   const bool names_it = old.key == alert.id || old.cause == alert.id;
   if (!old.ended_at && (names_it || has_firing_cause(part))) return;
@@ -187,12 +192,35 @@ void IncidentBook::count(Entry& entry, Part& part, bool fires, Severity severity
 
 // A new alert that is a consequence, a cause, or neither.
 IncidentBook::Entry& IncidentBook::choose(const model::Alert& alert, Now now) {
+  if (auto* const entry = with_same_problem(alert)) return *entry;
   // A relation that holds in both directions is closer than one that depends on the time.
   if (auto* const entry = explained_by(alert, Joins::kEither)) return *entry;
   if (auto* const entry = taken_over_by(alert)) return *entry;
   if (auto* const entry = explained_by(alert, Joins::kTogether)) return *entry;
   if (auto* const entry = explained_by(alert, Joins::kNewEffect)) return *entry;
   return open(alert, now);
+}
+
+// One problem is one incident, and so is one outage, whatever the relations of their rules say.
+IncidentBook::Entry* IncidentBook::with_same_problem(const model::Alert& alert) {
+  const auto fact = fact_of(alert.rule, alert.subject);
+  if (fact.topic == Topic::kOwn) return nullptr;
+  for (const auto& rule : catalogue()) {
+    const auto ids = by_rule_.find({alert.cluster, std::string(rule.name)});
+    if (ids == by_rule_.end()) continue;
+    for (const auto& id : ids->second) {
+      const auto& part = parts_.at(id);
+      if (!part.fires || is_only_info(part.severity, alert) ||
+          !belongs_to(fact, fact_of(part.rule, part.subject)))
+        continue;
+      auto& entry = entries_.at(part.incident);
+      auto& cause = entry.record.incident.cause;
+      if (cause == id && alert.rule != part.rule && explains(alert.rule, part.rule))
+        cause = alert.id;
+      return &entry;
+    }
+  }
+  return nullptr;
 }
 
 IncidentBook::Entry* IncidentBook::explained_by(const model::Alert& alert, Joins joins) {
@@ -213,7 +241,7 @@ IncidentBook::Entry* IncidentBook::explained_by(const model::Alert& alert, Joins
     for (const auto& id : causes->second) {
       const auto& part = parts_.at(id);
       // What a member that hangs reported of the cluster still holds.
-      const bool is_same = part.rule == alert.rule && ends_for_cluster(alert.rule);
+      const bool is_same = part.rule == alert.rule && scope_of(alert.rule) == Scope::kCluster;
       if (part.hidden && !is_same) continue;
       if (!part.fires && is_trouble_of_monitor(part.rule)) continue;
       if (!relation.concerns(part.subject, alert.subject)) continue;

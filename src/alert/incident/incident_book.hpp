@@ -28,7 +28,8 @@ struct IncidentRecord {
   Labels opened_by;  ///< the labels of the alert that opened it: they decide its group of messages
 };
 
-/// An alert joins an incident if the table of consequences connects them. Otherwise it opens one.
+/// An alert joins an incident that has the same problem, or if the table of consequences connects
+/// them. Otherwise it opens one.
 ///
 /// Pure but for its state. Threads: the loop only.
 class IncidentBook {
@@ -84,7 +85,7 @@ class IncidentBook {
     std::string subject;
     model::Severity severity = model::Severity::kInfo;
     bool fires = false;
-    bool hidden = false;  ///< as Alert::is_hidden: it explains no new alert
+    bool hidden = false;  ///< as Evidence::kHidden: it explains no new alert
     WallTime since{};     ///< when its condition began
   };
   struct Entry {
@@ -95,6 +96,7 @@ class IncidentBook {
   using Parts = std::map<std::string, Part, std::less<>>;
 
   Entry& choose(const model::Alert& alert, Now now);
+  Entry* with_same_problem(const model::Alert& alert);
   Entry* explained_by(const model::Alert& alert, Joins joins);
   Entry* taken_over_by(const model::Alert& alert);
   Entry& open(const model::Alert& alert, Now now);

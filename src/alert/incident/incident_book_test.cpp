@@ -198,7 +198,7 @@ TEST(IncidentBook, AHiddenAlertExplainsNoNewOne) {
   IncidentBook book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   auto dead = alert_of("shop", "etcdHighFsyncDurations", "a", Severity::kCritical);
-  dead.is_hidden = true;
+  dead.evidence = model::Evidence::kHidden;
   const auto incident = book.put(dead, now).incident.id;
   const auto slow = alert_of("shop", "etcdHighFsyncDurations", "b", Severity::kCritical);
   EXPECT_NE(book.put(slow, now).incident.id, incident);
@@ -210,7 +210,7 @@ TEST(IncidentBook, KeepsTheTitleWhileItsCauseIsHidden) {
   auto full = alert_of("shop", "QuotaSteps", "a", Severity::kCritical);
   full.summary = "The database of shop is 92 % full.";
   (void)book.put(full, now);
-  full.is_hidden = true;
+  full.evidence = model::Evidence::kHidden;
   full.summary = "The cluster shop has another problem now: it refuses all writes.";
   EXPECT_EQ(book.put(full, now).incident.title, "The database of shop is 92 % full.");
 }

@@ -1,69 +1,52 @@
-// alert/routing/channel_news.hpp: what has changed in a group since the last message to a channel.
+// alert/routing/channel_news.hpp: the difference between the alerts of a group and what one channel
+// was sent.
 #pragma once
 
-#include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "alert/routing/group.hpp"
 
 namespace etcdmon::alert {
 
-/// Alerts of a group, from the point of view of one channel.
+/// A notification has either bad or good news, and the bad news comes first: one that begins with
+/// "Resolved" has no new problem.
 struct ChannelNews {
   using Entries = std::vector<GroupEntry*>;
 
   std::string channel;
-  Entries known;  ///< fire, and the channel was notified
+  Entries worse;           ///< have a fact that the channel does not know
+  Entries better;          ///< have ended, and so has their fact
+  Entries acknowledged;    ///< since the last notification
+  bool got_worse = false;  ///< `worse` concerns an incident that the channel knows
+  bool is_urgent = false;  ///< it does not wait for `group_interval`
 
-  // News. The first two are also in `known`.
-  Entries worse;         ///< make their incident worse than the channel knows
-  Entries acknowledged;  ///< since the last message
-  Entries fresh;         ///< fire, and open an incident on this channel or make it worse
-  Entries resolved;      ///< with their incident, or with what it meant for applications
-  bool raises = false;   ///< `fresh` makes an open incident worse
-  /// Make their incident critical, or more severe than a pager knows. They are also in another
-  /// list.
-  Entries louder;
-
-  // No reason to notify: the incident is known and gets no worse.
-  Entries joined;     ///< fire, and the channel was not notified
-  Entries changed;    ///< of the known ones: more severe than in the last message
-  Entries ended;      ///< resolved, while others of their incident fire
-  Entries unnoticed;  ///< resolved, and the channel knows nothing of their incident any more
-  /// Fire, and are milder than the cause, which has ended: their incident ends without them. They
-  /// are news if they outlast the dedup window.
-  Entries aftereffects;
-
-  /// Alerts that fire or end again within the dedup window are news then, unless they change back.
+  Entries firing;  ///< what a notification shows as firing, including `worse`
+  /// Have changed without a new fact. Only channels that take updates show that.
+  Entries updated;
+  /// Something may become news then without an event.
   std::optional<SteadyTime> delayed_until;
 
-  bool has_news() const {
-    return !fresh.empty() || !worse.empty() || !louder.empty() || !resolved.empty() ||
-           !acknowledged.empty();
-  }
-  bool has_firing() const { return !known.empty() || !fresh.empty() || !joined.empty(); }
-  /// Something that an update shows.
-  bool has_updates() const;
-  /// News that does not wait for `group_interval`.
-  bool is_urgent() const;
-  bool got_worse() const;
-  bool opens_incident() const;
-  /// "ann and bob"; empty: there is no new acknowledgement.
-  std::string acknowledged_by(const std::map<std::string, AlertContext>& contexts) const;
+  bool has_news() const { return !worse.empty() || !better.empty() || !acknowledged.empty(); }
 };
 
 struct ChannelView {
   std::string channel;
-  bool in_route = true;  ///< of the group; else it only waits for resolved messages
+  bool in_route = true;  ///< of the group; otherwise it only waits for the ends of its alerts
   ChannelFilter filter;
   Duration dedup_window{0};
   Now now;
+  const KnownElsewhere* elsewhere = nullptr;  ///< nullptr: only this group counts
 };
 
+/// What the channel opens and closes as a whole: an incident, or one of its pages at a pager.
+std::string_view thread_of(const NotificationGroup& group, const GroupEntry& entry,
+                           const ChannelFilter& filter);
+
 /// `contexts` has one for each entry of the group.
-ChannelNews find_news(NotificationGroup& group, const ChannelView& view,
-                      const std::map<std::string, AlertContext>& contexts);
+ChannelNews find_news(NotificationGroup& group, const ChannelView& view, const Contexts& contexts);
 
 }  // namespace etcdmon::alert

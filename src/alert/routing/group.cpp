@@ -1,7 +1,6 @@
 #include "alert/routing/group.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <set>
 #include <string_view>
 #include <tuple>
@@ -13,10 +12,10 @@
 #include "alert/engine_state.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/routing/channel_news.hpp"
-#include "alert/routing/remaining_problems.hpp"
 
 namespace etcdmon::alert {
 
+using model::Evidence;
 using model::NotificationKind;
 using model::NotificationStatus;
 using model::Severity;
@@ -28,7 +27,6 @@ constexpr std::chrono::seconds kRecheckMuted{15};
 constexpr std::chrono::seconds kBetweenMessages{1};
 
 using Entries = ChannelNews::Entries;
-using Contexts = std::map<std::string, AlertContext>;
 
 void make_earlier(std::optional<SteadyTime>& time, SteadyTime candidate) {
   if (!time || candidate < *time) time = candidate;
@@ -53,8 +51,13 @@ struct Due {
 class GroupStepper {
  public:
   GroupStepper(NotificationGroup& group, const Route& route, const RoutingOptions& options, Now now,
-               const Contexts& contexts)
-      : group_(group), route_(route), options_(options), now_(now), contexts_(contexts) {}
+               const Contexts& contexts, const KnownElsewhere* elsewhere)
+      : group_(group),
+        route_(route),
+        options_(options),
+        now_(now),
+        contexts_(contexts),
+        elsewhere_(elsewhere) {}
 
   GroupStep run() {
     const auto escalation = escalation_due();
@@ -93,19 +96,13 @@ class GroupStepper {
   Due find_due(const ChannelNews& news) const;
   bool needs_reminder(const ChannelNews& news) const;
   std::string reason_of(const ChannelNews& news) const;
-  bool is_listed(const GroupEntry& entry, const ChannelNews& news) const;
+  Entries ended_with(const ChannelNews& news) const;
   void sort(std::vector<model::NotifiedAlert>& alerts, const ChannelNews& news) const;
-  model::Notification make_message(const ChannelNews& news, Due due) const;
+  model::Notification make_message(const ChannelNews& news, Due due, const Entries& ended) const;
   void notify(const std::string& channel);
-  static std::set<std::string> named_alerts(const model::Notification& message);
-  void record(const ChannelNews& news, const model::Notification& message);
-  void note_recovery(const ChannelNews& news, std::string_view incident);
-  void note_critical_alerts(const model::Notification& message);
+  void mark_firing(GroupEntry& entry, const std::string& channel, bool is_implied) const;
   void record_updates(const ChannelNews& news);
-  void mark_firing(GroupEntry& entry, const std::string& channel, bool joined) const;
-  static std::set<std::string_view> ended_incidents(const ChannelNews& news);
-  void close_pages(const ChannelNews& news, model::Notification& message) const;
-  void close_incidents(const ChannelNews& news);
+  void record_ends(const ChannelNews& news, const Entries& ended);
   void update_entries();
   void remove_resolved();
   void find_next_due();
@@ -115,6 +112,7 @@ class GroupStepper {
   const RoutingOptions& options_;
   Now now_;
   const Contexts& contexts_;
+  const KnownElsewhere* elsewhere_;
   bool escalates_ = false;  ///< in this step
   GroupStep step_;
 };
@@ -129,7 +127,7 @@ std::vector<std::string> GroupStepper::channels() const {
   }
   for (const auto& [id, entry] : group_.entries) {
     for (const auto& [channel, sent] : entry.sent) {
-      if (sent.needs_resolved_message()) add(all, channel);
+      if (sent.state != SentAlert::State::kResolved) add(all, channel);
     }
   }
   return all;
@@ -142,7 +140,8 @@ ChannelNews GroupStepper::news_for(const std::string& channel) const {
                          .in_route = in_route,
                          .filter = options_.filter_of(channel),
                          .dedup_window = options_.dedup_window,
-                         .now = now_};
+                         .now = now_,
+                         .elsewhere = escalates_ ? nullptr : elsewhere_};
   return find_news(group_, view, contexts_);
 }
 
@@ -152,7 +151,8 @@ std::optional<SteadyTime> GroupStepper::escalation_due() const {
   for (const auto& [id, entry] : group_.entries) {
     const auto& context = context_of(entry);
     if (!entry.critical_since || entry.alert.resolved || !entry.handed_to.empty() ||
-        context.muted || context.hidden || context.ending || context.acknowledged_by)
+        context.muted || context.evidence != Evidence::kFound || context.fades_until ||
+        context.acknowledged_by)
       continue;
     make_earlier(due, entry.critical_since->steady + *route_.escalate_after);
   }
@@ -160,15 +160,19 @@ std::optional<SteadyTime> GroupStepper::escalation_due() const {
 }
 
 SteadyTime GroupStepper::next_allowed(const ChannelNews& news, std::optional<Now> last) const {
-  if (news.is_urgent()) return now_.steady;
-  const bool only_acknowledged = news.fresh.empty() && news.resolved.empty();
-  if (only_acknowledged) return group_.acknowledgements_due.value_or(now_.steady);
-  return last ? last->steady + route_.group_interval : group_.created_at.steady + route_.group_wait;
+  if (news.is_urgent) return now_.steady;
+  if (news.worse.empty() && news.better.empty())
+    return group_.acknowledgements_due.value_or(now_.steady);
+  if (!last) return group_.created_at.steady + route_.group_wait;
+  // Good news has already waited for the bad news of the last message.
+  const bool has_waited = std::ranges::any_of(
+      news.better, [&](const GroupEntry* entry) { return entry->alert.ends_at <= last->wall; });
+  return last->steady + (has_waited ? kBetweenMessages : route_.group_interval);
 }
 
 Due GroupStepper::find_due(const ChannelNews& news) const {
   Due due{.later = news.delayed_until};
-  if (escalates_ && news.has_firing() &&
+  if (escalates_ && !news.firing.empty() && news.better.empty() &&
       (news.has_news() || has_channel(route_.escalate_to, news.channel))) {
     due.kind = NotificationKind::kEscalated;
     due.reason = "not acknowledged within " + format_duration(*route_.escalate_after);
@@ -179,15 +183,17 @@ Due GroupStepper::find_due(const ChannelNews& news) const {
   if (news.has_news()) {
     const auto allowed = next_allowed(news, is_first ? std::nullopt : std::optional(last->second));
     if (allowed <= now_.steady) {
-      due.kind = news.opens_incident() ? NotificationKind::kNew
-                 : news.has_firing()   ? NotificationKind::kChanged
-                                       : NotificationKind::kResolved;
+      due.kind = !news.worse.empty() && !news.got_worse ? NotificationKind::kNew
+                 : news.firing.empty()                  ? NotificationKind::kResolved
+                                                        : NotificationKind::kChanged;
       due.reason = reason_of(news);
-      return due;
+    } else {
+      make_earlier(due.later, allowed);
     }
-    make_earlier(due.later, allowed);
+    return due;
   }
-  if (news.has_firing() && news.has_updates() && options_.filter_of(news.channel).takes_updates) {
+  if (!news.firing.empty() && !news.updated.empty() &&
+      options_.filter_of(news.channel).takes_updates) {
     due.kind = NotificationKind::kUpdated;
     return due;
   }
@@ -200,65 +206,61 @@ Due GroupStepper::find_due(const ChannelNews& news) const {
 }
 
 bool GroupStepper::needs_reminder(const ChannelNews& news) const {
-  return std::ranges::any_of(news.known, [this](const GroupEntry* entry) {
+  return std::ranges::any_of(news.firing, [&](const GroupEntry* entry) {
     const auto& context = context_of(*entry);
-    return entry->alert.severity > Severity::kInfo && entry->handed_to.empty() &&
-           !context.acknowledged_by && !context.hidden && !context.ending;
+    const auto* const sent = entry->sent_to(news.channel);
+    return sent != nullptr && sent->is_firing() && entry->alert.severity > Severity::kInfo &&
+           entry->handed_to.empty() && !context.acknowledged_by &&
+           context.evidence == Evidence::kFound;
   });
 }
 
 // A clause that follows the text of the message. Empty if the text says all.
 std::string GroupStepper::reason_of(const ChannelNews& news) const {
-  for (const auto* entries : {&news.worse, &news.louder, &news.fresh}) {
-    for (const auto* entry : *entries) {
-      const auto& context = context_of(*entry);
-      if (context.acknowledged_by && context.is_worse_than_acknowledged)
-        return *context.acknowledged_by + " is working on it";
-    }
+  for (const auto* entry : news.worse) {
+    const auto& context = context_of(*entry);
+    if (context.acknowledged_by && context.is_worse_than_acknowledged)
+      return *context.acknowledged_by + " is working on it";
   }
-  const auto by = news.acknowledged_by(contexts_);
-  return by.empty() || news.got_worse() ? std::string() : "acknowledged by " + by;
+  std::set<std::string> users;
+  for (const auto* entry : news.acknowledged) {
+    if (const auto& by = context_of(*entry).acknowledged_by) users.insert(*by);
+  }
+  if (users.empty() || news.got_worse) return {};
+  return fmt::format("acknowledged by {}", fmt::join(users, " and "));
 }
 
-// Whether a message shows that the alert fires.
-bool GroupStepper::is_listed(const GroupEntry& entry, const ChannelNews& news) const {
-  if (options_.filter_of(news.channel).keeps_groups) return true;
-  const auto& context = context_of(entry);
-  // The text of a hidden alert describes the problem that hides it.
-  if (context.ending || (context.hidden && !news.resolved.empty())) return false;
-  const auto sent = entry.sent.find(news.channel);
-  if (sent != entry.sent.end() && !sent->second.joined) return true;
-  if (context.hidden || (context.assumed && !news.resolved.empty())) return false;
-  const auto window = options_.dedup_window;
-  return news.resolved.empty() ? !fades_until(group_, entry.alert, now_.wall, window)
-                               : is_own_problem(group_, entry.alert, now_.wall, window);
+// All alerts of the incidents that have good news.
+Entries GroupStepper::ended_with(const ChannelNews& news) const {
+  const auto filter = options_.filter_of(news.channel);
+  std::set<std::string_view> threads;
+  for (const auto* entry : news.better) threads.insert(thread_of(group_, *entry, filter));
+  Entries entries;
+  for (auto& [id, entry] : group_.entries) {
+    if (entry.sent.contains(news.channel) && threads.contains(thread_of(group_, entry, filter)))
+      entries.push_back(&entry);
+  }
+  return entries;
 }
 
 // The first alert names the message: one with news, the worst one, the cause of its incident.
 void GroupStepper::sort(std::vector<model::NotifiedAlert>& alerts, const ChannelNews& news) const {
-  const bool ends = !news.resolved.empty() && news.fresh.empty() && !news.got_worse();
   std::set<std::string_view> incidents;
   std::set<std::string_view> changed;
-  for (const auto* entries :
-       {&news.worse, &news.louder, &news.fresh, &news.acknowledged, &news.resolved}) {
-    for (const auto* entry : *entries) {
-      incidents.insert(entry->alert.incident);
-      changed.insert(entry->alert.id);
-    }
+  for (const auto* entry : !news.worse.empty()    ? news.worse
+                           : !news.better.empty() ? news.better
+                                                  : news.acknowledged) {
+    incidents.insert(entry->alert.incident);
+    changed.insert(entry->alert.id);
   }
-  // Ends, acknowledgements and reminders have the name that users know.
-  const bool has_new_name = !news.fresh.empty() || news.got_worse();
-  const auto began = [&](const model::NotifiedAlert& alert) {
-    const auto& sent = group_.entries.at(alert.id).sent;
-    const auto about = sent.find(news.channel);
-    return !has_new_name && about != sent.end() && !about->second.joined;
-  };
   const auto rank = [&](const model::NotifiedAlert& alert) {
-    const auto& context = contexts_.at(alert.id);
-    return std::tuple(incidents.contains(alert.incident), alert.resolved == ends,
-                      !alert.resolved || !context.is_missing, changed.contains(alert.id),
-                      !context.hidden, began(alert), alert.impact, context.is_cause,
-                      alert.severity);
+    const auto fact = fact_of(alert);
+    // If the problem is that of the cluster, its last alert tells how long it lasted.
+    const auto ended = alert.resolved && fact.subject.empty() ? alert.ends_at : std::nullopt;
+    return std::tuple(incidents.contains(alert.incident), changed.contains(alert.id),
+                      contexts_.at(alert.id).evidence == Evidence::kFound, fact.impact,
+                      -static_cast<int>(fact.topic), alert.impact, ended, alert.severity,
+                      contexts_.at(alert.id).is_cause);
   };
   std::ranges::stable_sort(alerts, [&](const auto& one, const auto& other) {
     const auto ranks = std::pair(rank(one), rank(other));
@@ -266,7 +268,8 @@ void GroupStepper::sort(std::vector<model::NotifiedAlert>& alerts, const Channel
   });
 }
 
-model::Notification GroupStepper::make_message(const ChannelNews& news, Due due) const {
+model::Notification GroupStepper::make_message(const ChannelNews& news, Due due,
+                                               const Entries& ended) const {
   model::Notification message;
   message.channel = news.channel;
   message.group_key = group_.key;
@@ -274,44 +277,31 @@ model::Notification GroupStepper::make_message(const ChannelNews& news, Due due)
   message.dedup_key = dedup_key_of(group_);
   message.kind = *due.kind;
   message.reason = std::move(due.reason);
-  message.got_worse = news.got_worse();
+  message.got_worse = news.got_worse;
   message.created_at = now_.wall;
   message.repeat_interval = route_.repeat_interval;
-  // Services notify no user of an acknowledged incident. One that has become more severe since may
-  // be new to this channel.
-  const bool gets_worse = !news.fresh.empty() || news.got_worse();
+  const std::set<const GroupEntry*> worse(news.worse.begin(), news.worse.end());
   bool all_acknowledged = true;
-  for (const auto* entries : {&news.known, &news.fresh, &news.joined}) {
-    for (const auto* entry : *entries) {
-      if (!is_listed(*entry, news)) continue;
-      const auto& context = context_of(*entry);
-      auto& alert = message.alerts.emplace_back(entry->alert);
-      if (!gets_worse || !context.is_worse_than_acknowledged)
-        alert.acknowledged_by = context.acknowledged_by.value_or("");
-      all_acknowledged = all_acknowledged && !alert.acknowledged_by.empty();
-    }
+  for (const auto* entry : news.firing) {
+    auto& alert = message.alerts.emplace_back(entry->alert);
+    // Services notify no user of what is acknowledged, and no user has acknowledged a new fact.
+    if (!worse.contains(entry) || !news.got_worse)
+      alert.acknowledged_by = context_of(*entry).acknowledged_by.value_or("");
+    all_acknowledged = all_acknowledged && !alert.acknowledged_by.empty();
   }
-  // The text of a hidden alert describes the problem that hides it.
-  const auto is_hidden = [this](const model::NotifiedAlert& alert) {
-    return contexts_.at(alert.id).hidden;
-  };
-  const bool lists_all = options_.filter_of(news.channel).keeps_groups;
-  if (!lists_all && !std::ranges::all_of(message.alerts, is_hidden))
-    std::erase_if(message.alerts, is_hidden);
+  message.status = news.firing.empty() ? NotificationStatus::kResolved
+                   : all_acknowledged  ? NotificationStatus::kAcknowledged
+                                       : NotificationStatus::kFiring;
   const bool is_update = message.kind == NotificationKind::kUpdated;
-  const bool is_end = !news.has_firing() || (message.alerts.empty() && !is_update);
-  if (is_end) message.kind = NotificationKind::kResolved;
-  message.status = is_end             ? NotificationStatus::kResolved
-                   : all_acknowledged ? NotificationStatus::kAcknowledged
-                                      : NotificationStatus::kFiring;
-  if (options_.filter_of(news.channel).accepts_resolved()) {
-    for (const auto* entry : is_update ? news.ended : news.resolved) {
-      auto& alert = message.alerts.emplace_back(entry->alert);
-      alert.severity = std::max(alert.severity, entry->sent.at(news.channel).highest);
-    }
+  for (const auto* entry : is_update ? news.updated : ended) {
+    const auto* const sent = entry->sent_to(news.channel);
+    if (!entry->alert.resolved || !options_.filter_of(news.channel).accepts_resolved() ||
+        !(is_update || sent->needs_resolved_message()))
+      continue;
+    auto& alert = message.alerts.emplace_back(entry->alert);
+    alert.severity = std::max(alert.severity, sent->highest);
   }
   sort(message.alerts, news);
-  if (is_end && options_.filter_of(news.channel).keeps_incidents) close_pages(news, message);
   return message;
 }
 
@@ -319,155 +309,77 @@ void GroupStepper::notify(const std::string& channel) {
   const auto news = news_for(channel);
   auto due = find_due(news);
   if (!due.kind) {
-    // Updates are for this channel no messages.
-    if (!options_.filter_of(channel).takes_updates) record_updates(news);
+    if (!options_.filter_of(channel).takes_updates || !news.has_news()) record_updates(news);
     return;
   }
-  const bool is_update = due.kind == NotificationKind::kUpdated;
-  auto message = make_message(news, std::move(due));
+  const auto ended = ended_with(news);
+  auto message = make_message(news, std::move(due), ended);
   record_updates(news);
-  if (!is_update) record(news, message);
+  if (message.kind != NotificationKind::kUpdated) {
+    step_.changed = true;
+    if (!message.alerts.empty()) group_.last_sent.insert_or_assign(channel, now_);
+    if (!news.better.empty()) record_ends(news, ended);
+    for (auto* entry : news.firing) mark_firing(*entry, channel, false);
+  }
   if (!message.alerts.empty()) step_.messages.push_back(std::move(message));
 }
 
-void GroupStepper::mark_firing(GroupEntry& entry, const std::string& channel, bool joined) const {
-  const auto severity = entry.alert.severity;
-  auto [known, is_new] = entry.sent.try_emplace(channel);
+void GroupStepper::mark_firing(GroupEntry& entry, const std::string& channel,
+                               bool is_implied) const {
+  const auto fact = fact_of(entry.alert);
+  const auto [known, is_new] = entry.sent.try_emplace(channel);
   auto& sent = known->second;
-  const bool returned = !is_new && now_.steady - sent.at.steady < options_.dedup_window;
-  auto highest = severity;
-  if (!is_new && sent.needs_resolved_message()) highest = std::max(highest, sent.highest);
-  sent = {
-      .severity = severity,
-      .highest = highest,
-      .impact = joined ? entry.alert.impact : implied_impact(entry.alert.rule, entry.alert.impact),
-      .at = now_,
-      .joined = joined,
-      .returned = returned};
+  const bool continues = !is_new && sent.state != SentAlert::State::kResolved;
+  const bool ended_recently =
+      !is_new && !sent.is_implied && now_.steady - sent.at.steady < options_.dedup_window;
+  sent = {.severity = fact.severity,
+          .highest = continues ? std::max(fact.severity, sent.highest) : fact.severity,
+          .impact = fact.impact,
+          .is_very_slow = fact.is_very_slow,
+          .at = now_,
+          .is_implied = is_implied,
+          .returned = continues ? sent.returned : ended_recently,
+          .acknowledgement_shown = !is_implied && context_of(entry).acknowledged_by.has_value()};
 }
 
 void GroupStepper::record_updates(const ChannelNews& news) {
-  if (!news.has_updates()) return;
-  const auto& channel = news.channel;
-  step_.changed = true;
-  for (auto* entry : news.joined) mark_firing(*entry, channel, true);
-  for (auto* entry : news.changed) {
-    auto& known = entry->sent.at(channel);
-    known.severity = entry->alert.severity;
-    known.highest = std::max(known.highest, known.severity);
-  }
-  for (auto* entry : news.ended) entry->sent.at(channel).end_shown = true;
-  for (auto* entry : news.unnoticed) {
-    auto& known = entry->sent.at(channel);
-    known.state = SentAlert::State::kResolved;
-    known.at = now_;
-  }
-}
-
-// The end of a problem lists what remains of its incident. Users believe that the rest is over.
-void GroupStepper::note_recovery(const ChannelNews& news, std::string_view incident) {
-  for (auto& [id, entry] : group_.entries) {
-    const auto known = entry.sent.find(news.channel);
-    if (known == entry.sent.end() || entry.alert.incident != incident) continue;
-    auto& sent = known->second;
-    sent.impact = std::min(sent.impact, context_of(entry).incident_impact);
-    if (!entry.alert.resolved && is_listed(entry, news)) continue;
-    sent.joined = true;
-    if (entry.alert.resolved || fades_after_cause(entry.alert.rule)) sent.shown_critical = false;
-  }
-}
-
-// The alerts in the headlines of a message: the first one of each incident.
-std::set<std::string> GroupStepper::named_alerts(const model::Notification& message) {
-  std::set<std::string> ids;
-  std::set<std::string_view> incidents;
-  for (const auto& alert : message.alerts) {
-    if (incidents.insert(alert.incident).second || alert.incident.empty()) ids.insert(alert.id);
-  }
-  return ids;
-}
-
-void GroupStepper::record(const ChannelNews& news, const model::Notification& message) {
-  const auto& channel = news.channel;
-  const bool sent = !message.alerts.empty();
-  const auto named = named_alerts(message);
-  step_.changed = true;
-  if (sent) group_.last_sent.insert_or_assign(channel, now_);
-  for (auto* entry : news.aftereffects) entry->sent.erase(channel);
-  if (sent && message.status == NotificationStatus::kResolved) close_incidents(news);
-  if (sent && message.alerts.front().resolved) note_recovery(news, message.alerts.front().incident);
-  for (auto* entry : news.fresh) mark_firing(*entry, channel, !named.contains(entry->alert.id));
-  for (const auto* louder : news.louder) {
-    for (auto* entry : news.known) {
-      auto& known = entry->sent.at(channel);
-      if (entry->alert.incident == louder->alert.incident)
-        known.impact = implied_impact(louder->alert.rule, known.impact);
-    }
-  }
-  for (auto* entry : news.worse) {
-    auto& known = entry->sent.at(channel);
-    known.joined = false;
-    known.impact = implied_impact(entry->alert.rule, entry->alert.impact);
-    known.severity = entry->alert.severity;
-    known.highest = std::max(known.highest, known.severity);
-    known.at = now_;
-  }
-  for (auto* entry : news.resolved) {
-    auto& known = entry->sent.at(channel);
-    known.state = SentAlert::State::kResolved;
-    known.at = now_;
-  }
-  for (const auto* entries : {&news.known, &news.fresh}) {
-    for (auto* entry : *entries)
-      entry->sent.at(channel).acknowledgement_shown =
-          context_of(*entry).acknowledged_by.has_value();
-  }
-  note_critical_alerts(message);
-}
-
-void GroupStepper::note_critical_alerts(const model::Notification& message) {
-  for (const auto& alert : message.alerts) {
-    if (!alert.resolved && alert.severity == Severity::kCritical)
-      group_.entries.at(alert.id).sent.at(message.channel).shown_critical = true;
-  }
-}
-
-std::set<std::string_view> GroupStepper::ended_incidents(const ChannelNews& news) {
-  std::set<std::string_view> ended;
-  for (const auto* entry : news.resolved) ended.insert(entry->alert.incident);
-  return ended;
-}
-
-// What is silenced, or fades after its cause, is no reason to keep an incident at a pager open.
-void GroupStepper::close_pages(const ChannelNews& news, model::Notification& message) const {
-  const auto ended = ended_incidents(news);
-  for (const auto& [id, entry] : group_.entries) {
-    const auto sent = entry.sent.find(news.channel);
-    const bool is_open = sent != entry.sent.end() && sent->second.is_firing();
-    if (!is_open || !ended.contains(entry.alert.incident) ||
-        std::ranges::find(message.alerts, id, &model::NotifiedAlert::id) != message.alerts.end())
+  for (auto* entry : news.updated) {
+    step_.changed = true;
+    if (!entry->alert.resolved) {
+      mark_firing(*entry, news.channel, true);
       continue;
-    auto& alert = message.alerts.emplace_back(entry.alert);
-    alert.resolved = true;
-    alert.ends_at = alert.ends_at.value_or(now_.wall);
+    }
+    auto& sent = entry->sent.at(news.channel);
+    sent.end_shown = !sent.is_implied;
+    if (sent.is_implied) sent.state = SentAlert::State::kResolved;
   }
 }
 
-// A resolved message ends the whole incident. Alerts that fire and were not in it are news for the
-// channel as soon as they can be shown again. Only programs need the end of each.
-void GroupStepper::close_incidents(const ChannelNews& news) {
-  const auto& filter = options_.filter_of(news.channel);
-  const bool is_program = filter.keeps_groups;
-  const auto ended = ended_incidents(news);
+// Good news lists what remains, and readers believe that the rest of its incidents is over. That
+// is news again if it holds later. Muted alerts, and those of programs, still get their own end.
+void GroupStepper::record_ends(const ChannelNews& news, const Entries& ended) {
+  using State = SentAlert::State;
+  const auto filter = options_.filter_of(news.channel);
+  const std::set<const GroupEntry*> firing(news.firing.begin(), news.firing.end());
+  for (auto* entry : ended) {
+    auto& sent = entry->sent.at(news.channel);
+    const bool is_kept = firing.contains(entry) || context_of(*entry).muted || filter.keeps_groups;
+    if (sent.state == State::kResolved || (!entry->alert.resolved && is_kept)) continue;
+    sent.state = State::kResolved;
+    sent.is_implied = sent.is_implied || !entry->alert.resolved;
+    sent.at = now_;
+  }
+  if (!firing.empty()) return;
+  // The channel shows the whole group as resolved now. Pagers close each incident by itself.
+  const std::set<const GroupEntry*> closed(ended.begin(), ended.end());
   for (auto& [id, entry] : group_.entries) {
-    const bool has_ended = !is_program && ended.contains(entry.alert.incident);
-    // Other incidents of the group are still open, at a pager also those that are muted.
-    const bool stays_open = filter.keeps_incidents || !context_of(entry).muted;
-    if (!has_ended && !is_program && stays_open) continue;
     const auto sent = entry.sent.find(news.channel);
-    if (sent == entry.sent.end() || !sent->second.is_firing()) continue;
-    if (entry.alert.resolved && !has_ended) continue;
-    sent->second.state = has_ended ? SentAlert::State::kResolved : SentAlert::State::kClosed;
+    const bool is_closed =
+        filter.keeps_groups ||
+        (context_of(entry).muted && (!filter.keeps_incidents || closed.contains(&entry)));
+    if (!is_closed || entry.alert.resolved || sent == entry.sent.end() || !sent->second.is_known())
+      continue;
+    sent->second.state = State::kClosed;
     sent->second.at = now_;
   }
 }
@@ -499,7 +411,7 @@ void GroupStepper::remove_resolved() {
     if (!entry.alert.resolved) return false;
     std::optional<SteadyTime> keep_until;
     for (const auto& [channel, sent] : entry.sent) {
-      if (sent.needs_resolved_message()) return false;
+      if (sent.state != SentAlert::State::kResolved) return false;
       const auto window_ends = sent.at.steady + options_.dedup_window;
       keep_until = std::max(keep_until.value_or(window_ends), window_ends);
     }
@@ -554,20 +466,34 @@ bool GroupEntry::is_firing_somewhere() const {
   return std::ranges::any_of(sent, [](const auto& item) { return item.second.is_firing(); });
 }
 
+const SentAlert* GroupEntry::sent_to(const std::string& channel) const {
+  const auto found = sent.find(channel);
+  return found == sent.end() ? nullptr : &found->second;
+}
+
+Fact known_fact(const GroupEntry& entry, const SentAlert& sent) {
+  auto fact = fact_of(entry.alert);
+  // Earlier releases saved the impact of the alert, and not that of its fact.
+  fact.impact = sent.severity == entry.alert.severity ? fact.impact : sent.impact;
+  fact.severity = sent.severity;
+  fact.is_very_slow = sent.is_very_slow;
+  fact.sent_at = sent.at.wall;
+  return fact;
+}
+
 std::string dedup_key_of(const NotificationGroup& group) {
   if (group.single_alert && !group.entries.empty()) return group.entries.begin()->first;
   return fingerprint("group", group.key, "");
 }
 
 GroupStep step_group(NotificationGroup& group, const Route& route, const RoutingOptions& options,
-                     Now now, const std::map<std::string, AlertContext>& contexts) {
-  return GroupStepper(group, route, options, now, contexts).run();
+                     Now now, const Contexts& contexts, const KnownElsewhere& elsewhere) {
+  return GroupStepper(group, route, options, now, contexts, &elsewhere).run();
 }
 
 NextMessages next_messages(NotificationGroup group, const Route& route,
-                           const RoutingOptions& options, Now now,
-                           const std::map<std::string, AlertContext>& contexts) {
-  return GroupStepper(group, route, options, now, contexts).next_messages();
+                           const RoutingOptions& options, Now now, const Contexts& contexts) {
+  return GroupStepper(group, route, options, now, contexts, nullptr).next_messages();
 }
 
 }  // namespace etcdmon::alert

@@ -3,11 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "alert/incident/situation.hpp"
 #include "alert/routing/alert_routing.hpp"
 #include "alert/routing/route.hpp"
 #include "model/alert.hpp"
@@ -31,19 +34,20 @@ struct SentAlert {
   model::Severity severity = model::Severity::kWarning;  ///< in the last message
   /// In all messages since the alert fired. The resolved message has this one.
   model::Severity highest = model::Severity::kWarning;
-  model::Impact impact = model::Impact::kNone;  ///< in the last message
-  Now at;                                       ///< the last message with news about the alert
-  /// It joined an incident that the channel knew: the channel was not notified of it.
-  bool joined = false;
-  /// Its incident had ended a short time before: the next end is sent when it lasts.
+  model::Impact impact = model::Impact::kNone;  ///< as Fact::impact, in the last message
+  bool is_very_slow = false;                    ///< as Fact::is_very_slow, in the last message
+  Now at;                                       ///< the last message about the alert
+  /// No notification has shown it, since the channel knows a fact that implies it.
+  bool is_implied = false;
+  /// It had ended a short time before: the next end is sent when it lasts.
   bool returned = false;
-  /// A message listed it as critical, and no later one has implied that it is over.
-  bool shown_critical = false;
   bool end_shown = false;  ///< resolved, which an update has shown; the incident is still open
   bool acknowledgement_shown = false;  ///< not saved
 
   bool is_firing() const { return state == State::kFiring; }
-  bool needs_resolved_message() const { return state != State::kResolved; }
+  /// The readers of the channel believe that it fires.
+  bool is_known() const { return is_firing() && !is_implied; }
+  bool needs_resolved_message() const { return state != State::kResolved && !is_implied; }
 };
 
 struct GroupEntry {
@@ -58,7 +62,14 @@ struct GroupEntry {
 
   /// For at least one channel.
   bool is_firing_somewhere() const;
+  /// nullptr: nothing.
+  const SentAlert* sent_to(const std::string& channel) const;
+  /// Its key. Release 0.1.0 saved none, and each alert was an incident.
+  const std::string& incident() const { return alert.incident.empty() ? alert.id : alert.incident; }
 };
+
+/// The fact of the alert as the channel has received it.
+Fact known_fact(const GroupEntry& entry, const SentAlert& sent);
 
 /// Saved as it is, so that a restart neither repeats a message nor forgets one.
 struct NotificationGroup {
@@ -76,19 +87,21 @@ struct NotificationGroup {
 
 /// What decides about messages for one alert beside the alert itself.
 struct AlertContext {
-  bool muted = false;       ///< by a silence, an inhibition or a mute time
-  bool hidden = false;      ///< as Alert::is_hidden: not known to continue
-  bool ending = false;      ///< as Alert::is_ending
-  bool assumed = false;     ///< as Alert::is_assumed
-  bool is_missing = false;  ///< resolved, and its member is down or hangs
-  bool returns = false;     ///< resolved, but its condition holds again: it may fire soon
+  bool muted = false;           ///< by a silence, an inhibition rule of the user, or a mute time
+  bool is_consequence = false;  ///< by a default inhibition rule
+  model::Evidence evidence = model::Evidence::kFound;
+  std::optional<WallTime> fades_until{};  ///< see the function of this name
+  /// It is resolved, but its condition holds again, or its member has stopped answering since.
+  bool is_end_in_doubt = false;
   std::optional<std::string> acknowledged_by;
   bool is_worse_than_acknowledged = false;         ///< its severity
   std::optional<WallTime> acknowledgement_ends{};  ///< the first of several
   bool is_cause = false;                           ///< of its incident
-  /// What applications cannot do now because of its incident, with the alerts of other groups.
-  model::Impact incident_impact = model::Impact::kNone;
 };
+using Contexts = std::map<std::string, AlertContext>;  ///< by alert id
+/// What a channel knows about a cluster from other groups.
+using KnownElsewhere =
+    std::function<Situation(const std::string& cluster, const std::string& channel)>;
 
 /// The same in every message about this group.
 std::string dedup_key_of(const NotificationGroup& group);
@@ -102,11 +115,10 @@ struct GroupStep {
 /// Makes the messages that are due, and records them as sent. Entries that need no more messages
 /// are removed: a group without entries can be deleted. `contexts` has one for each entry.
 GroupStep step_group(NotificationGroup& group, const Route& route, const RoutingOptions& options,
-                     Now now, const std::map<std::string, AlertContext>& contexts);
+                     Now now, const Contexts& contexts, const KnownElsewhere& elsewhere);
 
 /// The earliest reminder and escalation of the alerts in this group.
 NextMessages next_messages(NotificationGroup group, const Route& route,
-                           const RoutingOptions& options, Now now,
-                           const std::map<std::string, AlertContext>& contexts);
+                           const RoutingOptions& options, Now now, const Contexts& contexts);
 
 }  // namespace etcdmon::alert

@@ -22,7 +22,7 @@ InhibitRule built_in(Muted group, std::vector<std::string> equal) {
   auto to = LabelMatcher::make("alertname", LabelMatcher::Op::kMatches,
                                names_of_rules(&Relations::muted_by, group));
   ETCDMON_ASSERT(from && to);
-  return {{*std::move(from)}, {*std::move(to)}, std::move(equal)};
+  return {{*std::move(from)}, {*std::move(to)}, std::move(equal), true};
 }
 
 }  // namespace
@@ -53,8 +53,9 @@ bool Inhibitor::remove(const std::string& alert_id, const Labels& labels) {
   return changed;
 }
 
-std::optional<std::string> Inhibitor::inhibited_by(const Labels& labels) const {
+std::optional<std::string> Inhibitor::inhibited_by(const Labels& labels, Rules rules) const {
   for (std::size_t i = 0; i < rules_.size(); ++i) {
+    if (rules == Rules::kOfUser && rules_[i].is_default) continue;
     if (sources_[i].empty() || !all_match(rules_[i].target, labels)) continue;
     const auto found = sources_[i].find(equal_key(rules_[i], labels));
     if (found == sources_[i].end() || all_match(rules_[i].source, labels)) continue;

@@ -1,6 +1,7 @@
 // alert/routing/inhibit.hpp: alerts that are muted while another alert fires.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,15 +18,19 @@ struct InhibitRule {
   std::vector<LabelMatcher> source;
   std::vector<LabelMatcher> target;
   std::vector<std::string> equal;
+  bool is_default = false;
 };
 
 /// A lost quorum mutes its consequences. A backend that is busy or defragments mutes the slow reads
-/// of its member. A monitor with problems of its own mutes its alerts about members.
+/// of its member. A monitor with problems of its own mutes its alerts about members. These
+/// rules apply only where each alert is sent by itself: see ChannelNews.
 std::vector<InhibitRule> default_inhibit_rules();
 
 /// Keeps the sources that fire by their labels: a lookup does not go through all alerts.
 class Inhibitor {
  public:
+  enum class Rules : std::uint8_t { kAll, kOfUser };
+
   explicit Inhibitor(std::vector<InhibitRule> rules)
       : sources_(rules.size()), rules_(std::move(rules)) {}
 
@@ -34,7 +39,7 @@ class Inhibitor {
   /// True if it was a source.
   bool remove(const std::string& alert_id, const Labels& labels);
   /// The id of an alert that mutes an alert with these labels.
-  std::optional<std::string> inhibited_by(const Labels& labels) const;
+  std::optional<std::string> inhibited_by(const Labels& labels, Rules rules = Rules::kAll) const;
 
  private:
   /// For each rule: ids of alerts that fire, by the values of the equal labels.

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,7 +10,6 @@
 #include "alert/engine_state.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/problem.hpp"
-#include "alert/routing/remaining_problems.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/ended.hpp"
 
@@ -26,6 +24,7 @@ constexpr const char* kNoChannel = "none";
 
 using model::AlertEvent;
 using model::AlertState;
+using model::Evidence;
 using model::Severity;
 
 // "root/dba{alertname="NoLeader",cluster="prod"}"
@@ -112,11 +111,11 @@ void NotificationRouter::leave_group(FiringAlert& firing, const std::set<std::st
       if (!options_.filter_of(channel).accepts_firing(firing.alert.severity)) continue;
       left.handed_to.push_back(channel);
       const auto sent = left.sent.find(channel);
-      if (sent == left.sent.end() || !sent->second.is_firing() ||
+      if (sent == left.sent.end() || !sent->second.is_known() ||
           options_.filter_of(channel).keeps_groups)
         continue;
       auto [known, is_new] = entry.sent.try_emplace(channel, sent->second);
-      if (!is_new && !known->second.is_firing()) known->second = sent->second;
+      if (!is_new && !known->second.is_known()) known->second = sent->second;
       sent->second.state = SentAlert::State::kResolved;
     }
   }
@@ -137,14 +136,8 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   const auto found = firing_.find(alert.id);
   if (found == firing_.end()) return;
   auto& firing = found->second;
-  const auto state_of = [](auto& one) {
-    return std::tie(one.is_hidden, one.is_ending, one.is_assumed);
-  };
-  const bool turned = state_of(firing.alert) != state_of(alert);
-  state_of(firing.alert) = state_of(alert);
-  if (turned) {
-    for (const auto& key : firing.groups) schedule(key, now.steady);
-  }
+  const bool turned = std::exchange(firing.alert.evidence, alert.evidence) != alert.evidence;
+  if (turned) schedule_cluster(alert.cluster, now);
   const auto shows_same = [&alert](const auto& shown) {
     return alert.value == shown.value && alert.summary == shown.summary &&
            alert.detail == shown.detail;
@@ -161,8 +154,10 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   firing.alert.next = alert.next;
   for (const auto& key : firing.groups) {
     auto& shown = groups_.at(key).entries.at(alert.id).alert;
+    const bool was_very_slow = fact_of(shown).is_very_slow;
     copy_texts(shown);
     shown.next = *alert.next;
+    if (turned || fact_of(shown).is_very_slow != was_very_slow) schedule(key, now.steady);
   }
 }
 
@@ -209,10 +204,8 @@ void NotificationRouter::join_group(const Route& route, const IncidentRecord& in
   }
   auto& entry = group.entries[alert.id];
   if (!is_new) replaced_.note(group, entry, incident.incident.key, options_);
-  const auto& ended = entry.alert.ends_at;
-  if (entry.alert.resolved && ended && now.wall - *ended >= options_.dedup_window &&
-      entry.alert.incident == incident.incident.key)
-    reopen_hidden_incident(group, entry.alert.incident);
+  if (find_rule(alert.rule) != nullptr) groups_by_cluster_[alert.cluster].insert(key);
+  for (auto& [channel, sent] : entry.sent) sent.end_shown = false;
   auto shown = to_notified(alert);
   shown.incident = incident.incident.key;
   shown.page = page_of(shown, incident);
@@ -225,36 +218,13 @@ void NotificationRouter::join_group(const Route& route, const IncidentRecord& in
   schedule(key, now.steady);
 }
 
-bool NotificationRouter::is_hidden(std::string_view alert_id) const {
-  const auto* const alert = find_firing(alert_id);
-  return alert != nullptr && alert->is_hidden;
-}
-
 // Whether the member is down or hangs.
 bool NotificationRouter::is_missing(const std::string& cluster, const std::string& member) const {
   return !member.empty() && std::ranges::any_of(catalogue(), [&](const Rule& rule) {
-    if (rule.relations.sign != Sign::kMissing) return false;
+    if (rule.topic != Topic::kLostMember) return false;
     const auto id = fingerprint(cluster, rule.name, member);
     return pending_.contains(id) || find_firing(id) != nullptr;
   });
-}
-
-// An alert of this incident is about to fire again. If only hidden alerts kept the incident open,
-// the alert becomes news for all channels: the disk of a member that is down must not silence
-// others.
-void NotificationRouter::reopen_hidden_incident(NotificationGroup& group,
-                                                const std::string& incident) const {
-  const bool is_visible = std::ranges::any_of(group.entries, [&](const auto& item) {
-    const auto& alert = item.second.alert;
-    return alert.incident == incident && !alert.resolved && !is_hidden(alert.id);
-  });
-  if (is_visible) return;
-  for (auto& [id, entry] : group.entries) {
-    if (entry.alert.incident != incident) continue;
-    for (auto& [channel, sent] : entry.sent) {
-      if (sent.is_firing()) sent.state = SentAlert::State::kClosed;
-    }
-  }
 }
 
 void NotificationRouter::resolve(const std::string& alert_id, Now now) {
@@ -272,6 +242,7 @@ void NotificationRouter::resolve(const std::string& alert_id, Now now) {
     }
     resolve_in(key, alert_id, now);
   }
+  if (find_rule(firing.alert.rule) != nullptr) schedule_cluster(firing.alert.cluster, now);
   // Alerts that this one inhibited may be due.
   if (inhibitor_.remove(alert_id, *firing.alert.labels)) schedule_all(now);
 }
@@ -291,7 +262,7 @@ void NotificationRouter::note_removed_member(const std::string& cluster, MemberI
   const auto concerns_it = [&](const model::NotifiedAlert& alert) {
     const auto id = alert.labels.find("member_id");
     return alert.cluster == cluster && id != alert.labels.end() && id->second == to_hex(member) &&
-           !ends_for_cluster(alert.rule);
+           scope_of(alert.rule) == Scope::kSubject;
   };
   for (auto& [key, group] : groups_) {
     for (auto& [id, entry] : group.entries) {
@@ -311,6 +282,12 @@ void NotificationRouter::schedule(const std::string& group_key, SteadyTime at) {
     entry->second = at;
   }
   due_.emplace(at, group_key);
+}
+
+void NotificationRouter::schedule_cluster(const std::string& cluster, Now now) {
+  const auto keys = groups_by_cluster_.find(cluster);
+  if (keys == groups_by_cluster_.end()) return;
+  for (const auto& key : keys->second) schedule(key, now.steady);
 }
 
 void NotificationRouter::schedule_all(Now now) {
@@ -354,7 +331,7 @@ std::set<std::string> NotificationRouter::open_keys(const std::string& alert_id,
     const auto& group = groups_.at(key);
     const auto& sent = group.entries.at(alert_id).sent;
     const auto found = sent.find(channel);
-    if (found != sent.end() && found->second.is_firing()) keys.insert(dedup_key_of(group));
+    if (found != sent.end() && found->second.is_known()) keys.insert(dedup_key_of(group));
   }
   return keys;
 }
@@ -369,51 +346,57 @@ bool NotificationRouter::fires_elsewhere(const model::NotifiedAlert& alert,
   return std::ranges::any_of(firing->second.groups, [&](const std::string& key) {
     const auto& entry = groups_.at(key).entries.at(alert.id);
     const auto sent = entry.sent.find(channel);
-    if (sent == entry.sent.end() || !sent->second.is_firing()) return false;
+    if (sent == entry.sent.end() || !sent->second.is_known()) return false;
     return !is_pager || (entry.alert.incident == alert.incident && entry.alert.page == alert.page);
   });
 }
 
-std::map<std::string, AlertContext> NotificationRouter::contexts_of(const NotificationGroup& group,
-                                                                    Now now) const {
+ClusterAlerts NotificationRouter::alerts_of(const std::string& cluster) const {
+  ClusterAlerts alerts;
+  const auto keys = groups_by_cluster_.find(cluster);
+  if (keys == groups_by_cluster_.end()) return alerts;
+  for (const auto& key : keys->second) {
+    const auto& group = groups_.at(key);
+    for (const auto& [id, entry] : group.entries) {
+      if (entry.alert.cluster != cluster || find_rule(entry.alert.rule) == nullptr) continue;
+      const auto* const firing = find_firing(id);
+      alerts.push_back({&group, &entry, firing == nullptr ? Evidence::kFound : firing->evidence});
+    }
+  }
+  return alerts;
+}
+
+Contexts NotificationRouter::contexts_of(const NotificationGroup& group, Now now) const {
   const bool muted = !muted_by_route(route_named(group.route), now.wall).empty();
-  std::map<std::string, AlertContext> contexts;
-  std::map<std::string_view, model::Impact> impacts;  // by the id of the incident
+  Contexts contexts;
+  std::map<std::string_view, ClusterAlerts> clusters;
   for (const auto& [id, entry] : group.entries) {
+    const auto& alert = entry.alert;
     auto& context = contexts[id];
-    context.muted = muted || !muted_by_labels(entry.alert.labels, now.wall).empty();
-    const auto* const alert = find_firing(id);
-    context.hidden = alert != nullptr && alert->is_hidden;
-    context.ending = alert != nullptr && alert->is_ending;
-    context.assumed = alert != nullptr && alert->is_assumed;
-    context.returns = alert == nullptr && pending_.contains(id);
-    context.is_missing = alert == nullptr && !ends_for_cluster(entry.alert.rule) &&
-                         is_missing(entry.alert.cluster, entry.alert.subject);
+    context.muted = muted || is_muted_by_user(alert.labels, now.wall);
+    context.is_consequence = inhibitor_.inhibited_by(alert.labels).has_value();
     const auto* const record = incidents_.of(id);
-    if (record == nullptr) continue;
-    context.is_cause = record->incident.cause == id;
-    const auto [known, is_new] = impacts.try_emplace(record->incident.id);
-    if (is_new) known->second = present_impact(record->incident);
-    context.incident_impact = known->second;
+    context.is_cause = record != nullptr && record->incident.cause == id;
+    const auto topic = fact_of(alert).topic;
+    if (const auto* const firing = find_firing(id); firing == nullptr) {
+      // "s1 is fast again" is not known while it is down.
+      context.is_end_in_doubt = pending_.contains(id) || (topic == Topic::kSymptom &&
+                                                          is_missing(alert.cluster, alert.subject));
+    } else {
+      context.evidence = firing->evidence;
+      if (topic == Topic::kOwn) continue;
+      const auto [others, is_new] = clusters.try_emplace(alert.cluster);
+      if (is_new) others->second = alerts_of(alert.cluster);
+      context.fades_until = fades_until(others->second, alert, now.wall);
+    }
   }
   add_acknowledgements(group, now, contexts);
   return contexts;
 }
 
-// What applications cannot do because of the incident.
-model::Impact NotificationRouter::present_impact(const model::Incident& incident) const {
-  auto impact = model::Impact::kNone;
-  for (const auto* alert : present_alerts(incident)) {
-    // Requests to a member that is down are not known to succeed, and nothing sends any.
-    const bool concerns_missing = alert->is_assumed && is_missing(alert->cluster, alert->subject);
-    if (!concerns_missing) impact = std::max(impact, impact_of(alert->rule, alert->subject));
-  }
-  return impact;
-}
-
 // An acknowledgement covers the alerts of the same incident that do not make it worse.
 void NotificationRouter::add_acknowledgements(const NotificationGroup& group, Now now,
-                                              std::map<std::string, AlertContext>& contexts) const {
+                                              Contexts& contexts) const {
   for (const auto& [id, acknowledgement] : acknowledgements_) {
     const auto acknowledged = firing_.find(id);
     const auto* const record = incidents_.of(id);
@@ -422,7 +405,8 @@ void NotificationRouter::add_acknowledgements(const NotificationGroup& group, No
     const auto& alert = acknowledged->second.alert;
     const auto impact = acknowledgement.impact.value_or(impact_of(alert.rule, alert.subject));
     for (const auto& [other, entry] : group.entries) {
-      const bool is_covered = !alert.is_hidden && entry.alert.incident == record->incident.key &&
+      const bool is_covered = alert.evidence != model::Evidence::kHidden &&
+                              entry.alert.incident == record->incident.key &&
                               entry.alert.impact <= impact;
       if ((other != id && !is_covered) || entry.alert.resolved) continue;
       auto& context = contexts.at(other);
@@ -435,20 +419,38 @@ void NotificationRouter::add_acknowledgements(const NotificationGroup& group, No
   }
 }
 
-// A message about an end says what remains. Users know these problems then.
-void NotificationRouter::name_remaining_problems(model::Notification& message,
-                                                 NotificationGroup& group) const {
-  if (message.alerts.empty() || !message.alerts.front().resolved) return;
-  const auto causes = remaining_causes(remaining_alerts(message));
-  message.remains = describe_remaining(causes);
-  for (const auto* cause : causes) {
-    const auto entry = group.entries.find(cause->id);
-    if (entry == group.entries.end()) continue;
-    const auto sent = entry->second.sent.find(message.channel);
-    if (sent == entry->second.sent.end()) continue;
-    sent->second.joined = false;
-    sent->second.impact = implied_impact(cause->rule, sent->second.impact);
+// A message about an end says what remains of its incident. Of the other incidents of the cluster,
+// it names lost members and what applications notice, if the channel knows them or they are muted.
+void NotificationRouter::name_remaining_problems(model::Notification& message) const {
+  const auto& end = message.alerts.front();
+  if (!end.resolved || find_rule(end.rule) == nullptr) return;
+  std::vector<const model::NotifiedAlert*> remaining;
+  const auto alerts = alerts_of(end.cluster);
+  for (const auto& other : alerts) {
+    const auto& alert = other.entry->alert;
+    if (!other.is_found() || alert.severity == Severity::kInfo ||
+        fades_until(alerts, alert, message.created_at))
+      continue;
+    const auto fact = fact_of(alert);
+    const auto* const sent = other.entry->sent_to(message.channel);
+    const bool matters = alert.incident == end.incident || fact.topic == Topic::kLostMember ||
+                         fact.impact > model::Impact::kNone;
+    const bool is_about_to_be_sent = sent == nullptr || !sent->is_known();
+    if (matters && (!is_about_to_be_sent || !is_sent_to(*other.group, alert, message)))
+      remaining.push_back(&alert);
   }
+  message.remains = describe_remaining(std::move(remaining));
+}
+
+// Whether the group would send the alert to the channel of the message.
+bool NotificationRouter::is_sent_to(const NotificationGroup& group,
+                                    const model::NotifiedAlert& alert,
+                                    const model::Notification& message) const {
+  const auto& route = route_named(group.route);
+  return std::ranges::count(route.channels, message.channel) > 0 &&
+         options_.filter_of(message.channel).accepts_firing(alert.severity) &&
+         muted_by_route(route, message.created_at).empty() &&
+         !is_muted_by_user(alert.labels, message.created_at);
 }
 
 void NotificationRouter::step_group(const std::string& key, Now now, Step& step) {
@@ -461,14 +463,31 @@ void NotificationRouter::step_group(const std::string& key, Now now, Step& step)
     if (const auto& ends = context.acknowledgement_ends)
       schedule(key, now.steady + (*ends - now.wall));
   }
-  auto result = alert::step_group(group, route, options_, now, contexts);
+  std::set<std::string> clusters;
+  for (const auto& [id, entry] : group.entries) clusters.insert(entry.alert.cluster);
+  auto result = alert::step_group(group, route, options_, now, contexts,
+                                  [&](const std::string& cluster, const std::string& channel) {
+                                    return known_outside(alerts_of(cluster), group, channel);
+                                  });
   if (result.next_due) schedule(key, *result.next_due);
-  for (auto& message : result.messages) name_remaining_problems(message, group);
+  for (auto& message : result.messages) name_remaining_problems(message);
   const bool changed = changed_groups_.erase(key) > 0 || result.changed;
   std::ranges::move(result.messages, std::back_inserter(step.notifications));
+  for (const auto& [id, entry] : group.entries) clusters.erase(entry.alert.cluster);
+  for (const auto& cluster : clusters) {
+    const auto keys = groups_by_cluster_.find(cluster);
+    if (keys == groups_by_cluster_.end()) continue;
+    keys->second.erase(key);
+    if (keys->second.empty()) groups_by_cluster_.erase(keys);
+  }
   const bool is_finished = group.entries.empty();
   if (changed) step.changed[key] = is_finished ? std::nullopt : std::optional(group);
   if (is_finished) groups_.erase(found);
+}
+
+bool NotificationRouter::is_muted_by_user(const Labels& labels, WallTime at) const {
+  return !silences_.matching(labels, at).empty() ||
+         inhibitor_.inhibited_by(labels, Inhibitor::Rules::kOfUser);
 }
 
 std::string NotificationRouter::muted_by_labels(const Labels& labels, WallTime at) const {
@@ -496,6 +515,8 @@ void NotificationRouter::restore(Saved saved, Now now) {
   for (auto& group : saved.groups) {
     const auto key = group.key;
     for (const auto& [id, entry] : group.entries) {
+      if (find_rule(entry.alert.rule) != nullptr)
+        groups_by_cluster_[entry.alert.cluster].insert(key);
       if (entry.alert.resolved) continue;
       auto& firing = firing_[id];
       firing.groups.insert(key);

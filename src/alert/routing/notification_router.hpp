@@ -13,6 +13,7 @@
 
 #include "alert/incident/incident_book.hpp"
 #include "alert/routing/alert_routing.hpp"
+#include "alert/routing/cluster_alerts.hpp"
 #include "alert/routing/group.hpp"
 #include "alert/routing/inhibit.hpp"
 #include "alert/routing/replaced_incidents.hpp"
@@ -130,19 +131,18 @@ class NotificationRouter {
   void leave_group(FiringAlert& firing, const std::set<std::string>& joined, const std::string& key,
                    Now now);
   void join_group(const Route& route, const IncidentRecord& incident, FiringAlert& firing, Now now);
-  bool is_hidden(std::string_view alert_id) const;
   bool is_missing(const std::string& cluster, const std::string& member) const;
-  void reopen_hidden_incident(NotificationGroup& group, const std::string& incident) const;
-  std::map<std::string, AlertContext> contexts_of(const NotificationGroup& group, Now now) const;
-  void add_acknowledgements(const NotificationGroup& group, Now now,
-                            std::map<std::string, AlertContext>& contexts) const;
-  std::vector<const model::Alert*> present_alerts(const model::Incident& incident) const;
+  ClusterAlerts alerts_of(const std::string& cluster) const;
+  Contexts contexts_of(const NotificationGroup& group, Now now) const;
+  void add_acknowledgements(const NotificationGroup& group, Now now, Contexts& contexts) const;
   model::Impact present_impact(const model::Incident& incident) const;
-  void name_remaining_problems(model::Notification& message, NotificationGroup& group) const;
-  std::vector<const model::Alert*> remaining_alerts(const model::Notification& message) const;
+  void name_remaining_problems(model::Notification& message) const;
+  bool is_sent_to(const NotificationGroup& group, const model::NotifiedAlert& alert,
+                  const model::Notification& message) const;
   void resolve(const std::string& alert_id, Now now);
   void resolve_in(const std::string& group_key, const std::string& alert_id, Now now);
   void schedule(const std::string& group_key, SteadyTime at);
+  void schedule_cluster(const std::string& cluster, Now now);
   void schedule_all(Now now);
   /// The groups with an alert that the silence matches.
   void schedule_matching(const Silence& silence, Now now);
@@ -150,6 +150,7 @@ class NotificationRouter {
   /// The deduplication keys under which this channel shows the alert as firing.
   std::set<std::string> open_keys(const std::string& alert_id, const std::string& channel) const;
   bool fires_elsewhere(const model::NotifiedAlert& alert, const std::string& channel) const;
+  bool is_muted_by_user(const Labels& labels, WallTime at) const;
   std::string muted_by_route(const Route& route, WallTime at) const;
   std::string muted_by_labels(const Labels& labels, WallTime at) const;
   const Route& route_named(const std::string& name) const;
@@ -160,9 +161,11 @@ class NotificationRouter {
   std::map<std::string, FiringAlert, std::less<>> firing_;  ///< by alert id
   std::set<std::string> pending_;                           ///< alert ids
   std::map<std::string, NotificationGroup> groups_;         ///< by key
-  std::set<std::pair<SteadyTime, std::string>> due_;        ///< times and group keys
-  std::map<std::string, SteadyTime> due_at_;                ///< the same by group key
-  std::set<std::string> changed_groups_;                    ///< since the last step
+  /// Keys of the groups with built-in alerts, by cluster.
+  std::map<std::string, std::set<std::string>> groups_by_cluster_;
+  std::set<std::pair<SteadyTime, std::string>> due_;  ///< times and group keys
+  std::map<std::string, SteadyTime> due_at_;          ///< the same by group key
+  std::set<std::string> changed_groups_;              ///< since the last step
   IncidentBook incidents_;
   ReplacedIncidents replaced_;
   SilenceSet silences_;

@@ -272,7 +272,7 @@ TEST(NotificationRouter, ListsTheAlertsThatAChannelShowsAsFiring) {
   scene.fire("HighLatency");
   EXPECT_THAT(known("slack"), IsEmpty());
   scene.step();
-  EXPECT_THAT(known("slack"), ElementsAre("QuorumLost")) << "the other is inhibited";
+  EXPECT_THAT(known("slack"), ElementsAre("HighLatency", "QuorumLost"));
   EXPECT_THAT(known("email"), IsEmpty());
   scene.run(16min);
   EXPECT_THAT(known("email"), ElementsAre("QuorumLost")) << "escalated";
@@ -491,8 +491,14 @@ TEST(NotificationRouter, RefusesInvalidSilences) {
   EXPECT_EQ(refused(matching({"a=b"}), -2h, -1h), ErrorCode::kInvalidArgument);
 }
 
+RoutingOptions each_alert_alone() {
+  auto options = to_slack();
+  options.root.group_by = {"..."};
+  return options;
+}
+
 TEST(NotificationRouter, ALostQuorumMutesItsConsequences) {
-  RouterScene scene;
+  RouterScene scene(each_alert_alone());
   scene.fire("QuorumLost", "", Severity::kCritical);
   const auto id = scene.fire("NoLeader", "", Severity::kCritical);
   scene.fire("DatabaseSize", "infra1");
@@ -501,17 +507,17 @@ TEST(NotificationRouter, ALostQuorumMutesItsConsequences) {
   EXPECT_THAT(scene.router.muted_by(id, scene.now.wall), testing::StartsWith("inhibited by "));
   scene.advance(1min);
   scene.resolve("QuorumLost", "");
-  EXPECT_THAT(scene.run(10min), IsEmpty()) << "the same incident continues";
-  scene.resolve("NoLeader", "");
-  EXPECT_THAT(scene.step(), ElementsAre("slack resolved resolved: QuorumLost/- NoLeader/-"));
+  EXPECT_THAT(scene.step(), UnorderedElementsAre("slack resolved resolved: QuorumLost/-",
+                                                 "slack firing new: NoLeader/"));
 }
 
 TEST(NotificationRouter, ABusyBackendMutesAlertsOfItsMemberOnly) {
-  RouterScene scene;
+  RouterScene scene(each_alert_alone());
   scene.fire("BackendBusy", "infra1");
   scene.fire("HighLatency", "infra1");
   scene.fire("HighLatency", "infra2");
-  EXPECT_THAT(scene.step(), ElementsAre("slack firing new: BackendBusy/infra1 HighLatency/infra2"));
+  EXPECT_THAT(scene.step(), UnorderedElementsAre("slack firing new: BackendBusy/infra1",
+                                                 "slack firing new: HighLatency/infra2"));
 }
 
 TEST(NotificationRouter, SendsMutedAlertsWhenTheMuteTimeEnds) {

@@ -4,10 +4,9 @@ namespace etcdmon::alert {
 
 void ReplacedIncidents::note(const NotificationGroup& group, const GroupEntry& entry,
                              const std::string& incident, const RoutingOptions& options) {
-  const auto& before = entry.alert.incident.empty() ? entry.alert.id : entry.alert.incident;
-  if (entry.alert.resolved || before == incident) return;
+  if (entry.alert.resolved || entry.incident() == incident) return;
   for (const auto& [channel, sent] : entry.sent) {
-    if (!sent.is_firing() || !options.filter_of(channel).keeps_incidents) continue;
+    if (!sent.is_known() || !options.filter_of(channel).keeps_incidents) continue;
     auto& closed = closed_[{group.key, channel}];
     closed.dedup_key = dedup_key_of(group);
     closed.alerts.push_back(entry.alert);
@@ -29,7 +28,7 @@ std::vector<model::Notification> ReplacedIncidents::take(
     if (const auto group = groups.find(group_key); group != groups.end()) {
       for (const auto& [id, entry] : group->second.entries) {
         const auto sent = entry.sent.find(channel);
-        if (!entry.alert.resolved && sent != entry.sent.end() && sent->second.is_firing())
+        if (!entry.alert.resolved && sent != entry.sent.end() && sent->second.is_known())
           message.alerts.push_back(entry.alert);
       }
     }

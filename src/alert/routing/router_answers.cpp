@@ -4,10 +4,7 @@
 #include <utility>
 
 #include "alert/headline/headline.hpp"
-#include "alert/incident/consequences.hpp"
 #include "alert/routing/notification_router.hpp"
-#include "alert/routing/remaining_problems.hpp"
-#include "alert/rule.hpp"
 
 namespace etcdmon::alert {
 
@@ -16,40 +13,19 @@ const model::Alert* NotificationRouter::find_firing(std::string_view alert_id) c
   return found == firing_.end() ? nullptr : &found->second.alert;
 }
 
-// Those that fire, and are not about to end. Some may belong to another incident by now.
-std::vector<const model::Alert*> NotificationRouter::present_alerts(
-    const model::Incident& incident) const {
-  std::vector<const model::Alert*> present;
+// What applications cannot do because of the incident. Some of its alerts may belong to another one
+// by now.
+model::Impact NotificationRouter::present_impact(const model::Incident& incident) const {
+  auto impact = model::Impact::kNone;
   for (const auto& id : incident.alerts) {
     const auto* const alert = find_firing(id);
-    if (alert == nullptr || alert->is_ending || alert->severity == model::Severity::kInfo) continue;
     const auto* const record = incidents_.of(id);
-    if (record != nullptr && record->incident.id == incident.id) present.push_back(alert);
+    if (alert != nullptr && alert->evidence == model::Evidence::kFound &&
+        alert->severity > model::Severity::kInfo && record != nullptr &&
+        record->incident.id == incident.id)
+      impact = std::max(impact, impact_of(alert->rule, alert->subject));
   }
-  return present;
-}
-
-// Of the incident whose end begins the message. What may fade by itself counts only if it lasts, or
-// if the channel was notified of it.
-std::vector<const model::Alert*> NotificationRouter::remaining_alerts(
-    const model::Notification& message) const {
-  std::vector<const model::Alert*> remaining;
-  const auto* const record = incidents_.of(message.alerts.front().id);
-  if (record == nullptr) return remaining;
-  for (const auto* alert : present_alerts(record->incident)) {
-    if (alert->is_assumed) continue;
-    const auto& groups = firing_.find(alert->id)->second.groups;
-    const bool was_notified = std::ranges::any_of(groups, [&](const std::string& key) {
-      const auto& sent = groups_.at(key).entries.at(alert->id).sent;
-      const auto about = sent.find(message.channel);
-      return about != sent.end() && about->second.is_firing() && !about->second.joined;
-    });
-    const auto& group = groups_.at(message.group_key);
-    if (was_notified ||
-        is_own_problem(group, to_notified(*alert), message.created_at, options_.dedup_window))
-      remaining.push_back(alert);
-  }
-  return remaining;
+  return impact;
 }
 
 std::vector<model::NotifiedAlert> NotificationRouter::firing_on(const std::string& channel) const {
@@ -144,7 +120,7 @@ std::vector<NotificationRouter::OpenIncident> NotificationRouter::open_incidents
         group.entries, [](const auto& item) { return !item.second.alert.resolved; });
     for (const auto& [id, entry] : group.entries) {
       for (const auto& [channel, sent] : entry.sent) {
-        if (sent.is_firing()) channels.insert(channel);
+        if (sent.is_known()) channels.insert(channel);
       }
       if (entry.alert.resolved) continue;
       const auto ack = acknowledgements_.find(id);

@@ -28,6 +28,7 @@ std::vector<Rule> access_rules() {
        .help = "The monitor's user lacks permissions.",
        .tuning = after(60s, 30s),
        .check = Check::kNotAuthorised,
+       .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor lacks permissions."},
        .ended = {Condition::kAnyMemberAnswers,
                  "This monitor has its permissions on {cluster} again. It lacked some for "
@@ -41,6 +42,7 @@ std::vector<Rule> access_rules() {
        .help = "Members reject each other's JWT tokens.",
        .tuning = after(60s, 60s),
        .check = Check::kTokenKeysDiffer,
+       .scope = Scope::kCluster,
        .meaning = {.headline = "Members have different keys for logins."},
        .ended =
            {Condition::kClusterWorks,
@@ -65,6 +67,7 @@ std::vector<Rule> access_rules() {
        .help = "A configured endpoint is not etcd, or cannot be reached.",
        .tuning = after(60s, 30s),
        .check = Check::kEndpointUnusable,
+       .topic = Topic::kSideEffect,
        .meaning = {.headline = "An endpoint of the monitor does not work."},
        .ended = {Condition::kNone,
                  "The problem with the endpoint {subject} of {cluster} is over. It lasted "
@@ -77,6 +80,7 @@ std::vector<Rule> access_rules() {
        .help = "A member's /metrics cannot be read.",
        .tuning = after(120s, 30s),
        .check = Check::kMetricsUnavailable,
+       .topic = Topic::kSideEffect,
        .meaning = {.headline = "The metrics of a member cannot be read."},
        .ended = {Condition::kMemberWorks,
                  "The metrics of {subject} of {cluster} can be read again. They could not for "

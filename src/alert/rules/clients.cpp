@@ -11,6 +11,7 @@ std::vector<Rule> client_rules() {
            .help = "All watches ended: in Kubernetes, no API server works.",
            .tuning = after(60s, 30s),
            .check = model::Check::kWatchesLost,
+           .scope = Scope::kCluster,
            .meaning = {.headline = "No client is watching the cluster.",
                        .level = model::Impact::kSomeFail,
                        .impact = "Kubernetes has had no API server since {since}, if this is its "

@@ -36,6 +36,7 @@ Rule slow_disk(std::string_view name, std::string_view help, const Limits& limit
           .tuning = beyond(limits, 10min),
           .unit = Unit::kSeconds,
           .values = {.look_back = 5min},
+          .topic = Topic::kDisk,
           .meaning = {.headline = "A disk is slow.", .impact = "Writes may be slow."},
           .ended = {Condition::kMemberHasLoad,
                     "The disk of {subject} of {cluster} is fast again. It was slow for "

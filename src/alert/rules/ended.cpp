@@ -163,11 +163,6 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
                      fmt::arg("size", describe_size(input, member)));
 }
 
-bool ends_for_cluster(std::string_view rule) {
-  const auto* const known = find_rule(rule);
-  return known != nullptr && known->ended.text.find("{subject}") == std::string_view::npos;
-}
-
 std::string left_text(std::string_view subject, std::string_view cluster, Duration lasted) {
   return fmt::format("{} is no longer a member of {}. This problem lasted {}.", member_in(subject),
                      cluster, duration_text(lasted));

@@ -29,9 +29,6 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
 
 /// Of a built-in rule: "infra3 of prod answers again. It was down for 3 min 40 s."
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending);
-/// Whether the end of an alert of this rule is about the whole cluster: "The database of prod has
-/// space again" is not true while the alert fires for another member.
-bool ends_for_cluster(std::string_view rule);
 /// "infra3 is no longer a member of prod. This problem lasted 3 min 40 s."
 std::string left_text(std::string_view subject, std::string_view cluster, Duration lasted);
 /// Of a user's rule: "Resolved after 3 min 40 s: " and the rule's own summary. Without one, the

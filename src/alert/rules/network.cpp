@@ -35,6 +35,8 @@ std::vector<Rule> network_rules() {
        .help = "Members cannot reach one another; the cut links are named.",
        .tuning = after(10s, 20s),
        .check = model::Check::kPartition,
+       .topic = Topic::kNetwork,
+       .scope = Scope::kCluster,
        .meaning = {.headline = "The network splits the cluster.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Requests to some members have failed since {since}."},
@@ -48,6 +50,8 @@ std::vector<Rule> network_rules() {
        .help = "First signs of a cut link, before it is known which.",
        .tuning = after(30s, 20s),
        .find = &suspected_partition,
+       .topic = Topic::kSideEffect,
+       .scope = Scope::kCluster,
        .meaning = {.headline = "Some members are perhaps out of contact.",
                    .impact = "Requests to some members may fail."},
        .ended =

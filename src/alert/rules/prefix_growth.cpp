@@ -91,6 +91,7 @@ std::vector<Rule> prefix_growth_rules() {
   return {{.name = kPrefixGrowth,
            .help = "The keys of one prefix or Kubernetes resource grow much faster than before.",
            .tuning = after(0s, 60s),
+           .topic = Topic::kGrowth,
            .meaning = {.headline = "Some keys grow very fast."},
            .ended = {Condition::kNone,
                      "The keys below {subject} of {cluster} grow normally again. They grew too "

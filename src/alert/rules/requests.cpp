@@ -95,6 +95,7 @@ std::vector<Rule> request_rules() {
        .say = &say_slow_peers,
        .unit = Unit::kSeconds,
        .values = {.look_back = 5min, .missing_because = "no peers, or no traffic to them yet"},
+       .topic = Topic::kSymptom,
        .meaning = {.headline = "The network between members is slow.",
                    .impact = "Writes may be slow."},
        .ended = {Condition::kMemberHasLoad,
@@ -114,6 +115,7 @@ std::vector<Rule> request_rules() {
        .values = {.look_back = 10min,
                   .missing_because = "too few requests",
                   .not_while_busy = true},
+       .topic = Topic::kSymptom,
        .meaning = {.problem = ProblemKind::kRequestsSlow},
        .ended = kFastAgain,
        .next = {&find_why_slow},
@@ -135,6 +137,7 @@ std::vector<Rule> request_rules() {
                       [](const Thresholds& thresholds) {
                         return Seconds(thresholds.max_latency).count();
                       }},
+       .topic = Topic::kSymptom,
        .meaning = {.problem = ProblemKind::kReadsSlow},
        .ended = kFastAgain,
        .next = {&find_why_slow},

@@ -36,6 +36,7 @@ std::vector<Rule> trend_rules() {
        .say = &say_benchmark_trend,
        .unit = Unit::kPercent,
        .values = {.missing_because = "no benchmarks yet"},
+       .scope = Scope::kCluster,
        .meaning = {.headline = "The cluster is slower than before."},
        .ended = {Condition::kNone,
                  "The benchmark of {cluster} is as good as before again. It was worse for "
@@ -46,6 +47,8 @@ std::vector<Rule> trend_rules() {
       {.name = kAnomaly,
        .help = "Latencies, rates or errors are far from their own past.",
        .tuning = after(0s, 60s),
+       .topic = Topic::kSideEffect,
+       .scope = Scope::kCluster,
        .meaning = {.headline = "Some values are unusual."},
        .ended = {Condition::kNone,
                  "The values of {cluster} are as usual again, or the new ones have become usual. "
@@ -55,6 +58,7 @@ std::vector<Rule> trend_rules() {
       {.name = kErrorBudget,
        .help = "An error budget is used up too fast by problems that no other alert reports.",
        .tuning = after(0s, 60s),
+       .topic = Topic::kSideEffect,
        .meaning = {.headline = "Short outages use up an error budget.",
                    .impact = "Some requests fail each time."},
        .ended = {Condition::kNone,

@@ -75,6 +75,7 @@ std::vector<Rule> version_rules() {
        .help = "Members run different versions for longer than an upgrade takes.",
        .tuning = after(60s, 60s),
        .check = model::Check::kVersionSkew,
+       .scope = Scope::kCluster,
        .meaning = {.headline = "Members run different versions of etcd."},
        .ended = {Condition::kClusterWorks,
                  "The members of {cluster} run matching versions again. They did not for "

@@ -145,7 +145,7 @@ Task<> IncidentAnalyzer::read_beginning(std::string cluster, WallTime at) {
 // As it is now, or as it was when it ended.
 Task<std::optional<model::Alert>> IncidentAnalyzer::first_alert(const Incident& incident) {
   const auto* const firing = sources_.alerts.notification_router().find_firing(incident.cause);
-  if (firing != nullptr && !firing->is_hidden) co_return *firing;
+  if (firing != nullptr && firing->evidence != model::Evidence::kHidden) co_return *firing;
   store::AlertHistoryQuery about{.alert_id = incident.cause, .limit = 1};
   auto last = co_await sources_.alerts.history(std::move(about));
   if (!last || last->events.empty()) co_return std::nullopt;

@@ -85,7 +85,7 @@ class AlertNotifierTest : public testing::Test {
         clock_, routing);
     async::TaskScope scope(loop_.get_executor(), Logger{});
     scope.spawn("routing", notifier.run());
-    event.alert.is_hidden = true;
+    event.alert.evidence = model::Evidence::kHidden;
     alert::EngineState state;
     auto& alert = state[event.alert.id].alert = event.alert;
     const std::vector events{event};
@@ -93,7 +93,7 @@ class AlertNotifierTest : public testing::Test {
     constexpr int kUntilItWaits = 10;
     for (int i = 0; i < kUntilItWaits; ++i) co_await async::yield();
     EXPECT_THAT(sent, IsEmpty());
-    alert.is_hidden = false;
+    alert.evidence = model::Evidence::kFound;
     notifier.handle_step("prod", {}, state);
     constexpr int kMost = 1'000;
     for (int i = 0; i < kMost && sent.empty(); ++i) co_await async::yield();

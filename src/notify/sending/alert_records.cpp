@@ -117,10 +117,11 @@ Json encode(const GroupEntry& entry) {
                      {"severity", model::name_of(state.severity)},
                      {"highest", model::name_of(state.highest)},
                      {"impact", model::name_of(state.impact)},
-                     {"at", count_of(state.at.wall)},
-                     {"shown_critical", state.shown_critical}};
+                     {"at", count_of(state.at.wall)}};
     if (state.end_shown) sent[channel]["end_shown"] = true;
-    if (state.joined) sent[channel]["joined"] = true;
+    // Release 0.3.0 reads "joined". It also marked alerts so that a message had shown.
+    if (state.is_implied) sent[channel]["joined"] = sent[channel]["implied"] = true;
+    sent[channel]["very_slow"] = state.is_very_slow;
     if (state.returned) sent[channel]["returned"] = true;
   }
   Json json{{"alert", encode(entry.alert)},
@@ -143,7 +144,6 @@ void decode_0_1_0(const Json& state, Names channels, Now now, const alert::Routi
                  .impact = alert::impact_of(entry.alert.rule, entry.alert.subject),
                  .at = moment_of(state.at("at"), now)};
   sent.highest = std::max(sent.severity, store::parse_severity(state.value("worst", "info")));
-  sent.shown_critical = sent.severity == model::Severity::kCritical;
   if (resolved) channels.clear();
   for (auto& channel : state.value("awaited_by", Names())) channels.push_back(std::move(channel));
   for (const auto& channel : channels) {
@@ -161,18 +161,17 @@ GroupEntry decode_entry(const Json& json, const Names& channels, Now now,
   entry.handed_to = json.value("handed_to", Names());
   if (const auto sent = json.find("sent"); sent != json.end()) {
     for (const auto& [channel, state] : sent->items()) {
-      // Up to 0.3.0, only the severity was saved.
-      const bool was_critical = severity_in(state, "severity") == model::Severity::kCritical;
-      entry.sent.emplace(channel,
-                         SentAlert{.state = state_named(state.at("state")),
-                                   .severity = severity_in(state, "severity"),
-                                   .highest = severity_in(state, "highest"),
-                                   .impact = impact_in(state, entry.alert),
-                                   .at = moment_of(state.at("at"), now),
-                                   .joined = state.value("joined", false),
-                                   .returned = state.value("returned", false),
-                                   .shown_critical = state.value("shown_critical", was_critical),
-                                   .end_shown = state.value("end_shown", false)});
+      // Up to 0.3.0, this was not saved. An upgrade repeats nothing.
+      const bool is_very_slow = state.value("very_slow", alert::fact_of(entry.alert).is_very_slow);
+      entry.sent.emplace(channel, SentAlert{.state = state_named(state.at("state")),
+                                            .severity = severity_in(state, "severity"),
+                                            .highest = severity_in(state, "highest"),
+                                            .impact = impact_in(state, entry.alert),
+                                            .is_very_slow = is_very_slow,
+                                            .at = moment_of(state.at("at"), now),
+                                            .is_implied = state.value("implied", false),
+                                            .returned = state.value("returned", false),
+                                            .end_shown = state.value("end_shown", false)});
     }
   } else if (const auto shared = json.find(kSharedState); shared != json.end()) {
     decode_0_1_0(*shared, channels, now, options, entry);

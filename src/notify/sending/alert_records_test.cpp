@@ -34,10 +34,10 @@ alert::NotificationGroup group() {
   entry.sent["slack"] = {.severity = Severity::kCritical,
                          .highest = Severity::kCritical,
                          .impact = model::Impact::kSlow,
+                         .is_very_slow = true,
                          .at = kThen,
-                         .joined = true,
-                         .returned = true,
-                         .shown_critical = true};
+                         .is_implied = true,
+                         .returned = true};
   entry.sent["pagerduty"] = {
       .state = SentState::kClosed, .highest = Severity::kCritical, .at = kThen};
   return group;
@@ -54,7 +54,7 @@ TEST(GroupRecord, IsReadAsItWasWritten) {
   EXPECT_EQ(entry.sent.at("pagerduty").highest, Severity::kCritical);
   EXPECT_EQ(entry.sent.at("slack").at.steady, kLater.steady - 1h);
   EXPECT_EQ(entry.sent.at("slack").impact, model::Impact::kSlow);
-  EXPECT_TRUE(entry.sent.at("slack").joined && entry.sent.at("slack").returned);
+  EXPECT_TRUE(entry.sent.at("slack").is_implied && entry.sent.at("slack").returned);
   EXPECT_EQ(entry.critical_since->steady, kLater.steady - 1h);
   EXPECT_EQ(read->last_sent.at("email").steady, kLater.steady - 1h);
 }

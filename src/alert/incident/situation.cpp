@@ -1,0 +1,139 @@
+#include "alert/incident/situation.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "alert/rule.hpp"
+
+namespace etcdmon::alert {
+
+using model::Impact;
+using model::Severity;
+
+namespace {
+
+constexpr double kMuchSlower = 10;
+// Checks notice a cause this much later than its first effect.
+constexpr std::chrono::seconds kNoticed{15};
+
+bool is_one_of(Topic topic, std::initializer_list<Topic> topics) {
+  return std::ranges::find(topics, topic) != topics.end();
+}
+
+bool is_same_problem(const Fact& one, const Fact& other) {
+  using enum Topic;
+  const bool differs_by_rule = is_one_of(one.topic, {kOwn, kGrowth, kSideEffect, kSymptom});
+  return one.topic == other.topic && one.subject == other.subject &&
+         (!differs_by_rule || one.rule == other.rule);
+}
+
+// Whether the effect is no problem of its own beside the cause.
+bool implies(const Fact& cause, const Fact& effect) {
+  using enum Topic;
+  if (is_same_problem(cause, effect)) return true;
+  const bool concerns_all = is_one_of(cause.topic, {kNoQuorum, kNetwork, kMonitorIsolated});
+  const bool concerns_member = is_one_of(cause.topic, {kLostMember, kCutOffMember});
+  const bool is_same_member = effect.subject.empty() || effect.subject == cause.subject;
+  switch (effect.topic) {
+    case kSymptom:
+      return concerns_all || concerns_member ||
+             is_one_of(cause.topic, {kSymptom, kDisk, kFullDatabase, kCorruptAlarm, kMonitorSlow});
+    case kSideEffect:
+      return concerns_all || (is_same_member && (concerns_member || cause.topic == kDisk));
+    case kFewerMembers:
+      return concerns_all || concerns_member;
+    case kCutOffMember:
+      return concerns_all || (is_same_member && concerns_member);
+    case kLostMember:
+      // These notifications name all members that do not answer.
+      return is_one_of(cause.topic, {kNoQuorum, kMonitorIsolated}) && cause.sent_at &&
+             effect.since <= *cause.sent_at;
+    case kDifferentData:
+      return cause.topic == kCorruptAlarm;
+    case kLittleSpace:
+      return cause.topic == kFullDatabase;
+    case kGrowth:
+      return is_one_of(cause.topic, {kFullDatabase, kLittleSpace});
+    default:
+      return false;
+  }
+}
+
+bool is_outage(const Fact& fact) {
+  return is_one_of(fact.topic, {Topic::kNoQuorum, Topic::kFullDatabase, Topic::kCorruptAlarm});
+}
+
+}  // namespace
+
+Fact fact_of(std::string_view rule, std::string_view subject) {
+  const auto* const known = find_rule(rule);
+  if (known == nullptr) return {.rule = rule, .subject = subject};
+  return {.topic = known->topic,
+          .rule = rule,
+          .subject = known->scope == Scope::kCluster ? std::string_view() : subject};
+}
+
+Fact fact_of(const model::NotifiedAlert& alert) {
+  using enum Topic;
+  auto fact = fact_of(alert.rule, alert.subject);
+  fact.impact = alert.impact;
+  fact.severity = alert.severity;
+  fact.since = alert.starts_at;
+  // Info alerts also fire on healthy clusters.
+  if (alert.severity > Severity::kInfo && is_one_of(fact.topic, {kDisk, kSymptom, kMonitorSlow})) {
+    fact.impact = std::max(fact.impact, Impact::kSlow);
+    fact.is_very_slow = find_rule(alert.rule)->unit == Unit::kSeconds && alert.value &&
+                        alert.threshold && *alert.value >= kMuchSlower * *alert.threshold;
+  }
+  return fact;
+}
+
+std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
+  bool is_expected = false;
+  Fact worst;  // of the known facts that imply it
+  for (const auto& cause : known) {
+    if (!implies(cause, fact)) continue;
+    is_expected = true;
+    worst.impact = std::max(worst.impact, cause.impact);
+    worst.severity = std::max(worst.severity, cause.severity);
+    worst.is_very_slow = worst.is_very_slow || cause.is_very_slow;
+  }
+  if (!is_expected)
+    return fact.topic == Topic::kLostMember ? Reason::kMemberLost : Reason::kNewProblem;
+  if (fact.impact > worst.impact) return Reason::kImpactRises;
+  if (fact.severity > worst.severity) return Reason::kSeverityRises;
+  if (fact.is_very_slow && !worst.is_very_slow && worst.impact <= Impact::kSlow)
+    return Reason::kMuchSlower;
+  return std::nullopt;
+}
+
+bool accounts_for(const Fact& cause, const Fact& effect) {
+  return implies(cause, effect) && cause.impact >= effect.impact &&
+         (cause.severity > Severity::kInfo || effect.severity == Severity::kInfo);
+}
+
+bool is_over(const Fact& ended, const Situation& present) {
+  return std::ranges::none_of(present, [&ended](const Fact& fact) {
+    // A member that no longer hangs because it is down has not returned.
+    const bool is_lost = fact.topic == Topic::kLostMember && is_same_problem(fact, ended);
+    return is_lost || accounts_for(fact, ended);
+  });
+}
+
+bool fades_after(const Fact& cause, const Fact& effect) {
+  using enum Topic;
+  // A problem that began earlier has another cause, unless it has led to a full database.
+  const bool is_later = effect.since >= cause.since - kNoticed;
+  const bool may_fade =
+      effect.topic == kGrowth ||
+      (is_later && is_one_of(effect.topic, {kSymptom, kSideEffect, kFewerMembers, kCutOffMember}));
+  return may_fade && cause.topic != effect.topic && accounts_for(cause, effect);
+}
+
+bool belongs_to(const Fact& added, const Fact& firing) {
+  if (is_outage(added) && is_outage(firing)) return true;
+  if (is_one_of(added.topic, {Topic::kLittleSpace, Topic::kGrowth})) return implies(firing, added);
+  return is_same_problem(added, firing);
+}
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,60 @@
+// alert/incident/situation.hpp: the facts that alerts state, and which of them are news to somebody
+// who knows others. Pure. Nothing here reads the relations between rules, so a wrong relation can
+// change how alerts are grouped, but not what is sent.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "alert/rule_topic.hpp"
+#include "base/clock.hpp"
+#include "model/notification.hpp"
+
+namespace etcdmon::alert {
+
+/// What one alert says about its cluster. It refers to the strings of that alert.
+struct Fact {
+  Topic topic = Topic::kOwn;
+  std::string_view rule{};
+  std::string_view subject{};  ///< empty: the cluster
+  /// As a reader understands it: a slow disk also means slow requests.
+  model::Impact impact = model::Impact::kNone;
+  model::Severity severity = model::Severity::kInfo;
+  bool is_very_slow = false;  ///< at least ten times the limit
+  WallTime since{};
+  std::optional<WallTime> sent_at{};  ///< of the last notification that showed it
+};
+
+Fact fact_of(const model::NotifiedAlert& alert);
+/// Only what the rule and the subject tell.
+Fact fact_of(std::string_view rule, std::string_view subject);
+
+/// Facts about one cluster: what holds now, or what a channel was sent.
+using Situation = std::vector<Fact>;
+
+/// Why a fact is news. docs/routing.md has the same table.
+enum class Reason : std::uint8_t {
+  kNewProblem,
+  kMemberLost,
+  kImpactRises,
+  kSeverityRises,
+  kMuchSlower,
+};
+
+/// nullopt: somebody who knows `known` would learn nothing from the fact.
+std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known);
+/// Whether the end of a fact is news while `present` holds: its problem is gone, or applications
+/// can do more again.
+bool is_over(const Fact& ended, const Situation& present);
+
+/// Whether a reader who knows `cause` expects `effect`, with its impact.
+bool accounts_for(const Fact& cause, const Fact& effect);
+/// Whether `effect` may outlast `cause` by itself, since its measurement covers some time.
+bool fades_after(const Fact& cause, const Fact& effect);
+/// Whether a new alert must join the incident of one that fires: both report one problem, or one
+/// outage.
+bool belongs_to(const Fact& added, const Fact& firing);
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,63 @@
+#include "alert/routing/cluster_alerts.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <tuple>
+
+#include <fmt/format.h>
+
+namespace etcdmon::alert {
+
+namespace {
+
+// Rates cover one minute, and their rules are evaluated a little later.
+constexpr std::chrono::minutes kFades{2};
+constexpr std::size_t kMostRemaining = 2;
+
+}  // namespace
+
+Situation known_outside(const ClusterAlerts& alerts, const NotificationGroup& group,
+                        const std::string& channel) {
+  Situation known;
+  for (const auto& other : alerts) {
+    const auto* const sent = other.entry->sent_to(channel);
+    if (other.group != &group && other.is_found() && sent != nullptr && sent->is_known())
+      known.push_back(known_fact(*other.entry, *sent));
+  }
+  return known;
+}
+
+std::optional<WallTime> fades_until(const ClusterAlerts& alerts, const model::NotifiedAlert& alert,
+                                    WallTime now) {
+  const auto effect = fact_of(alert);
+  auto until = now;
+  for (const auto& other : alerts) {
+    const auto& cause = other.entry->alert;
+    if (!fades_after(fact_of(cause), effect)) continue;
+    if (other.is_found()) return std::nullopt;
+    if (cause.resolved && cause.ends_at) until = std::max<WallTime>(until, *cause.ends_at + kFades);
+  }
+  return until > now ? std::optional(until) : std::nullopt;
+}
+
+std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAlert*> alerts) {
+  std::ranges::stable_sort(alerts, std::ranges::greater(), [](const model::NotifiedAlert* alert) {
+    const auto fact = fact_of(*alert);
+    // Topics are declared with causes before their effects.
+    return std::tuple(fact.impact, -static_cast<int>(fact.topic), fact.severity);
+  });
+  Situation named;
+  std::vector<std::string> texts;
+  for (const auto* alert : alerts) {
+    const auto fact = fact_of(*alert);
+    if (!is_over(fact, named)) continue;
+    named.push_back(fact);
+    if (texts.size() < kMostRemaining) texts.push_back("Still open: " + alert->summary);
+  }
+  if (const auto more = named.size() - texts.size(); more > 0)
+    texts.push_back(
+        fmt::format("{} more {} open.", more, more == 1 ? "problem is" : "problems are"));
+  return texts;
+}
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,73 @@
+#include "alert/routing/cluster_alerts.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "alert/testing/router_scene.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using testing::ElementsAre;
+
+model::NotifiedAlert notified(const std::string& rule, const std::string& subject) {
+  auto alert = to_notified(RouterScene::alert(rule, subject));
+  alert.summary = rule + " " + subject + ".";
+  return alert;
+}
+
+TEST(RemainingProblems, AreNamedByTheirCausesWithTheWorstFirst) {
+  const auto down = notified("MemberUnreachable", "a");
+  const auto risk = notified("QuorumAtRisk", "");
+  const auto full = notified("AlarmNospace", "b");
+  EXPECT_THAT(describe_remaining({&risk, &down, &full, &down}),
+              ElementsAre("Still open: AlarmNospace b.", "Still open: MemberUnreachable a."));
+}
+
+TEST(RemainingProblems, AreAtMostTwoAndANumber) {
+  std::vector<model::NotifiedAlert> alerts;
+  for (const auto* member : {"a", "b", "c", "d"}) alerts.push_back(notified("CrashLoop", member));
+  EXPECT_THAT(describe_remaining({alerts.data(), &alerts[1], &alerts[2], &alerts[3]}),
+              ElementsAre("Still open: CrashLoop a.", "Still open: CrashLoop b.",
+                          "2 more problems are open."));
+}
+
+TEST(Aftereffects, FadeOnlyAfterTheirCause) {
+  const struct {
+    const char* name;
+    const char* cause;  ///< began ten minutes ago
+    Duration ended_ago;
+    const char* effect;
+    Duration began_ago;
+    const char* still_fires;
+    bool fades;
+  } table[] = {
+      {"slowness after a lost quorum", "QuorumLost", 1min, "HighLatency", 5min, nullptr, true},
+      {"slowness that lasts", "QuorumLost", 3min, "HighLatency", 5min, nullptr, false},
+      {"slowness that began first", "QuorumLost", 1min, "HighLatency", 1h, nullptr, false},
+      {"a milder cause", "MemberUnreachable", 1min, "HighLatency", 5min, nullptr, false},
+      {"a member that stays down", "QuorumLost", 1min, "MemberUnreachable", 5min, nullptr, false},
+      {"too few members", "MemberUnreachable", 1min, "QuorumAtRisk", 5min, nullptr, true},
+      {"another missing member", "MemberUnreachable", 1min, "QuorumAtRisk", 5min, "MemberHung",
+       false},
+      {"growth after a full database", "AlarmNospace", 1min, "PrefixGrowth", 1h, nullptr, true}};
+  const WallTime now(1'760'000'000s);
+  for (const auto& row : table) {
+    GroupEntry ended{.alert = notified(row.cause, "a"), .sent = {}, .critical_since = {}};
+    ended.alert.starts_at = now - 10min;
+    auto other = ended;
+    ended.alert.resolved = true;
+    ended.alert.ends_at = now - row.ended_ago;
+    ClusterAlerts alerts{{.entry = &ended}};
+    if (row.still_fires != nullptr) {
+      other.alert.rule = row.still_fires;
+      alerts.push_back({.entry = &other});
+    }
+    auto effect = notified(row.effect, "b");
+    effect.starts_at = now - row.began_ago;
+    EXPECT_EQ(fades_until(alerts, effect, now).has_value(), row.fades) << row.name;
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::alert
