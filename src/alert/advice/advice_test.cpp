@@ -245,6 +245,7 @@ const std::vector<StepCase> kSteps = {
      "(the member list: a3 leaves the cluster)"},
     {"NoLeader", "",
      [](AdvisedCluster& cluster) {
+       cluster["s1"].leader = false;
        cluster["s2"].peer_urls.clear();
        cluster["s2"].host = "s2";
      },

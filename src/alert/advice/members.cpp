@@ -442,7 +442,8 @@ Advice start_missing_voters(const AdviceCase& about) {
       return start_or_remove_unstarted(one);
     }
     if (!facts.cut_links.empty()) return repair_links(about);
-    if (facts.has_quorum == false) return test_peer_ports(about);
+    if (facts.has_quorum == false || std::ranges::none_of(facts.members, &AdvisedMember::leader))
+      return test_peer_ports(about);
     if (facts.voters > 0 && facts.voters <= 2) {
       return {
           .text = "Add members when you can: a cluster of three voters survives the loss of one.",

@@ -38,7 +38,7 @@ std::vector<Rule> leader_rules() {
        .meaning = {.problem = ProblemKind::kNoLeader},
        .ended = {Condition::kClusterWorks,
                  "The cluster {cluster} has a leader again. It had none for {duration}."},
-       .next = {&test_peer_ports},
+       .next = {&start_missing_voters},  // as for QuorumLost, which is the same outage
        .chart = only(model::Metric::kHasLeader),
        .relations = {.explains = {{.rules = {"ReadFailing"}},
                                   {.sign = Sign::kUnsteady, .joins = Joins::kNewEffect}},
