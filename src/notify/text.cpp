@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "alert/incident/situation.hpp"
 #include "base/units.hpp"
 #include "notify/registry.hpp"
 
@@ -163,19 +164,29 @@ std::string headline_of(std::string_view state, const NotifiedIncident& incident
   return fmt::format("{}: {}", state, sentence);
 }
 
-// Each rule and each sentence once: several members and rules may report the same fault.
+// Each fact and each sentence once: several members and rules may report the same fault. Of the
+// alerts that have ended, only problems of their own, if the message is about an end.
 std::vector<std::string> further_alerts(const NotifiedIncident& incident) {
-  const auto& cause = incident.cause();
-  std::set<std::string> rules{cause.rule};
-  std::set<std::string> known{sentence_of(cause)};
+  const auto& first = *incident.alerts.front();
+  const auto& named = first.resolved ? first : incident.cause();
+  std::set<std::string> rules{named.rule};
+  std::set<std::string> known{sentence_of(named)};
+  // By NotifiedAlert::resolved.
+  std::map<bool, alert::Situation> listed{{named.resolved, {alert::fact_of(named)}}};
   std::vector<std::string> texts;
   for (const auto* alert : incident.alerts) {
+    const auto fact = alert::fact_of(*alert);
+    auto& facts = listed[alert->resolved];
+    const bool is_own = !alert::is_consequence(fact) && alert::is_over(fact, facts);
+    const bool is_listed = alert->resolved
+                               ? first.resolved && is_own
+                               : !first.resolved && (rules.insert(alert->rule).second || is_own);
     auto text = sentence_of(*alert);
-    if (alert->resolved || texts.size() == kMaxListed || !rules.insert(alert->rule).second ||
-        !known.insert(text).second)
-      continue;
+    if (!is_listed || !known.insert(text).second) continue;
+    facts.push_back(fact);
     texts.push_back(truncated(std::move(text), kMaxListedText));
   }
+  limit_list(texts, kMaxListed);
   return texts;
 }
 
@@ -311,6 +322,9 @@ MessagePart part_of(const NotifiedIncident& incident, std::string_view external_
                    .started_at = incident.started_at()};
   part.dashboard = dashboard_link(cause, external_url);
   if (part.dashboard.size() > kMaxLink) part.dashboard.clear();
+  part.list = further_alerts(incident);
+  if (!part.list.empty())
+    part.list_title = incident.alerts.front()->resolved ? "Also resolved:" : "Also:";
   if (incident.resolved()) {
     part.tone = Tone::kGood;
     return part;
@@ -319,8 +333,6 @@ MessagePart part_of(const NotifiedIncident& incident, std::string_view external_
   part.next = shortened(cause.next);
   part.runbook = runbook_link(cause, external_url);
   if (part.runbook.size() > kMaxLink) part.runbook.clear();
-  part.list = further_alerts(incident);
-  part.list_title = part.list.empty() ? "" : "Also:";
   part.detail = truncated(cause.detail, kMaxDetail);
   return part;
 }

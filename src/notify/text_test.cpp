@@ -285,5 +285,30 @@ TEST(Text, TruncatedCutsBetweenCharacters) {
   EXPECT_EQ(truncated("abc", 2), "");
 }
 
+TEST(Text, ListsEachFactOfAnIncidentOnce) {
+  const struct {
+    bool resolved;
+    std::string title;
+    std::vector<std::string> list;
+  } table[] = {{false, "Also:", {"MemberUnreachable b.", "HighLatency a."}},
+               {true, "Also resolved:", {"MemberUnreachable b."}}};
+  for (const auto& [resolved, title, list] : table) {
+    model::Notification message;
+    for (const auto* rule : {"MemberUnreachable", "HighLatency"}) {
+      for (const auto* member : {"a", "b"}) {
+        auto& alert = message.alerts.emplace_back();
+        alert.incident = "one";
+        alert.rule = rule;
+        alert.subject = member;
+        alert.resolved = resolved;
+        alert.summary = alert.rule + " " + member + ".";
+      }
+    }
+    const auto part = parts_of(message, "", 3'000).at(0);
+    EXPECT_EQ(part.list_title, title);
+    EXPECT_EQ(part.list, list);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::notify

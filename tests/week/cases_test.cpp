@@ -28,15 +28,15 @@ const FaultCase kFaultCases[] = {
      {{3000s, kSlowDisk, 3}},
      {"Warning: s3 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s3 of shop is fast again. It was slow for 10 min."}},
+      "Resolved: the disk of s3 of shop is fast again. It was slow for 11 min."}},
     {"SlowDiskBesideAMemberThatIsDown",
      {{1200s, kStop, 2}, {2400s, kSlowDisk, 3}, {3600s, kStart, 2}},
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Warning: s3 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s2 of shop answers again. It was down for 40 min. The disk of s3 of shop is still "
-      "slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s3 of shop is fast again. It was slow for 30 min."}},
+      "Resolved: s2 of shop answers again. It was down for 40 min. Not resolved: The disk of s3 of "
+      "shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "Resolved: the disk of s3 of shop is fast again. It was slow for 31 min."}},
     {"SlowDiskRecoversSoon", {{3000s, kSlowDisk, 1}, {3013s, kRepairDisk, 1}}},
     {"SlowMemberStops",
      {{600s, kSlowDisk, 2}, {840s, kStop, 2}, {2040s, kRepairDisk, 2}},
@@ -52,7 +52,7 @@ const FaultCase kFaultCases[] = {
      {{600s, kSlowDisk, 2}, {1200s, kRepairDisk, 2}, {1500s, kAcknowledge, 0}},
      {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s2 of shop is fast again. It was slow for 10 min."}},
+      "Resolved: the disk of s2 of shop is fast again. It was slow for 11 min."}},
     {"RequestsFailBesideASlowDisk",
      {{600s, kSlowDisk, 1}, {1800s, kFailRequests, 19}},
      {"Warning: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
@@ -100,7 +100,9 @@ const FaultCase kFaultCases[] = {
     {"DatabaseFullWhileAMemberIsDown",
      {{600s, kStop, 3}, {600s, kFill, 100}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
-      "Warning: s3 of shop is down.", "Resolved: s3 of shop answers again. It was down for 10 min.",
+      "Warning: s3 of shop is down.",
+      "Resolved: s3 of shop answers again. It was down for 10 min. Not resolved: The database of "
+      "shop is full, so etcd refuses all writes.",
       "Resolved: the cluster shop accepts writes again. It refused them for 10 min."}},
     {"DatabaseFullWhileAMemberHangs",
      {{600s, kHang, 2}, {780s, kFill, 100}},
@@ -114,7 +116,7 @@ const FaultCase kFaultCases[] = {
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
       "Warning: s3 of shop hangs: it runs, but answers nothing.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members works, and 2 are needed.",
-      "Resolved: s3 of shop answers again. It hung for 14 min.",
+      "Resolved: the cluster shop works again. It was down for 10 min.",
       "Resolved: the cluster shop accepts writes again. It refused them for 14 min."}},
     {"CertificateExpiresDuringASilence",
      {{1800s, kSilence, 42}, {2400s, kExpire, 21}, {6000s, kRenew, 0}},
@@ -136,7 +138,8 @@ const FaultCase kFaultCases[] = {
       "CRITICAL: the disk of s3 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
       "Warning (2 problems): s2 of shop is down. The cluster still works, but stops if one more "
       "member fails.",
-      "Resolved: s3 of shop is fast again. It was slow for 40 min.",
+      "Resolved: the disk of s3 of shop is fast again. It was slow for 41 min. Not resolved: s2 of "
+      "shop is down.",
       "Resolved: s2 of shop answers again. It was down for 40 min."}},
     {"SlowDiskAfterRequestsFailed",
      {{2400s, kFailRequests, 54},
@@ -144,10 +147,10 @@ const FaultCase kFaultCases[] = {
       {3000s, kFailRequests, 0},
       {5400s, kRepairDisk, 3}},
      {"CRITICAL: 54 % of the requests to s1 of shop fail.",
-      "Resolved: Requests to s1 of shop succeed again. Too many failed for 9 min 40 s.",
-      "Warning: s3 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
+      "Resolved: Requests to s1 of shop succeed again. Too many failed for 9 min 40 s. Not "
+      "resolved: s3 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s3 of shop is fast again. It was slow for 40 min."}},
+      "Resolved: the disk of s3 of shop is fast again. It was slow for 41 min."}},
     {"DatabaseFillsUpDuringASilence",
      {{600s, kSilence, 85}, {1800s, kFill, 70}, {4200s, kFill, 100}, {6600s, kFreeSpace, 0}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
@@ -155,6 +158,7 @@ const FaultCase kFaultCases[] = {
     {"MemberStopsWhileAnotherIsReplaced",
      {{0s, kStop, 3}, {1200s, kReplace, 3}, {1200s, kStop, 2}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
+      "Resolved: s3 is no longer a member of shop. This problem lasted 20 min.",
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s2 of shop answers again. It was down for 10 min."}},
     {"MemberStopsAfterItsDiskWasRepaired",
@@ -162,8 +166,8 @@ const FaultCase kFaultCases[] = {
      {"Warning: s3 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: s3 of shop answers again. It was down for 10 min.",
-      "Resolved: s3 of shop is fast again. It was slow for 10 min."}},
+      "Resolved: s3 of shop is fast again. It was slow for 10 min.",
+      "Resolved: s3 of shop answers again. It was down for 10 min."}},
     {"SilenceAfterALostQuorum",
      {{1200s, kStop, 3},
       {1200s, kStop, 2},
@@ -171,7 +175,8 @@ const FaultCase kFaultCases[] = {
       {2220s, kSilence, 27},
       {4020s, kStart, 3}},
      {"CRITICAL: the cluster shop is down: only 1 of its 3 members works, and 2 are needed.",
-      "Resolved: the cluster shop works again. It was down for 10 min. s3 of shop is still down.",
+      "Resolved: the cluster shop works again. It was down for 10 min. Not resolved: s3 of shop is "
+      "down.",
       "Resolved: s3 of shop answers again. It was down for 47 min."}},
     {"QuorumLostWithAFullDatabase",
      {{2400s, kFill, 100}, {2400s, kStop, 2}, {3600s, kHang, 3}, {3600s, kFreeSpace, 0}},
@@ -188,7 +193,8 @@ const FaultCase kFaultCases[] = {
       {1125s, kHang, 1}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
       "Warning: s1 of shop hangs: it runs, but answers nothing.",
-      "Resolved: s1 of shop answers again. It hung for 10 min.",
+      "Resolved: s1 of shop answers again. It hung for 10 min. Not resolved: The database of shop "
+      "is full, so etcd refuses all writes.",
       "Resolved: the cluster shop accepts writes again. It refused them for 29 min."}},
     {"MemberHangsWhenTheDatabaseHasSpace",
      {{1800s, kFill, 100}, {2400s, kHang, 1}, {2400s, kFreeSpace, 0}},
@@ -206,29 +212,31 @@ const FaultCase kFaultCases[] = {
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Warning: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members works, and 2 are needed.",
-      "Resolved: the cluster shop works again. It was down for 1 min. s1 of shop is still slow: "
-      "half of all reads take over 0.18 s (limit 0.1 s). s2 of shop is still down.",
+      "Resolved: the cluster shop works again. It was down for 1 min. Not resolved: s2 of shop is "
+      "down.",
+      "Warning: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s2 of shop answers again. It was down for 1 h 4 min. The disk of s1 of shop is "
-      "still slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s1 of shop is fast again. It was slow for 44 min."}},
+      "Resolved: s2 of shop answers again. It was down for 1 h 4 min. Not resolved: The disk of s1 "
+      "of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 41 min."}},
     {"SlowDiskWhileAMemberHangs",
      {{3000s, kHang, 3}, {3000s, kSlowDisk, 1}, {3600s, kStart, 3}},
      {"Warning: s3 of shop hangs: it runs, but answers nothing. The cluster still works, but stops "
       "if one more member fails.",
       "CRITICAL: the disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s3 of shop answers again. It hung for 10 min. The disk of s1 of shop is still "
-      "slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "Resolved: s3 of shop answers again. It hung for 10 min. Not resolved: The disk of s1 of "
+      "shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 21 min."}},
     {"RequestsFailAfterALostQuorum",
      {{600s, kHang, 2}, {600s, kFailRequests, 26}, {660s, kStop, 1}, {1260s, kStart, 2}},
-     {"Warning: s2 of shop hangs: it runs, but answers nothing. Whether the cluster still works "
-      "is not known yet.",
+     {"Warning: s2 of shop hangs: it runs, but answers nothing. Whether the cluster still works is "
+      "not known yet.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members works, and 2 are needed.",
-      "Resolved: the cluster shop works again. It was down for 10 min. s1 of shop is still down.",
-      "CRITICAL: 26 % of the requests to s2 of shop fail.",
-      "Resolved: s1 of shop answers again. It was down for 20 min. 25 % of the requests to s3 of "
-      "shop still fail.",
+      "Resolved: the cluster shop works again. It was down for 10 min. Not resolved: s1 of shop is "
+      "down.",
+      "CRITICAL: 68 % of the requests to s3 of shop fail.",
+      "Resolved: s1 of shop answers again. It was down for 20 min. Not resolved: 25 % of the "
+      "requests to s3 of shop fail.",
       "Resolved: Requests to s2 of shop succeed again. Too many failed for 9 min 40 s."}},
     {"AnotherMemberStopsWhenOneReturns",
      {{1200s, kHang, 3}, {1800s, kStart, 3}, {1800s, kStop, 1}},
@@ -240,10 +248,10 @@ const FaultCase kFaultCases[] = {
     {"SlowDiskWhileRequestsFail",
      {{1200s, kFailRequests, 45}, {2400s, kSlowDisk, 1}, {2454s, kFailRequests, 0}},
      {"CRITICAL: 45 % of the requests to s1 of shop fail.",
-      "Resolved: Requests to s1 of shop succeed again. Too many failed for 21 min.",
-      "Warning: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
+      "Resolved: Requests to s1 of shop succeed again. Too many failed for 21 min. Not resolved: "
+      "s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s1 of shop is fast again. It was slow for 11 min."}},
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 12 min."}},
     {"SlowMemberIsReplaced",
      {{1800s, kSlowDisk, 1},
       {2400s, kRepairDisk, 1},
@@ -253,18 +261,23 @@ const FaultCase kFaultCases[] = {
      {"Warning: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
       "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: s1 is no longer a member of shop. This problem lasted 10 min.",
-      "Resolved: s1 is no longer a member of shop. This problem lasted 12 min."}},
+      "CRITICAL: the disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "Resolved: s1 is no longer a member of shop. This problem lasted 10 min. Not resolved: The "
+      "disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "Resolved: s1 is no longer a member of shop. This problem lasted 11 min. Not resolved: The "
+      "disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "Resolved: the disk of s2 of shop is fast again. It was slow for 21 min."}},
     {"SlowMemberRestartsDuringASilence",
      {{0s, kSlowDisk, 1}, {1200s, kSilence, 59}, {1800s, kStop, 1}, {1800s, kStart, 1}},
      {"Warning: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s1 of shop is fast again. It was slow for 40 min."}},
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 41 min."}},
     {"MemberStopsAgainAtOnce",
      {{1200s, kStop, 3}, {3000s, kStop, 1}, {3180s, kStart, 3}, {3205s, kStop, 3}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members works, and 2 are needed.",
-      "Resolved: the cluster shop works again. It was down for 3 min. s1 of shop is still down.",
+      "Resolved: the cluster shop works again. It was down for 3 min. Not resolved: s1 of shop is "
+      "down.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members works, and 2 are needed.",
       "Resolved: the cluster shop works again. It was down for 10 min."}},
     {"MemberReturnsWithALargeFile",
@@ -291,20 +304,21 @@ const FaultCase kFaultCases[] = {
      {"CRITICAL: the database of shop is 89 % full: 1.9 GB of 2.1 GB. It will probably be full "
       "within a minute.",
       "CRITICAL: the database of shop is full, so etcd refuses all writes.",
-      "Resolved: the cluster shop accepts writes again. It refused them for 10 min. The database "
-      "of shop is still 85 % full: 1.8 GB of 2.1 GB.",
+      "Resolved: the cluster shop accepts writes again. It refused them for 10 min. Not resolved: "
+      "The database of shop is 85 % full: 1.8 GB of 2.1 GB.",
       "CRITICAL: the database of shop is full, so etcd refuses all writes.",
       "Resolved: the cluster shop accepts writes again. It refused them for 1 min 15 s."}},
     {"RequestsSucceedWhileAMemberIsDown",
      {{0s, kFailRequests, 51}, {1800s, kStop, 1}, {3000s, kSlowDisk, 2}, {3000s, kFailRequests, 0}},
      {"CRITICAL: 51 % of the requests to s1 of shop fail.",
       "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: Requests to s2 of shop succeed again. Too many failed for 50 min.",
-      "Warning: the leader s2 of shop sends heartbeats too late (12 per minute), so the members "
-      "may elect another one.",
+      "Resolved: Requests to s2 of shop succeed again. Too many failed for 50 min. Not resolved: "
+      "s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s). Not resolved: s1 of "
+      "shop is down.",
       "CRITICAL: the disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s1 of shop answers again. It was down for 30 min.",
-      "Resolved: s2 of shop no longer sends heartbeats too late. It did for 9 min 50 s."}},
+      "Resolved: s1 of shop answers again. It was down for 30 min. Not resolved: The disk of s2 of "
+      "shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "Resolved: the disk of s2 of shop is fast again. It was slow for 11 min."}},
     {"MemberRestartsRepeatedly",
      {{600s, kStop, 3},
       {610s, kStart, 3},
@@ -327,7 +341,8 @@ const FaultCase kFaultCases[] = {
      {"CRITICAL: the TLS certificate of s1 of shop expires within an hour.",
       "CRITICAL: the TLS certificate of s1 of shop has expired, so connections fail.",
       "Resolved: the certificate of shop was replaced: s1 client url. It had been expired for 2 "
-      "min. The TLS certificate of s1 of shop still expires in 1 h.",
+      "min. Not resolved: The TLS certificate of s3 of shop expires in 1 h. Not resolved: The TLS "
+      "certificate of s1 of shop expires in 1 h. 1 more problem is open.",
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s3 of shop answers again. It was down for 10 min.",
       "Resolved: the certificate of shop was replaced: s1 client url. The warning lasted 26 min."}},
@@ -342,14 +357,12 @@ const FaultCase kFaultCases[] = {
       "Warning: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members works, and 2 are needed.",
-      "Resolved: the cluster shop works again. It was down for 10 min. The disk of s1 of shop is "
-      "still slow: 1 write in 100 takes over 1.9 s (limit 1 s). s3 of shop is still down.",
-      "Resolved: the disk of s1 of shop is fast again. It was slow for 24 min. s3 of shop is still "
-      "down. The leader s2 of shop still sends heartbeats too late (12 per minute), so the members "
-      "may elect another one.",
+      "Resolved: the cluster shop works again. It was down for 10 min. Not resolved: The disk of "
+      "s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s). Not resolved: s3 of shop "
+      "is down.",
       "CRITICAL: the disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s3 of shop answers again. It was down for 20 min. The disk of s2 of shop is still "
-      "slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 24 min. Not resolved: The "
+      "disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
       "Resolved: the disk of s2 of shop is fast again. It was slow for 11 min."}},
     {"OneFileIsStillFullDuringASilence",
      {{2400s, kFill, 99},
@@ -359,13 +372,16 @@ const FaultCase kFaultCases[] = {
       {3000s, kSilence, 3}},
      {"CRITICAL: the database of shop is 99.0 % full: 2.1 GB of 2.1 GB. It will probably be full "
       "within a minute.",
-      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. Space was short for 10 "
+      "Resolved: the database of shop has space again: 301 MB of 2.1 GB. Space was short for 20 "
       "min."}},
     {"MonitorRestartsWhileASlowDiskReturns",
      {{0s, kSlowDisk, 1}, {81s, kRepairDisk, 1}, {194s, kSlowDisk, 1}, {223s, kRestart, 0}},
      {"Warning: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
+      "Resolved: s1 of shop is fast again. It was slow for 1 min 50 s.",
+      "Warning: the leader s1 of shop sends heartbeats too late (12 per minute), so the members "
+      "may elect another one.",
       "CRITICAL: the disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s1 of shop is fast again. It was slow for 11 min."}},
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 14 min."}},
     {"AnotherMemberMeasuresTheDatabase",
      {{600s, kStop, 3},
       {1800s, kFill, 89},
@@ -375,14 +391,18 @@ const FaultCase kFaultCases[] = {
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members works, and 2 are needed.",
       "CRITICAL: the database of shop is 89 % full: 1.9 GB of 2.1 GB.",
+      "CRITICAL: s2 of shop hangs: it runs, but answers nothing.",
+      "Resolved: s1 of shop answers again. It was down for 18 min. Not resolved: The cluster shop "
+      "is down: only 1 of its 3 members works, and 2 are needed. Not resolved: s2 of shop hangs: "
+      "it runs, but answers nothing. 1 more problem is open.",
       "Resolved: the cluster shop works again. It was down for 28 min.",
       "Resolved: the database of shop has space again: 301 MB of 2.1 GB. Space was short for 28 "
       "min."}},
     {"MemberStillHangsWhenQuorumReturns",
      {{1800s, kStop, 2}, {1800s, kHang, 1}, {2091s, kStart, 2}},
      {"CRITICAL: the cluster shop is down: only 1 of its 3 members works, and 2 are needed.",
-      "Resolved: the cluster shop works again. It was down for 4 min 51 s. s1 of shop still hangs: "
-      "it runs, but answers nothing.",
+      "Resolved: the cluster shop works again. It was down for 4 min 51 s. Not resolved: s1 of "
+      "shop hangs: it runs, but answers nothing.",
       "Resolved: s1 of shop answers again. It hung for 15 min."}},
     {"QuorumIsLostForSeconds",
      {{1200s, kStop, 2}, {1257s, kHang, 1}, {1262s, kStart, 1}},

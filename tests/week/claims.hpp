@@ -37,7 +37,7 @@ using Condition = bool (*)(const ClusterState& cluster, const Details& said);
 using Retrospect = bool (*)(const Past& past, const Details& said);
 
 /// What a reader learns besides the level.
-enum class News : std::uint8_t { kNone, kLostMember, kWrongData };
+enum class News : std::uint8_t { kNone, kLostMember, kWrongData, kOwnProblem };
 
 /// A sentence with its check. For advice, the check says whether the advice fits the cluster.
 ///

@@ -154,7 +154,7 @@ bool full_between_units(const Past& past, Said said) {
 
 bool stopped_growing(const Past& past, Said /*said*/) {
   const auto size = [](State cluster) { return cluster.percent_full; };
-  return past.mean(past.now, 1s, size) <= past.mean(past.now - 10min, 1s, size) + 0.5;
+  return past.mean(past.now, 1s, size) <= past.mean(past.now - 1min, 1s, size) + 0.05;
 }
 
 bool uncompacted_so_long(const Past& past, Said said) {
@@ -195,6 +195,8 @@ constexpr Condition kHasExpired = &cluster_is<&ClusterState::has_expired_certifi
 constexpr Condition kIsOld = &cluster_is<&ClusterState::has_old_certificate>;
 constexpr Condition kExpiresSoon = &all<&is_member, kIsOld, &no<kHasExpired>>;
 
+constexpr auto kProblem = News::kOwnProblem;
+
 constexpr auto kDataClaims = std::to_array<Claim>({
     // Disks and requests.
     Claim{"{s1} of {shop} is slow: half of all reads take over {0.18 s} (limit {0.1 s})",
@@ -205,11 +207,13 @@ constexpr auto kDataClaims = std::to_array<Claim>({
         .after(kIsSlow),
     Claim{"The disk of {s1} of {shop} is slow: 1 write in 100 takes over {1.9 s} (limit {1 s})",
           &takes<kSlowFsync>, kSlow, 1min}
-        .after(kIsSlow),
+        .after(kIsSlow)
+        .reporting(kProblem),
     Claim{
         "The disk of {s1} of {shop} is slow: 1 commit in 100 takes over {0.94 s} (limit {0.25 s})",
         &takes<kSlowCommit>, kSlow, 1min}
-        .after(kIsSlow),
+        .after(kIsSlow)
+        .reporting(kProblem),
     Claim{"The leader {s1} of {shop} sends heartbeats too late ({12} per minute), so the members "
           "may elect another one",
           &all<&leads, &is_this_late>, kSlow, 1min}
@@ -219,13 +223,16 @@ constexpr auto kDataClaims = std::to_array<Claim>({
     Claim{"{20} % of the requests to {s1} of {shop} fail", &requests_fail, kSomeFail, 1min}
         .recalling(&so_many_failed),
     // The database.
-    {"The database of {shop} is full, so etcd refuses all writes", kIsFull, kWritesFail},
+    Claim{"The database of {shop} is full, so etcd refuses all writes", kIsFull, kWritesFail}
+        .reporting(kProblem),
     Claim{"The database of {shop} is {86} % full: {1.8 GB} of {2.1 GB}", &is_this_full, kAtRisk,
           kPageCounts}
-        .after(&has_large_database),
+        .after(&has_large_database)
+        .reporting(kProblem),
     Claim{"The database of {shop} has reached {86} % of its limit: {1.8 GB} of {2.1 GB}",
           &is_this_full, kAtRisk}
-        .after(&has_large_database),
+        .after(&has_large_database)
+        .reporting(kProblem),
     Claim{"It will probably be full within {4 hours}", kIsNotFull}.recalling(&full_within),
     Claim{"It will probably be full in {1 hour} at the earliest", kIsNotFull}.recalling(
         &full_after),
@@ -236,13 +243,16 @@ constexpr auto kDataClaims = std::to_array<Claim>({
         &full_between_units),
     Claim{"The database of {shop} will be full within {4 hours} if it grows as before", kIsNotFull,
           kAtRisk}
-        .recalling(&full_within),
+        .recalling(&full_within)
+        .reporting(kProblem),
     Claim{"The cluster {shop} has not been compacted for over {2 hours}, so its database grows",
           kIsNotCompacted, kAtRisk}
-        .recalling(&uncompacted_so_long),
+        .recalling(&uncompacted_so_long)
+        .reporting(kProblem),
     Claim{"Only {14} % of the database file of {s1} of {shop} is in use: {300 MB} of {2.1 GB}",
           &uses_this_much, kAtRisk}
-        .after(&is_mostly_unused),
+        .after(&is_mostly_unused)
+        .reporting(kProblem),
     // Wrong data.
     Claim{"The data of {s3} of {shop} differs from the other members, so its clients may read "
           "wrong values",
@@ -254,12 +264,15 @@ constexpr auto kDataClaims = std::to_array<Claim>({
     // Certificates.
     Claim{"The TLS certificate of {s1} of {shop} expires within {an hour}", kExpiresSoon, kAtRisk}
         .after(kIsOld)
-        .recalling(&expires_within),
+        .recalling(&expires_within)
+        .reporting(kProblem),
     Claim{"The TLS certificate of {s1} of {shop} expires in {1 h}", kExpiresSoon, kAtRisk}
         .after(kIsOld)
-        .recalling(&expires_in),
-    {"The TLS certificate of {s1} of {shop} has expired, so connections fail",
-     &all<&is_member, kHasExpired>, kSomeFail},
+        .recalling(&expires_in)
+        .reporting(kProblem),
+    Claim{"The TLS certificate of {s1} of {shop} has expired, so connections fail",
+          &all<&is_member, kHasExpired>, kSomeFail}
+        .reporting(kProblem),
     // Next steps.
     {"Check the disk of {s1}: stop or move other programs that use it", kIsSlow, kFine, 1min},
     {"It leads, so it delays all writes", kIsSlowLeader, kFine, 1min},

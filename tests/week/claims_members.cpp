@@ -196,8 +196,9 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     Claim{"Network fault in {shop}: {s3} is cut off from {s1 and s2}", &is_cut_from_others,
           kSomeFail}
         .reporting(kLost),
-    {"Network fault in {shop}: {s2 and s3} do not reach each other", &are_cut_from_each_other,
-     kSomeFail},
+    Claim{"Network fault in {shop}: {s2 and s3} do not reach each other", &are_cut_from_each_other,
+          kSomeFail}
+        .reporting(News::kOwnProblem),
     {"Network fault in {shop}: some of {s2 and s3} do not reach each other", &some_are_cut,
      kSomeFail},
     {"Network fault in {shop}: {s3} may be cut off from the leader {s1}", &is_cut_from_leader,

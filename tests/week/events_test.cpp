@@ -35,10 +35,10 @@ const EventCase kCases[] = {
      &write_to_a_slow_disk,
      {"Warning: l2 of ledger is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of l2 of ledger is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: l2 of ledger is fast again. It was slow for 40 min."},
+      "Resolved: the disk of l2 of ledger is fast again. It was slow for 41 min."},
      1,
      {"CRITICAL: the disk of l2 of ledger is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: l2 of ledger is fast again. It was slow for 40 min."}},
+      "Resolved: the disk of l2 of ledger is fast again. It was slow for 41 min."}},
     {"LeadersChange",
      &change_leaders,
      {"Warning: the leader of users has changed 4 times within 10 minutes.",
@@ -49,15 +49,18 @@ const EventCase kCases[] = {
      {"Warning: the cluster shop has not been compacted for over 2 hours, so its database grows.",
       "Reminder (4 h): the cluster shop has not been compacted for over 2 hours, so its database "
       "grows.",
+      "Warning: the database of shop will be full within 4 hours if it grows as before.",
       "Warning: the database of shop is 75 % full: 1.6 GB of 2.1 GB. It will probably be full in 2 "
       "to 7 hours.",
-      "Acknowledged by ann: the cluster shop has not been compacted for over 2 hours, so its "
-      "database grows.",
+      "Acknowledged by ann: the database of shop will be full within 4 hours if it grows as "
+      "before.",
       "Acknowledged by ann: the database of shop is 80 % full: 1.7 GB of 2.1 GB. It will probably "
       "be full in 2 to 5 hours.",
       "CRITICAL: the database of shop is 85 % full: 1.8 GB of 2.1 GB. It will probably be full in "
       "1 to 4 hours. Ann is working on it.",
-      "Resolved: the cluster shop was compacted. That was overdue for 8 h 1 min.",
+      "Resolved: the cluster shop was compacted. That was overdue for 8 h 1 min. Not resolved: The "
+      "database of shop will be full within 4 hours if it grows as before.",
+      "Resolved: the database of shop grows slowly again. It grew too fast for 2 h 21 min.",
       "Resolved: the database of shop has space again: 300 MB of 2.1 GB. Space was short for 3 h 9 "
       "min."},
      2},

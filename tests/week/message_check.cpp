@@ -52,8 +52,17 @@ std::string subject_of(const Statement& statement) {
   return subject;
 }
 
-bool reports_lost_member(const Statement& statement) {
-  return statement.claim != nullptr && statement.claim->news == News::kLostMember;
+// It is no symptom: it would not end with the other problems of its incident.
+bool reports_own_problem(const Statement& statement) {
+  return statement.claim != nullptr && statement.claim->news != News::kNone;
+}
+
+std::set<std::string> problems_in(const Paragraph& paragraph) {
+  std::set<std::string> problems;
+  for (const auto& statement : paragraph.statements) {
+    if (reports_own_problem(statement)) problems.insert(subject_of(statement));
+  }
+  return problems;
 }
 
 }  // namespace
@@ -89,7 +98,14 @@ void MessageCheck::check_truth(const model::Notification& message, const Paragra
       .now = message.created_at,
       .previous_message = last == reader.last_message.end() ? start : last->second,
       .first_message = incident == reader.open.end() ? start : incident->second.first_message};
-  for (const auto& statement : paragraph.statements) {
+  // An all-clear must name what remains, also if it was muted.
+  const bool was_muted = std::ranges::any_of(mutes_, [&](const Mute& mute) {
+    return mute.from <= past.now && mute.until >= past.previous_message;
+  });
+  auto statements = paragraph.statements;
+  statements.insert(statements.end(), paragraph.others.begin(), paragraph.others.end());
+  for (auto& statement : statements) {
+    if (was_muted && statement.text.starts_with("Not resolved")) statement.says_still = false;
     auto kind = find_mistake(statement, past);
     if (kind.empty()) continue;
     add(std::move(kind), message,
@@ -112,6 +128,7 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
     if (is_pager) return true;
     if (known == reader.open.end()) return false;
     return paragraph.level() < known->second.level ||
+           !std::ranges::includes(problems_in(paragraph), known->second.known) ||
            std::ranges::any_of(
                subjects_of(first),
                [&](const std::string& member) { return known->second.members.contains(member); });
@@ -125,7 +142,18 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
   const bool is_emergency = first.claim != nullptr && first.claim->level >= Level::kWritesFail;
   if (is_emergency && !known->second.named.contains(subject_of(first))) return true;
   if (paragraph.level() > known->second.level) return true;
-  if (reports_lost_member(first) && !known->second.known.contains(subject_of(first))) return true;
+  if (reports_own_problem(first) && !known->second.known.contains(subject_of(first))) return true;
+  // That a member was slow says nothing about the others once it is down.
+  const auto& members = truth_.history(paragraph.cluster).back().state.members;
+  const bool is_another_member = std::ranges::none_of(
+      subjects_of(first), [&](const auto& name) { return known->second.members.contains(name); });
+  if (is_another_member &&
+      std::ranges::any_of(members,
+                          [&](const MemberState& member) {
+                            return !member.runs && known->second.members.contains(member.name);
+                          }) &&
+      first.claim != nullptr && first.claim->level == Level::kSlow)
+    return true;
   // A rise to critical is news everywhere. At a pager, each severity may decide who is woken.
   if (paragraph.severity > known->second.severity &&
       (is_pager || paragraph.severity == model::Severity::kCritical))
@@ -174,8 +202,14 @@ void MessageCheck::Reader::note(const Paragraph& paragraph, WallTime at) {
   if (is_new) incident.first_message = at;
   incident.cluster = paragraph.cluster;
   incident.alerts.insert(paragraph.alerts.begin(), paragraph.alerts.end());
-  incident.level = std::max(Level::kAtRisk, paragraph.level());
-  incident.has_wrong_data = paragraph.reports_wrong_data();
+  // Only good news makes readers believe that something is over.
+  if (paragraph.is_recovery) {
+    incident.level = Level::kFine;
+    incident.has_wrong_data = false;
+    incident.known.clear();
+  }
+  incident.level = std::max({incident.level, Level::kAtRisk, paragraph.level()});
+  incident.has_wrong_data = incident.has_wrong_data || paragraph.reports_wrong_data();
   incident.severity =
       paragraph.is_recovery ? paragraph.severity : std::max(incident.severity, paragraph.severity);
   incident.last_message = at;
@@ -189,7 +223,7 @@ void MessageCheck::Reader::note(const Paragraph& paragraph, WallTime at) {
         incident.members.insert(member);
     }
   }
-  for (const auto& statement : paragraph.statements) incident.known.insert(subject_of(statement));
+  incident.known.merge(problems_in(paragraph));
 }
 
 void MessageCheck::receive(const model::Notification& message, WallTime at) {

@@ -56,7 +56,7 @@ class MessageCheck {
     bool has_wrong_data = false;
     WallTime first_message;
     WallTime last_message;
-    std::set<std::string> known;    ///< what its messages said
+    std::set<std::string> known;    ///< problems that its messages named, since the last end
     std::set<std::string> named;    ///< what their titles said
     std::set<std::string> alerts;   ///< ids
     std::set<std::string> members;  ///< with a problem that a title named

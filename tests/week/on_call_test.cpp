@@ -1,6 +1,6 @@
-// Four hours on call with three clusters, as measured beside Prometheus and Alertmanager: at most
-// 25 messages, each of which people need. With ETCDMON_WEEK_REPORT=FILE, everything that was sent
-// is added to FILE.
+// Four hours on call with three clusters, as measured beside Prometheus and Alertmanager: no
+// message without a new fact, and no fact without a message. With ETCDMON_WEEK_REPORT=FILE,
+// everything that was sent is added to FILE.
 #include <cstdlib>
 #include <fstream>
 
@@ -156,7 +156,7 @@ void lose_members_and_quorum(Simulation& week, Shift& shift) {
   shift.wait_until(18'000s);
 }
 
-TEST(OnCall, HasFewMessagesAndEachIsNeeded) {
+TEST(OnCall, SendsEachFactOnce) {
   Simulation week;
   use_routes(week);
   Shift shift(week);
@@ -168,10 +168,6 @@ TEST(OnCall, HasFewMessagesAndEachIsNeeded) {
   const auto& inbox = week.inbox();
   if (const char* file = std::getenv("ETCDMON_WEEK_REPORT"))
     std::ofstream(file, std::ios::app) << inbox.summary() << inbox.report();
-  std::size_t messages = 0;
-  for (const auto* channel : {"slack", "email", "pagerduty", "opsgenie"})
-    messages += inbox.shown_on(channel).size();
-  EXPECT_LE(messages, 25U) << inbox.summary();
   // s3, s1 and u1 are down, the database of shop is nearly full and then full, and its quorum is
   // lost.
   EXPECT_LE(inbox.pages().size(), 6U) << inbox.summary();

@@ -137,8 +137,9 @@ const OverlapCase kOverlapCases[] = {
      {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
       "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s1 of shop answers again. It was down for 10 min.",
-      "Resolved: s2 of shop is fast again. It was slow for 5 min."}},
+      "Resolved: s1 of shop answers again. It was down for 10 min. Not resolved: The disk of s2 of "
+      "shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "Resolved: the disk of s2 of shop is fast again. It was slow for 36 min."}},
     {"AnotherDiskIsSlowAfterASlowMemberDied",
      &slow_a_disk_after_a_slow_member_died,
      {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
@@ -146,15 +147,17 @@ const OverlapCase kOverlapCases[] = {
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
-      "Resolved: s1 of shop is fast again. It was slow for 1 h 1 min. s2 of shop is still down.",
+      "CRITICAL: the disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 1 h 1 min. Not resolved: s2 "
+      "of shop is down.",
       "Resolved: s2 of shop answers again. It was down for 3 h 20 min.",
-      "Resolved: s2 of shop is fast again. It was slow for 16 min."}},
+      "Resolved: the disk of s2 of shop is fast again. It was slow for 16 min."}},
     {"DatabaseFillsAgainWhileAMemberIsDown",
      &fill_a_database_again_while_a_member_is_down,
      {"CRITICAL: the database of shop is 90 % full: 1.9 GB of 2.1 GB.",
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. Space was short for 30 "
-      "min.",
+      "Resolved: the database of shop has space again: 301 MB of 2.1 GB. Space was short for 31 "
+      "min. Not resolved: s3 of shop is down.",
       "CRITICAL: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the database of shop is 90 % full: 1.9 GB of 2.1 GB.",
       "Resolved: s3 of shop answers again. It was down for 3 h 41 min.",

@@ -134,7 +134,7 @@ bool match(const std::string& text, Statement& statement) {
 }
 
 Statement parse_sentence(const std::string& text) {
-  static const RE2 kStill("^Not over yet: |\\bstill ");
+  static const RE2 kStill("^Not resolved: |\\bstill ");
   Statement statement{.text = text};
   auto plain = text;
   statement.says_still = RE2::Replace(&plain, kStill, "");
@@ -151,6 +151,14 @@ void add_sentences(std::string_view text, std::vector<Statement>& out) {
       statement.details.antecedent = out.back().details.subjects();
     out.push_back(std::move(statement));
   }
+}
+
+bool is_of_other_incident(const Statement& statement, const notify::NotifiedIncident& incident) {
+  constexpr std::string_view kRemains = "Not resolved: ";
+  return statement.text.starts_with(kRemains) &&
+         std::ranges::none_of(incident.alerts, [&](const model::NotifiedAlert* alert) {
+           return alert->summary.find(statement.text.substr(kRemains.size())) != std::string::npos;
+         });
 }
 
 // Takes the reason for sending from "Reminder (4 h): s3 of shop is down." Returns it if it says
@@ -247,10 +255,21 @@ std::vector<Paragraph> read(const model::Notification& notification) {
     const auto& part = parts[i];
     auto first = i == 0 ? notify::title(notification) : part.headline;
     const auto reason = take_reason(first);
+    // It counts alerts, which the simulated cluster does not know.
+    static const RE2 kMore(" \\d+ more problems? (?:is|are) open\\.");
+    RE2::Replace(&first, kMore, "");
     add_sentences(first, paragraph.statements);
+    // A message about an end also names problems of other incidents.
+    std::erase_if(paragraph.statements, [&](const Statement& statement) {
+      if (!is_of_other_incident(statement, incidents[i])) return false;
+      paragraph.others.push_back(statement);
+      return true;
+    });
     paragraph.named = paragraph.statements.size();
     add_sentences(reason, paragraph.statements);
-    for (const auto& line : part.list) add_sentences(line, paragraph.statements);
+    for (const auto& line : part.list) {
+      if (!line.starts_with("and ")) add_sentences(line, paragraph.statements);
+    }
     add_sentences(part.next.text, paragraph.statements);
   }
   return paragraphs;

@@ -19,7 +19,7 @@ struct Statement {
   std::string text;
   const Claim* claim = nullptr;  ///< nullptr: not known
   Details details{};
-  /// With "still" or "Not over yet": it was also true at the time of the previous message.
+  /// With "still" or "Not resolved": it was also true at the time of the previous message.
   bool says_still = false;
 };
 
@@ -33,6 +33,7 @@ struct Paragraph {
   model::Severity severity = model::Severity::kInfo;
   std::vector<Statement> statements;  ///< those of the title or headline first
   std::size_t named = 0;              ///< number of those of the title or headline
+  std::vector<Statement> others;      ///< about other incidents
 
   Level level() const;
   bool reports_wrong_data() const;

@@ -39,7 +39,8 @@ bool implies(const Fact& cause, const Fact& effect) {
       return concerns_all || concerns_member ||
              is_one_of(cause.topic, {kSymptom, kDisk, kFullDatabase, kCorruptAlarm, kMonitorSlow});
     case kSideEffect:
-      return concerns_all || (is_same_member && (concerns_member || cause.topic == kDisk));
+      return concerns_all || (is_same_member &&
+                              (concerns_member || is_one_of(cause.topic, {kDisk, kDifferentData})));
     case kFewerMembers:
       return concerns_all || concerns_member;
     case kCutOffMember:
@@ -88,10 +89,17 @@ Fact fact_of(const model::NotifiedAlert& alert) {
   return fact;
 }
 
+bool is_consequence(const Fact& fact) {
+  using enum Topic;
+  return is_one_of(fact.topic, {kSymptom, kSideEffect, kFewerMembers, kCutOffMember});
+}
+
 std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
   bool is_expected = false;
   Fact worst;  // of the known facts that imply it
   for (const auto& cause : known) {
+    // A consequence is critical news only for a cluster that is not known to be critical.
+    if (is_consequence(fact)) worst.severity = std::max(worst.severity, cause.severity);
     if (!implies(cause, fact)) continue;
     is_expected = true;
     worst.impact = std::max(worst.impact, cause.impact);
@@ -121,17 +129,24 @@ bool is_over(const Fact& ended, const Situation& present) {
 }
 
 bool fades_after(const Fact& cause, const Fact& effect) {
-  using enum Topic;
-  // A problem that began earlier has another cause, unless it has led to a full database.
-  const bool is_later = effect.since >= cause.since - kNoticed;
-  const bool may_fade =
-      effect.topic == kGrowth ||
-      (is_later && is_one_of(effect.topic, {kSymptom, kSideEffect, kFewerMembers, kCutOffMember}));
+  // A problem that began earlier has another cause, but an outage spoils its measurement too.
+  const bool follows = effect.since >= cause.since - kNoticed || is_outage(cause);
+  const bool may_fade = follows && (is_consequence(effect) || effect.topic == Topic::kGrowth);
   return may_fade && cause.topic != effect.topic && accounts_for(cause, effect);
 }
 
+bool may_hold(const Fact& fact, model::Evidence evidence) {
+  return evidence != model::Evidence::kHidden ||
+         !is_one_of(fact.topic, {Topic::kDisk, Topic::kSymptom});
+}
+
 bool belongs_to(const Fact& added, const Fact& firing) {
-  if (is_outage(added) && is_outage(firing)) return true;
+  const auto is_part_of = [](const Fact& outage, const Fact& other) {
+    const bool costs_quorum = is_one_of(other.topic, {Topic::kNetwork, Topic::kLostMember});
+    return is_outage(outage) &&
+           (is_outage(other) || (outage.topic == Topic::kNoQuorum && costs_quorum));
+  };
+  if (is_part_of(added, firing) || is_part_of(firing, added)) return true;
   if (is_one_of(added.topic, {Topic::kLittleSpace, Topic::kGrowth})) return implies(firing, added);
   return is_same_problem(added, firing);
 }

@@ -10,6 +10,7 @@
 
 #include "alert/rule_topic.hpp"
 #include "base/clock.hpp"
+#include "model/alert.hpp"
 #include "model/notification.hpp"
 
 namespace etcdmon::alert {
@@ -30,6 +31,9 @@ struct Fact {
 Fact fact_of(const model::NotifiedAlert& alert);
 /// Only what the rule and the subject tell.
 Fact fact_of(std::string_view rule, std::string_view subject);
+
+/// Other problems cause it, and it usually ends soon after them.
+bool is_consequence(const Fact& fact);
 
 /// Facts about one cluster: what holds now, or what a channel was sent.
 using Situation = std::vector<Fact>;
@@ -53,6 +57,9 @@ bool is_over(const Fact& ended, const Situation& present);
 bool accounts_for(const Fact& cause, const Fact& effect);
 /// Whether `effect` may outlast `cause` by itself, since its measurement covers some time.
 bool fades_after(const Fact& cause, const Fact& effect);
+/// Whether the fact of an alert that fires can account for others. The slow disk of a member that
+/// is down cannot.
+bool may_hold(const Fact& fact, model::Evidence evidence);
 /// Whether a new alert must join the incident of one that fires: both report one problem, or one
 /// outage.
 bool belongs_to(const Fact& added, const Fact& firing);

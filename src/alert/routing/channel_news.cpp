@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "alert/rule.hpp"
@@ -23,11 +26,14 @@ constexpr std::chrono::seconds kRecheckEnd{10};
 
 struct Thread {
   bool is_open = false;  ///< the channel was notified of it, and not of its end
-  bool has_news = false;
+  /// Those that are open or have news. Only pagers tell pages apart.
+  std::set<std::string_view> pages;
   bool is_shown = false;  ///< a notification would show one of its alerts as firing
   bool has_ending_alert = false;
   Impact unconfirmed = Impact::kNone;  ///< the worst of its alerts that may or may not continue
   Situation present;
+  ChannelNews::Entries ends;  ///< that are news
+  WallTime ends_due{};        ///< they are sent together
 };
 
 class NewsFinder {
@@ -37,10 +43,13 @@ class NewsFinder {
 
   ChannelNews run() {
     for (const auto& [id, entry] : group_.entries) note_sent(entry);
-    for (auto& [id, entry] : group_.entries) find_bad_news(entry);
+    for (auto* entry : worst_first()) find_bad_news(*entry);
     for (auto& [id, entry] : group_.entries) find_state(entry);
     for (auto& [id, entry] : group_.entries) find_good_news(entry);
-    if (!news_.worse.empty()) news_.better.clear();
+    for (const auto& [key, thread] : threads_) {
+      if (!thread.ends.empty() && !delay(thread.ends_due - view_.now.wall) && news_.worse.empty())
+        news_.better.insert(news_.better.end(), thread.ends.begin(), thread.ends.end());
+    }
     return std::move(news_);
   }
 
@@ -54,8 +63,10 @@ class NewsFinder {
   bool is_known(const GroupEntry& entry) const {
     return sent_about(entry) != nullptr && sent_about(entry)->is_known();
   }
-  Thread& thread_of(const GroupEntry& entry) {
-    return threads_[alert::thread_of(group_, entry, view_.filter)];
+  Thread& thread_of(const GroupEntry& entry) { return threads_[alert::thread_of(group_, entry)]; }
+
+  std::string_view page_of(const GroupEntry& entry) const {
+    return view_.filter.keeps_incidents ? entry.alert.page : std::string_view();
   }
 
   // Alertmanager, and routes with a message for each alert, compare plain sets of alerts.
@@ -92,9 +103,11 @@ class NewsFinder {
   void note_sent(const GroupEntry& entry) {
     if (!is_known(entry)) return;
     const auto fact = known_fact(entry, *sent_about(entry));
-    if (!stands_alone(entry)) known_of(entry.alert.cluster).push_back(fact);
+    if (!stands_alone(entry) && may_hold(fact, context_of(entry).evidence))
+      known_of(entry.alert.cluster).push_back(fact);
     thread_of(entry).is_open = true;
-    open_incidents_.insert(entry.incident());
+    thread_of(entry).pages.insert(page_of(entry));
+    knows_any_ = true;
     worst_known_.impact = std::max(worst_known_.impact, fact.impact);
     worst_known_.severity = std::max(worst_known_.severity, fact.severity);
   }
@@ -105,20 +118,43 @@ class NewsFinder {
         fact, is_known(entry) ? Situation{known_fact(entry, *sent_about(entry))} : Situation{});
   }
 
+  // The alerts that may be bad news. Those that an earlier one implies are none.
+  ChannelNews::Entries worst_first() {
+    std::vector<std::pair<Fact, GroupEntry*>> present;
+    for (auto& [id, entry] : group_.entries) {
+      if (const auto& fades = context_of(entry).fades_until) delay(*fades - view_.now.wall);
+      if (is_present(entry) && entry.handed_to.empty())
+        present.emplace_back(fact_of(entry.alert), &entry);
+    }
+    std::ranges::sort(present, [](const auto& one, const auto& other) {
+      const auto rank = [](const auto& item) {
+        const auto& [fact, entry] = item;
+        return std::tuple(fact.impact, -static_cast<int>(fact.topic), entry->alert.impact,
+                          fact.severity);
+      };
+      if (rank(one) != rank(other)) return rank(one) > rank(other);
+      return std::tie(one.second->alert.subject, one.first.rule) <
+             std::tie(other.second->alert.subject, other.first.rule);
+    });
+    ChannelNews::Entries entries;
+    for (const auto& [fact, entry] : present) entries.push_back(entry);
+    return entries;
+  }
+
   void find_bad_news(GroupEntry& entry) {
-    if (const auto& fades = context_of(entry).fades_until) delay(*fades - view_.now.wall);
-    if (!is_present(entry) || !entry.handed_to.empty()) return;
-    const auto fact = fact_of(entry.alert);
+    auto fact = fact_of(entry.alert);
     const auto reason = reason_for(entry, fact);
     if (!reason || waits_for_dedup_window(entry)) return;
     news_.worse.push_back(&entry);
-    thread_of(entry).has_news = true;
-    const bool continues = open_incidents_.contains(entry.incident());
+    fact.sent_at = view_.now.wall;
+    if (!stands_alone(entry)) known_of(entry.alert.cluster).push_back(fact);
+    thread_of(entry).pages.insert(page_of(entry));
+    const bool continues = thread_of(entry).is_open;
     news_.got_worse = news_.got_worse || continues;
     const bool is_worst =
         fact.impact > worst_known_.impact || fact.severity > worst_known_.severity;
-    news_.is_urgent = news_.is_urgent || (continues && reason != Reason::kNewProblem) ||
-                      (is_worst && !open_incidents_.empty());
+    news_.is_urgent =
+        news_.is_urgent || (continues && reason != Reason::kNewProblem) || (is_worst && knows_any_);
   }
 
   // The same problem again, soon after its end, is news only if it lasts or makes requests fail.
@@ -145,14 +181,17 @@ class NewsFinder {
         thread.unconfirmed = std::max(thread.unconfirmed, sent->impact);
     }
     const bool is_shown = is_present(entry)
-                              ? (thread.is_open || thread.has_news) && is_routed_here(entry)
+                              ? thread.pages.contains(page_of(entry)) && is_routed_here(entry)
                               : view_.filter.keeps_groups && is_known(entry) && is_visible(entry);
-    if (is_shown || (is_known(entry) && !is_fading(entry)))
-      thread.present.push_back(fact_of(entry.alert));
+    const auto fact = fact_of(entry.alert);
+    // The large database of a member that is down does not delay the end for the others.
+    const bool may_hold = evidence != Evidence::kHidden || fact.topic == Topic::kLostMember;
+    if (may_hold && (is_shown || (is_known(entry) && !is_fading(entry))))
+      thread.present.push_back(fact);
     if (!is_shown) return;
     thread.is_shown = true;
     news_.firing.push_back(&entry);
-    if (!is_followed && !thread.has_news && !reason_for(entry, fact_of(entry.alert)))
+    if (!is_followed && news_.worse.empty() && !reason_for(entry, fact))
       news_.updated.push_back(&entry);
     if (is_followed && entry.newly_acknowledged && !sent->acknowledgement_shown &&
         is_present(entry))
@@ -166,18 +205,18 @@ class NewsFinder {
   void find_good_news(GroupEntry& entry) {
     const auto* const sent = sent_about(entry);
     if (!entry.alert.resolved || sent == nullptr || !sent->needs_resolved_message()) return;
-    const auto& thread = thread_of(entry);
+    auto& thread = thread_of(entry);
     const auto fact = known_fact(entry, *sent);
     if (!stands_alone(entry) && !is_over(fact, thread.present)) return;
     // Without an alert that fires, the notification would close the incident.
     if (!thread.is_shown && thread.unconfirmed > fact.impact) return;
-    const auto ends_at = entry.alert.ends_at.value_or(view_.now.wall);
+    auto due = entry.alert.ends_at.value_or(view_.now.wall) + wait_after_end(entry, *sent, thread);
     if (context_of(entry).is_end_in_doubt) {
-      delay(kRecheckEnd);
-    } else if (const auto wait = wait_after_end(entry, *sent, thread);
-               !delay(ends_at + wait - view_.now.wall)) {
-      news_.better.push_back(&entry);
+      if (is_consequence(fact) && delay(kRecheckEnd)) return;
+      due = view_.now.wall + kRecheckEnd;
     }
+    thread.ends.push_back(&entry);
+    thread.ends_due = std::max<WallTime>(thread.ends_due, due);
   }
 
   // The end of a problem that has returned before is sent when it lasts.
@@ -205,16 +244,14 @@ class NewsFinder {
   ChannelNews news_;
   std::map<std::string_view, Situation> known_;  ///< by cluster
   std::map<std::string_view, Thread> threads_;
-  std::set<std::string_view> open_incidents_;
+  bool knows_any_ = false;
   Fact worst_known_;  ///< in this group
 };
 
 }  // namespace
 
-std::string_view thread_of(const NotificationGroup& group, const GroupEntry& entry,
-                           const ChannelFilter& filter) {
-  if (group.single_alert) return entry.alert.id;
-  return filter.keeps_incidents && !entry.alert.page.empty() ? entry.alert.page : entry.incident();
+const std::string& thread_of(const NotificationGroup& group, const GroupEntry& entry) {
+  return group.single_alert ? entry.alert.id : entry.incident();
 }
 
 ChannelNews find_news(NotificationGroup& group, const ChannelView& view, const Contexts& contexts) {

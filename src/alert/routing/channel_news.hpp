@@ -3,9 +3,7 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "alert/routing/group.hpp"
@@ -42,9 +40,8 @@ struct ChannelView {
   const KnownElsewhere* elsewhere = nullptr;  ///< nullptr: only this group counts
 };
 
-/// What the channel opens and closes as a whole: an incident, or one of its pages at a pager.
-std::string_view thread_of(const NotificationGroup& group, const GroupEntry& entry,
-                           const ChannelFilter& filter);
+/// What a channel opens and closes as a whole: the key of an incident, or the id of a single alert.
+const std::string& thread_of(const NotificationGroup& group, const GroupEntry& entry);
 
 /// `contexts` has one for each entry of the group.
 ChannelNews find_news(NotificationGroup& group, const ChannelView& view, const Contexts& contexts);

@@ -14,6 +14,12 @@ namespace {
 constexpr std::chrono::minutes kFades{2};
 constexpr std::size_t kMostRemaining = 2;
 
+// It names the problem. Further ones tell what that means for the cluster.
+std::string first_sentence(const std::string& summary) {
+  const auto end = summary.find(". ");
+  return end == std::string::npos ? summary : summary.substr(0, end + 1);
+}
+
 }  // namespace
 
 Situation known_outside(const ClusterAlerts& alerts, const NotificationGroup& group,
@@ -21,8 +27,11 @@ Situation known_outside(const ClusterAlerts& alerts, const NotificationGroup& gr
   Situation known;
   for (const auto& other : alerts) {
     const auto* const sent = other.entry->sent_to(channel);
-    if (other.group != &group && other.is_found() && sent != nullptr && sent->is_known())
-      known.push_back(known_fact(*other.entry, *sent));
+    if (other.group == &group || other.entry->alert.resolved || sent == nullptr ||
+        !sent->is_known())
+      continue;
+    if (const auto fact = known_fact(*other.entry, *sent); may_hold(fact, other.evidence))
+      known.push_back(fact);
   }
   return known;
 }
@@ -34,7 +43,7 @@ std::optional<WallTime> fades_until(const ClusterAlerts& alerts, const model::No
   for (const auto& other : alerts) {
     const auto& cause = other.entry->alert;
     if (!fades_after(fact_of(cause), effect)) continue;
-    if (other.is_found()) return std::nullopt;
+    if (other.is_found() && effect.topic == Topic::kFewerMembers) return std::nullopt;
     if (cause.resolved && cause.ends_at) until = std::max<WallTime>(until, *cause.ends_at + kFades);
   }
   return until > now ? std::optional(until) : std::nullopt;
@@ -52,7 +61,8 @@ std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAle
     const auto fact = fact_of(*alert);
     if (!is_over(fact, named)) continue;
     named.push_back(fact);
-    if (texts.size() < kMostRemaining) texts.push_back("Still open: " + alert->summary);
+    if (texts.size() < kMostRemaining)
+      texts.push_back("Not resolved: " + first_sentence(alert->summary));
   }
   if (const auto more = named.size() - texts.size(); more > 0)
     texts.push_back(

@@ -24,13 +24,13 @@ using ClusterAlerts = std::vector<ClusterAlert>;
 Situation known_outside(const ClusterAlerts& alerts, const NotificationGroup& group,
                         const std::string& channel);
 
-/// Until when an alert may end by itself, since its cause has ended and no other one fires:
+/// Until when an alert may end by itself, since its cause has ended:
 /// measurements still cover the requests that failed without a quorum, for example. nullopt: it is
 /// a problem now.
 std::optional<WallTime> fades_until(const ClusterAlerts& alerts, const model::NotifiedAlert& alert,
                                     WallTime now);
 
-/// "Still open: s3 of shop is down. …" for the worst of these alerts, without those that others
+/// "Not resolved: s3 of shop is down." for the worst of these alerts, without those that others
 /// account for; at most three texts.
 std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAlert*> alerts);
 

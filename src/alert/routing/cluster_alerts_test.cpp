@@ -12,7 +12,7 @@ using testing::ElementsAre;
 
 model::NotifiedAlert notified(const std::string& rule, const std::string& subject) {
   auto alert = to_notified(RouterScene::alert(rule, subject));
-  alert.summary = rule + " " + subject + ".";
+  alert.summary = rule + " " + subject + ". The cluster still works.";
   return alert;
 }
 
@@ -21,14 +21,14 @@ TEST(RemainingProblems, AreNamedByTheirCausesWithTheWorstFirst) {
   const auto risk = notified("QuorumAtRisk", "");
   const auto full = notified("AlarmNospace", "b");
   EXPECT_THAT(describe_remaining({&risk, &down, &full, &down}),
-              ElementsAre("Still open: AlarmNospace b.", "Still open: MemberUnreachable a."));
+              ElementsAre("Not resolved: AlarmNospace b.", "Not resolved: MemberUnreachable a."));
 }
 
 TEST(RemainingProblems, AreAtMostTwoAndANumber) {
   std::vector<model::NotifiedAlert> alerts;
   for (const auto* member : {"a", "b", "c", "d"}) alerts.push_back(notified("CrashLoop", member));
   EXPECT_THAT(describe_remaining({alerts.data(), &alerts[1], &alerts[2], &alerts[3]}),
-              ElementsAre("Still open: CrashLoop a.", "Still open: CrashLoop b.",
+              ElementsAre("Not resolved: CrashLoop a.", "Not resolved: CrashLoop b.",
                           "2 more problems are open."));
 }
 
@@ -44,7 +44,7 @@ TEST(Aftereffects, FadeOnlyAfterTheirCause) {
   } table[] = {
       {"slowness after a lost quorum", "QuorumLost", 1min, "HighLatency", 5min, nullptr, true},
       {"slowness that lasts", "QuorumLost", 3min, "HighLatency", 5min, nullptr, false},
-      {"slowness that began first", "QuorumLost", 1min, "HighLatency", 1h, nullptr, false},
+      {"slowness that began first", "MemberHung", 1min, "HighLatency", 1h, nullptr, false},
       {"a milder cause", "MemberUnreachable", 1min, "HighLatency", 5min, nullptr, false},
       {"a member that stays down", "QuorumLost", 1min, "MemberUnreachable", 5min, nullptr, false},
       {"too few members", "MemberUnreachable", 1min, "QuorumAtRisk", 5min, nullptr, true},

@@ -101,6 +101,7 @@ class GroupStepper {
   model::Notification make_message(const ChannelNews& news, Due due, const Entries& ended) const;
   void notify(const std::string& channel);
   void mark_firing(GroupEntry& entry, const std::string& channel, bool is_implied) const;
+  void record_firing(const ChannelNews& news);
   void record_updates(const ChannelNews& news);
   void record_ends(const ChannelNews& news, const Entries& ended);
   void update_entries();
@@ -230,14 +231,32 @@ std::string GroupStepper::reason_of(const ChannelNews& news) const {
   return fmt::format("acknowledged by {}", fmt::join(users, " and "));
 }
 
-// All alerts of the incidents that have good news.
+// The alerts that readers believe to be over after good news, since it does not list them: those
+// that have ended, consequences, those that make requests fail, and all of an incident that it
+// closes. Programs get the real end of each alert, and so do people of one that is only muted.
 Entries GroupStepper::ended_with(const ChannelNews& news) const {
   const auto filter = options_.filter_of(news.channel);
-  std::set<std::string_view> threads;
-  for (const auto* entry : news.better) threads.insert(thread_of(group_, *entry, filter));
+  std::map<std::string_view, bool> closes;  // by thread
+  for (const auto* entry : news.better) closes.emplace(thread_of(group_, *entry), true);
+  for (const auto* entry : news.firing) {
+    if (const auto thread = closes.find(thread_of(group_, *entry)); thread != closes.end())
+      thread->second = false;
+  }
+  const std::set<const GroupEntry*> firing(news.firing.begin(), news.firing.end());
   Entries entries;
   for (auto& [id, entry] : group_.entries) {
-    if (entry.sent.contains(news.channel) && threads.contains(thread_of(group_, entry, filter)))
+    const auto thread = closes.find(thread_of(group_, entry));
+    const auto* const sent = entry.sent_to(news.channel);
+    if (thread == closes.end() || firing.contains(&entry) || sent == nullptr ||
+        sent->state == SentAlert::State::kResolved)
+      continue;
+    const auto& context = context_of(entry);
+    const bool is_only_muted = context.muted && context.evidence == Evidence::kFound &&
+                               !context.fades_until && !filter.keeps_incidents;
+    const auto fact = fact_of(entry.alert);
+    const bool seems_over = thread->second || context.fades_until || is_consequence(fact) ||
+                            fact.impact > model::Impact::kSlow;
+    if (entry.alert.resolved || (seems_over && !is_only_muted && !filter.keeps_groups))
       entries.push_back(&entry);
   }
   return entries;
@@ -293,15 +312,25 @@ model::Notification GroupStepper::make_message(const ChannelNews& news, Due due,
                    : all_acknowledged  ? NotificationStatus::kAcknowledged
                                        : NotificationStatus::kFiring;
   const bool is_update = message.kind == NotificationKind::kUpdated;
-  for (const auto* entry : is_update ? news.updated : ended) {
+  const auto filter = options_.filter_of(news.channel);
+  const auto& ends = !filter.accepts_resolved() ? Entries() : is_update ? news.updated : ended;
+  for (const auto* entry : ends) {
     const auto* const sent = entry->sent_to(news.channel);
-    if (!entry->alert.resolved || !options_.filter_of(news.channel).accepts_resolved() ||
-        !(is_update || sent->needs_resolved_message()))
-      continue;
+    if (!entry->alert.resolved || !(is_update || sent->needs_resolved_message())) continue;
     auto& alert = message.alerts.emplace_back(entry->alert);
     alert.severity = std::max(alert.severity, sent->highest);
   }
   sort(message.alerts, news);
+  if (!filter.keeps_incidents || is_update) return message;
+  // An alert that fades or is muted must not keep a page open.
+  for (const auto* entry : ends) {
+    if (entry->alert.resolved || !entry->sent_to(news.channel)->is_known()) continue;
+    auto alert = entry->alert;
+    alert.resolved = true;
+    alert.ends_at = now_.wall;
+    alert.summary = message.alerts.front().summary;
+    message.alerts.push_back(std::move(alert));
+  }
   return message;
 }
 
@@ -319,7 +348,7 @@ void GroupStepper::notify(const std::string& channel) {
     step_.changed = true;
     if (!message.alerts.empty()) group_.last_sent.insert_or_assign(channel, now_);
     if (!news.better.empty()) record_ends(news, ended);
-    for (auto* entry : news.firing) mark_firing(*entry, channel, false);
+    record_firing(news);
   }
   if (!message.alerts.empty()) step_.messages.push_back(std::move(message));
 }
@@ -339,7 +368,26 @@ void GroupStepper::mark_firing(GroupEntry& entry, const std::string& channel,
           .at = now_,
           .is_implied = is_implied,
           .returned = continues ? sent.returned : ended_recently,
-          .acknowledgement_shown = !is_implied && context_of(entry).acknowledged_by.has_value()};
+          .acknowledgement_shown = context_of(entry).acknowledged_by.has_value()};
+}
+
+// People need no end of a consequence that was only listed beside its cause.
+void GroupStepper::record_firing(const ChannelNews& news) {
+  const auto filter = options_.filter_of(news.channel);
+  const bool needs_each_end = filter.keeps_groups || filter.keeps_incidents;
+  for (auto* entry : news.firing) {
+    const auto fact = fact_of(entry->alert);
+    const auto* const sent = entry->sent_to(news.channel);
+    const auto is_cause = [&](const GroupEntry* other) {
+      const auto cause = fact_of(other->alert);
+      return other->incident() == entry->incident() && !is_consequence(cause) &&
+             accounts_for(cause, fact) && cause.severity >= fact.severity;
+    };
+    const bool is_implied = is_consequence(fact) && !needs_each_end &&
+                            (sent == nullptr || !sent->is_known()) &&
+                            std::ranges::any_of(news.firing, is_cause);
+    mark_firing(*entry, news.channel, is_implied);
+  }
 }
 
 void GroupStepper::record_updates(const ChannelNews& news) {
@@ -355,29 +403,22 @@ void GroupStepper::record_updates(const ChannelNews& news) {
   }
 }
 
-// Good news lists what remains, and readers believe that the rest of its incidents is over. That
-// is news again if it holds later. Muted alerts, and those of programs, still get their own end.
+// What seems over, but still fires, is news again if it holds later.
 void GroupStepper::record_ends(const ChannelNews& news, const Entries& ended) {
   using State = SentAlert::State;
   const auto filter = options_.filter_of(news.channel);
-  const std::set<const GroupEntry*> firing(news.firing.begin(), news.firing.end());
   for (auto* entry : ended) {
     auto& sent = entry->sent.at(news.channel);
-    const bool is_kept = firing.contains(entry) || context_of(*entry).muted || filter.keeps_groups;
-    if (sent.state == State::kResolved || (!entry->alert.resolved && is_kept)) continue;
     sent.state = State::kResolved;
     sent.is_implied = sent.is_implied || !entry->alert.resolved;
     sent.at = now_;
   }
-  if (!firing.empty()) return;
   // The channel shows the whole group as resolved now. Pagers close each incident by itself.
-  const std::set<const GroupEntry*> closed(ended.begin(), ended.end());
+  if (!news.firing.empty() || filter.keeps_incidents) return;
   for (auto& [id, entry] : group_.entries) {
     const auto sent = entry.sent.find(news.channel);
-    const bool is_closed =
-        filter.keeps_groups ||
-        (context_of(entry).muted && (!filter.keeps_incidents || closed.contains(&entry)));
-    if (!is_closed || entry.alert.resolved || sent == entry.sent.end() || !sent->second.is_known())
+    if (entry.alert.resolved || sent == entry.sent.end() || !sent->second.is_known() ||
+        !(filter.keeps_groups || context_of(entry).muted))
       continue;
     sent->second.state = State::kClosed;
     sent->second.at = now_;

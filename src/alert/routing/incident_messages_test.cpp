@@ -56,7 +56,7 @@ TEST(IncidentMessages, SayWhatRemainsWhenApplicationsWorkAgain) {
   scene.resolve("QuorumLost", "");
   EXPECT_THAT(scene.step(), ElementsAre("slack firing changed: QuorumLost/- MemberUnreachable/a"));
   EXPECT_THAT(scene.last.notifications.at(0).remains,
-              ElementsAre("Still open: a of prod is down."));
+              ElementsAre("Not resolved: a of prod is down."));
   scene.advance(1min);
   scene.resolve("MemberUnreachable", "a");
   EXPECT_THAT(scene.run(1h), ElementsAre("slack resolved resolved: MemberUnreachable/a-"));

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 namespace etcdmon::notify {
 namespace {
@@ -57,6 +58,18 @@ TEST(GroupRecord, IsReadAsItWasWritten) {
   EXPECT_TRUE(entry.sent.at("slack").is_implied && entry.sent.at("slack").returned);
   EXPECT_EQ(entry.critical_since->steady, kLater.steady - 1h);
   EXPECT_EQ(read->last_sent.at("email").steady, kLater.steady - 1h);
+}
+
+TEST(GroupRecord, WhatJoinedAnIncidentInRelease030IsKnown) {
+  auto record = record_of(group());
+  auto json = nlohmann::json::parse(record.body);
+  auto& sent = json["entries"][0]["sent"]["slack"];
+  ASSERT_EQ(sent["joined"], true);
+  sent.erase("implied");
+  record.body = json.dump();
+  const auto read = parse_group(record, kLater, {});
+  ASSERT_TRUE(read) << read.error().message;
+  EXPECT_TRUE(read->entries.at("0a").sent.at("slack").is_known());
 }
 
 TEST(GroupRecord, AClockThatWasSetBackDelaysNoMessage) {

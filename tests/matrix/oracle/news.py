@@ -76,7 +76,8 @@ def quiet(record, truth):
         seen.add(message["id"])
         alerts = firing(message)
         rules = ", ".join(sorted({alert["rule"] for alert in alerts or message["alerts"]}))
-        if message["status"] == "resolved":
+        # Good news begins with the alert that has ended, and lists those that remain.
+        if message["alerts"][0]["status"] == "resolved":
             if better and better[0] <= at:
                 better.pop(0)
             elif not unresolved:

@@ -1,0 +1,134 @@
+#include "alert/incident/situation.hpp"
+
+#include <gtest/gtest.h>
+
+#include "alert/rule.hpp"
+#include "alert/testing/router_scene.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using model::Severity;
+
+constexpr WallTime kSentAt(1'760'000'000s);
+
+struct Said {
+  std::string rule;
+  std::string subject{};
+  Severity severity = Severity::kWarning;
+  double times_limit = 2;
+  Duration after_message = -1min;  ///< when its problem began
+};
+
+model::NotifiedAlert alert_that(const Said& said) {
+  auto alert = to_notified(RouterScene::alert(said.rule, said.subject, said.severity));
+  alert.value = said.times_limit;
+  alert.threshold = 1;
+  alert.starts_at = kSentAt + said.after_message;
+  return alert;
+}
+
+TEST(Situation, DecidesWhatIsNews) {
+  using enum Reason;
+  constexpr auto kCritical = Severity::kCritical;
+  constexpr auto kWarning = Severity::kWarning;
+  const Said outage{"QuorumLost", "", kCritical};
+  const Said full{"AlarmNospace", "a", kCritical};
+  const struct {
+    const char* name;
+    Said known;
+    Said added;
+    std::optional<Reason> reason;
+  } table[] = {
+      {"another member", {"MemberUnreachable", "a"}, {"MemberUnreachable", "b"}, kMemberLost},
+      {"the same member", {"MemberHung", "a"}, {"CrashLoop", "a"}, {}},
+      {"its requests fail now", {"MemberUnreachable", "a"}, {"MemberHung", "a"}, kImpactRises},
+      {"a member that an outage named", outage, {"MemberUnreachable", "a"}, {}},
+      {"a member lost during an outage",
+       outage,
+       {"MemberUnreachable", "c", kWarning, 2, 1s},
+       kMemberLost},
+      {"a member beside a slow monitor", {"MonitorStalled"}, {"MemberHung", "a"}, kMemberLost},
+      {"one outage", {"NoLeader", "", kCritical}, outage, {}},
+      {"a second outage", full, outage, kNewProblem},
+      {"writes fail beside wrong data",
+       {"DataDivergence", "a", kCritical},
+       {"AlarmCorrupt", "a", kCritical},
+       kNewProblem},
+      {"nearly full after full", full, {"QuotaSteps", "b", kCritical}, {}},
+      {"the same database", {"QuotaSteps", "a"}, {"DatabaseSize", "b"}, {}},
+      {"it becomes critical", {"QuotaSteps", "a"}, {"QuotaSteps", "b", kCritical}, kSeverityRises},
+      {"nearly full after growth", {"PrefixGrowth", "/a/"}, {"QuotaSteps", "a"}, kNewProblem},
+      {"the disk behind slow reads",
+       {"HighLatency", "a"},
+       {"etcdHighFsyncDurations", "a"},
+       kNewProblem},
+      {"slow reads behind a disk", {"etcdHighFsyncDurations", "a"}, {"HighLatency", "b"}, {}},
+      {"a disk after a note about it",
+       {"FsyncSlow", "a", Severity::kInfo},
+       {"etcdHighFsyncDurations", "a"},
+       kImpactRises},
+      {"ten times the limit",
+       {"HighLatency", "a"},
+       {"HighLatency", "a", kWarning, 10},
+       kMuchSlower},
+      {"nine times the limit", {"HighLatency", "a"}, {"HighLatency", "a", kWarning, 9}, {}},
+      {"very slow while requests fail",
+       {"MemberHung", "a"},
+       {"HighLatency", "b", kWarning, 20},
+       {}},
+      {"slow beside a dead member", {"MemberUnreachable", "a"}, {"HighLatency", "b"}, kImpactRises},
+      {"slow beside an expired certificate",
+       {"CertificateExpired", "a client url", kCritical},
+       {"HighLatency", "b"},
+       kNewProblem},
+      {"the metrics of a dead member", {"MemberUnreachable", "a"}, {"MetricsUnavailable", "a"}, {}},
+      {"the metrics of another member",
+       {"MemberUnreachable", "a"},
+       {"MetricsUnavailable", "b"},
+       kNewProblem},
+      {"a rule of a user", outage, {"TooManyKeys", "a"}, kNewProblem}};
+  for (const auto& row : table) {
+    const auto known = alert_that(row.known);
+    const auto added = alert_that(row.added);
+    auto sent = fact_of(known);
+    sent.sent_at = kSentAt;
+    EXPECT_EQ(reason_to_send(fact_of(added), {sent}), row.reason) << row.name;
+  }
+}
+
+TEST(Situation, DecidesWhichEndIsNews) {
+  const struct {
+    Said ended;
+    Said present;
+    bool is_news;
+  } table[] = {{{"QuorumLost"}, {"MemberUnreachable", "a"}, true},
+               {{"QuorumLost"}, {"NoLeader"}, false},
+               {{"MemberUnreachable", "a"}, {"QuorumLost"}, true},
+               {{"MemberHung", "a"}, {"MemberUnreachable", "a"}, false},
+               {{"QuotaSteps", "a"}, {"QuotaSteps", "b"}, false},
+               {{"QuotaSteps", "a"}, {"AlarmNospace", "a"}, false},
+               {{"HighLatency", "a"}, {"etcdHighFsyncDurations", "b"}, false},
+               {{"HighLatency", "a"}, {"MemberUnreachable", "b"}, true}};
+  for (const auto& row : table) {
+    const auto ended = alert_that(row.ended);
+    const auto present = alert_that(row.present);
+    EXPECT_EQ(is_over(fact_of(ended), {fact_of(present)}), row.is_news)
+        << row.ended.rule << " beside " << row.present.rule;
+  }
+}
+
+// The engine applies this relation before the router sees an alert.
+TEST(Situation, NoRuleYieldsToOneWithAnotherProblem) {
+  for (const auto& rule : catalogue()) {
+    // It stands for any alarm, and yields to the rules that name theirs.
+    if (rule.name == "AlarmActive") continue;
+    for (const auto other : rule.relations.yields_to) {
+      EXPECT_EQ(reason_to_send(fact_of(rule.name, "a"), {fact_of(other, "a")}), std::nullopt)
+          << rule.name << " yields to " << other;
+    }
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::alert
