@@ -27,6 +27,12 @@ bool is_same_problem(const Fact& one, const Fact& other) {
          (!differs_by_rule || one.rule == other.rule);
 }
 
+// Its notification names all members that do not answer.
+bool names_lost_members(const Fact& fact) {
+  return is_one_of(fact.topic, {Topic::kNoQuorum, Topic::kMonitorIsolated}) ||
+         fact.rule == "QuorumAtRisk";
+}
+
 // Whether the effect is no problem of its own beside the cause.
 bool implies(const Fact& cause, const Fact& effect) {
   using enum Topic;
@@ -46,9 +52,7 @@ bool implies(const Fact& cause, const Fact& effect) {
     case kCutOffMember:
       return concerns_all || (is_same_member && concerns_member);
     case kLostMember:
-      // These notifications name all members that do not answer.
-      return is_one_of(cause.topic, {kNoQuorum, kMonitorIsolated}) && cause.sent_at &&
-             effect.since <= *cause.sent_at;
+      return names_lost_members(cause) && cause.sent_at && effect.since <= *cause.sent_at;
     case kDifferentData:
       return cause.topic == kCorruptAlarm;
     case kLittleSpace:

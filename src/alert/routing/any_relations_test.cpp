@@ -1,9 +1,9 @@
 // The relations between rules reach a group only as the incident and the group of an alert, as its
 // role in the incident, and as a default inhibition. Here all four are random, which covers every
 // table of relations, however wrong.
+#include <array>
 #include <map>
 #include <random>
-#include <set>
 
 #include <gtest/gtest.h>
 

@@ -304,8 +304,9 @@ model::Notification GroupStepper::make_message(const ChannelNews& news, Due due,
   for (const auto* entry : news.firing) {
     auto& alert = message.alerts.emplace_back(entry->alert);
     // Services notify no user of what is acknowledged, and no user has acknowledged a new fact.
-    if (!worse.contains(entry) || !news.got_worse)
-      alert.acknowledged_by = context_of(*entry).acknowledged_by.value_or("");
+    const auto& context = context_of(*entry);
+    if (!worse.contains(entry) || !(news.got_worse || context.is_worse_than_acknowledged))
+      alert.acknowledged_by = context.acknowledged_by.value_or("");
     all_acknowledged = all_acknowledged && !alert.acknowledged_by.empty();
   }
   message.status = news.firing.empty() ? NotificationStatus::kResolved

@@ -312,6 +312,16 @@ TEST(IncidentMessages, AHigherSeverityNotifiesOnlyTheChannelsThatItBringsTheInci
                                                  "pagerduty resolved resolved: QuotaSteps/a-"));
 }
 
+TEST(IncidentMessages, AnAcknowledgedWarningDoesNotAcknowledgeItsPage) {
+  RouterScene scene(chat_and_pager());
+  const auto id = scene.fire("QuotaSteps", "a");
+  scene.step();
+  ASSERT_TRUE(scene.router.acknowledge({id, "ann", "", scene.now.wall, {}}, scene.now));
+  scene.run(1min);
+  scene.fire("QuotaSteps", "a", Severity::kCritical);
+  EXPECT_THAT(scene.step(), ElementsAre("pagerduty firing new: QuotaSteps/a"));
+}
+
 // As release 0.1.0 saved it: each alert in the group of its rule, without an incident.
 NotificationGroup old_group(const RouterScene& scene, const std::vector<model::Alert>& alerts,
                             const std::vector<std::string>& channels) {
