@@ -16,7 +16,7 @@ RULES = {
     "coroutines": {"await-with-lambda", "await-with-aggregate", "lambda-coroutine", "await-in-condition",
                    "await-in-list", "await-in-range-for", "two-awaits", "detached", "catch-all", "timer-race", "sleep-in-unit-test"},
     "sizes": {"header-size", "source-size", "function-size", "parameters", "members", "opening-line", "pragma-once", "name"},
-    "words": {"machine-path", "registry-host", "promise", "merge-mark", "plain-word"},
+    "words": {"machine-path", "registry-host", "promise", "merge-mark"},
 }
 
 
@@ -125,14 +125,9 @@ class Words(unittest.TestCase):
         self.assertEqual(self.words_of("curl https:/" + "/deb.example.org/x\n"), {"registry-host"})
         self.assertEqual(self.words_of("// TO" + "DO: later\n"), {"promise"})
         self.assertEqual(self.words_of("<<<<" + "<<< ours\n"), {"merge-mark"})
-        for text in ("// Nobo" + "dy waits.", "bool was_to" + "ld;", "the server is aw" + "ay"):
-            self.assertEqual(self.words_of(text + "\n"), {"plain-word"}, text)
-        self.assertEqual(self.words_of("TEST(A, WhyNobo" + "dyIsThere) {\n", "file.cpp"), {"plain-word"})
 
     def test_good(self):
         self.assertEqual(self.words_of("/etc/etcd-monitor, $HOME/work/x, https://etcd.io, method XXXX\n"), set())
-        self.assertEqual(self.words_of("the history of this shell, right away\n"), set())
-        self.assertEqual(self.words_of("# lint: allow(plain-word): quoted from etcd\nNobo" + "dy\n"), set())
 
 
 if __name__ == "__main__":
