@@ -68,9 +68,16 @@ TEST(Catalogue, EveryRuleHasAllTexts) {
     const bool names_subject = rule.ended.text.find("{subject}") != std::string_view::npos;
     EXPECT_EQ(names_subject, rule.scope == Scope::kSubject);
     EXPECT_TRUE(rule.next.make != nullptr || !rule.next.text.empty());
-    if (rule.meaning.problem != ProblemKind::kOther) continue;
+    if (rule.meaning.problem != ProblemKind::kOther && rule.meaning.headline.empty()) continue;
     EXPECT_THAT(std::string(rule.meaning.headline), testing::MatchesRegex("[A-Ze].{4,48}\\."));
     EXPECT_THAT(std::string(rule.meaning.impact), testing::MatchesRegex("[A-Z].{4,88}\\."));
+    const auto& past = rule.meaning.past;
+    EXPECT_THAT(std::string(past.headline), testing::MatchesRegex("[A-Ze][^{]{4,48}\\."));
+    EXPECT_THAT(std::string(past.impact), testing::MatchesRegex("[A-Z].{4,82}\\."));
+    EXPECT_NE(past.headline, rule.meaning.headline);
+    EXPECT_EQ(past.impact == PastMeaning{}.impact,
+              rule.meaning.impact.starts_with(Meaning{}.impact))
+        << "applications worked only if they work while it fires";
   }
 }
 

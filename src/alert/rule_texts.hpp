@@ -36,13 +36,20 @@ enum class ProblemKind : std::uint8_t {
   kOther,     ///< the rule has the texts
 };
 
-/// What a firing alert means for applications: see model::Headline. Either a problem, or texts in
-/// the present tense, without names.
+/// The headline of a problem that is over. `{lasted}` is replaced by its duration.
+struct PastMeaning {
+  std::string_view headline{};  ///< "A disk was slow."
+  std::string_view impact = "Applications worked.";
+};
+
+/// What an alert means for applications: see model::Headline. Either a problem, or texts without
+/// names.
 struct Meaning {
   ProblemKind problem = ProblemKind::kOther;
   std::string_view headline{};  ///< "A disk is slow."; empty: the summary of the alert says it
   model::Impact level = model::Impact::kNone;
   std::string_view impact = "Applications work.";
+  PastMeaning past{};
 };
 
 /// What must work for the end of an alert to be true. Otherwise its problem may only be hidden.

@@ -172,6 +172,7 @@ Problem problem_of(const model::Incident& incident) {
                             is_known ? effect.since : incident.started_at);
   problem.limit = effect.threshold;
   problem.paused = effect.paused;
+  problem.worst_of_incident = effect.level;
   problem.summary = incident.title;
   return problem;
 }

@@ -405,11 +405,9 @@ TEST(AlertHeadline, SaysWhetherItFires) {
   EXPECT_EQ(ended.impact, "It lasted 1 min 30 s.");
 }
 
-// describe_end() knows some verbs only.
 TEST(AlertHeadline, OfEveryRuleHasAPastTense) {
   const ClusterState cluster;
   for (const auto& rule : catalogue()) {
-    if (rule.meaning.headline.find('{') != std::string_view::npos) continue;
     auto alert = cluster.alert_of(std::string(rule.name), kWarning, "infra1");
     alert.resolved_at = cluster.scene.now.wall;
     EXPECT_THAT(headline_of(alert, nullptr).text, testing::Not(testing::HasSubstr("has ended")));
@@ -438,6 +436,18 @@ TEST(IncidentHeadline, SaysAfterTheEndWhatApplicationsNoticed) {
                                   "Requests were slow.",
                                   "1 request in 100 took over 0.14 s.",
                                   Impact::kSlow},
+                                 {{{"MemberUnreachable", "s3"}, {"CrashLoop", "s3"}},
+                                  "One member was down.",
+                                  "Some requests failed. s3 was down for 21 min 38 s.",
+                                  Impact::kSomeFail},
+                                 {{{"MonitorIsolated", ""}},
+                                  "The monitor could not reach any member.",
+                                  "The state of the cluster was unknown for 21 min 38 s.",
+                                  Impact::kNone},
+                                 {{{"etcdHighFsyncDurations", "s1"}},
+                                  "A disk was slow.",
+                                  "Writes may have been slow for 21 min 38 s.",
+                                  Impact::kNone},
                                  {{{"MemberUnreachable", "s3"}, {"QuorumAtRisk", ""}},
                                   "One more failure would have stopped the cluster.",
                                   "Applications worked. s3 was down for 21 min 38 s.",

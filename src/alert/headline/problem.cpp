@@ -125,32 +125,6 @@ std::string sentence_about_rule(const Problem& problem, std::string_view verb) {
   return fmt::format("{} {}.", shorten_name(problem.rule, kLongestText - verb.size() - 2), verb);
 }
 
-// "The disk was slow."; empty if the sentence has none of these verbs.
-std::string in_past_tense(std::string_view sentence) {
-  constexpr auto kVerbs = std::to_array<std::pair<std::string_view, std::string_view>>({
-      {"are", "were"},        {"can", "could"},       {"cannot", "could not"},
-      {"changes", "changed"}, {"claim", "claimed"},   {"do", "did"},
-      {"does", "did"},        {"fail", "failed"},     {"fails", "failed"},
-      {"follow", "followed"}, {"grow", "grew"},       {"grows", "grew"},
-      {"has", "had"},         {"have", "had"},        {"is", "was"},
-      {"keeps", "kept"},      {"knows", "knew"},      {"lacks", "lacked"},
-      {"leads", "led"},       {"reaches", "reached"}, {"receive", "received"},
-      {"run", "ran"},         {"runs", "ran"},        {"sends", "sent"},
-      {"splits", "split"},    {"takes", "took"},      {"use", "used"},
-      {"work", "worked"},
-  });
-  if (sentence.find('{') != std::string_view::npos) return {};
-  for (std::size_t at = 0; at < sentence.size();) {
-    const auto end = std::min(sentence.find_first_of(" .,", at), sentence.size());
-    const auto verb = std::ranges::find(kVerbs, sentence.substr(at, end - at),
-                                        &std::pair<std::string_view, std::string_view>::first);
-    if (verb != kVerbs.end())
-      return fmt::format("{}{}{}", sentence.substr(0, at), verb->second, sentence.substr(end));
-    at = end + 1;
-  }
-  return {};
-}
-
 void describe_other(const Problem& problem, Headline& out) {
   if (has_text(problem)) {
     out.text = problem.meaning->headline;
@@ -170,23 +144,36 @@ void describe_other(const Problem& problem, Headline& out) {
 // Empty: its rule has no such text.
 std::string past_text_of(const Problem& problem) {
   if (problem.kind != kOther) return fit(texts_of(problem.kind).past_text, problem, kLongestText);
-  return has_text(problem) ? in_past_tense(problem.meaning->headline) : std::string();
+  return std::string(problem.meaning == nullptr ? "" : problem.meaning->past.headline);
 }
 
 // What applications noticed although the problem did not affect them; empty: not known.
-std::string_view past_otherwise(const Problem& problem) {
-  if (problem.otherwise == kApplicationsWork) return "Applications worked.";
+std::string_view past_otherwise(const Problem& problem, std::string_view unaffected) {
+  switch (problem.worst_of_incident) {
+    case Impact::kNone:
+      break;
+    case Impact::kSlow:
+      return "Some requests were slow.";
+    case Impact::kSomeFail:
+      return "Some requests failed.";
+    case Impact::kWritesFail:
+      return "All writes failed for some time.";
+    case Impact::kWrongData:
+      return "Applications may have read wrong values.";
+  }
+  if (problem.otherwise == kApplicationsWork) return unaffected;
   return problem.otherwise.empty() ? std::string_view() : "Another problem affected applications.";
 }
 
-void describe_end_of_other(const Problem& problem, Headline& out) {
-  if (has_text(problem)) {
-    out.impact = out.level == Impact::kNone ? std::string(past_otherwise(problem))
-                                            : in_past_tense(problem.meaning->impact);
-  }
-  if (out.text.empty())
+void describe_end_of_other(const Problem& problem, Duration lasted, Headline& out) {
+  if (out.text.empty()) {
     out.text = problem.rule.empty() ? shorten_sentence(problem.summary, kLongestText)
                                     : sentence_about_rule(problem, "has ended");
+    return;
+  }
+  const auto own = problem.meaning->past.impact;
+  const auto impact = out.level == Impact::kNone ? past_otherwise(problem, own) : own;
+  out.impact = fill(impact, problem, {}, lasted);
 }
 
 // The times of verdicts are converted from a steady clock, which is less precise.
@@ -273,10 +260,10 @@ Headline describe_end(const Problem& problem, WallTime ended) {
                .until = whole_seconds(ended),
                .level = level_of(problem)};
   if (problem.kind == kOther) {
-    describe_end_of_other(problem, out);
+    describe_end_of_other(problem, lasted, out);
   } else {
-    out.impact =
-        fit_impact(texts_of(problem.kind).past_impact, past_otherwise(problem), problem, lasted);
+    out.impact = fit_impact(texts_of(problem.kind).past_impact,
+                            past_otherwise(problem, PastMeaning{}.impact), problem, lasted);
   }
   if (out.impact.empty()) out.impact = fmt::format("It lasted {}.", exact_duration(lasted));
   return out;

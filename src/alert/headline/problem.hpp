@@ -32,6 +32,8 @@ struct Problem {
   bool fires = true;                ///< false: its alert is still pending
   /// The impact of a problem that applications do not notice; empty: not known.
   std::string_view otherwise = kApplicationsWork;
+  /// Of all alerts of its incident, which may have had more impact than this problem.
+  model::Impact worst_of_incident = model::Impact::kNone;
 };
 
 /// Below an hour to the second: "21 min 38 s".

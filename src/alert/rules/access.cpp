@@ -16,7 +16,9 @@ std::vector<Rule> access_rules() {
        .check = Check::kClusterIdMismatch,
        .meaning = {.headline = "An address leads to another cluster.",
                    .level = model::Impact::kWrongData,
-                   .impact = "Applications that use it have read other data since {since}."},
+                   .impact = "Applications that use it have read other data since {since}.",
+                   .past = {"An address led to another cluster.",
+                            "Applications that used it read other data for {lasted}."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "{subject} no longer leads to another cluster than {cluster}. It did for "
                  "{duration}."},
@@ -29,7 +31,8 @@ std::vector<Rule> access_rules() {
        .tuning = after(60s, 30s),
        .check = Check::kNotAuthorised,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "The monitor lacks permissions."},
+       .meaning = {.headline = "The monitor lacks permissions.",
+                   .past = {"The monitor lacked permissions."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "This monitor has its permissions on {cluster} again. It lacked some for "
                  "{duration}."},
@@ -43,7 +46,8 @@ std::vector<Rule> access_rules() {
        .tuning = after(60s, 60s),
        .check = Check::kTokenKeysDiffer,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "Members have different keys for logins."},
+       .meaning = {.headline = "Members have different keys for logins.",
+                   .past = {"Members had different keys for logins."}},
        .ended =
            {Condition::kClusterWorks,
             "The members of {cluster} accept each other's tokens again. They rejected them for "
@@ -56,7 +60,8 @@ std::vector<Rule> access_rules() {
        .help = "Another member answers at a member's URL.",
        .tuning = after(60s, 30s),
        .check = Check::kMisAddressed,
-       .meaning = {.headline = "A member has the address of another one."},
+       .meaning = {.headline = "A member has the address of another one.",
+                   .past = {"A member had the address of another one."}},
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} is monitored again. Its address led elsewhere for "
                  "{duration}."},
@@ -68,7 +73,8 @@ std::vector<Rule> access_rules() {
        .tuning = after(60s, 30s),
        .check = Check::kEndpointUnusable,
        .topic = Topic::kSideEffect,
-       .meaning = {.headline = "An endpoint of the monitor does not work."},
+       .meaning = {.headline = "An endpoint of the monitor does not work.",
+                   .past = {"An endpoint of the monitor did not work."}},
        .ended = {Condition::kNone,
                  "The problem with the endpoint {subject} of {cluster} is over. It lasted "
                  "{duration}."},
@@ -81,7 +87,8 @@ std::vector<Rule> access_rules() {
        .tuning = after(120s, 30s),
        .check = Check::kMetricsUnavailable,
        .topic = Topic::kSideEffect,
-       .meaning = {.headline = "The metrics of a member cannot be read."},
+       .meaning = {.headline = "The metrics of a member cannot be read.",
+                   .past = {"The metrics of a member could not be read."}},
        .ended = {Condition::kMemberWorks,
                  "The metrics of {subject} of {cluster} can be read again. They could not for "
                  "{duration}."},

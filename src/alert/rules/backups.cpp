@@ -46,7 +46,7 @@ std::vector<Rule> backup_rules() {
            .unit = Unit::kSeconds,
            .values = {.missing_because = "backups unknown"},
            .scope = Scope::kCluster,
-           .meaning = {.headline = "The newest backup is old."},
+           .meaning = {.headline = "The newest backup is old.", .past = {"The backup was old."}},
            .ended = {Condition::kNone,
                      "The cluster {cluster} has a new backup. That was overdue for {duration}."},
            .next = {&make_backup},
@@ -55,7 +55,7 @@ std::vector<Rule> backup_rules() {
            .help = "Two backups or verifications in a row have failed.",
            .tuning = after(0s, 10s),
            .scope = Scope::kCluster,
-           .meaning = {.headline = "Backups are failing."},
+           .meaning = {.headline = "Backups are failing.", .past = {"Backups were failing."}},
            .ended = {Condition::kNone,
                      "Backups of {cluster} are no longer failing. They failed for {duration}."},
            .next = without_command("Fix the cause that the alert names. The monitor retries by "

@@ -84,7 +84,9 @@ std::vector<Rule> busy_member_rules() {
        .topic = Topic::kLostMember,
        .meaning = {.headline = "A defragmentation takes very long.",
                    .level = model::Impact::kSomeFail,
-                   .impact = "Requests to this member have failed since {since}."},
+                   .impact = "Requests to this member have failed since {since}.",
+                   .past = {"A defragmentation took very long.",
+                            "Requests to this member failed for {lasted}."}},
        .ended = {Condition::kMemberWorks,
                  "The defragmentation of {subject} of {cluster} has ended. It was overdue for "
                  "{duration}."},

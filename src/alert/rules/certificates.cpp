@@ -46,7 +46,9 @@ std::vector<Rule> certificate_rules() {
        .meaning = {.problem = ProblemKind::kCertificateExpired,
                    .headline = "A certificate has expired.",
                    .level = model::Impact::kSomeFail,
-                   .impact = "New connections that use it have failed since {since}."},
+                   .impact = "New connections that use it have failed since {since}.",
+                   .past = {"A certificate had expired.",
+                            "New connections that used it failed for {lasted}."}},
        .ended = {Condition::kMemberConnects,
                  "The certificate of {cluster} was replaced: {subject}. It had been expired for "
                  "{duration}."},
@@ -62,7 +64,9 @@ std::vector<Rule> certificate_rules() {
        .check = model::Check::kCertificateExpiry,
        .topic = Topic::kCertificate,
        .meaning = {.headline = "A certificate is valid only until {until}.",
-                   .impact = "Applications work until then."},
+                   .impact = "Applications work until then.",
+                   .past = {"A certificate was expiring or not yet valid.",
+                            "The warning lasted {lasted}."}},
        .ended = {Condition::kMemberConnects,
                  "The certificate of {cluster} was replaced: {subject}. The warning lasted "
                  "{duration}."},

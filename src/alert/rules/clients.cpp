@@ -15,7 +15,9 @@ std::vector<Rule> client_rules() {
            .meaning = {.headline = "No client is watching the cluster.",
                        .level = model::Impact::kSomeFail,
                        .impact = "Kubernetes has had no API server since {since}, if this is its "
-                                 "etcd."},
+                                 "etcd.",
+                       .past = {"No client was watching the cluster.",
+                                "Kubernetes had no API server for {lasted}, if this is its etcd."}},
            .ended = {Condition::kClusterWorks,
                      "Clients watch {cluster} again. They did not for {duration}."},
            .next = {&find_stopped_clients},

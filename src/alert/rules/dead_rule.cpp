@@ -55,7 +55,7 @@ std::vector<Rule> dead_rule_rules() {
            .help = "A rule has no data or cannot be evaluated.",
            .tuning = after(10min, 60s),
            .find = &dead_rules,
-           .meaning = {.headline = "A rule has no data."},
+           .meaning = {.headline = "A rule has no data.", .past = {"A rule had no data."}},
            .ended = {Condition::kNone,
                      "The rule {subject} has data from {cluster} again. It had none for "
                      "{duration}."},

@@ -37,7 +37,9 @@ Rule slow_disk(std::string_view name, std::string_view help, const Limits& limit
           .unit = Unit::kSeconds,
           .values = {.look_back = 5min},
           .topic = Topic::kDisk,
-          .meaning = {.headline = "A disk is slow.", .impact = "Writes may be slow."},
+          .meaning = {.headline = "A disk is slow.",
+                      .impact = "Writes may be slow.",
+                      .past = {"A disk was slow.", "Writes may have been slow for {lasted}."}},
           .ended = {Condition::kMemberHasLoad,
                     "The disk of {subject} of {cluster} is fast again. It was slow for "
                     "{duration}."},

@@ -63,7 +63,8 @@ std::vector<Rule> failed_request_rules() {
        .topic = Topic::kSymptom,
        .meaning = {.headline = "Writes fail.",
                    .level = model::Impact::kSomeFail,
-                   .impact = "Some writes have failed since {since}."},
+                   .impact = "Some writes have failed since {since}.",
+                   .past = {"Writes failed.", "Some writes failed for {lasted}."}},
        .ended = {Condition::kMemberHasLoad,
                  "Writes through {subject} of {cluster} succeed again. Too many failed for "
                  "{duration}."},
@@ -80,7 +81,8 @@ std::vector<Rule> failed_request_rules() {
        .topic = Topic::kSymptom,
        .meaning = {.headline = "Requests fail.",
                    .level = model::Impact::kSomeFail,
-                   .impact = "Some requests have failed since {since}."},
+                   .impact = "Some requests have failed since {since}.",
+                   .past = {"Requests failed.", "Some requests failed for {lasted}."}},
        .ended = {Condition::kMemberHasLoad,
                  "Requests to {subject} of {cluster} succeed again. Too many failed for "
                  "{duration}."},

@@ -92,7 +92,7 @@ std::vector<Rule> prefix_growth_rules() {
            .help = "The keys of one prefix or Kubernetes resource grow much faster than before.",
            .tuning = after(0s, 60s),
            .topic = Topic::kGrowth,
-           .meaning = {.headline = "Some keys grow very fast."},
+           .meaning = {.headline = "Some keys grow very fast.", .past = {"Some keys grew fast."}},
            .ended = {Condition::kNone,
                      "The keys below {subject} of {cluster} grow normally again. They grew too "
                      "fast for {duration}."},

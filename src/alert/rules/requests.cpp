@@ -97,7 +97,9 @@ std::vector<Rule> request_rules() {
        .values = {.look_back = 5min, .missing_because = "no peers, or no traffic to them yet"},
        .topic = Topic::kSymptom,
        .meaning = {.headline = "The network between members is slow.",
-                   .impact = "Writes may be slow."},
+                   .impact = "Writes may be slow.",
+                   .past = {"The network between members was slow.",
+                            "Writes may have been slow for {lasted}."}},
        .ended = {Condition::kMemberHasLoad,
                  "The network of {subject} of {cluster} is fast again. It was slow for "
                  "{duration}."},

@@ -37,7 +37,8 @@ std::vector<Rule> trend_rules() {
        .unit = Unit::kPercent,
        .values = {.missing_because = "no benchmarks yet"},
        .scope = Scope::kCluster,
-       .meaning = {.headline = "The cluster is slower than before."},
+       .meaning = {.headline = "The cluster is slower than before.",
+                   .past = {"The cluster was slower than before."}},
        .ended = {Condition::kNone,
                  "The benchmark of {cluster} is as good as before again. It was worse for "
                  "{duration}."},
@@ -49,7 +50,7 @@ std::vector<Rule> trend_rules() {
        .tuning = after(0s, 60s),
        .topic = Topic::kSideEffect,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "Some values are unusual."},
+       .meaning = {.headline = "Some values are unusual.", .past = {"Some values were unusual."}},
        .ended = {Condition::kNone,
                  "The values of {cluster} are as usual again, or the new ones have become usual. "
                  "That took {duration}."},
@@ -60,7 +61,9 @@ std::vector<Rule> trend_rules() {
        .tuning = after(0s, 60s),
        .topic = Topic::kSideEffect,
        .meaning = {.headline = "Short outages use up an error budget.",
-                   .impact = "Some requests fail each time."},
+                   .impact = "Some requests fail each time.",
+                   .past = {"Short outages were using up an error budget.",
+                            "Some requests failed during each outage."}},
        .ended = {Condition::kNone,
                  "The error budget for the {subject} of {cluster} lasts again. It was used up too "
                  "fast for {duration}."},

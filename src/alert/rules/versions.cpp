@@ -76,7 +76,8 @@ std::vector<Rule> version_rules() {
        .tuning = after(60s, 60s),
        .check = model::Check::kVersionSkew,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "Members run different versions of etcd."},
+       .meaning = {.headline = "Members run different versions of etcd.",
+                   .past = {"Members ran different versions of etcd."}},
        .ended = {Condition::kClusterWorks,
                  "The members of {cluster} run matching versions again. They did not for "
                  "{duration}."},
@@ -88,7 +89,8 @@ std::vector<Rule> version_rules() {
        .help = "A member runs a release with faults that a later one has fixed.",
        .tuning = after(60s, 300s),
        .find = &known_bad_versions,
-       .meaning = {.headline = "The members run a release with known faults."},
+       .meaning = {.headline = "The members run a release with known faults.",
+                   .past = {"The members ran a release with known faults."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "No member of {cluster} runs {subject} any more. It was reported for {duration}."},
        .next = with_etcdctl("Plan the upgrade of {member}: save a snapshot first, then upgrade one "
