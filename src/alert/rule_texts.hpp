@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "model/advice.hpp"
@@ -71,6 +72,8 @@ struct Ended {
   /// "{subject} of {cluster} answers again. It was down for {duration}." Also replaced: {size} of
   /// the database, and {changes} of the leader.
   std::string_view text{};
+  /// The words for {subject}, if the subject of the alert is no name.
+  std::string (*describe_subject)(std::string_view subject) = nullptr;
 };
 
 /// Where the command of a next step runs.

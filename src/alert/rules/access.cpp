@@ -90,8 +90,8 @@ std::vector<Rule> access_rules() {
        .meaning = {.headline = "The metrics of a member cannot be read.",
                    .past = {"The metrics of a member could not be read."}},
        .ended = {Condition::kMemberWorks,
-                 "The metrics of {subject} of {cluster} can be read again. They could not for "
-                 "{duration}."},
+                 "The metrics of {subject} of {cluster} can be read again. They were unavailable "
+                 "for {duration}."},
        .next = {&read_metrics_page},
        .relations = {.sign = Sign::kOfMissing,
                      .explains = {{.rules = {"MetricsUnavailable", "DeadRule"}}},

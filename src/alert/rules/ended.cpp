@@ -143,11 +143,13 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
   // The name of a new member becomes known only when it starts. A certificate is named by its
   // member and its use.
   const auto needs = rule->ended.needs;
-  const auto subject =
+  auto subject =
       member && needs != kMemberConnects ? subject_of(input.seen.members[*member]) : alert.subject;
   const bool concerns_member = needs == kMemberWorks || needs == kMemberHasLoad ||
                                subject.ends_with(model::CertificateFacts::kClientUrl);
-  if (concerns_member && !member) return left_text(subject, alert.cluster, ending.lasted);
+  if (concerns_member && !member && !subject.empty())
+    return left_text(subject, alert.cluster, ending.lasted);
+  if (rule->ended.describe_subject != nullptr) subject = rule->ended.describe_subject(subject);
   if (ending.monitor_only) {
     return fmt::format("{} of {} answers again. This monitor could not reach it for {}.", subject,
                        alert.cluster, duration);
@@ -170,7 +172,9 @@ std::string left_text(std::string_view subject, std::string_view cluster, Durati
 
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary) {
   const auto duration = duration_text(ending.lasted);
-  if (has_summary) return fmt::format("Resolved after {}: {}", duration, alert.summary);
+  // A template may expand to nothing.
+  if (has_summary && !alert.summary.empty())
+    return fmt::format("Resolved after {}: {}", duration, alert.summary);
   return fmt::format("{} no longer fires for {}{}. It did for {}.", alert.rule,
                      alert.subject.empty() ? "" : alert.subject + " of ", alert.cluster, duration);
 }

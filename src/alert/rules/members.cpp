@@ -115,7 +115,8 @@ std::vector<Rule> member_rules() {
        .meaning = {.headline = "The cluster has lost most of its members.",
                    .past = {"The cluster had lost most of its members."}},
        .ended = {Condition::kClusterWorks,
-                 "The loss of members of {cluster} is no longer reported. It was for {duration}."},
+                 "The loss of members of {cluster} is no longer reported. The alert lasted "
+                 "{duration}."},
        .next = {&add_members_again},
        .relations = {.explains = {{.sign = Sign::kFewerMembers}}, .cause = "change"}},
       {.name = "ReadFailing",

@@ -25,7 +25,7 @@ std::string size_text(double bytes) {
 }
 
 // "pods", or "keys below /users/".
-std::string content_of(const std::string& prefix) {
+std::string content_of(std::string_view prefix) {
   auto resource = kubernetes_resource(prefix);
   if (!resource.empty()) return printable_line(resource);
   if (prefix.empty()) return "keys without a slash";
@@ -94,8 +94,9 @@ std::vector<Rule> prefix_growth_rules() {
            .topic = Topic::kGrowth,
            .meaning = {.headline = "Some keys grow very fast.", .past = {"Some keys grew fast."}},
            .ended = {Condition::kNone,
-                     "The keys below {subject} of {cluster} grow normally again. They grew too "
-                     "fast for {duration}."},
+                     "The database of {cluster} no longer fills with {subject}. They grew too "
+                     "fast for {duration}.",
+                     &content_of},
            .next = {&inspect_prefix},
            .relations = {.chain = Chain::kFullDatabase, .cause = "database"}}};
 }

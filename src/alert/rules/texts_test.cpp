@@ -142,7 +142,7 @@ const std::vector<TextCase> kTextCases = {
      },
      [](Scene& s) { s.reported.clear(); },
      "The database of prod fills with pods: 850 MB more within a day, 9.9 % of the quota.",
-     "The keys below /registry/pods/ of prod grow normally again. They grew too fast for 30 min."},
+     "The database of prod no longer fills with pods. They grew too fast for 30 min."},
     {"KnownBadVersion", [](Scene& s) { s.seen.members[0].status->version = "3.5.16"; },
      [](Scene& s) { s.seen.members[0].status->version = "3.6.99"; },
      "The cluster prod runs etcd 3.5.16, which has 5 known security holes. 3.5.33 is without them.",
@@ -306,6 +306,23 @@ TEST(Texts, EveryRuleHasATextForItsEnd) {
             "infra3 of prod answers again. This monitor could not reach it for 3 min 40 s.");
 }
 
+TEST(Texts, AnEndNamesASubjectThatIsEmptyOrNotPrintable) {
+  const auto scene = Scene::of(3);
+  const struct {
+    const char* rule;
+    const char* subject;
+    const char* begins;
+  } rows[] = {
+      {"PrefixGrowth", "", "The database of prod no longer fills with keys without a slash."},
+      {"PrefixGrowth", "/a\nb/", "The database of prod no longer fills with keys below /a b/."},
+      {"QuotaSteps", "", "The database of prod has space again."},
+  };
+  for (const auto& row : rows) {
+    const auto text = ended_text(scene.input(), alert_of(row.rule, row.subject, ""), {220s});
+    EXPECT_TRUE(text.starts_with(row.begins)) << text;
+  }
+}
+
 void raise_nospace(Scene& scene) {
   scene.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
 }
@@ -439,6 +456,8 @@ TEST(Texts, UsersRulesKeepTheirOwnWords) {
             "Resolved after 3 min 40 s: infra3 syncs in 2.5s");
   EXPECT_EQ(ended_user_text(alert, {220s}, false),
             "SlowDisk no longer fires for infra3 of prod. It did for 3 min 40 s.");
+  alert.summary.clear();
+  EXPECT_EQ(ended_user_text(alert, {220s}, true), ended_user_text(alert, {220s}, false));
 }
 
 }  // namespace
