@@ -430,7 +430,10 @@ void Engine::hold(const Slot& slot, AlertRecord& record, Severity severity, Now 
                   std::optional<Severity> present) {
   if (std::exchange(record.remembered, false)) skip_unobserved_time(record, now);
   record.last_found = now.steady;
-  if (present) record.last_true = now.steady;
+  if (present) {
+    record.last_true = now.steady;
+    record.alert.cleared_at.reset();
+  }
   for (std::size_t s = 0; s < kSeverities; ++s) {
     auto& since = record.held_since[s];
     if (s > at(severity))

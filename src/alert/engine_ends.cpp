@@ -19,11 +19,15 @@ namespace {
 // How long an alert keeps firing without data: a restarting member is not healthy yet.
 constexpr std::chrono::minutes kUnread{10};
 
+// The rule does not find the problem in this step.
+void note_cleared(AlertRecord& record, Now now) {
+  auto& cleared = record.alert.cleared_at;
+  if (!cleared) cleared = now.wall - (now.steady - record.last_true + record.end_delay);
+}
+
 // From the beginning of the problem until its end.
-Duration lasted(const AlertRecord& record, Now now) {
-  const Duration since_end = now.steady - record.last_true + record.end_delay;
-  return std::max<Duration>(std::chrono::seconds(1),
-                            now.wall - record.alert.pending_since - since_end);
+Duration lasted(const Alert& alert) {
+  return std::max<Duration>(std::chrono::seconds(1), *alert.cleared_at - alert.pending_since);
 }
 
 }  // namespace
@@ -52,6 +56,8 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
   alert.evidence = doubt->text.empty() ? Evidence::kAssumed : Evidence::kHidden;
   if (alert.evidence == Evidence::kAssumed) {
     record.last_true = input.seen.at.steady;
+    // Just after a restart, nothing is known yet. An end that was seen before still counts.
+    if (!record.remembered) alert.cleared_at.reset();
   } else if (alert.summary != doubt->text) {
     alert.summary = std::move(doubt->text);
     alert.detail.clear();
@@ -84,6 +90,7 @@ void Engine::resolve(AlertRecord& record, std::string summary, Now now, Events& 
   auto& alert = record.alert;
   alert.state = AlertState::kResolved;
   alert.resolved_at = now.wall;
+  if (!alert.cleared_at) alert.cleared_at = now.wall;
   alert.summary = std::move(summary);
   alert.detail.clear();
   events.push_back({AlertEvent::What::kResolved, alert, now.wall});
@@ -100,6 +107,7 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     if (record->last_found == now.steady) {
       // Values that cover minutes may exceed the limit although the last minute did not.
       alert.evidence = record->last_true < now.steady ? Evidence::kEnding : Evidence::kFound;
+      if (alert.evidence == Evidence::kEnding) note_cleared(*record, now);
       return false;
     }
     if (alert.evidence != Evidence::kHidden) alert.evidence = Evidence::kEnding;
@@ -115,7 +123,9 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     if (firing && record->remembered) keep = std::max(keep, look_back_of(slot.active));
     const bool unread = firing && slot.active.rule->measures() && is_unread(alert, input);
     if (unread) keep = std::max<std::chrono::seconds>(keep, kUnread);
-    if (firing && may_continue(*record, slot, input)) {
+    const bool is_in_doubt = firing && may_continue(*record, slot, input);
+    if (alert.evidence != Evidence::kAssumed) note_cleared(*record, now);
+    if (is_in_doubt) {
       // When the doubt is over, its rule has the whole `keep` to find the problem again.
       record->last_found = now.steady;
       return false;
@@ -127,7 +137,7 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     }
     if (firing && has_pending_cause(alert)) return false;
     if (firing) {
-      const Ending ending{lasted(*record, now), !unread, record->monitor_only};
+      const Ending ending{lasted(alert), !unread, record->monitor_only};
       resolve(*record,
               slot.active.user ? ended_user_text(alert, ending, slot.active.user->has_summary())
                                : ended_text(input, alert, ending),

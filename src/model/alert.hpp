@@ -51,6 +51,8 @@ struct Alert {
   std::optional<WallTime> firing_since;
   std::optional<WallTime> resolved_at;
   Evidence evidence = Evidence::kFound;
+  /// When its problem was last seen, if it is not seen now. The alert resolves later.
+  std::optional<WallTime> cleared_at{};
 };
 /// Shared by all views between two changes of the alert.
 using AlertPtr = std::shared_ptr<const Alert>;

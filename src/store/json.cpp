@@ -112,6 +112,7 @@ Json encode(const Alert& alert) {
   out["pending_since"] = count_of(alert.pending_since);
   put(out, "firing_since", alert.firing_since);
   put(out, "resolved_at", alert.resolved_at);
+  put(out, "cleared_at", alert.cleared_at);
   return out;
 }
 
@@ -128,6 +129,7 @@ Alert decode_alert(const Json& from) {
   get(from, "pending_since", alert.pending_since);
   get(from, "firing_since", alert.firing_since);
   get(from, "resolved_at", alert.resolved_at);
+  get(from, "cleared_at", alert.cleared_at);
   return alert;
 }
 

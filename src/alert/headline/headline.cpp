@@ -392,10 +392,11 @@ void continue_effect(WallTime since, model::IncidentEffect& effect) {
   effect.until.reset();
 }
 
-// An alert resolves after its rule has not found the problem for this long.
-WallTime end_of_problem(std::string_view rule, WallTime resolved_at) {
-  const auto* const built_in = find_rule(rule);
-  return built_in == nullptr ? resolved_at : resolved_at - built_in->tuning.keep;
+// Releases up to 0.3.0 did not save it. Their alerts resolved `keep` after the end of the problem.
+WallTime end_of_problem(const model::Alert& resolved) {
+  const auto* const built_in = find_rule(resolved.rule);
+  const auto keep = built_in == nullptr ? std::chrono::seconds(0) : built_in->tuning.keep;
+  return resolved.cleared_at.value_or(*resolved.resolved_at - keep);
 }
 
 }  // namespace
@@ -419,7 +420,7 @@ Headline headline_of(const model::Alert& alert, const ClusterView* cluster) {
   auto problem = problem_of(alert, alert.resolved_at ? nullptr : cluster);
   if (alert.resolved_at) {
     problem.otherwise = {};
-    return describe_end(problem, end_of_problem(alert.rule, *alert.resolved_at));
+    return describe_end(problem, end_of_problem(alert));
   }
   return is_over(alert, problem, cluster) ? describe_recovery(recovered_problem(alert, *cluster))
                                           : describe(problem);
@@ -463,8 +464,8 @@ void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {
   effect.paused = {};
 }
 
-void end_effect(std::string_view rule, WallTime resolved_at, model::IncidentEffect& effect) {
-  if (effect.rule == rule) effect.until = std::max(effect.since, end_of_problem(rule, resolved_at));
+void end_effect(std::string_view rule, WallTime cleared_at, model::IncidentEffect& effect) {
+  if (effect.rule == rule) effect.until = std::max(effect.since, cleared_at);
 }
 
 }  // namespace etcdmon::alert

@@ -32,7 +32,7 @@ model::Impact impact_of(std::string_view rule, std::string_view subject);
 
 /// Adds an alert that fires to what its incident means for applications.
 void add_effect(const model::Alert& alert, model::IncidentEffect& effect);
-/// An alert of this rule has been resolved.
-void end_effect(std::string_view rule, WallTime resolved_at, model::IncidentEffect& effect);
+/// An alert of this rule has been resolved. `cleared_at`: when its problem ended.
+void end_effect(std::string_view rule, WallTime cleared_at, model::IncidentEffect& effect);
 
 }  // namespace etcdmon::alert

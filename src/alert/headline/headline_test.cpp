@@ -457,10 +457,8 @@ TEST(IncidentHeadline, SaysAfterTheEndWhatApplicationsNoticed) {
     for (const auto& [rule, subject] : alerts)
       add_effect(cluster.alert_of(rule, kWarning, subject, 10min), incident.effect);
     EXPECT_EQ(incident.effect.until, std::nullopt);
-    for (const auto& [rule, subject] : alerts) {
-      const auto resolved = cluster.scene.now.wall - 10min + lasted + find_rule(rule)->tuning.keep;
-      end_effect(rule, resolved, incident.effect);
-    }
+    for (const auto& [rule, subject] : alerts)
+      end_effect(rule, cluster.scene.now.wall - 10min + lasted, incident.effect);
     incident.ended_at = cluster.scene.now.wall + 1h;
     const auto found = headline_of(incident, {}, nullptr);
     EXPECT_EQ(found.text, text);
@@ -481,11 +479,10 @@ TEST(IncidentHeadline, IsThatOfItsOwnAlerts) {
 TEST(IncidentHeadline, DoesNotCountTheTimeBetweenTwoOutages) {
   const ClusterState cluster;
   const auto now = cluster.scene.now.wall;
-  const auto keep = find_rule("AlarmNospace")->tuning.keep;
   model::Incident incident{.ended_at = now};
   for (const auto began : {9min, 3min}) {
     add_effect(cluster.alert_of("AlarmNospace", kCritical, "infra1", began), incident.effect);
-    end_effect("AlarmNospace", now - began + 90s + keep, incident.effect);
+    end_effect("AlarmNospace", now - began + 90s, incident.effect);
   }
   const auto ended = headline_of(incident, {}, nullptr);
   EXPECT_EQ(ended.impact, "Applications could not write for 3 min.");

@@ -80,6 +80,7 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   }
   // A problem that returns continues: what began before its return may be its consequence.
   part.since = std::min(part.since, alert.pending_since);
+  part.cleared_at = alert.cleared_at;
   part.hidden = alert.evidence == model::Evidence::kHidden;
   count(entry, part, true, alert.severity);
   add_effect(alert, incident.effect);
@@ -96,7 +97,8 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
 void IncidentBook::update(const model::Alert& alert, Now now) {
   const auto known = parts_.find(alert.id);
   if (known != parts_.end()) {
-    const auto& part = known->second;
+    auto& part = known->second;
+    part.cleared_at = alert.cleared_at;
     auto& incident = entries_.at(part.incident).record.incident;
     const bool has_only_new_texts = part.fires && part.severity == alert.severity &&
                                     part.hidden == (alert.evidence == model::Evidence::kHidden) &&
@@ -308,7 +310,7 @@ void IncidentBook::resolve(std::string_view alert_id, Now now) {
   auto& incident = entry.record.incident;
   const auto before = incident;
   count(entry, part, false, part.severity);
-  end_effect(part.rule, now.wall, incident.effect);
+  end_effect(part.rule, part.cleared_at.value_or(now.wall), incident.effect);
   if (entry.firing == decltype(entry.firing){}) {
     end(entry, now);
   } else if (incident != before) {

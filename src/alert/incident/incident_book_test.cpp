@@ -7,7 +7,9 @@
 #include <gtest/gtest.h>
 
 #include "alert/engine.hpp"
+#include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
+#include "alert/testing/scene.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -231,6 +233,36 @@ TEST(IncidentBook, ANewValueIsSavedWithTheNextChange) {
   const auto changes = book.take_changes();
   ASSERT_EQ(changes.size(), 1U);
   EXPECT_EQ(changes.begin()->second->incident.title, full.summary);
+}
+
+TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
+  const struct {
+    std::chrono::seconds keep;
+    bool reloads;  ///< between the end of the problem and that of its alert
+  } rows[] = {{2s, false}, {30s, false}, {300s, false}, {300s, true}};
+  for (const auto& row : rows) {
+    SCOPED_TRACE(fmt::format("keep {} s, reloads {}", row.keep.count(), row.reloads));
+    ActiveRule rule{find_rule("AlarmNospace"), find_rule("AlarmNospace")->tuning};
+    rule.tuning.keep = row.keep;
+    Engine engine("prod", {rule});
+    IncidentBook book;
+    auto scene = Scene::of(3);
+    scene.verdict(model::Check::kAlarmNospace, Severity::kCritical);
+    model::Alert last;
+    for (int second = 0; second < 600; ++second, scene.advance(1s)) {
+      if (second == 91) scene.assessment.verdicts.clear();
+      if (second == 120 && row.reloads) engine.restore(engine.state());
+      for (const auto& event : engine.step(scene.now, scene.input())) {
+        last = event.alert;
+        if (last.resolved_at) book.resolve(last.id, scene.now);
+      }
+      for (const auto& [id, record] : engine.state()) book.update(record.alert, scene.now);
+    }
+    EXPECT_THAT(last.summary, testing::EndsWith("It refused them for 1 min 30 s."));
+    const auto* const impact = "Applications could not write for 1 min 30 s.";
+    EXPECT_EQ(headline_of(last, nullptr).impact, impact);
+    EXPECT_EQ(headline_of(*book.all().at(0), {}, nullptr).impact, impact);
+  }
 }
 
 TEST(IncidentBook, ARestartKeepsIncidents) {
