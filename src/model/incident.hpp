@@ -82,7 +82,7 @@ struct Incident {
   std::string key;      ///< id of the alert that opened it; never changes
   std::string cluster;  ///< its alerts are all of this cluster
   std::string cause;    ///< id of the alert that explains the others
-  std::string title;    ///< the summary of that alert
+  std::string title;    ///< the summary of that alert when it fired or became more severe
   Severity severity = Severity::kInfo;  ///< the highest of its firing alerts; at the end: of all
   WallTime started_at;
   std::optional<WallTime> ended_at;  ///< when the last of its alerts was resolved

@@ -41,27 +41,19 @@ bool began_in_time(Joins joins, Duration later) {
          (joins == kNewEffect || later <= IncidentBook::kNoticed);
 }
 
-// Returns whether the title has changed.
-bool update_title(const model::Alert& alert, model::Incident& incident) {
-  // The summary of a hidden alert names another problem.
-  const bool is_named = incident.cause == alert.id && alert.evidence != model::Evidence::kHidden;
-  if (!is_named || incident.title == alert.summary) return false;
-  incident.title = alert.summary;
-  return true;
-}
-
 }  // namespace
 
 const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   forget_old(now);
   const auto known = parts_.find(alert.id);
-  if (known != parts_.end() && !known->second.fires) move_to_open_incident(alert, known->second);
   const bool is_new = known == parts_.end();
+  const auto earlier = is_new ? Part{} : known->second;
+  if (!is_new && !earlier.fires) move_to_open_incident(alert, known->second);
   auto& entry = is_new ? choose(alert, now) : entries_.at(known->second.incident);
   auto& incident = entry.record.incident;
   const auto state = [&incident] {
-    return std::tuple(incident.alerts.size(), incident.ended_at, incident.severity,
-                      incident.effect);
+    return std::tuple(incident.alerts.size(), incident.ended_at, incident.severity, incident.effect,
+                      incident.title);
   };
   const auto before = state();
   auto& part = parts_[alert.id];
@@ -84,12 +76,11 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   part.hidden = alert.evidence == model::Evidence::kHidden;
   count(entry, part, true, alert.severity);
   add_effect(alert, incident.effect);
-  const bool is_renamed = update_title(alert, incident);
-  // A new value in the title is saved with the next change: thousands may change every few seconds.
-  if (state() != before)
-    note_change(incident.id);
-  else if (is_renamed)
-    ++version_;
+  // The title is what the cause said when it was news: its later texts may describe the recovery.
+  const bool is_worse = !earlier.rule.empty() && alert.severity > earlier.severity;
+  const bool is_news = earlier.incident != incident.id || is_worse;
+  if (is_news && incident.cause == alert.id && !part.hidden) incident.title = alert.summary;
+  if (state() != before) note_change(incident.id);
   if (is_new) take_consequences(alert, now);
   return entry.record;
 }
@@ -99,14 +90,11 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
   if (known != parts_.end()) {
     auto& part = known->second;
     part.cleared_at = alert.cleared_at;
-    auto& incident = entries_.at(part.incident).record.incident;
+    const auto& incident = entries_.at(part.incident).record.incident;
     const bool has_only_new_texts = part.fires && part.severity == alert.severity &&
                                     part.hidden == (alert.evidence == model::Evidence::kHidden) &&
                                     !incident.effect.until;
-    if (has_only_new_texts) {
-      if (update_title(alert, incident)) ++version_;
-      return;
-    }
+    if (has_only_new_texts) return;
   }
   put(alert, now);
 }

@@ -217,22 +217,33 @@ TEST(IncidentBook, KeepsTheTitleWhileItsCauseIsHidden) {
   EXPECT_EQ(book.put(full, now).incident.title, "The database of shop is 92 % full.");
 }
 
-TEST(IncidentBook, ANewValueIsSavedWithTheNextChange) {
+TEST(IncidentBook, HasTheTitleOfItsLastBadNews) {
+  const struct {
+    const char* rule;
+    Severity severity;
+    const char* summary;
+    const char* title;
+    bool restarts = false;
+  } steps[] = {
+      {"MemberUnreachable", Severity::kWarning, "a is down.", "a is down."},
+      {"MemberUnreachable", Severity::kWarning, "a is still down.", "a is down."},
+      {"MemberUnreachable", Severity::kCritical, "a is down for long.", "a is down for long."},
+      {"QuorumLost", Severity::kCritical, "No member works.", "No member works."},
+      {"QuorumLost", Severity::kCritical, "3 members run.", "No member works."},
+      {"QuorumLost", Severity::kCritical, "3 members run.", "No member works.", true},
+  };
   IncidentBook book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
-  auto full = alert_of("shop", "QuotaSteps", "a", Severity::kWarning);
-  full.summary = "The database of shop is 80 % full.";
-  (void)book.put(full, now);
-  EXPECT_EQ(book.take_changes().size(), 1U);
-  const auto version = book.version();
-  full.summary = "The database of shop is 81 % full.";
-  book.update(full, now);
-  EXPECT_GT(book.version(), version);
-  EXPECT_TRUE(book.take_changes().empty());
-  book.resolve(full.id, now);
-  const auto changes = book.take_changes();
-  ASSERT_EQ(changes.size(), 1U);
-  EXPECT_EQ(changes.begin()->second->incident.title, full.summary);
+  IncidentRecord saved;
+  for (const auto& step : steps) {
+    if (step.restarts) (book = {}).restore({saved});
+    auto alert = alert_of("shop", step.rule, "a", step.severity);
+    alert.summary = step.summary;
+    book.update(alert, now);
+    for (const auto& [id, record] : book.take_changes()) saved = *record;
+    EXPECT_EQ(book.of(alert.id)->incident.title, step.title) << step.summary;
+    EXPECT_EQ(saved.incident.title, step.title) << step.summary;
+  }
 }
 
 TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
