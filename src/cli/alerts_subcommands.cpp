@@ -376,14 +376,16 @@ int expire_silence(const MonitorClient& monitor, const ParsedFlags& flags, Argum
 }
 
 int incidents(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
-  constexpr std::array kShown = {Column{"ID", "id"}, Column{"STARTED", "started_at"},
+  constexpr std::array kShown = {Column{"ID", "id"}, Column{"BEGAN", "began_at"},
                                  Column{"ENDED", "ended_at"}, Column{"CLUSTER", "cluster"},
                                  Column{"INCIDENT", "headline"}};
   auto answer = monitor.get(
       with_filters("/api/v1/incidents", {"cluster", "severity", "from", "to", "limit"}, flags));
   if (answer && !wants_json(flags)) {
-    for (auto& incident : (*answer)["incidents"])
+    for (auto& incident : (*answer)["incidents"]) {
       incident["headline"] = headline_text(incident, SystemClock{}.now().wall);
+      incident.emplace("began_at", text_in(incident, "started_at"));  // for monitors up to 0.3.0
+    }
   }
   return show(flags, answer, "incidents", kShown, "there were no incidents");
 }

@@ -65,13 +65,21 @@ std::string text_of_number(double value, std::string_view unit) {
   return unit == "ratio" ? human_percent(100 * value) : human_number(value);
 }
 
+std::string text_after(std::optional<double> seconds) {
+  if (!seconds) return "never";
+  if (*seconds < 1) return "within 1 s";
+  const std::chrono::duration<double> time(*seconds);
+  return "after " + alert::exact_duration(std::chrono::duration_cast<Duration>(time));
+}
+
 class IncidentPage {
  public:
   IncidentPage(const json& story, WallTime now, const TimeZone& zone)
       : story_(story),
         now_(now),
         zone_(zone),
-        started_(time_member(story, "started_at").value_or(now)),
+        started_(time_member(story, "began_at")
+                     .value_or(time_member(story, "started_at").value_or(now))),
         ended_(time_member(story, "ended_at")) {}
 
   std::string text() {
@@ -150,18 +158,22 @@ class IncidentPage {
   }
 
   void add_times() {
-    const auto& headline = object_in(story_, "headline");
-    const auto began = time_member(headline, "since").value_or(started_);
     Rows rows;
-    const auto add = [&](const char* what, const std::optional<WallTime>& at, std::string by) {
-      rows.push_back(
-          {what, at ? "after " + alert::exact_duration(*at - began) : "never", std::move(by)});
+    const auto add = [&](const char* what, const char* field, std::string by = {}) {
+      // Monitors up to 0.3.0 do not send these fields.
+      if (story_.contains(field))
+        rows.push_back({what, text_after(number_member(story_, field)), std::move(by)});
     };
-    const auto& acknowledgement = object_in(story_, "acknowledgement");
-    add("alert sent", time_member(story_, "notified_at"), names("notified"));
-    add("acknowledged", time_member(acknowledgement, "at"), text_member(acknowledgement, "by"));
-    add("applications worked again", time_member(headline, "until"), {});
-    add("ended", ended_, {});
+    add("alert sent", "notified_after_seconds", names("notified"));
+    add("acknowledged", "acknowledged_after_seconds",
+        text_member(object_in(story_, "acknowledgement"), "by"));
+    if (number_member(story_, "impact_after_seconds")) {
+      add("impact began", "impact_after_seconds");
+      add("impact ended", "recovered_after_seconds");
+    } else if (number_member(story_, "recovered_after_seconds")) {
+      add("problem over", "recovered_after_seconds");
+    }
+    add("all alerts resolved", "resolved_after_seconds");
     const auto left = number_member(story_, "budget_left_seconds");
     const auto budget = number_member(story_, "budget_seconds");
     if (left && budget)

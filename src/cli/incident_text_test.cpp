@@ -56,25 +56,37 @@ Timeline
 TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {
   auto story = open_incident();
   story["ended_at"] = "2026-12-22T01:42:19Z";
-  story["headline"]["since"] = "2026-12-22T00:48:07Z";
-  story["headline"]["until"] = "2026-12-22T01:09:45Z";
-  story["notified_at"] = "2026-12-22T00:48:22Z";
+  story["began_at"] = "2026-12-22T00:47:07Z";
+  story["notified_after_seconds"] = 15;
+  story["acknowledged_after_seconds"] = 273;
+  story["impact_after_seconds"] = 0;
+  story["recovered_after_seconds"] = 1298.2;
+  story["resolved_after_seconds"] = 3312;
   story["notified"] = {"slack"};
   story["budget_left_seconds"] = 1200;
   story["budget_seconds"] = 2592;
   story["ended_by"] = "m2 answers again.";
   story["likely_cause"] = nullptr;
   const auto text = printed(story);
-  EXPECT_THAT(text, testing::HasSubstr(R"(
-  alert sent                 after 15 s         slack
-  acknowledged               after 4 min 33 s   ann
-  applications worked again  after 21 min 38 s
-  ended                      after 54 min 12 s
-  error budget left          20 of 43 min
+  EXPECT_THAT(text, testing::HasSubstr(R"(2026-12-22 00:47:07 to 01:42:19.
+
+  alert sent           after 15 s         slack
+  acknowledged         after 4 min 33 s   ann
+  impact began         within 1 s
+  impact ended         after 21 min 38 s
+  all alerts resolved  after 55 min 12 s
+  error budget left    20 of 43 min
 )"));
   EXPECT_THAT(text, testing::HasSubstr("The cause is not known."));
   EXPECT_THAT(text, testing::HasSubstr("What ended it\n  m2 answers again."));
   EXPECT_THAT(text, testing::Not(testing::HasSubstr("Next step")));
+  story["impact_after_seconds"] = nullptr;
+  story["acknowledged_after_seconds"] = nullptr;
+  story["acknowledgement"] = nullptr;
+  EXPECT_THAT(printed(story), testing::HasSubstr(R"(
+  acknowledged         never
+  problem over         after 21 min 38 s
+)"));
 }
 
 }  // namespace

@@ -84,7 +84,9 @@ struct Incident {
   std::string cause;    ///< id of the alert that explains the others
   std::string title;    ///< the summary of that alert when it fired or became more severe
   Severity severity = Severity::kInfo;  ///< the highest of its firing alerts; at the end: of all
-  WallTime started_at;
+  /// When the earliest of its alerts became pending. Releases up to 0.3.0 did not save it.
+  std::optional<WallTime> began_at{};
+  WallTime started_at;               ///< when its first alert fired
   std::optional<WallTime> ended_at;  ///< when the last of its alerts was resolved
   std::vector<std::string> alerts;   ///< ids, in the order in which they joined
   IncidentEffect effect{};

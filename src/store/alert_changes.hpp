@@ -1,9 +1,7 @@
-// store/alert_changes.hpp: what reports read of the alert history and the audit log.
+// store/alert_changes.hpp: what reports read of the alert history.
 #pragma once
 
-#include <cstdint>
 #include <optional>
-#include <string>
 #include <string_view>
 
 #include "base/clock.hpp"
@@ -16,7 +14,6 @@ namespace etcdmon::store {
 ///
 /// Lifetime: the strings are valid until the visitor returns.
 struct AlertChange {
-  std::int64_t position = 0;  ///< in the alert history
   WallTime at{};
   model::AlertEvent::What what = model::AlertEvent::What::kFiring;
   std::string_view cluster{};
@@ -32,12 +29,6 @@ class AlertChangeVisitor {
  public:
   virtual ~AlertChangeVisitor() = default;
   virtual void visit(const AlertChange& change) = 0;
-};
-
-/// When an alert or an incident was acknowledged.
-struct Acknowledgement {
-  std::string id;  ///< of the alert or incident
-  WallTime at;
 };
 
 }  // namespace etcdmon::store

@@ -64,7 +64,6 @@ constexpr std::string_view kMemory = ":memory:";
 
 // Takes about 10 ms, in which no alert is saved.
 constexpr std::size_t kChangesAtOnce = 20'000;
-constexpr std::size_t kMostAcknowledgements = 100'000;
 
 Error used_by_another(const std::string& path) {
   return {ErrorCode::kFailedPrecondition,
@@ -511,20 +510,6 @@ Task<Result<void>> StateStore::visit_alert_changes(WallTime from, WallTime to,
     next = *visited;
   }
   co_return Result<void>{};
-}
-
-Task<Result<std::map<std::int64_t, model::AlertEvent>>> StateStore::alert_events(
-    std::vector<std::int64_t> positions) {
-  return state_->run_query([positions = std::move(positions)](State::Tables& tables) {
-    return detail::alert_events(tables.database, positions);
-  });
-}
-
-Task<Result<std::vector<Acknowledgement>>> StateStore::acknowledgements(WallTime from,
-                                                                        WallTime to) {
-  return state_->run_query([from, to](State::Tables& tables) {
-    return detail::acknowledgements(tables.database, from, to, kMostAcknowledgements);
-  });
 }
 
 Task<Result<std::vector<Attempt>>> StateStore::attempts(AttemptQuery query) {

@@ -133,11 +133,6 @@ class StateStore {
   /// Visits all changes of alerts in [from, to), oldest first. Other changes are saved in between.
   Task<Result<void>> visit_alert_changes(WallTime from, WallTime to,
                                          std::shared_ptr<AlertChangeVisitor> visitor);
-  /// By AlertChange::position; events that were deleted are missing.
-  Task<Result<std::map<std::int64_t, model::AlertEvent>>> alert_events(
-      std::vector<std::int64_t> positions);
-  /// All acknowledgements in [from, to), but not more than the newest 100,000.
-  Task<Result<std::vector<Acknowledgement>>> acknowledgements(WallTime from, WallTime to);
   /// Attempts to send notifications, newest first.
   Task<Result<std::vector<Attempt>>> attempts(AttemptQuery query);
   /// Deletes alert history and attempts that are older than `before`, and audit entries that are

@@ -66,6 +66,8 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
     if (std::ranges::find(incident.alerts, alert.id) == incident.alerts.end())
       incident.alerts.push_back(alert.id);
   }
+  if (is_new && incident.began_at)
+    incident.began_at = std::min(*incident.began_at, alert.pending_since);
   if (incident.ended_at) {
     std::erase_if(reopenable_, [&](const auto& item) { return item.second == incident.id; });
     incident.ended_at.reset();
@@ -286,7 +288,7 @@ IncidentBook::Entry& IncidentBook::open(const model::Alert& alert, Now now) {
   incident.id = id;
   incident.key = incident.cause = alert.id;
   incident.cluster = alert.cluster;
-  incident.started_at = started;
+  incident.began_at = incident.started_at = started;
   return entry;
 }
 

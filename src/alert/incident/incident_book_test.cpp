@@ -276,6 +276,20 @@ TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
   }
 }
 
+TEST(IncidentBook, BeginsWithTheEarliestOfItsAlerts) {
+  IncidentBook book;
+  const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
+  const struct {
+    const char* rule;
+    std::chrono::seconds pending_for, began_before;
+  } steps[] = {{"QuorumLost", 5s, 5s}, {"MemberUnreachable", 60s, 60s}, {"NoLeader", 10s, 60s}};
+  for (const auto& step : steps) {
+    auto alert = alert_of("shop", step.rule, "a", Severity::kCritical);
+    alert.pending_since = now.wall - step.pending_for;
+    EXPECT_EQ(book.put(alert, now).incident.began_at, now.wall - step.began_before) << step.rule;
+  }
+}
+
 TEST(IncidentBook, ARestartKeepsIncidents) {
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   IncidentBook before;

@@ -11,6 +11,7 @@
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "base/ascii_case.hpp"
+#include "insight/incident/times.hpp"
 
 namespace etcdmon::api {
 
@@ -54,6 +55,10 @@ void write_acknowledgement(JsonWriter& out,
   rest::write_time(out, "at", acknowledgement->at);
   rest::write_time(out, "until", acknowledgement->until);
   out.end_object();
+}
+
+void write_seconds(JsonWriter& out, std::string_view name, std::optional<Duration> time) {
+  out.member(name, time ? std::optional(rest::seconds(*time)) : std::nullopt);
 }
 
 std::string_view incident_of(const model::AlertPtr& alert) {
@@ -121,14 +126,31 @@ void write_incident(JsonWriter& out, const Incident& incident, const model::Head
   out.member("key", incident.key).member("cause", incident.cause).member("title", incident.title);
   out.member("severity", name_of(incident.severity));
   rest::write_headline(out, headline);
+  const auto times = insight::times_of(incident, now);
+  rest::write_time(out, "began_at", times.began);
   rest::write_time(out, "started_at", incident.started_at);
   rest::write_time(out, "ended_at", incident.ended_at);
+  write_seconds(out, "acknowledged_after_seconds", times.acknowledged);
+  write_seconds(out, "impact_after_seconds", times.impact_began);
+  write_seconds(out, "recovered_after_seconds", times.recovered);
+  write_seconds(out, "resolved_after_seconds", times.resolved);
   write_acknowledgement(out, acknowledgement_of(incident, headline, alerts, now));
   write_cause(out, incident);
-  const auto unavailable = insight::time_without_writes(incident, now);
+  const auto unavailable = times.without_writes;
   out.member("unavailable_seconds",
              unavailable ? std::optional(std::round(rest::seconds(*unavailable))) : std::nullopt);
   out.member("alert_count", incident.alerts.size());
+}
+
+void write_notified(JsonWriter& out, const Incident& incident,
+                    const std::vector<store::Attempt>& attempts, WallTime now) {
+  const auto notices = insight::first_notices(incident, attempts);
+  const auto first = notices.empty() ? std::nullopt : std::optional(notices.front().at);
+  rest::write_time(out, "notified_at", first);
+  write_seconds(out, "notified_after_seconds", insight::times_of(incident, now, first).notified);
+  std::vector<std::string> channels;
+  for (const auto& notice : notices) channels.push_back(notice.channel);
+  out.member("notified", channels);
 }
 
 void write_next(JsonWriter& out, const Incident& incident,
@@ -161,7 +183,7 @@ void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& 
   out.end_array();
 }
 
-void write_charts(JsonWriter& out, const Incident& incident) {
+void write_charts(JsonWriter& out, const Incident& incident, WallTime now) {
   std::vector<std::pair<std::string, std::string>> charts{
       {std::string(name_of(model::Metric::kWriteRequestRate)), ""},
       {std::string(name_of(model::Metric::kReadRequestRate)), ""}};
@@ -180,9 +202,7 @@ void write_charts(JsonWriter& out, const Incident& incident) {
     for (const auto& evidence : incident.analysis->cause.evidence)
       add(evidence.metric, evidence.member);
   }
-  const auto from =
-      std::min(incident.started_at, effect.rule.empty() ? incident.started_at : effect.since) -
-      insight::kShownBefore;
+  const auto from = insight::times_of(incident, now).began - insight::kShownBefore;
   out.key("charts").begin_array();
   for (const auto& [metric, member] : charts) {
     out.begin_object().member("metric", metric).member_or_null("member", member);

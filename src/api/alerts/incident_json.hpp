@@ -55,12 +55,15 @@ void write_incident(JsonWriter& out, const model::Incident& incident,
                     const model::Headline& headline, const alert::NotificationRouter& alerts,
                     WallTime now);
 
+/// When the first channel received a message, and which channels did.
+void write_notified(JsonWriter& out, const model::Incident& incident,
+                    const std::vector<store::Attempt>& attempts, WallTime now);
 /// The step of the alert that decides the headline, or of the most severe one that has a step.
 void write_next(JsonWriter& out, const model::Incident& incident,
                 std::span<const model::AlertPtr> firing);
 void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& timeline);
 /// Metrics that show the incident, with the time range that they are shown for.
-void write_charts(JsonWriter& out, const model::Incident& incident);
+void write_charts(JsonWriter& out, const model::Incident& incident, WallTime now);
 void write_budget(JsonWriter& out, const std::optional<model::ErrorBudget>& budget);
 
 /// Whether a text of the incident, its cluster or a person on it contains `words`, in lower case.

@@ -248,12 +248,7 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
                  now);
   write_next(out, *incident,
              incident->ended_at ? std::span<const model::AlertPtr>() : headlines.firing(*incident));
-  const auto notices = insight::first_notices(*incident, logs->attempts);
-  rest::write_time(out, "notified_at",
-                   notices.empty() ? std::nullopt : std::optional(notices.front().at));
-  std::vector<std::string> notified;
-  for (const auto& notice : notices) notified.push_back(notice.channel);
-  out.member("notified", notified);
+  write_notified(out, *incident, logs->attempts, now);
   const auto& analysis = incident->analysis;
   out.member_or_null("ended_by", analysis && incident->ended_at ? analysis->ended_by : "");
   const auto budget = incident->ended_at && analysis
@@ -262,7 +257,7 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
   write_budget(out, budget);
   write_timeline(out, insight::make_timeline(*incident, *logs));
   if (sources_.keeps_metrics)
-    write_charts(out, *incident);
+    write_charts(out, *incident, now);
   else
     out.key("charts").begin_array().end_array();
   out.key("alerts").begin_array();

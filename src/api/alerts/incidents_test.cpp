@@ -162,6 +162,29 @@ TEST_F(IncidentsTest, TellWhatHappened) {
   EXPECT_EQ(shown["charts"][2]["metric"], "disk_free_bytes");
 }
 
+TEST_F(IncidentsTest, HaveTheSameTimesInTheListAndOnTheirPage) {
+  using namespace std::chrono_literals;
+  auto incident = service.slow_disk;
+  const auto began = incident.started_at - 1min;
+  incident.began_at = began;
+  incident.effect = {.rule = "QuorumLost", .since = began + 5min, .until = began + 7min};
+  incident.notes = {{.at = began + 70s, .by = "ann", .text = {}, .acknowledges = true}};
+  service.alerts.restore({.incidents = {{.incident = incident}}}, clock.now());
+  service.sent = {{.channel = "slack", .at = began + 61s, .outcome = "delivered"}};
+  const auto page = json::parse(ask("GET", "/api/v1/incidents/0c").body);
+  const auto list = json::parse(ask("GET", "/api/v1/incidents?cluster=test").bytes());
+  EXPECT_EQ(page["notified_after_seconds"], 61);
+  for (const auto& shown : {page, list["incidents"][0]}) {
+    EXPECT_THAT(shown["began_at"].get<std::string>(), testing::StartsWith("2025-10-09T06:52:20"));
+    EXPECT_EQ(shown["acknowledged_after_seconds"], 70);
+    EXPECT_EQ(shown["impact_after_seconds"], 300);
+    EXPECT_EQ(shown["recovered_after_seconds"], 420);
+    EXPECT_EQ(shown["resolved_after_seconds"], 3660);
+    EXPECT_EQ(shown["unavailable_seconds"], 120);
+    EXPECT_EQ(shown["headline"]["impact"], "Applications could not write for 2 min.");
+  }
+}
+
 TEST_F(IncidentsTest, RejectNotesThatCannotBeSaved) {
   const struct {
     std::string body;

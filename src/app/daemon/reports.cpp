@@ -30,8 +30,6 @@ constexpr std::chrono::seconds kCheckReportEvery{30};
 constexpr std::chrono::minutes kRetryReportAfter{10};
 constexpr std::chrono::seconds kMailTimeout{60};
 constexpr std::chrono::hours kSmallClockStep{1};
-// An incident that began before the period may have ended in it.
-constexpr std::chrono::days kEarlierAlerts{2};
 // Mail servers drop a mail with the id of another one, and monitors of other clusters send their
 // reports at the same time.
 std::string document_id(const insight::Report& report) {
@@ -102,19 +100,9 @@ Task<Result<void>> Reports::read_alerts(ReportFacts& facts) {
   auto& store = parts_.notifications.store();
   // Shared with the thread of the database.
   const auto alerts = std::make_shared<insight::ReportedAlerts>(facts);
-  const auto visited =
-      co_await store.visit_alert_changes(facts.from - kEarlierAlerts, facts.to, alerts);
+  const auto visited = co_await store.visit_alert_changes(facts.from, facts.to, alerts);
   if (!visited) co_return visited;
   facts.alerts = std::move(*alerts);
-  std::vector<std::int64_t> positions;
-  for (const auto& [id, incident] : facts.alerts.incidents())
-    if (incident.first_text) positions.push_back(*incident.first_text);
-  const auto events = co_await store.alert_events(std::move(positions));
-  if (!events) co_return events.error();
-  for (const auto& [position, event] : *events) facts.first_texts[position] = event.alert.summary;
-  auto acknowledgements = co_await store.acknowledgements(facts.from - kEarlierAlerts, facts.to);
-  if (!acknowledgements) co_return acknowledgements.error();
-  facts.acknowledgements = *std::move(acknowledgements);
   co_return Result<void>{};
 }
 

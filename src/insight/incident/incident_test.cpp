@@ -5,6 +5,7 @@
 
 #include "insight/incident/cause.hpp"
 #include "insight/incident/timeline.hpp"
+#include "insight/incident/times.hpp"
 
 namespace etcdmon::insight {
 namespace {
@@ -199,18 +200,62 @@ TEST(IncidentTimeline, CountsRepeatedEvents) {
   EXPECT_EQ(lines.back(), "4 event m1 leads. 35 more events like this followed.");
 }
 
+TEST(IncidentTimes, AreMeasuredFromTheFirstSign) {
+  using Incident = model::Incident;
+  const struct {
+    const char* name;
+    void (*change)(Incident&);
+    const char* seconds;  ///< detected, notified, acknowledged, impact began, recovered, resolved
+  } rows[] = {
+      {"AMemberDiesAndThenQuorumIsLost", [](Incident&) {}, "60 61 70 300 390 420"},
+      {"StillOpen",
+       [](Incident& one) {
+         one.notes.clear();
+         one.ended_at = one.effect.until = std::nullopt;
+       },
+       "60 61 - 300 - -"},
+      {"WithoutImpact", [](Incident& one) { one.effect.rule = "QuorumAtRisk"; },
+       "60 61 70 - 390 420"},
+      {"OfRelease030", [](Incident& one) { one.began_at.reset(); }, "- 1 10 240 330 360"},
+      {"OfRelease020",
+       [](Incident& one) {
+         one.began_at.reset();
+         one.effect = {};
+       },
+       "- 1 10 - - 360"},
+  };
+  for (const auto& row : rows) {
+    auto incident = quorum_lost();
+    const auto began = kOutageBegan - 300s;
+    incident.began_at = began;
+    incident.started_at = began + 60s;
+    incident.notes = {{.at = began + 65s, .by = "ben", .text = "a note"},
+                      {.at = began + 70s, .by = "ann", .text = {}, .acknowledges = true},
+                      {.at = began + 310s, .by = "ben", .text = {}, .acknowledges = true}};
+    incident.effect.until = began + 390s;
+    incident.ended_at = began + 420s;
+    row.change(incident);
+    const auto times = times_of(incident, began + 1h, began + 61s);
+    std::string seconds;
+    for (const auto& each : {times.detected, times.notified, times.acknowledged, times.impact_began,
+                             times.recovered, times.resolved})
+      seconds += (seconds.empty() ? "" : " ") + (each ? std::to_string(*each / 1s) : "-");
+    EXPECT_EQ(seconds, row.seconds) << row.name;
+  }
+}
+
 TEST(TimeWithoutWrites, IsMeasuredOnlyForOutages) {
   auto incident = quorum_lost();
-  EXPECT_EQ(time_without_writes(incident, kOutageBegan + 5min), 5min);
+  EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, 5min);
   incident.effect.paused = 1min;
   incident.effect.until = kOutageBegan + 4min;
-  EXPECT_EQ(time_without_writes(incident, kOutageBegan + 5min), 3min);
+  EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, 3min);
   incident.effect = {.rule = "HighLatency", .since = kOutageBegan};
-  EXPECT_EQ(time_without_writes(incident, kOutageBegan + 5min), 0s);
+  EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, 0s);
   incident.effect.rule = "MonitorIsolated";
-  EXPECT_EQ(time_without_writes(incident, kOutageBegan + 5min), std::nullopt);
+  EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, std::nullopt);
   incident.effect.rule.clear();
-  EXPECT_EQ(time_without_writes(incident, kOutageBegan + 5min), std::nullopt);
+  EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, std::nullopt);
 }
 
 }  // namespace

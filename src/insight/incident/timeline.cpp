@@ -205,21 +205,4 @@ std::vector<FirstNotice> first_notices(const Incident& incident,
   return notices;
 }
 
-std::optional<Duration> time_without_writes(const Incident& incident, WallTime now) {
-  const auto& effect = incident.effect;
-  // Release 0.2.0 did not save the effect. A monitor that reaches no member knows nothing.
-  if (effect.rule.empty() || effect.rule == name_of(model::Check::kMonitorIsolated))
-    return std::nullopt;
-  const bool is_outage =
-      alert::impact_of(effect.rule, effect.subject) == model::Impact::kWritesFail ||
-      alert::kind_of(effect.rule, effect.subject) == ProblemKind::kCorruptAlarm;
-  if (!is_outage) {
-    // Another alert of the incident stopped writes, but not when.
-    if (effect.level == model::Impact::kWritesFail) return std::nullopt;
-    return Duration{0};
-  }
-  const auto until = effect.until.value_or(incident.ended_at.value_or(now));
-  return std::max(Duration{0}, until - effect.since - effect.paused);
-}
-
 }  // namespace etcdmon::insight

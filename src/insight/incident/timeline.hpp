@@ -57,7 +57,4 @@ struct FirstNotice {
 std::vector<FirstNotice> first_notices(const model::Incident& incident,
                                        const std::vector<store::Attempt>& attempts);
 
-/// For how long all writes failed, until `now` if they still do. nullopt: not known.
-std::optional<Duration> time_without_writes(const model::Incident& incident, WallTime now);
-
 }  // namespace etcdmon::insight

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/headline/problem.hpp"
 #include "base/units.hpp"
 #include "insight/report/formats.hpp"
 #include "model/texts.hpp"
@@ -34,7 +35,8 @@ std::string share_text(double percent) {
 }
 
 std::string time_text(const std::optional<Duration>& time) {
-  return time ? human_duration(*time) : "–";
+  if (!time) return "–";
+  return *time < std::chrono::seconds(1) ? "under 1 s" : alert::exact_duration(*time);
 }
 
 std::string amount_text(double amount, std::string_view unit) {
@@ -99,7 +101,7 @@ Section incidents_section(const Report& report) {
       .rows = {},
       .if_empty = "There was none.",
       .source =
-          "alert history and audit log. All times are measured from the first "
+          "the record of each incident. All times are measured from the first "
           "sign of the problem. Details: /api/v1/incidents/ID"};
   for (const auto& incident : report.incidents) {
     const bool is_critical = incident.severity == model::Severity::kCritical;
@@ -246,7 +248,7 @@ std::vector<Figure> figures_of(const Report& report) {
   figures.push_back(
       {fmt::to_string(incidents), incidents == 1 ? "incident" : "incidents", Mark::kNone});
   if (const auto median = median_resolved(report))
-    figures.push_back({human_duration(*median), "median time to resolve an incident", Mark::kNone});
+    figures.push_back({time_text(median), "median time to resolve an incident", Mark::kNone});
   figures.push_back({fmt::to_string(report.work.size()),
                      report.work.size() == 1 ? "thing that needs work" : "things that need work",
                      report.work.empty() ? Mark::kGood : Mark::kWarning});

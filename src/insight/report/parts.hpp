@@ -8,9 +8,6 @@
 namespace etcdmon::insight {
 
 std::vector<ClusterReport> report_clusters(const ReportFacts& facts);
-/// Whether it belongs to the period and the clusters of the report. Info alerts interrupt no
-/// operator.
-bool is_reported(const model::Incident& incident, const ReportFacts& facts);
 /// The newest first.
 std::vector<IncidentReport> report_incidents(const ReportFacts& facts);
 /// The noisiest first. Info alerts do not count: they wait for the daily digest.

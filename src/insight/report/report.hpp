@@ -3,7 +3,6 @@
 
 #include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -37,8 +36,7 @@ struct ClusterReport {
   std::vector<ObjectiveResult> objectives;
 };
 
-/// Times are measured from the first sign of the problem. nullopt: it did not happen, or is not
-/// known any more.
+/// Its times are those of IncidentTimes.
 struct IncidentReport {
   std::string id;
   std::string cluster;
@@ -115,9 +113,6 @@ struct ReportFacts {
   std::vector<Cluster> clusters;
   std::vector<model::Incident> incidents;
   ReportedAlerts alerts{};
-  /// Summaries of alerts, by the position in IncidentBeginning::first_text.
-  std::map<std::int64_t, std::string> first_texts{};
-  std::vector<store::Acknowledgement> acknowledgements{};
 };
 
 /// Pure.

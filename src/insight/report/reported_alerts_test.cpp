@@ -100,45 +100,5 @@ TEST(ReportedAlerts, AreThoseOfAllEventsAtOnce) {
   }
 }
 
-struct TextCase {
-  const char* name;
-  WallTime at;
-  What what;
-  bool is_first_text;
-};
-
-TEST(ReportedAlerts, FindTheFirstTextOfAnIncident) {
-  const auto started = test::kEnd - 10h;
-  const TextCase cases[] = {
-      {"Before", started - 1h, What::kFiring, false},
-      {"AtItsBeginning", started, What::kFiring, true},
-      {"During", started + 1h, What::kFiring, true},
-      {"Changed", started + 1h, What::kChanged, false},
-      {"After", started + 3h, What::kFiring, false},
-  };
-  for (const auto& c : cases) {
-    SCOPED_TRACE(c.name);
-    ReportFacts facts{.from = test::kEnd - 24h, .to = test::kEnd};
-    facts.clusters = {{.name = "c"}};
-    facts.incidents = {{.id = "i",
-                        .key = "a",
-                        .cluster = "c",
-                        .cause = "b",
-                        .severity = model::Severity::kWarning,
-                        .started_at = started,
-                        .ended_at = started + 2h}};
-    ReportedAlerts alerts(facts);
-    alerts.visit({.position = 7, .at = c.at, .what = c.what, .cluster = "c", .alert_id = "b"});
-    alerts.visit({.position = 8, .at = started + 90min, .cluster = "c", .alert_id = "b"});
-    EXPECT_EQ(alerts.incidents().at("i").first_text, c.is_first_text ? 7 : 8);
-    EXPECT_EQ(alerts.incidents().at("i").first_sign, std::nullopt);
-    alerts.visit({.cluster = "c",
-                  .alert_id = "a",
-                  .pending_since = started - 1min,
-                  .firing_since = started});
-    EXPECT_EQ(alerts.incidents().at("i").first_sign, started - 1min);
-  }
-}
-
 }  // namespace
 }  // namespace etcdmon::insight

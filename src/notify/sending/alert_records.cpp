@@ -359,6 +359,7 @@ store::Record record_of(const alert::IncidentRecord& record) {
             {"alerts", incident.alerts},
             {"effect", encode(incident.effect)},
             {"opened_by", record.opened_by}};
+  if (incident.began_at) json["began_at"] = count_of(*incident.began_at);
   if (!incident.notes.empty()) {
     auto& notes = json["notes"] = Json::array();
     for (const auto& note : incident.notes) notes.push_back(encode(note));
@@ -433,6 +434,8 @@ Result<alert::IncidentRecord> parse_incident(const store::Record& record) {
     incident.cause = json.at("cause").get<std::string>();
     incident.title = json.value("title", "");
     incident.severity = severity_in(json, "severity");
+    if (const auto found = json.find("began_at"); found != json.end())
+      incident.began_at = time_of(*found);
     incident.started_at = time_of(json.at("started_at"));
     if (const auto& ended = json.at("ended_at"); !ended.is_null())
       incident.ended_at = time_of(ended);

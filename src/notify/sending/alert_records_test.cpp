@@ -155,6 +155,7 @@ TEST(IncidentRecord, IsReadAsItWasWritten) {
                    .cause = "0b",
                    .title = "s3 of prod is down.",
                    .severity = Severity::kCritical,
+                   .began_at = kThen.wall - 1min,
                    .started_at = kThen.wall,
                    .ended_at = kLater.wall,
                    .alerts = {"0a", "0b"},

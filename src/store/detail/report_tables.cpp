@@ -3,11 +3,8 @@
 #include <chrono>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include <fmt/format.h>
-
-#include "store/json.hpp"
 
 namespace etcdmon::store::detail {
 
@@ -18,8 +15,6 @@ constexpr std::string_view kChangeColumns =
     "json_extract(body, '$.what'), json_extract(body, '$.alert.rule'), "
     "json_extract(body, '$.alert.severity'), json_extract(body, '$.alert.pending_since'), "
     "json_extract(body, '$.alert.firing_since')";
-constexpr std::string_view kIsAcknowledgement =
-    "what = 'POST' AND status = 200 AND substr(target, -4) = '/ack'";
 
 std::int64_t ns_of(WallTime at) {
   return at.time_since_epoch().count();
@@ -43,16 +38,6 @@ Enum parse_name(std::string_view name, Enum last, Enum otherwise) {
   return otherwise;
 }
 
-// "0a" in "/api/v1/alerts/0a/ack"; empty: another path.
-std::string acknowledged_id(std::string_view path) {
-  constexpr std::string_view kEnd = "/ack";
-  for (const std::string_view list : {"/api/v1/alerts/", "/api/v1/incidents/"}) {
-    if (path.size() > list.size() + kEnd.size() && path.starts_with(list) && path.ends_with(kEnd))
-      return std::string(path.substr(list.size(), path.size() - list.size() - kEnd.size()));
-  }
-  return {};
-}
-
 }  // namespace
 
 Result<void> create_report_indexes(Database& database) {
@@ -61,14 +46,14 @@ Result<void> create_report_indexes(Database& database) {
     return database.run(fmt::format(
         "CREATE INDEX IF NOT EXISTS history_for_reports ON history(at, cluster, alert_id, {}); "
         "DROP INDEX IF EXISTS history_by_time; "
-        "CREATE INDEX IF NOT EXISTS audit_for_reports ON audit(at) WHERE {}",
-        kChangeColumns, kIsAcknowledgement));
+        "DROP INDEX IF EXISTS audit_for_reports",
+        kChangeColumns));
   });
 }
 
 const std::string& alert_changes_sql() {
   static const auto kSql = fmt::format(
-      "SELECT seq, at, cluster, alert_id, {} FROM history WHERE at >= ?1 AND at < ?2 ORDER BY at",
+      "SELECT at, cluster, alert_id, {} FROM history WHERE at >= ?1 AND at < ?2 ORDER BY at",
       kChangeColumns);
   return kSql;
 }
@@ -81,51 +66,21 @@ Result<std::optional<WallTime>> visit_alert_changes(Database& database, WallTime
   for (std::size_t i = 0;; ++i) {
     ETCDMON_TRY(const bool found, row.step());
     if (!found) return std::optional<WallTime>();
-    const auto at = time_of(row.number(1));
+    const auto at = time_of(row.number(0));
     // Changes of one time are not separated.
     if (i >= most && at != last) return std::optional(at);
     last = at;
     visitor.visit(
-        {.position = row.number(0),
-         .at = at,
-         .what = parse_name(view_of(row, 4), model::AlertEvent::What::kResolved,
+        {.at = at,
+         .what = parse_name(view_of(row, 3), model::AlertEvent::What::kResolved,
                             model::AlertEvent::What::kFiring),
-         .cluster = view_of(row, 2),
-         .alert_id = view_of(row, 3),
-         .rule = view_of(row, 5),
+         .cluster = view_of(row, 1),
+         .alert_id = view_of(row, 2),
+         .rule = view_of(row, 4),
          .severity =
-             parse_name(view_of(row, 6), model::Severity::kCritical, model::Severity::kWarning),
-         .pending_since = time_of(row.number(7)),
-         .firing_since = row.null(8) ? std::nullopt : std::optional(time_of(row.number(8)))});
-  }
-}
-
-Result<std::map<std::int64_t, model::AlertEvent>> alert_events(
-    Database& database, std::span<const std::int64_t> positions) {
-  std::map<std::int64_t, model::AlertEvent> events;
-  for (const auto position : positions) {
-    auto row = database.query("SELECT body FROM history WHERE seq = ?1");
-    ETCDMON_TRY(const bool found, row.bind(position).step());
-    if (!found) continue;
-    ETCDMON_TRY(auto event, parse_alert_event(row.text(0)));
-    events.emplace(position, std::move(event));
-  }
-  return events;
-}
-
-Result<std::vector<Acknowledgement>> acknowledgements(Database& database, WallTime from,
-                                                      WallTime to, std::size_t most) {
-  std::vector<Acknowledgement> found;
-  static const auto kSql = fmt::format(
-      "SELECT target, at FROM audit WHERE {} AND at >= ?1 AND at < ?2 ORDER BY at DESC LIMIT ?3",
-      kIsAcknowledgement);
-  auto row = database.query(kSql.c_str());
-  row.bind_all(ns_of(from), ns_of(to), static_cast<std::int64_t>(most));
-  while (true) {
-    ETCDMON_TRY(const bool more, row.step());
-    if (!more) return found;
-    auto id = acknowledged_id(view_of(row, 0));
-    if (!id.empty()) found.push_back({std::move(id), time_of(row.number(1))});
+             parse_name(view_of(row, 5), model::Severity::kCritical, model::Severity::kWarning),
+         .pending_since = time_of(row.number(6)),
+         .firing_since = row.null(7) ? std::nullopt : std::optional(time_of(row.number(7)))});
   }
 }
 

@@ -20,15 +20,12 @@ using std::chrono::seconds;
 std::int64_t count_of(WallTime at) {
   return at.time_since_epoch().count();
 }
-WallTime time_of(std::int64_t count) {
-  return WallTime(std::chrono::nanoseconds(count));
-}
 
 // The strings of a change are only valid during the visit.
 std::string text_of(const AlertChange& change) {
-  return fmt::format("{} {} {} {} {} {} {} {} {}", change.position, count_of(change.at),
-                     name_of(change.what), change.cluster, change.alert_id, change.rule,
-                     name_of(change.severity), count_of(change.pending_since),
+  return fmt::format("{} {} {} {} {} {} {} {}", count_of(change.at), name_of(change.what),
+                     change.cluster, change.alert_id, change.rule, name_of(change.severity),
+                     count_of(change.pending_since),
                      change.firing_since ? count_of(*change.firing_since) : -1);
 }
 
@@ -57,18 +54,17 @@ class ReportTables : public testing::Test {
   ReportTables() {
     EXPECT_TRUE(migrate(database_, state_steps()));
     std::mt19937 random(1);
-    for (int i = 1; i <= 500; ++i) put(i, random_event(random));
+    for (int i = 1; i <= 500; ++i) put(random_event(random));
     std::ranges::stable_sort(expected_, {}, &std::pair<WallTime, std::string>::first);
   }
   // As an older program does, which does not know the indexes.
-  void put(std::int64_t position, const model::AlertEvent& event) {
+  void put(const model::AlertEvent& event) {
     auto insert =
         database_.query("INSERT INTO history(at, cluster, alert_id, body) VALUES(?1, ?2, ?3, ?4)");
     insert.bind_all(count_of(event.at), event.alert.cluster, event.alert.id, to_json(event));
     EXPECT_TRUE(insert.run());
     const auto& alert = event.alert;
-    expected_.emplace_back(event.at, text_of({.position = position,
-                                              .at = event.at,
+    expected_.emplace_back(event.at, text_of({.at = event.at,
                                               .what = event.what,
                                               .cluster = alert.cluster,
                                               .alert_id = alert.id,
@@ -125,40 +121,6 @@ TEST_F(ReportTables, ReadOnlyTheIndex) {
   EXPECT_TRUE(parses_bodies());
   ASSERT_TRUE(create_report_indexes(database_));
   EXPECT_FALSE(parses_bodies());
-}
-
-TEST_F(ReportTables, FindAcknowledgements) {
-  struct Case {
-    const char* what;
-    const char* target;
-    int status;
-    const char* id;  ///< empty: no acknowledgement
-  };
-  const Case cases[] = {{"POST", "/api/v1/alerts/0a/ack", 200, "0a"},
-                        {"POST", "/api/v1/incidents/0a-17/ack", 200, "0a-17"},
-                        {"POST", "/api/v1/alerts/0a/ack", 403, ""},
-                        {"DELETE", "/api/v1/alerts/0a/ack", 200, ""},
-                        {"POST", "/api/v1/alerts/ack", 200, ""},
-                        {"POST", "/api/v1/silences", 200, ""}};
-  for (const bool has_indexes : {false, true}) {
-    if (has_indexes) {
-      ASSERT_TRUE(create_report_indexes(database_));
-    }
-    for (const auto& c : cases) {
-      SCOPED_TRACE(fmt::format("{} {} {}", c.what, c.target, c.status));
-      ASSERT_TRUE(database_.run(fmt::format(
-          "DELETE FROM audit; INSERT INTO audit(at, who, how, remote, what, target, status, why) "
-          "VALUES(5, 'ann', '', '', '{}', '{}', {}, '')",
-          c.what, c.target, c.status)));
-      const auto found = acknowledgements(database_, time_of(5), time_of(6), 10);
-      ASSERT_TRUE(found);
-      ASSERT_EQ(found->size(), *c.id == '\0' ? 0U : 1U);
-      if (!found->empty()) {
-        EXPECT_EQ(found->front().id, c.id);
-      }
-      EXPECT_TRUE(acknowledgements(database_, time_of(6), time_of(9), 10)->empty());
-    }
-  }
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ import { MINUTE, useNow } from "../data/page";
 import type { Incident } from "../data/types";
 import { wordsOf } from "../judge/headline";
 import { byUrgency, monthsOf } from "../judge/incident_list";
-import { month, parse, since } from "../text/time";
+import { month, since } from "../text/time";
 import { count, exact } from "../text/units";
 
 const CHOICES = [
@@ -31,9 +31,9 @@ const MOST = 1000;
 const idOf = (incident: Incident) => incident.id;
 
 function Row({ incident, now }: { incident: Incident; now: number }) {
-  const { headline, acknowledgement, started_at: started, ended_at: ended, unavailable_seconds: without } = incident;
+  const { headline, acknowledgement, began_at: began, ended_at: ended, unavailable_seconds: without } = incident;
   const { text, impact, inUtc } = wordsOf(headline, now);
-  const lasted = ended === null ? undefined : ((parse(ended) ?? 0) - (parse(started) ?? 0)) / 1000;
+  const lasted = incident.resolved_after_seconds;
   const tone = ended === null ? toneOf(headline.tone) : toneOf(incident.severity);
   return (
     <tr>
@@ -48,9 +48,9 @@ function Row({ incident, now }: { incident: Incident; now: number }) {
         {impact}
       </td>
       <td>
-        <Moment at={started} now={now} text={since} />
+        <Moment at={began} now={now} text={since} />
       </td>
-      <td className="num">{lasted === undefined ? <Age since={started} /> : exact(lasted)}</td>
+      <td className="num">{lasted === null ? <Age since={began} /> : exact(lasted)}</td>
       <td className="num">
         {without === null ? "not known" : without === 0 ? <span className="muted">0</span> : exact(without)}
       </td>
@@ -105,8 +105,8 @@ function Table({ incidents, isSearch }: { incidents: readonly Incident[]; isSear
         <tr>
           <th>Cluster</th>
           <th>What happened</th>
-          <th>Started</th>
-          <th className="num">Lasted</th>
+          <th>Began</th>
+          <th className="num">Open for</th>
           <th className="num">No writes for</th>
           <th>Acknowledged by</th>
         </tr>

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { IncidentStory } from "../data/types";
-import { incidentText } from "./incident";
+import { afterText, incidentText } from "./incident";
 import { showInUtc } from "./time";
 
 const STORY = {
@@ -39,4 +39,11 @@ test("after the end, it says what ended it", () => {
     "What ended it: ledger-2 answers again.",
     "LINK",
   ]);
+});
+
+test.each([
+  [0.3, "within 1 s"],
+  [272.6, "after 4 min 33 s"],
+])("a step after %d seconds is %s", (seconds, text) => {
+  expect(afterText(seconds)).toBe(text);
 });

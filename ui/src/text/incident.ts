@@ -1,7 +1,7 @@
 // An incident as text for a chat or a ticket.
 import type { Headline, IncidentStory } from "../data/types";
 import { parse, since, utc, zone } from "./time";
-import { UNKNOWN } from "./units";
+import { exact, UNKNOWN } from "./units";
 
 const MARKS: Record<Headline["tone"], string> = { critical: "✕ ", warning: "▲ ", notice: "▲ ", unknown: "? ", ok: "" };
 
@@ -19,6 +19,9 @@ export function firstLine({ cluster, headline }: Pick<IncidentStory, "cluster" |
   });
   return `${MARKS[headline.tone]}${cluster}: ${words}`;
 }
+
+/** The time from the beginning of an incident to one of its steps. */
+export const afterText = (seconds: number): string => (seconds < 1 ? "within 1 s" : `after ${exact(seconds)}`);
 
 export function incidentText(incident: IncidentStory, link: string, now: number): string {
   const { acknowledgement, ended_at: ended, likely_cause: cause, next, ended_by: end } = incident;

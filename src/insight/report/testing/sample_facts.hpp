@@ -21,12 +21,11 @@ inline constexpr WallTime kEnd{1'766'275'200s};  // 2025-12-21T00:00:00Z
 // A user may have named a cluster or member like this.
 inline constexpr const char* kHostile = "<img src=x onerror=alert(1)>|[a](http://b)";
 
-/// As the store does: oldest first. The position is the index.
+/// As the store does: oldest first.
 inline void visit_all(const std::vector<model::AlertEvent>& events, ReportedAlerts& alerts) {
   std::vector<store::AlertChange> changes;
   for (const auto& event : events)
-    changes.push_back({.position = static_cast<std::int64_t>(changes.size()),
-                       .at = event.at,
+    changes.push_back({.at = event.at,
                        .what = event.what,
                        .cluster = event.alert.cluster,
                        .alert_id = event.alert.id,
@@ -57,7 +56,8 @@ class SampleFacts {
     add_incident("QuorumLost", "The cluster prod is down: only 1 of its 3 members works.",
                  kEnd - 73h, 14min, model::Severity::kCritical);
     add_incident("MemberUnreachable", kHostile, kEnd - 2h, {}, model::Severity::kWarning);
-    facts_.acknowledgements = {{.id = facts_.incidents.front().id, .at = kEnd - 73h + 4min}};
+    facts_.incidents.front().notes = {
+        {.at = kEnd - 73h + 4min, .by = "ann", .text = {}, .acknowledges = true}};
   }
 
   ReportFacts& facts() { return facts_; }
@@ -148,6 +148,7 @@ class SampleFacts {
                                 .cause = alert,
                                 .title = std::move(title),
                                 .severity = severity,
+                                .began_at = at - 30s,
                                 .started_at = at,
                                 .ended_at = lasted ? std::optional(at + *lasted) : std::nullopt,
                                 .alerts = {alert}});

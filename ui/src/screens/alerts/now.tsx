@@ -158,7 +158,7 @@ function IncidentRows({ incident, selected, onSilence }: RowProps) {
           <Words headline={headline} href={known ? incidentAddress(incident.id) : alertAddress(first.id)} />
         </td>
         <td className="num">
-          <Age since={known?.started_at ?? first.firing_since ?? first.pending_since} />
+          <Age since={known?.began_at ?? first.firing_since ?? first.pending_since} />
         </td>
         <td className="num">{channels.length > 0 ? channels.join(", ") : "not sent"}</td>
       </tr>

@@ -1,24 +1,28 @@
 // How long it took until an incident was reported, acknowledged and over.
 import type { ReactNode } from "react";
 import type { IncidentStory } from "../../data/types";
+import { afterText } from "../../text/incident";
 import { clock, parse, utc } from "../../text/time";
-import { exact, UNKNOWN } from "../../text/units";
+import { UNKNOWN } from "../../text/units";
 
 interface StepProps {
   name: string;
   began: number;
-  at: string | null | undefined;
-  by?: string;
+  /** Seconds from the beginning of the incident. */
+  after: number | null;
+  /** Shown if there is no such time. */
+  otherwise?: string;
+  note?: string;
 }
 
-function Step({ name, began, at, by = "" }: StepProps) {
-  const time = parse(at);
+function Step({ name, began, after, otherwise = "never", note = "" }: StepProps) {
+  const time = after === null ? undefined : began + after * 1000;
   return (
     <div>
       <dt>{name}</dt>
-      <dd>{time === undefined ? "never" : `after ${exact((time - began) / 1000)}`}</dd>
+      <dd>{after === null ? otherwise : afterText(after)}</dd>
       <dd title={time === undefined ? undefined : utc(time)}>
-        {[time === undefined ? "" : clock(time), by].filter(Boolean).join(", ") || UNKNOWN}
+        {[time === undefined ? "" : clock(time), note].filter(Boolean).join(", ") || UNKNOWN}
       </dd>
     </div>
   );
@@ -43,14 +47,20 @@ function Budget({ story }: { story: IncidentStory }) {
 }
 
 export function Times({ story }: { story: IncidentStory }) {
-  const { headline, acknowledgement, unavailable_seconds: unavailable } = story;
-  const began = parse(headline.since) ?? parse(story.started_at) ?? 0;
+  const { acknowledgement, impact_after_seconds: impact } = story;
+  const began = parse(story.began_at) ?? 0;
   return (
     <dl className="facts five">
-      <Step name="Alert sent" began={began} at={story.notified_at} by={story.notified.join(", ")} />
-      <Step name="Acknowledged" began={began} at={acknowledgement?.at} by={acknowledgement?.by} />
-      <Step name={unavailable ? "Writes worked again" : "Problem over"} began={began} at={headline.until} />
-      <Step name="All alerts resolved" began={began} at={story.ended_at} />
+      <Step name="Alert sent" began={began} after={story.notified_after_seconds} note={story.notified.join(", ")} />
+      <Step name="Acknowledged" began={began} after={story.acknowledged_after_seconds} note={acknowledgement?.by} />
+      <Step
+        name={impact === null ? "Problem over" : "Impact ended"}
+        began={began}
+        after={story.recovered_after_seconds}
+        otherwise="unknown"
+        note={impact !== null && impact >= 1 ? `began ${afterText(impact)}` : ""}
+      />
+      <Step name="All alerts resolved" began={began} after={story.resolved_after_seconds} />
       <Budget story={story} />
     </dl>
   );

@@ -45,7 +45,7 @@ interface OpenProps extends Props {
 export function OpenTop({ story, silencing, onSilence }: OpenProps) {
   const { may } = useRights();
   const now = useNow(MINUTE);
-  const started = parse(story.started_at) ?? now;
+  const started = parse(story.began_at) ?? now;
   const firing = story.alerts.filter((alert) => alert.state === "firing");
   return (
     <HeadlineSection
@@ -73,7 +73,7 @@ export function OpenTop({ story, silencing, onSilence }: OpenProps) {
 }
 
 export function EndedTop({ story }: Props) {
-  const [started, ended] = [parse(story.started_at) ?? 0, parse(story.ended_at) ?? 0];
+  const [started, ended] = [parse(story.began_at) ?? 0, parse(story.ended_at) ?? 0];
   const from = `${date(started)}, ${minute(started)}`;
   const to = sameDay(started, ended) ? minute(ended) : `${date(ended)}, ${minute(ended)}`;
   return (

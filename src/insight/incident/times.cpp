@@ -1,0 +1,54 @@
+#include "insight/incident/times.hpp"
+
+#include <algorithm>
+
+#include "alert/headline/headline.hpp"
+#include "alert/headline/problem.hpp"
+
+namespace etcdmon::insight {
+
+namespace {
+
+std::optional<Duration> time_without_writes(const model::Incident& incident, WallTime now) {
+  const auto& effect = incident.effect;
+  // Release 0.2.0 did not save the effect. A monitor that reaches no member knows nothing.
+  if (effect.rule.empty() || effect.rule == name_of(model::Check::kMonitorIsolated))
+    return std::nullopt;
+  const bool is_outage =
+      alert::impact_of(effect.rule, effect.subject) == model::Impact::kWritesFail ||
+      alert::kind_of(effect.rule, effect.subject) == alert::ProblemKind::kCorruptAlarm;
+  if (!is_outage) {
+    // Another alert of the incident stopped writes, but not when.
+    if (effect.level == model::Impact::kWritesFail) return std::nullopt;
+    return Duration{0};
+  }
+  const auto until = effect.until.value_or(incident.ended_at.value_or(now));
+  return std::max(Duration{0}, until - effect.since - effect.paused);
+}
+
+}  // namespace
+
+IncidentTimes times_of(const model::Incident& incident, WallTime now,
+                       std::optional<WallTime> notified_at) {
+  const auto& effect = incident.effect;
+  const bool has_effect = !effect.rule.empty();
+  IncidentTimes times{.began = incident.began_at.value_or(incident.started_at)};
+  if (has_effect) times.began = std::min(times.began, effect.since);
+  const auto after = [began = times.began](std::optional<WallTime> at) {
+    // The wall clock may have been set back.
+    return at ? std::optional(std::max<Duration>(*at - began, Duration{0})) : std::nullopt;
+  };
+  if (incident.began_at || times.began < incident.started_at)
+    times.detected = after(incident.started_at);
+  times.notified = after(notified_at);
+  const auto first = std::ranges::find(incident.notes, true, &model::IncidentNote::acknowledges);
+  if (first != incident.notes.end()) times.acknowledged = after(first->at);
+  if (alert::impact_of(effect.rule, effect.subject) != model::Impact::kNone)
+    times.impact_began = after(effect.since);
+  if (has_effect) times.recovered = after(effect.until ? effect.until : incident.ended_at);
+  times.resolved = after(incident.ended_at);
+  times.without_writes = time_without_writes(incident, now);
+  return times;
+}
+
+}  // namespace etcdmon::insight
