@@ -405,11 +405,9 @@ TEST(AlertHeadline, SaysWhetherItFires) {
   EXPECT_EQ(ended.impact, "It lasted 1 min 30 s.");
 }
 
-// describe_end() knows some verbs only.
 TEST(AlertHeadline, OfEveryRuleHasAPastTense) {
   const ClusterState cluster;
   for (const auto& rule : catalogue()) {
-    if (rule.meaning.headline.find('{') != std::string_view::npos) continue;
     auto alert = cluster.alert_of(std::string(rule.name), kWarning, "infra1");
     alert.resolved_at = cluster.scene.now.wall;
     EXPECT_THAT(headline_of(alert, nullptr).text, testing::Not(testing::HasSubstr("has ended")));
@@ -438,6 +436,18 @@ TEST(IncidentHeadline, SaysAfterTheEndWhatApplicationsNoticed) {
                                   "Requests were slow.",
                                   "1 request in 100 took over 0.14 s.",
                                   Impact::kSlow},
+                                 {{{"MemberUnreachable", "s3"}, {"CrashLoop", "s3"}},
+                                  "One member was down.",
+                                  "Some requests failed. s3 was down for 21 min 38 s.",
+                                  Impact::kSomeFail},
+                                 {{{"MonitorIsolated", ""}},
+                                  "The monitor could not reach any member.",
+                                  "The state of the cluster was unknown for 21 min 38 s.",
+                                  Impact::kNone},
+                                 {{{"etcdHighFsyncDurations", "s1"}},
+                                  "A disk was slow.",
+                                  "Writes may have been slow for 21 min 38 s.",
+                                  Impact::kNone},
                                  {{{"MemberUnreachable", "s3"}, {"QuorumAtRisk", ""}},
                                   "One more failure would have stopped the cluster.",
                                   "Applications worked. s3 was down for 21 min 38 s.",
@@ -447,10 +457,8 @@ TEST(IncidentHeadline, SaysAfterTheEndWhatApplicationsNoticed) {
     for (const auto& [rule, subject] : alerts)
       add_effect(cluster.alert_of(rule, kWarning, subject, 10min), incident.effect);
     EXPECT_EQ(incident.effect.until, std::nullopt);
-    for (const auto& [rule, subject] : alerts) {
-      const auto resolved = cluster.scene.now.wall - 10min + lasted + find_rule(rule)->tuning.keep;
-      end_effect(rule, resolved, incident.effect);
-    }
+    for (const auto& [rule, subject] : alerts)
+      end_effect(rule, cluster.scene.now.wall - 10min + lasted, incident.effect);
     incident.ended_at = cluster.scene.now.wall + 1h;
     const auto found = headline_of(incident, {}, nullptr);
     EXPECT_EQ(found.text, text);
@@ -471,11 +479,10 @@ TEST(IncidentHeadline, IsThatOfItsOwnAlerts) {
 TEST(IncidentHeadline, DoesNotCountTheTimeBetweenTwoOutages) {
   const ClusterState cluster;
   const auto now = cluster.scene.now.wall;
-  const auto keep = find_rule("AlarmNospace")->tuning.keep;
   model::Incident incident{.ended_at = now};
   for (const auto began : {9min, 3min}) {
     add_effect(cluster.alert_of("AlarmNospace", kCritical, "infra1", began), incident.effect);
-    end_effect("AlarmNospace", now - began + 90s + keep, incident.effect);
+    end_effect("AlarmNospace", now - began + 90s, incident.effect);
   }
   const auto ended = headline_of(incident, {}, nullptr);
   EXPECT_EQ(ended.impact, "Applications could not write for 3 min.");

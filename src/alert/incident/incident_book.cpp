@@ -41,27 +41,19 @@ bool began_in_time(Joins joins, Duration later) {
          (joins == kNewEffect || later <= IncidentBook::kNoticed);
 }
 
-// Returns whether the title has changed.
-bool update_title(const model::Alert& alert, model::Incident& incident) {
-  // The summary of a hidden alert names another problem.
-  const bool is_named = incident.cause == alert.id && alert.evidence != model::Evidence::kHidden;
-  if (!is_named || incident.title == alert.summary) return false;
-  incident.title = alert.summary;
-  return true;
-}
-
 }  // namespace
 
 const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   forget_old(now);
   const auto known = parts_.find(alert.id);
-  if (known != parts_.end() && !known->second.fires) move_to_open_incident(alert, known->second);
   const bool is_new = known == parts_.end();
+  const auto earlier = is_new ? Part{} : known->second;
+  if (!is_new && !earlier.fires) move_to_open_incident(alert, known->second);
   auto& entry = is_new ? choose(alert, now) : entries_.at(known->second.incident);
   auto& incident = entry.record.incident;
   const auto state = [&incident] {
-    return std::tuple(incident.alerts.size(), incident.ended_at, incident.severity,
-                      incident.effect);
+    return std::tuple(incident.alerts.size(), incident.ended_at, incident.severity, incident.effect,
+                      incident.title);
   };
   const auto before = state();
   auto& part = parts_[alert.id];
@@ -74,21 +66,23 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
     if (std::ranges::find(incident.alerts, alert.id) == incident.alerts.end())
       incident.alerts.push_back(alert.id);
   }
+  if (is_new && incident.began_at)
+    incident.began_at = std::min(*incident.began_at, alert.pending_since);
   if (incident.ended_at) {
     std::erase_if(reopenable_, [&](const auto& item) { return item.second == incident.id; });
     incident.ended_at.reset();
   }
   // A problem that returns continues: what began before its return may be its consequence.
   part.since = std::min(part.since, alert.pending_since);
+  part.cleared_at = alert.cleared_at;
   part.hidden = alert.evidence == model::Evidence::kHidden;
   count(entry, part, true, alert.severity);
   add_effect(alert, incident.effect);
-  const bool is_renamed = update_title(alert, incident);
-  // A new value in the title is saved with the next change: thousands may change every few seconds.
-  if (state() != before)
-    note_change(incident.id);
-  else if (is_renamed)
-    ++version_;
+  // The title is what the cause said when it was news: its later texts may describe the recovery.
+  const bool is_worse = !earlier.rule.empty() && alert.severity > earlier.severity;
+  const bool is_news = earlier.incident != incident.id || is_worse;
+  if (is_news && incident.cause == alert.id && !part.hidden) incident.title = alert.summary;
+  if (state() != before) note_change(incident.id);
   if (is_new) take_consequences(alert, now);
   return entry.record;
 }
@@ -96,15 +90,13 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
 void IncidentBook::update(const model::Alert& alert, Now now) {
   const auto known = parts_.find(alert.id);
   if (known != parts_.end()) {
-    const auto& part = known->second;
-    auto& incident = entries_.at(part.incident).record.incident;
+    auto& part = known->second;
+    part.cleared_at = alert.cleared_at;
+    const auto& incident = entries_.at(part.incident).record.incident;
     const bool has_only_new_texts = part.fires && part.severity == alert.severity &&
                                     part.hidden == (alert.evidence == model::Evidence::kHidden) &&
                                     !incident.effect.until;
-    if (has_only_new_texts) {
-      if (update_title(alert, incident)) ++version_;
-      return;
-    }
+    if (has_only_new_texts) return;
   }
   put(alert, now);
 }
@@ -296,7 +288,7 @@ IncidentBook::Entry& IncidentBook::open(const model::Alert& alert, Now now) {
   incident.id = id;
   incident.key = incident.cause = alert.id;
   incident.cluster = alert.cluster;
-  incident.started_at = started;
+  incident.began_at = incident.started_at = started;
   return entry;
 }
 
@@ -308,7 +300,7 @@ void IncidentBook::resolve(std::string_view alert_id, Now now) {
   auto& incident = entry.record.incident;
   const auto before = incident;
   count(entry, part, false, part.severity);
-  end_effect(part.rule, now.wall, incident.effect);
+  end_effect(part.rule, part.cleared_at.value_or(now.wall), incident.effect);
   if (entry.firing == decltype(entry.firing){}) {
     end(entry, now);
   } else if (incident != before) {

@@ -7,7 +7,9 @@
 #include <gtest/gtest.h>
 
 #include "alert/engine.hpp"
+#include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
+#include "alert/testing/scene.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -215,22 +217,77 @@ TEST(IncidentBook, KeepsTheTitleWhileItsCauseIsHidden) {
   EXPECT_EQ(book.put(full, now).incident.title, "The database of shop is 92 % full.");
 }
 
-TEST(IncidentBook, ANewValueIsSavedWithTheNextChange) {
+TEST(IncidentBook, HasTheTitleOfItsLastBadNews) {
+  const struct {
+    const char* rule;
+    Severity severity;
+    const char* summary;
+    const char* title;
+    bool restarts = false;
+  } steps[] = {
+      {"MemberUnreachable", Severity::kWarning, "a is down.", "a is down."},
+      {"MemberUnreachable", Severity::kWarning, "a is still down.", "a is down."},
+      {"MemberUnreachable", Severity::kCritical, "a is down for long.", "a is down for long."},
+      {"QuorumLost", Severity::kCritical, "No member works.", "No member works."},
+      {"QuorumLost", Severity::kCritical, "3 members run.", "No member works."},
+      {"QuorumLost", Severity::kCritical, "3 members run.", "No member works.", true},
+  };
   IncidentBook book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
-  auto full = alert_of("shop", "QuotaSteps", "a", Severity::kWarning);
-  full.summary = "The database of shop is 80 % full.";
-  (void)book.put(full, now);
-  EXPECT_EQ(book.take_changes().size(), 1U);
-  const auto version = book.version();
-  full.summary = "The database of shop is 81 % full.";
-  book.update(full, now);
-  EXPECT_GT(book.version(), version);
-  EXPECT_TRUE(book.take_changes().empty());
-  book.resolve(full.id, now);
-  const auto changes = book.take_changes();
-  ASSERT_EQ(changes.size(), 1U);
-  EXPECT_EQ(changes.begin()->second->incident.title, full.summary);
+  IncidentRecord saved;
+  for (const auto& step : steps) {
+    if (step.restarts) (book = {}).restore({saved});
+    auto alert = alert_of("shop", step.rule, "a", step.severity);
+    alert.summary = step.summary;
+    book.update(alert, now);
+    for (const auto& [id, record] : book.take_changes()) saved = *record;
+    EXPECT_EQ(book.of(alert.id)->incident.title, step.title) << step.summary;
+    EXPECT_EQ(saved.incident.title, step.title) << step.summary;
+  }
+}
+
+TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
+  const struct {
+    std::chrono::seconds keep;
+    bool reloads;  ///< between the end of the problem and that of its alert
+  } rows[] = {{2s, false}, {30s, false}, {300s, false}, {300s, true}};
+  for (const auto& row : rows) {
+    SCOPED_TRACE(fmt::format("keep {} s, reloads {}", row.keep.count(), row.reloads));
+    ActiveRule rule{find_rule("AlarmNospace"), find_rule("AlarmNospace")->tuning};
+    rule.tuning.keep = row.keep;
+    Engine engine("prod", {rule});
+    IncidentBook book;
+    auto scene = Scene::of(3);
+    scene.verdict(model::Check::kAlarmNospace, Severity::kCritical);
+    model::Alert last;
+    for (int second = 0; second < 600; ++second, scene.advance(1s)) {
+      if (second == 91) scene.assessment.verdicts.clear();
+      if (second == 120 && row.reloads) engine.restore(engine.state());
+      for (const auto& event : engine.step(scene.now, scene.input())) {
+        last = event.alert;
+        if (last.resolved_at) book.resolve(last.id, scene.now);
+      }
+      for (const auto& [id, record] : engine.state()) book.update(record.alert, scene.now);
+    }
+    EXPECT_THAT(last.summary, testing::EndsWith("It refused them for 1 min 30 s."));
+    const auto* const impact = "Applications could not write for 1 min 30 s.";
+    EXPECT_EQ(headline_of(last, nullptr).impact, impact);
+    EXPECT_EQ(headline_of(*book.all().at(0), {}, nullptr).impact, impact);
+  }
+}
+
+TEST(IncidentBook, BeginsWithTheEarliestOfItsAlerts) {
+  IncidentBook book;
+  const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
+  const struct {
+    const char* rule;
+    std::chrono::seconds pending_for, began_before;
+  } steps[] = {{"QuorumLost", 5s, 5s}, {"MemberUnreachable", 60s, 60s}, {"NoLeader", 10s, 60s}};
+  for (const auto& step : steps) {
+    auto alert = alert_of("shop", step.rule, "a", Severity::kCritical);
+    alert.pending_since = now.wall - step.pending_for;
+    EXPECT_EQ(book.put(alert, now).incident.began_at, now.wall - step.began_before) << step.rule;
+  }
 }
 
 TEST(IncidentBook, ARestartKeepsIncidents) {

@@ -85,9 +85,12 @@ std::vector<Rule> data_rules() {
        .scope = Scope::kCluster,
        .meaning = {.headline = "The cluster has older data than before.",
                    .level = model::Impact::kWrongData,
-                   .impact = "Clients that cache keys may have had wrong values since {since}."},
+                   .impact = "Clients that cache keys may have had wrong values since {since}.",
+                   .past = {"The cluster had older data than before.",
+                            "Clients that cache keys may have had wrong values."}},
        .ended = {Condition::kClusterWorks,
-                 "The older data of {cluster} is no longer reported. It was for {duration}."},
+                 "The older data of {cluster} is no longer reported. The alert lasted "
+                 "{duration}."},
        .next = without_command(
            "Restart the clients that watch or cache keys, such as Kubernetes API servers: they "
            "wait "
@@ -116,7 +119,8 @@ std::vector<Rule> data_rules() {
        .scope = Scope::kCluster,
        .meaning = {.headline = "etcd has raised an alarm.",
                    .level = model::Impact::kSomeFail,
-                   .impact = "Writes may have failed since {since}."},
+                   .impact = "Writes may have failed since {since}.",
+                   .past = {"etcd had raised an alarm.", "Writes may have failed for {lasted}."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "The alarm of etcd on {cluster} is over. It lasted {duration}."},
        .next = with_etcdctl("Find out what this alarm means before you disarm it.",

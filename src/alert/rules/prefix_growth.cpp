@@ -25,7 +25,7 @@ std::string size_text(double bytes) {
 }
 
 // "pods", or "keys below /users/".
-std::string content_of(const std::string& prefix) {
+std::string content_of(std::string_view prefix) {
   auto resource = kubernetes_resource(prefix);
   if (!resource.empty()) return printable_line(resource);
   if (prefix.empty()) return "keys without a slash";
@@ -92,10 +92,11 @@ std::vector<Rule> prefix_growth_rules() {
            .help = "The keys of one prefix or Kubernetes resource grow much faster than before.",
            .tuning = after(0s, 60s),
            .topic = Topic::kGrowth,
-           .meaning = {.headline = "Some keys grow very fast."},
+           .meaning = {.headline = "Some keys grow very fast.", .past = {"Some keys grew fast."}},
            .ended = {Condition::kNone,
-                     "The keys below {subject} of {cluster} grow normally again. They grew too "
-                     "fast for {duration}."},
+                     "The database of {cluster} no longer fills with {subject}. They grew too "
+                     "fast for {duration}.",
+                     &content_of},
            .next = {&inspect_prefix},
            .relations = {.chain = Chain::kFullDatabase, .cause = "database"}}};
 }
