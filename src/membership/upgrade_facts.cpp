@@ -44,6 +44,7 @@ constexpr std::array kRemovedFlags{
     RemovedFlag{"next-cluster-version-compatible", 5, ""},
     RemovedFlag{"enable-v2", 6, kMigrateV2},
     RemovedFlag{"experimental-enable-v2v3", 6, kMigrateV2},
+    RemovedFlag{"v2-deprecation=not-yet", 6, kMigrateV2},
     RemovedFlag{"proxy", 6, ""},
     RemovedFlag{"proxy-*", 6, ""},
     RemovedFlag{"experimental-*", 7, kNewName},

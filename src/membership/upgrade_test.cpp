@@ -143,6 +143,12 @@ INSTANTIATE_TEST_SUITE_P(
                                     {.member = "m3", .flags = {{"enable-v2"}}}};
                     },
                     "blocks: m1 and m3 start with --enable-v2, which 3.6 does not have"},
+        UpgradeCase{"V2DeprecationNotYet",
+                    [](Cluster& c) {
+                      c.settings = {{.member = "m1", .flags = {{"v2-deprecation=not-yet"}}},
+                                    {.member = "m3", .flags = {{"v2-deprecation=write-only"}}}};
+                    },
+                    "blocks: m1 starts with --v2-deprecation=not-yet, which 3.6 does not have"},
         UpgradeCase{"ExperimentalFlagsOf3_7",
                     [](Cluster& c) {
                       c.view = running("3.6.14");
