@@ -17,8 +17,10 @@
 #include "cli/detail/log_file.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/start_up.hpp"
+#include "distribution/distribution.hpp"
 #include "etcdlog/log_reader.hpp"
 #include "etcdlog/matcher.hpp"
+#include "etcdlog/origin.hpp"
 
 namespace etcdmon::cli {
 
@@ -58,6 +60,9 @@ std::vector<config::FlagSpec> explain_log_flags() {
           {"time-zone", "name",
            "Time zone of times that are written without one, such as Europe/Berlin or UTC.",
            "that of this machine", "", "Explain log"},
+          {"distribution", "name",
+           "How etcd is run, for the commands that are printed: systemd, kubeadm, docker, …",
+           "what the log shows", "", "Explain log"},
           {"list", "", "Print all messages that are known.", "", "", "Explain log"}};
 }
 
@@ -66,6 +71,7 @@ struct ExplainLogOptions {
   bool list = false;
   std::size_t limit = 20;
   TimeZone zone = TimeZone::local();
+  const distribution::Distribution* run_by = &distribution::unknown();
 };
 
 ExplainLogOptions log_options_of(const config::ParsedFlags& flags,
@@ -94,6 +100,10 @@ ExplainLogOptions log_options_of(const config::ParsedFlags& flags,
     else
       refuse("time-zone", zone.error().message);
   }
+  if (const auto* name = flags.last("distribution")) {
+    options.run_by = &distribution::find(*name);
+    if (options.run_by->name.empty()) refuse("distribution", distribution::describe_unknown(*name));
+  }
   options.list = flags.last("list") != nullptr;
   return options;
 }
@@ -113,7 +123,7 @@ bool looks_like_path(const std::string& argument) {
 
 void print_result(const Explanation& explanation, const ExplainLogOptions& options) {
   if (options.as_json)
-    fmt::print("{}\n", etcdlog::to_json(explanation, 2));
+    fmt::print("{}\n", etcdlog::to_detailed_json(explanation));
   else
     print_explained_log(explanation);
 }
@@ -121,32 +131,40 @@ void print_result(const Explanation& explanation, const ExplainLogOptions& optio
 int explain_message(std::string message, const ExplainLogOptions& options) {
   std::vector<const etcdlog::KnownMessage*> found;
   etcdlog::Matcher::instance().find(message, found);
-  if (found.empty()) {
+  const bool is_one_line = message.find_first_of("\r\n") == std::string::npos;
+  if (found.empty() && is_one_line) {
     // A part of a message stands for the whole.
     found = etcdlog::messages_with(message);
-    if (!found.empty()) message = found.front()->name();
+    if (!found.empty()) {
+      const auto& context = found.front()->with;
+      message = fmt::format("{} {}", found.front()->name(), context.empty() ? "" : context.front());
+    }
   }
-  if (found.empty()) {
+  if (found.empty() && is_one_line) {
     print_unknown_message(message, options.as_json);
     return kUnhealthy;
   }
-  if (message.find('\n') == std::string::npos && !options.as_json) {
-    print_meaning(found);
-    return kOk;
-  }
-  LogReader reader({options.zone, SystemClock().now().wall});
+  LogReader reader({options.zone, SystemClock().now().wall, options.run_by});
   reader.add(message);
   reader.end();
-  print_result(reader.explain(options.limit), options);
-  return kOk;
+  const auto explanation = reader.explain(options.limit);
+  if (is_one_line && !options.as_json) {
+    print_meaning(found, *explanation.run_by);
+    print_slow_requests(explanation);
+    return kOk;
+  }
+  print_result(explanation, options);
+  return explanation.problems.empty() ? kUnhealthy : kOk;
 }
 
 int explain_files(const std::vector<std::string>& files, const ExplainLogOptions& options) {
   Interrupt interrupt;
-  LogReader reader({options.zone, SystemClock().now().wall});
+  LogReader reader({options.zone, SystemClock().now().wall, options.run_by});
   int exit = kOk;
-  for (const auto& file : files) {
-    reader.begin(files.size() > 1 ? etcdlog::member_of_file(file) : std::string());
+  const auto members = etcdlog::members_of_files(files);
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    const auto& file = files[i];
+    reader.begin(members[i]);
     const auto read =
         read_log_file(file, interrupt.stop(), [&](std::string_view bytes) { reader.add(bytes); });
     reader.end();
@@ -175,8 +193,13 @@ int explain_arguments(std::vector<std::string> arguments, const ExplainLogOption
     return exists(word) || looks_like_path(word);
   };
   if (std::ranges::all_of(arguments, is_file)) return explain_files(arguments, options);
-  // A message without quotes is several arguments.
-  return explain_message(fmt::format("{}", fmt::join(arguments, " ")), options);
+  // A message without quotes is several arguments, and one of its words may name a file by chance.
+  auto message = fmt::format("{}", fmt::join(arguments, " "));
+  std::vector<const etcdlog::KnownMessage*> found;
+  etcdlog::Matcher::instance().find(message, found);
+  if (found.empty() && std::ranges::any_of(arguments, exists))
+    return explain_files(arguments, options);
+  return explain_message(std::move(message), options);
 }
 
 }  // namespace
@@ -196,7 +219,7 @@ int run_explain_log(const std::vector<std::string>& arguments) {
     return kUsage;
   }
   if (!options.list) return explain_arguments(flags.arguments, options);
-  print_known_messages(options.as_json);
+  print_known_messages(options.as_json, *options.run_by);
   return kOk;
 }
 

@@ -117,6 +117,21 @@ const FileFormat* format_of(string_view begin) {
   return found == kFileFormats.end() ? nullptr : found;
 }
 
+// A power failure leaves a few long runs of NUL in a log. Binary files have many short ones.
+bool is_binary(string_view begin) {
+  std::size_t text = 0;
+  std::size_t control = 0;
+  char previous = '\n';
+  for (const char c : begin) {
+    const bool is_control =
+        static_cast<unsigned char>(c) < ' ' && c != '\x1b' && (c < '\b' || c > '\r');
+    if (c != '\0' || previous != '\0') ++(is_control ? control : text);
+    previous = c;
+  }
+  constexpr std::size_t kTextPerControl = 30;
+  return begin.find('\0') != string_view::npos && control * kTextPerControl > text;
+}
+
 // Empty: it may be a log.
 std::string why_no_text(string_view begin, const std::string& path) {
   if (const auto* const format = format_of(begin)) {
@@ -127,7 +142,7 @@ std::string why_no_text(string_view begin, const std::string& path) {
     return fmt::format("it is {}; run: {} | etcd-monitor explain-log -", format->name, command);
   }
   const bool utf16 = begin.starts_with("\xFF\xFE") || begin.starts_with("\xFE\xFF");
-  if (!utf16 && begin.find('\0') != string_view::npos) return "it is a binary file, not a log";
+  if (!utf16 && is_binary(begin)) return "it is a binary file, not a log";
   return {};
 }
 
@@ -196,6 +211,9 @@ class LogFile {
 
   Result<void> add(string_view bytes) {
     if (!begun_) {
+      // After `copytruncate`, a file begins with as many NUL bytes as it had before.
+      bytes.remove_prefix(std::min(bytes.size(), bytes.find_first_not_of('\0')));
+      if (bytes.empty()) return {};
       begun_ = true;
       if (bytes.starts_with("\x1F\x8B")) inflater_ = std::make_unique<Inflater>();
       const auto reason = inflater_ ? std::string() : why_no_text(bytes.substr(0, 4096), path_);

@@ -6,6 +6,7 @@
 #include <functional>
 #include <initializer_list>
 #include <iterator>
+#include <map>
 #include <numeric>
 #include <tuple>
 
@@ -51,7 +52,7 @@ bool leads_to(Subject cause, Subject effect) {
 bool share_member(const LoggedProblem& a, const LoggedProblem& b) {
   return a.members.empty() || b.members.empty() ||
          std::ranges::any_of(a.members, [&](const auto& member) {
-           return std::ranges::find(b.members, member) != b.members.end();
+           return std::ranges::binary_search(b.members, member);
          });
 }
 
@@ -61,42 +62,71 @@ bool reaches_others(Subject effect) {
          effect == Subject::kSlowness;
 }
 
-bool explains(const LoggedProblem& cause, const LoggedProblem& effect) {
-  if (is_ordinary(cause)) return false;
-  if (!leads_to(cause.message->subject, effect.message->subject)) return false;
-  if (!share_member(cause, effect) && !reaches_others(effect.message->subject)) return false;
-  if (!cause.first || !effect.first) return true;
-  // Clocks differ a little, and some messages are written only when a slow step has ended.
-  constexpr seconds kSlack{5};
+// Normal operation: it matters only as an effect, such as an election after a crash.
+bool is_ordinary(const LoggedProblem& problem) {
+  const auto& message = *problem.message;
+  return message.severity == model::Severity::kInfo ||
+         (problem.first && problem.last && *problem.last - *problem.first < message.normal_for);
+}
+
+bool follows_in_time(const LoggedProblem& cause, const LoggedProblem& effect) {
+  if (!cause.first || !cause.last || !effect.first) return true;
+  // Clocks differ a little, and some warnings are written only when a slow step has ended.
+  const seconds slack(is_ordinary(effect) ? 0 : 5);
   constexpr minutes kAftermath{2};
-  return *cause.first <= *effect.first + kSlack && *cause.last + kAftermath >= *effect.first;
+  return *cause.first <= *effect.first + slack && *cause.last + kAftermath >= *effect.first;
+}
+
+bool explains(const LoggedProblem& cause, const LoggedProblem& effect) {
+  if (cause.message == effect.message || !follows_in_time(cause, effect) || is_ordinary(cause))
+    return false;
+  if (!leads_to(cause.message->subject, effect.message->subject)) return false;
+  if (reaches_others(effect.message->subject)) return true;
+  // A slow disk can cost the leader, but it does not explain a damaged file or a crash.
+  return cause.message->severity >= effect.message->severity && share_member(cause, effect);
 }
 
 auto time_order(const LoggedProblem& problem) {
   return problem.first.value_or(WallTime::min());
 }
 
-std::size_t root_of(const std::vector<LoggedProblem>& problems, std::size_t index) {
-  // Subjects can lead to each other, so a chain could be a circle.
-  for (std::size_t steps = 0; steps < problems.size() && problems[index].cause; ++steps)
-    index = *problems[index].cause;
-  return index;
+// Subjects can lead to each other, so a chain could be a circle. It is cut where it closes.
+void link_to_roots(std::vector<LoggedProblem>& problems) {
+  std::vector<std::size_t> visited_from(problems.size(), problems.size());
+  for (std::size_t i = 0; i < problems.size(); ++i) {
+    auto root = i;
+    while (const auto cause = problems[root].cause) {
+      visited_from[root] = i;
+      if (visited_from[*cause] == i)
+        problems[root].cause.reset();
+      else
+        root = *cause;
+    }
+    if (root != i) problems[i].cause = root;
+  }
+}
+
+void add_episode(LoggedProblem& finding, const LoggedProblem& episode) {
+  if (time_order(episode) < time_order(finding)) {
+    finding.first = episode.first;
+    finding.line = episode.line;
+  }
+  finding.last = std::max(finding.last, episode.last);
+  finding.count += episode.count;
+  finding.episodes += episode.episodes;
+  std::vector<std::string> members;
+  std::ranges::set_union(finding.members, episode.members, std::back_inserter(members));
+  finding.members = std::move(members);
 }
 
 }  // namespace
-
-bool is_ordinary(const LoggedProblem& problem) {
-  const auto& message = *problem.message;
-  return message.severity == model::Severity::kInfo ||
-         (problem.first && *problem.last - *problem.first < message.normal_for);
-}
 
 void link_causes(std::vector<LoggedProblem>& problems) {
   for (auto& effect : problems) {
     effect.cause.reset();
     for (std::size_t i = 0; i < problems.size(); ++i) {
       const auto& cause = problems[i];
-      if (&cause == &effect || !explains(cause, effect)) continue;
+      if (!explains(cause, effect)) continue;
       const auto rank = [](const LoggedProblem& problem) {
         return std::tuple(problem.message->subject, time_order(problem));
       };
@@ -108,48 +138,68 @@ void link_causes(std::vector<LoggedProblem>& problems) {
       if (!effect.cause || rank(cause) < rank(problems[*effect.cause])) effect.cause = i;
     }
   }
+  link_to_roots(problems);
+}
+
+void merge_episodes(std::vector<LoggedProblem>& problems) {
+  const bool has_problem = !std::ranges::all_of(problems, is_ordinary);
+  std::vector<LoggedProblem> findings;
+  std::map<std::tuple<const KnownMessage*, std::size_t, std::optional<std::size_t>>, std::size_t>
+      places;
+  const auto add = [&](const LoggedProblem& episode, std::optional<std::size_t> cause) {
+    const auto [place, is_new] =
+        places.try_emplace({episode.message, episode.variant, cause}, findings.size());
+    if (is_new)
+      findings.emplace_back(episode).cause = cause;
+    else
+      add_episode(findings[place->second], episode);
+  };
+  for (const auto& episode : problems) {
+    // Without a problem, a log is explained by its events. A single line is always explained.
+    const bool matters =
+        has_problem ? !is_ordinary(episode) : episode.message->severity == model::Severity::kInfo;
+    if (!episode.cause && (matters || problems.size() == 1)) add(episode, std::nullopt);
+  }
+  for (const auto& episode : problems) {
+    if (!episode.cause) continue;
+    const auto& root = problems[*episode.cause];
+    add(episode, places.at({root.message, root.variant, std::nullopt}));
+  }
+  problems = std::move(findings);
 }
 
 std::vector<LoggedProblem> keep_important(std::vector<LoggedProblem>& problems, std::size_t limit) {
   const auto count = problems.size();
-  std::vector<std::size_t> roots(count);
-  std::vector<std::size_t> effects(count);
-  for (std::size_t i = 0; i < count; ++i) {
-    roots[i] = root_of(problems, i);
-    if (roots[i] != i) ++effects[roots[i]];
-  }
-  // Causes with effects first, then by severity, then by frequency.
   std::vector<std::size_t> order(count);
   std::iota(order.begin(), order.end(), std::size_t{0});
-  const auto ordinary = [&](std::size_t i) { return is_ordinary(problems[i]) && roots[i] == i; };
   std::ranges::stable_sort(order, std::greater{}, [&](std::size_t i) {
-    return std::tuple(!ordinary(i), effects[i] > 0, problems[i].message->severity,
-                      problems[i].count);
+    return std::tuple(problems[i].message->severity, !problems[i].cause, problems[i].count);
   });
-  std::vector<bool> kept(count, false);
-  for (std::size_t i = 0; i < std::min(limit, count); ++i) kept[order[i]] = !ordinary(order[i]);
-  // A log without any problem is explained by its events.
-  if (std::ranges::find(kept, true) == kept.end())
-    for (std::size_t i = 0; i < std::min(limit, count); ++i) kept[order[i]] = true;
+  std::vector<LoggedProblem> others;
+  std::vector<bool> kept(count, true);
+  for (; order.size() > limit; order.pop_back()) {
+    kept[order.back()] = false;
+    others.push_back(problems[order.back()]);
+  }
 
-  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::vector<model::Severity> highest(count, model::Severity::kInfo);
+  for (const auto i : order) {
+    auto& cause = problems[i].cause;
+    if (cause && !kept[*cause]) cause.reset();
+    auto& severity = highest[cause.value_or(i)];
+    severity = std::max(severity, problems[i].message->severity);
+  }
   std::ranges::stable_sort(order, {}, [&](std::size_t i) {
-    const auto root = kept[roots[i]] ? roots[i] : i;
-    return std::tuple(time_order(problems[root]), root, root != i, time_order(problems[i]));
+    const auto root = problems[i].cause.value_or(i);
+    return std::tuple(-static_cast<int>(highest[root]), time_order(problems[root]), root, root != i,
+                      time_order(problems[i]));
   });
   std::vector<LoggedProblem> important;
-  std::vector<LoggedProblem> others;
   std::vector<std::size_t> places(count);
   for (const auto i : order) {
-    if (!kept[i]) {
-      others.push_back(std::move(problems[i]));
-      continue;
-    }
     places[i] = important.size();
-    important.push_back(std::move(problems[i]));
-    auto& cause = important.back().cause;
-    const bool explained = roots[i] != i && kept[roots[i]];
-    cause = explained ? std::optional(places[roots[i]]) : std::nullopt;
+    auto& cause = important.emplace_back(std::move(problems[i])).cause;
+    if (cause) cause = places[*cause];
   }
   problems = std::move(important);
   return others;

@@ -8,15 +8,17 @@
 
 namespace etcdmon::etcdlog {
 
-/// Normal operation: it matters only as an effect, such as an election after a crash.
-bool is_ordinary(const LoggedProblem& problem);
-
-/// Sets `cause` of each problem that another one explains. Only order, time, members and subjects
-/// count, so it is a conclusion, not a fact.
+/// Sets `cause` of each episode that another one explains to the beginning of the chain. Only
+/// order, time, members, subjects and severities count, so it is a conclusion, not a fact.
 void link_causes(std::vector<LoggedProblem>& problems);
 
-/// Keeps the `limit` most important problems, and orders them: causes by time, each with its
-/// effects. Returns those that were left out.
+/// Merges the episodes of a message that have the same kind of cause, or none. Removes normal
+/// operation, unless it is an effect or the log has no problem at all.
+void merge_episodes(std::vector<LoggedProblem>& problems);
+
+/// Keeps the `limit` most severe problems, and orders them: causes by the highest severity among
+/// them and their effects, then by time, each followed by its effects. Returns those that were left
+/// out.
 std::vector<LoggedProblem> keep_important(std::vector<LoggedProblem>& problems, std::size_t limit);
 
 }  // namespace etcdmon::etcdlog

@@ -7,18 +7,24 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "distribution/distribution.hpp"
 #include "etcdlog/known_message.hpp"
+#include "etcdlog/next_step.hpp"
+#include "etcdlog/slow_requests.hpp"
 
 namespace etcdmon::etcdlog {
 
-/// A known message and its repetitions, without longer pauses.
+/// A known message and its repetitions.
 struct LoggedProblem {
   const KnownMessage* message = nullptr;
-  std::vector<std::string> members;     ///< that wrote it; empty: the log names none
-  std::optional<WallTime> first, last;  ///< nullopt: the lines have no time
+  std::size_t variant = 0;                  ///< which error of a generic message it is
+  std::vector<std::string> members{};       ///< that wrote it, sorted; empty: the log names none
+  std::optional<WallTime> first{}, last{};  ///< nullopt: the lines have no time
   std::uint64_t count = 0;
-  std::string line;                  ///< the first one, as message_of() returns it
-  std::optional<std::size_t> cause;  ///< index of the problem that probably led to it
+  std::uint64_t episodes = 1;          ///< runs of lines between long pauses
+  std::string line{};                  ///< the first one, as message_of() returns it
+  std::optional<std::size_t> cause{};  ///< index of the problem that probably led to it
+  NextStep next{};
 };
 
 /// A warning or error that is not among known_messages().
@@ -34,18 +40,28 @@ struct Explanation {
   std::uint64_t explained_lines = 0;  ///< belong to `problems`
   std::uint64_t omitted_lines = 0;    ///< problems beyond the limit
   std::uint64_t omitted_problems = 0;
+  std::uint64_t omitted_critical_problems = 0;
   std::uint64_t unknown_lines = 0;  ///< warnings and errors that are not known
   std::uint64_t ordinary_lines() const {
     return lines - explained_lines - omitted_lines - unknown_lines;
   }
-  /// Each cause is followed by its effects; both are in the order of time.
+  /// The part of ordinary_lines() that has no level, no known text and no word for an error.
+  std::uint64_t unclassified_lines = 0;
+  /// The most severe first. Each cause is followed by its effects, in the order of time.
   std::vector<LoggedProblem> problems;
-  std::vector<UnknownMessage> unknown;  ///< the most frequent ones first
+  std::vector<UnknownMessage> unknown;      ///< by level, then by frequency
+  std::vector<RequestGroup> slow_requests;  ///< the most bytes first
+  std::uint64_t other_slow_requests = 0;    ///< requests that are not in `slow_requests`
+  const distribution::Distribution* run_by = &distribution::unknown();
+  /// Sentences about limits that were reached, and about what had to be assumed.
+  std::vector<std::string> notes;
 };
 
-/// Fields as in docs/log-messages.md. `indent`: spaces for each level; -1: all on one line.
-std::string to_json(const Explanation& explanation, int indent = -1);
+/// The answer of the API, on one line. Fields as in docs/log-messages.md.
+std::string to_json(const Explanation& explanation);
+/// The output of the command: indented, and with the additional fields that the same page lists.
+std::string to_detailed_json(const Explanation& explanation);
 /// All of known_messages(), with their texts.
-std::string known_messages_json(int indent);
+std::string known_messages_json(const distribution::Distribution& run_by);
 
 }  // namespace etcdmon::etcdlog

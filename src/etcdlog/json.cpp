@@ -17,36 +17,22 @@ json time_or_null(std::optional<WallTime> at) {
   return at ? json(to_rfc3339(*at)) : json();
 }
 
-json fields_of(const KnownMessage& message) {
+json fields_of(const KnownMessage& message, const NextStep& next) {
   return {{"message", message.name()},
           {"severity", model::name_of(message.severity)},
           {"headline", message.headline},
           {"meaning", message.meaning},
-          {"next", {{"text", message.next}, {"command", text_or_null(message.command)}}},
+          {"next", {{"text", next.text}, {"command", text_or_null(next.command)}}},
           {"runbook", message.runbook.empty() ? json() : json(alert::runbook_of(message.runbook))},
           {"written_by", message.written_by.empty() ? "etcd" : message.written_by},
           {"etcd_versions", message.written_by.empty() ? json(versions_of(message)) : json()},
           {"level", text_or_null(name_of(message.level))}};
 }
 
-}  // namespace
-
-std::string known_messages_json(int indent) {
-  json all = json::array();
-  for (const auto& message : known_messages()) {
-    json texts = json::array();
-    for (const auto& [text, first, last] : message.texts)
-      texts.push_back({{"text", text}, {"first_minor", first}, {"last_minor", last}});
-    all.push_back(fields_of(message));
-    all.back()["texts"] = std::move(texts);
-  }
-  return all.dump(indent);
-}
-
-std::string to_json(const Explanation& explanation, int indent) {
+json page_of(const Explanation& explanation) {
   json problems = json::array();
   for (const auto& problem : explanation.problems) {
-    auto out = fields_of(*problem.message);
+    auto out = fields_of(*problem.message, problem.next);
     out["first"] = time_or_null(problem.first);
     out["last"] = time_or_null(problem.last);
     out["count"] = problem.count;
@@ -58,17 +44,53 @@ std::string to_json(const Explanation& explanation, int indent) {
   json unknown = json::array();
   for (const auto& [text, level, count] : explanation.unknown)
     unknown.push_back({{"text", text}, {"level", name_of(level)}, {"count", count}});
-  const json page{{"first", time_or_null(explanation.first)},
-                  {"last", time_or_null(explanation.last)},
-                  {"lines",
-                   {{"total", explanation.lines},
-                    {"explained", explanation.explained_lines},
-                    {"omitted", explanation.omitted_lines},
-                    {"unknown", explanation.unknown_lines},
-                    {"ordinary", explanation.ordinary_lines()}}},
-                  {"findings", std::move(problems)},
-                  {"unknown", std::move(unknown)}};
-  return page.dump(indent);
+  return {{"first", time_or_null(explanation.first)},
+          {"last", time_or_null(explanation.last)},
+          {"lines",
+           {{"total", explanation.lines},
+            {"explained", explanation.explained_lines},
+            {"omitted", explanation.omitted_lines},
+            {"unknown", explanation.unknown_lines},
+            {"ordinary", explanation.ordinary_lines()}}},
+          {"findings", std::move(problems)},
+          {"unknown", std::move(unknown)}};
+}
+
+}  // namespace
+
+std::string known_messages_json(const distribution::Distribution& run_by) {
+  json all = json::array();
+  for (const auto& message : known_messages()) {
+    json texts = json::array();
+    for (const auto& [text, first, last] : message.texts)
+      texts.push_back({{"text", text}, {"first_minor", first}, {"last_minor", last}});
+    all.push_back(fields_of(message, next_step(message, run_by)));
+    all.back()["texts"] = std::move(texts);
+  }
+  return all.dump(2);
+}
+
+std::string to_json(const Explanation& explanation) {
+  return page_of(explanation).dump();
+}
+
+std::string to_detailed_json(const Explanation& explanation) {
+  auto page = page_of(explanation);
+  for (std::size_t i = 0; i < explanation.problems.size(); ++i)
+    page["findings"][i]["episodes"] = explanation.problems[i].episodes;
+  page["lines"]["unclassified"] = explanation.unclassified_lines;
+  page["distribution"] = text_or_null(explanation.run_by->name);
+  page["notes"] = explanation.notes;
+  page["other_slow_requests"] = explanation.other_slow_requests;
+  auto& groups = page["slow_requests"] = json::array();
+  for (const auto& group : explanation.slow_requests)
+    groups.push_back({{"client", text_or_null(group.client)},
+                      {"operation", group.operation},
+                      {"key", text_or_null(group.key)},
+                      {"count", group.count},
+                      {"total_bytes", group.bytes},
+                      {"slowest_seconds", std::chrono::duration<double>(group.slowest).count()}});
+  return page.dump(2);
 }
 
 }  // namespace etcdmon::etcdlog

@@ -44,18 +44,37 @@ struct LogText {
 enum class SourceLevel : std::uint8_t { kNone, kInfo, kWarn, kError, kFatal, kPanic };
 std::string_view name_of(SourceLevel level);  ///< "warn"; empty for kNone
 
+/// A command that depends on how etcd is run.
+enum class Lookup : std::uint8_t { kNone, kLog, kStatus };
+
+/// What a message means while a member starts. See Episodes.
+enum class AtStart : std::uint8_t {
+  kNothingSpecial,
+  kBegins,    ///< the process has started
+  kExpected,  ///< normal, if a kSettles message of the same subject follows
+  kSettles,
+};
+
 struct KnownMessage {
   std::vector<LogText> texts;  ///< the first one is its name in outputs
+  /// The line must also contain one of these. Empty: no condition.
+  std::vector<std::string_view> with{};
+  /// The line must not contain any of these.
+  std::vector<std::string_view> unless{};
   SourceLevel level = SourceLevel::kWarn;
   Subject subject{};
   model::Severity severity = model::Severity::kWarning;
-  std::string_view headline;   ///< one sentence: what is wrong
-  std::string_view meaning;    ///< why etcd writes it, and what follows for clients
-  std::string_view next;       ///< what to do
-  std::string_view command{};  ///< works as it is written, on the machine of a member
-  std::string_view runbook{};  ///< a page in docs/runbooks
+  std::string_view headline;      ///< one sentence: what is wrong
+  std::string_view meaning;       ///< why etcd writes it, and what follows for clients
+  std::string_view next;          ///< what to do
+  std::string_view command{};     ///< works as it is written, on the machine of a member
+  Lookup lookup = Lookup::kNone;  ///< instead of `command`
+  std::string_view runbook{};     ///< a page in docs/runbooks
   /// Not a problem if it lasts no longer, as after a start.
   std::chrono::seconds normal_for{};
+  AtStart at_start = AtStart::kNothingSpecial;
+  /// The text does not identify the error, so each different line is a finding of its own.
+  bool is_generic = false;
   std::string_view sample;      ///< a log line with it
   std::string_view written_by;  ///< empty: etcd; else the program or library that writes the text
 

@@ -86,6 +86,48 @@ TEST(KnownMessages, ExplainLinesOfBugReports) {
   }
 }
 
+// An empty message: the line is not known.
+constexpr ReportedLine kLinesInContext[] = {
+    {R"({"level":"warn","msg":"alarm raised","alarm":"NOSPACE"})", "mvcc: database space exceeded"},
+    {R"({"level":"warn","msg":"alarm disarmed","alarm":"NOSPACE"})", "alarm disarmed"},
+    {R"({"level":"warn","msg":"alarm disarmed","alarm":"CORRUPT"})", "alarm disarmed"},
+    {"2026-03-01 10:00:00 I | etcdserver: alarm disarmed action:DEACTIVATE alarm:NOSPACE",
+     "alarm disarmed"},
+    {R"({"level":"error","msg":"Validation on configuration change failed","error":"membership: too many learner members in cluster"})",
+     "etcdserver: too many learner members in cluster"},
+    {R"({"level":"fatal","msg":"discovery failed","error":"membership: too many learner members in cluster"})",
+     "membership: too many learner members in cluster"},
+    {R"({"level":"error","msg":"Validation on configuration change failed","error":"membership: ID exists"})",
+     ""},
+    {"listen tcp 192.0.2.7:2380: bind: cannot assign requested address",
+     "cannot assign requested address"},
+    {"dial tcp [::1]:2379: connect: cannot assign requested address",
+     "connect: cannot assign requested address"},
+    {R"({"level":"panic","msg":"detected disallowed v2 WAL for stage --v2-deprecation=write-only"})",
+     "detected disallowed v2 WAL"},
+    {R"({"level":"warn","msg":"failed to get cluster response","error":"connection refused"})",
+     "failed to get cluster response"},
+    {R"({"level":"warn","msg":"rejected connection","error":"tls: no cipher suite supported"})",
+     ""},
+    {R"({"level":"error","msg":"failed to save the index","error":"context canceled"})", ""},
+    {R"({"level":"error","msg":"setting up serving from embedded etcd failed.","error":"bad file descriptor"})",
+     ""},
+    {R"({"level":"fatal","msg":"failed to join","error":"context deadline exceeded"})", "panic: "},
+    {R"({"level":"debug","msg":"request stats","time spent":"1ms"})", ""},
+    {R"({"level":"warn","msg":"apply request took too long","request":"key:\"/events/OOMKilled\" "})",
+     "apply request took too long"},
+    {R"(W | etcdserver: read-only range request "key:\"/OOMKilled\" " with result "size:5" took too long (1s))",
+     "apply request took too long"},
+};
+
+TEST(KnownMessages, AreMatchedInTheirContext) {
+  for (const auto& [line, message] : kLinesInContext) {
+    std::vector<const KnownMessage*> found;
+    Matcher::instance().find(line, found);
+    EXPECT_EQ(found.empty() ? "" : found.front()->name(), message) << line;
+  }
+}
+
 TEST(KnownMessages, AreInTheDocumentation) {
   std::ifstream file(testing_folders::source() + "/docs/log-messages.md");
   const std::string page{std::istreambuf_iterator<char>(file), {}};
@@ -107,6 +149,9 @@ TEST(KnownMessages, AreComplete) {
     EXPECT_THAT(message.meaning, testing::EndsWith(".")) << message.name();
     EXPECT_THAT(message.next, testing::EndsWith(".")) << message.name();
     EXPECT_EQ(message.level == SourceLevel::kNone, !message.written_by.empty()) << message.name();
+    EXPECT_THAT(std::string(message.command),
+                testing::Not(testing::ContainsRegex("journalctl|systemctl|crictl")));
+    EXPECT_TRUE(message.command.empty() || message.lookup == Lookup::kNone) << message.name();
     if (!message.runbook.empty()) {
       EXPECT_NE(alert::find_runbook(message.runbook), nullptr) << message.runbook;
     }

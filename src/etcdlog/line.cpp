@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <array>
 
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/algorithm/string/trim.hpp>
 #include <fmt/format.h>
+#include <re2/re2.h>
 
+#include "base/ascii_case.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::etcdlog {
@@ -35,19 +38,6 @@ void remove_colours(std::string& text) {
 }
 
 // Docker and `journalctl -o json` put the line of etcd into a string of an outer object.
-void remove_escapes(std::string& text) {
-  std::size_t out = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    char c = text[i];
-    if (c == '\\' && i + 1 < text.size()) {
-      c = text[++i];
-      if (c == 'n' || c == 't' || c == 'r') c = ' ';
-    }
-    text[out++] = c;
-  }
-  text.resize(out);
-}
-
 bool has_inner_object(string_view line) {
   return line.starts_with('{') && line.find("\"{\\\"level\\\"") != kNone;
 }
@@ -56,35 +46,36 @@ string_view word_at(string_view text, std::size_t begin, string_view end_charact
   return text.substr(begin, text.find_first_of(end_characters, begin) - begin);
 }
 
-// The value of a JSON string, with its escapes. Empty: there is none.
-string_view json_value(string_view line, string_view key) {
-  const auto at = line.find(key);
-  if (at == kNone) return {};
-  const auto begin = at + key.size();
-  auto end = begin;
-  while (end < line.size() && line[end] != '"') end += line[end] == '\\' ? 2 : 1;
-  return line.substr(begin, std::min(end, line.size()) - begin);
-}
-
-string_view member_in_prefix(string_view line) {
+void read_prefix(LogLine& line) {
+  const auto text = line.text;
   constexpr string_view kPod = "[pod/";
-  if (line.starts_with(kPod)) return word_at(line, kPod.size(), "/]");
-  // A host is the word before "etcd[812]: ".
-  constexpr std::size_t kPrefix = 120;
-  const auto prefix = line.substr(0, std::min(kPrefix, line.find('{')));
-  const auto process = prefix.find("]: ");
-  if (process != kNone) {
-    const auto name = prefix.rfind(' ', process);
-    if (name == kNone || name == 0) return {};
-    const auto host = prefix.rfind(' ', name - 1);
-    return host == kNone ? string_view() : prefix.substr(host + 1, name - host - 1);
+  if (text.starts_with(kPod)) {
+    line.member = word_at(text, kPod.size(), "/]");
+    return;
   }
+  constexpr std::size_t kPrefix = 120;
+  auto prefix = text.substr(0, kPrefix);
+  prefix = prefix.substr(0, prefix.find('{'));
   // "etcd1-1  | " of docker compose, but not "2026-03-01 10:00:00.000000 W | " of etcd.
   const auto bar = prefix.find(" | ");
   const auto name = word_at(prefix, 0, " ");
-  if (bar != kNone && !name.empty() && prefix.find_first_not_of(' ', name.size()) == bar + 1)
-    return name;
-  return json_value(line, "\"_HOSTNAME\":\"");
+  if (bar != kNone && !name.empty() && prefix.find_first_not_of(' ', name.size()) == bar + 1) {
+    line.member = name;
+    line.from_compose = true;
+    return;
+  }
+  // "10:00:00 m1 etcd[812]: "
+  static const RE2 kJournal(R"(\d\d:\d\d:\d\d\S* (\S+) ([^\s\[]+)\[\d+\]: )", RE2::Latin1);
+  re2::StringPiece host;
+  re2::StringPiece process;
+  if (prefix.find("]: ") != kNone &&
+      RE2::PartialMatch({prefix.data(), prefix.size()}, kJournal, &host, &process)) {
+    line.member = {host.data(), host.size()};
+    line.process = {process.data(), process.size()};
+    return;
+  }
+  line.member = field_of(text, "_HOSTNAME");
+  if (!line.member.empty()) line.process = field_of(text, "SYSLOG_IDENTIFIER");
 }
 
 struct LevelName {
@@ -92,18 +83,37 @@ struct LevelName {
   SourceLevel level;
 };
 
-// Names in JSON ("level":"warn") and in logrus (level=warning).
+// By the beginning of its name, since programs write "warn", "WARNING", "err" or "ERRO".
 SourceLevel named_level(string_view name) {
   constexpr auto kLevels = std::to_array<LevelName>({{"info", SourceLevel::kInfo},
-                                                     {"debug", SourceLevel::kInfo},
+                                                     {"debu", SourceLevel::kInfo},
+                                                     {"trace", SourceLevel::kInfo},
+                                                     {"notice", SourceLevel::kInfo},
                                                      {"warn", SourceLevel::kWarn},
-                                                     {"error", SourceLevel::kError},
-                                                     {"fatal", SourceLevel::kFatal},
+                                                     {"err", SourceLevel::kError},
+                                                     {"severe", SourceLevel::kError},
+                                                     {"fata", SourceLevel::kFatal},
+                                                     {"crit", SourceLevel::kFatal},
+                                                     {"alert", SourceLevel::kFatal},
+                                                     {"emerg", SourceLevel::kFatal},
                                                      {"panic", SourceLevel::kPanic},
                                                      {"dpanic", SourceLevel::kPanic}});
+  const auto lower = to_lower(name.substr(0, 6));
   const auto* const found = std::ranges::find_if(
-      kLevels, [&](const LevelName& level) { return name.starts_with(level.name); });
+      kLevels, [&](const LevelName& level) { return lower.starts_with(level.name); });
   return found == kLevels.end() ? SourceLevel::kNone : found->level;
+}
+
+// "ERROR" as a word, "[error]" or "<error>".
+SourceLevel word_level(string_view head) {
+  static const RE2 kLevel(
+      R"(\b(INFO|DEBUG?|TRACE|NOTICE|WARN(?:ING)?|ERR(?:OR?)?|SEVERE|FATAL?|CRIT(?:ICAL)?|PANIC)\b)"
+      R"(|[\[<]((?i:info|debug|notice|warn(?:ing)?|err(?:or)?|fatal|crit(?:ical)?|alert|emerg))[\]>])",
+      RE2::Latin1);
+  std::string word;
+  std::string bracketed;
+  RE2::PartialMatch({head.data(), head.size()}, kLevel, &word, &bracketed);
+  return named_level(word + bracketed);
 }
 
 // The letters of capnslog and klog.
@@ -141,38 +151,95 @@ string_view without_prefix(string_view line) {
   return begin == kNone ? string_view() : line.substr(begin, line.find('\t', begin) - begin);
 }
 
-std::string shortened(std::string text) {
-  constexpr std::size_t kLongest = 240;
-  if (text.size() <= kLongest) return text;
-  auto end = kLongest;
-  // Not within a character.
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80) --end;
-  text.resize(end);
-  return text + "…";
+// "E0301 10:00:00.123456       1 status.go:71] …", perhaps behind a prefix.
+SourceLevel klog_level(string_view head) {
+  const auto source = head.find(".go:");
+  if (source == kNone) return SourceLevel::kNone;
+  constexpr string_view kDigits = "0123456789";
+  for (std::size_t i = 0; i + 5 < source; ++i) {
+    const bool starts = i == 0 || head[i - 1] == ' ' || head[i - 1] == '"';
+    if (starts && head[i + 5] == ' ' && head.substr(i + 1, 4).find_first_not_of(kDigits) == kNone)
+      return letter_level(head[i]);
+  }
+  return SourceLevel::kNone;
 }
 
 }  // namespace
 
+void remove_escapes(std::string& text) {
+  std::size_t out = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    char c = text[i];
+    if (c == '\\' && i + 1 < text.size()) {
+      c = text[++i];
+      if (c == 'n' || c == 't' || c == 'r') c = ' ';
+    }
+    text[out++] = c;
+  }
+  text.resize(out);
+}
+
+string_view quoted_after(string_view line, string_view opening) {
+  const auto at = line.find(opening);
+  if (at == kNone) return {};
+  const auto begin = at + opening.size();
+  auto end = begin;
+  while (end < line.size() && line[end] != '"') end += line[end] == '\\' ? 2 : 1;
+  return line.substr(begin, std::min(end, line.size()) - begin);
+}
+
+string_view field_of(string_view line, string_view name) {
+  for (auto at = line.find(name, 1); at != kNone; at = line.find(name, at + 1)) {
+    auto rest = line.substr(at + name.size());
+    if (line[at - 1] != '"' || !rest.starts_with("\":")) continue;
+    rest.remove_prefix(rest.starts_with("\": ") ? 3 : 2);
+    return rest.starts_with('"') ? quoted_after(rest, "\"") : word_at(rest, 0, ",}");
+  }
+  return {};
+}
+
+std::string excerpt_of(string_view text) {
+  constexpr std::size_t kLongest = 240;
+  if (text.size() <= kLongest) return printable_line(text);
+  auto end = kLongest;
+  // Not within a character.
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80) --end;
+  return printable_line(text.substr(0, end)) + "…";
+}
+
 LogLine LineParser::parse(string_view line) {
   const bool coloured = line.find('\x1b') != kNone;
   const bool nested = has_inner_object(line);
-  if (coloured || nested) {
+  // Chats and web pages replace spaces.
+  constexpr string_view kNoBreakSpace = "\xC2\xA0";
+  const bool pasted = line.find(kNoBreakSpace) != kNone;
+  if (coloured || nested || pasted) {
     plain_ = line;
     if (nested) remove_escapes(plain_);
     if (coloured) remove_colours(plain_);
+    if (pasted) boost::algorithm::replace_all(plain_, kNoBreakSpace, " ");
     line = plain_;
   }
-  LogLine parsed{.text = line, .member = member_in_prefix(line)};
-  if (const auto time = times_.find(line)) parsed.at = time->at;
+  LogLine parsed{.text = line};
+  read_prefix(parsed);
+  if (const auto time = times_.find(line)) {
+    parsed.at = time->at;
+    parsed.year_is_assumed = !times_.knows_year();
+  }
   return parsed;
 }
 
 SourceLevel level_of(string_view line) {
-  const auto json = json_value(line, "\"level\":\"");
-  if (!json.empty()) return named_level(json);
-  constexpr string_view kLogrus = " level=";
+  for (const string_view name : {"level", "severity", "levelname"}) {
+    const auto level = named_level(field_of(line, name));
+    if (level != SourceLevel::kNone) return level;
+  }
+  constexpr string_view kLogrus = "level=";
   const auto logrus = line.find(kLogrus);
-  if (logrus != kNone) return named_level(word_at(line, logrus + kLogrus.size(), " "));
+  if (logrus != kNone && (logrus == 0 || line[logrus - 1] == ' ')) {
+    const auto level = named_level(line.substr(logrus + kLogrus.size()));
+    if (level != SourceLevel::kNone) return level;
+  }
   // "2026-03-01 10:00:00.000000 W | etcdserver: …"
   const auto head = line.substr(0, 200);
   for (auto bar = head.find(" | "); bar != kNone; bar = head.find(" | ", bar + 1)) {
@@ -181,38 +248,43 @@ SourceLevel level_of(string_view line) {
     if (level != SourceLevel::kNone) return level;
   }
   const auto tab = line.find('\t');
-  if (tab != kNone) {
-    const auto level = named_level(word_at(line, tab + 1, "\t"));
+  if (tab != kNone && line.find('\t', tab + 1) != kNone) {
+    const auto level = named_level(line.substr(tab + 1));
     if (level != SourceLevel::kNone) return level;
   }
   const auto text = without_prefix(line);
   if (text.starts_with("panic: ") || text.starts_with("fatal error: ")) return SourceLevel::kPanic;
-  // "E0301 10:00:00.123456       1 status.go:71] …", perhaps behind a prefix.
-  const auto source = head.find(".go:");
-  if (source == kNone) return SourceLevel::kNone;
-  constexpr string_view kDigits = "0123456789";
-  for (std::size_t i = 0; i + 5 < source; ++i) {
-    const bool starts = i == 0 || line[i - 1] == ' ';
-    if (starts && line[i + 5] == ' ' && line.substr(i + 1, 4).find_first_not_of(kDigits) == kNone)
-      return letter_level(line[i]);
+  const auto klog = klog_level(head);
+  return klog != SourceLevel::kNone ? klog : word_level(head);
+}
+
+bool reads_like_error(string_view line) {
+  // Stack traces and usage texts are indented, and belong to the line above them.
+  if (line.starts_with(' ') || line.starts_with('\t')) {
+    if (line.find(": ") == kNone) return false;
   }
-  return SourceLevel::kNone;
+  static const RE2 kWords(
+      R"((?i)(^|[\s"'(\[])(\w*error|[\w.]*exception|fail(s|ed|ure)?|fatal|cannot|can't|could not|couldn't|unable to)"
+      R"(|invalid|refused|denied|timed out|not found|no such|killed|segfault|segmentation fault|traceback))"
+      R"(($|[\s:,;!)\]]|\.($|\s)))",
+      RE2::Latin1);
+  return RE2::PartialMatch({line.data(), line.size()}, kWords);
 }
 
 std::string message_of(string_view line) {
-  std::string message;
-  // Of zap, logrus and journald.
-  for (const string_view key : {"\"msg\":\"", " msg=\"", "\"MESSAGE\":\""}) {
-    if (message.empty()) message = json_value(line, key);
+  // Of logrus, zap, journald, docker and other programs.
+  std::string message(quoted_after(line, " msg=\""));
+  for (const string_view name : {"msg", "MESSAGE", "log", "message"}) {
+    if (message.empty()) message = field_of(line, name);
   }
-  const auto error = json_value(line, "\"error\":\"");
+  const auto error = field_of(line, "error");
   if (message.empty())
     message = without_prefix(line);
   else if (!error.empty())
     message = fmt::format("{}: {}", message, error);
   remove_escapes(message);
   boost::algorithm::trim(message);
-  return shortened(printable_line(message));
+  return excerpt_of(message);
 }
 
 }  // namespace etcdmon::etcdlog

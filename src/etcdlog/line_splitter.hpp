@@ -8,8 +8,9 @@
 
 namespace etcdmon::etcdlog {
 
-/// Needs memory for one line only. Removes line ends of Windows and byte-order marks; reads UTF-16,
-/// which PowerShell writes, as long as it is ASCII.
+/// Needs memory for one line only. LF, CR and NUL end a line: `copytruncate` and power failures
+/// leave runs of NUL in a file. Removes byte-order marks; reads UTF-16, which PowerShell writes, as
+/// long as it is ASCII.
 class LineSplitter {
  public:
   using OnLine = std::function<void(std::string_view line)>;
@@ -22,6 +23,8 @@ class LineSplitter {
   void add(std::string_view bytes);
   /// Passes on a last line without a line end.
   void finish();
+  /// How many lines were longer than kLongest.
+  std::size_t cut_lines() const { return cut_lines_; }
 
  private:
   void add_text(std::string_view text);
@@ -30,6 +33,7 @@ class LineSplitter {
   OnLine on_line_;
   std::string rest_;  ///< the line that has begun
   std::string narrow_;
+  std::size_t cut_lines_ = 0;
   bool begun_ = false;
   bool utf16_ = false;
 };

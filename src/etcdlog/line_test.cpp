@@ -34,7 +34,7 @@ const std::vector<LineCase> kLines{
     {"Capnslog", "2026-03-01 11:00:00.250000 W | etcdserver: a", "2026-03-01T10:00:00.250Z", "",
      SourceLevel::kWarn, "etcdserver: a"},
     {"RaftOfVersion34", "raft2026/03/01 11:00:00 INFO: 8e9e became leader at term 2",
-     "2026-03-01T10:00:00Z", "", SourceLevel::kNone,
+     "2026-03-01T10:00:00Z", "", SourceLevel::kInfo,
      "raft2026/03/01 11:00:00 INFO: 8e9e became leader at term 2"},
     {"Journal", std::string("Dec 31 11:00:00 m1 etcd[812]: ") + kZap, "2026-03-01T10:00:00.250Z",
      "m1", SourceLevel::kWarn, "slow fdatasync"},
@@ -58,6 +58,20 @@ const std::vector<LineCase> kLines{
      SourceLevel::kWarn, "a"},
     {"Coloured", "\x1b[33m2026-03-01 11:00:00 W | a\x1b[0m", "2026-03-01T10:00:00Z", "",
      SourceLevel::kWarn, "a"},
+    {"JsonWithSpaces", R"({"severity": "ERROR", "message": "a"})", "", "", SourceLevel::kError,
+     "a"},
+    {"LevelAsWord", "etcd 10:00:00.12 ERROR ==> a", "", "", SourceLevel::kError,
+     "etcd 10:00:00.12 ERROR ==> a"},
+    {"LevelInBrackets", "[crit] 7#7: a", "", "", SourceLevel::kFatal, "[crit] 7#7: a"},
+    {"LeapDay", "Feb 29 11:00:00 m1 etcd[812]: a", "2024-02-29T10:00:00Z", "m1", SourceLevel::kNone,
+     "a"},
+    {"YearBehindThePrefix", "Mar  1 11:00:00 m1 etcd[812]: 2023-03-01 10:00:00.1 W | a",
+     "2023-03-01T10:00:00Z", "m1", SourceLevel::kWarn, "a"},
+    {"DateInTheMessage", "E0101 11:00:00.25 1 a.go:7] expired 2021-05-05T00:00:00Z",
+     "2026-01-01T10:00:00.250Z", "", SourceLevel::kError, "expired 2021-05-05T00:00:00Z"},
+    {"YearOutOfRange", "9999-01-01T00:00:00Z a", "", "", SourceLevel::kNone,
+     "9999-01-01T00:00:00Z a"},
+    {"NoBreakSpaces", "panic:\u00A0a", "", "", SourceLevel::kPanic, "panic: a"},
     {"OnlyText", "panic: a", "", "", SourceLevel::kPanic, "panic: a"},
     {"AddressesAreNoTimes", "dial tcp 10.0.0.1:2379 refused", "", "", SourceLevel::kNone,
      "dial tcp 10.0.0.1:2379 refused"},
@@ -91,6 +105,8 @@ TEST(LineSplitter, JoinsPiecesAndRemovesWhatEditorsAdd) {
   using testing::ElementsAre;
   using namespace std::string_literals;
   EXPECT_THAT(lines_of({"a", "b\nc\r", "\n\nd"}), ElementsAre("ab", "c", "d"));
+  EXPECT_THAT(lines_of({"a\rb\r \r", "c"}), ElementsAre("a", "b", "c"));
+  EXPECT_THAT(lines_of({"\0\0a\nb\0"s, "\0c\n"s}), ElementsAre("a", "b", "c"));
   EXPECT_THAT(lines_of({"\xEF\xBB\xBF"
                         "a\n"}),
               ElementsAre("a"));

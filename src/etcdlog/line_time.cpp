@@ -13,6 +13,10 @@ using std::chrono::hours;
 using std::chrono::minutes;
 using std::chrono::seconds;
 
+// Nanoseconds since 1970 end in 2262, and differences of times must fit too.
+constexpr std::chrono::year kFirstYear{1970};
+constexpr std::chrono::year kLastYear{2200};
+
 bool is_digit(char c) {
   return c >= '0' && c <= '9';
 }
@@ -105,6 +109,8 @@ std::optional<LineTime> parse_epoch(std::string_view line, std::size_t position)
   const auto [end, error] = std::from_chars(begin, line.data() + line.size(), number);
   if (error != std::errc{} || !(number >= kFirst && number < 1e17)) return std::nullopt;
   while (number >= kFirst * 10) number /= 1000;
+  constexpr double kLast = 7e9;  // 2191
+  if (number < kFirst || number > kLast) return std::nullopt;
   const double whole = std::floor(number);
   // Doubles are exact to a microsecond here.
   const auto micros = static_cast<std::int64_t>(std::round((number - whole) * 1e6));
@@ -124,6 +130,13 @@ std::optional<LineTime> parse_json_epoch(std::string_view line) {
     if (value < line.size() && is_digit(line[value])) return parse_epoch(line, value);
   }
   return std::nullopt;
+}
+
+// Other times in a line are part of its message, such as the expiry of a certificate.
+bool begins_record(std::string_view before) {
+  constexpr std::array<std::string_view, 7> kEnds{"]: ",     "| ",   "\"ts\":\"", "\"ts\": \"",
+                                                  "time=\"", "]: [", "]: raft"};
+  return std::ranges::any_of(kEnds, [before](auto end) { return before.ends_with(end); });
 }
 
 }  // namespace
@@ -151,7 +164,7 @@ std::optional<LineTime> TimeReader::parse_date(std::string_view line, std::size_
   cursor.expect("T ");
   const auto time = cursor.time_of_day();
   const std::chrono::year_month_day date{year, month, day};
-  if (cursor.failed() || !date.ok()) return std::nullopt;
+  if (cursor.failed() || !date.ok() || year < kFirstYear || year > kLastYear) return std::nullopt;
   const auto zone = cursor.zone();
   const auto whole = std::chrono::floor<seconds>(time);
   const auto local = std::chrono::sys_days(date) + whole;
@@ -161,15 +174,21 @@ std::optional<LineTime> TimeReader::parse_date(std::string_view line, std::size_
 
 std::optional<LineTime> TimeReader::without_year(std::chrono::month_day day, Duration time,
                                                  std::size_t end) {
-  const auto today = std::chrono::floor<std::chrono::days>(now_);
-  auto year = std::chrono::year_month_day(today).year();
-  // In January, lines of December are from the last year. A day more allows for time zones.
-  const std::chrono::year_month_day this_year{year, day.month(), day.day()};
-  if (!this_year.ok() || std::chrono::sys_days(this_year) > today + std::chrono::days(1)) --year;
-  const std::chrono::year_month_day date{year, day.month(), day.day()};
-  if (!date.ok()) return std::nullopt;
-  const auto whole = std::chrono::floor<seconds>(time);
-  return LineTime{from_local(std::chrono::sys_days(date) + whole) + (time - whole), false, end};
+  using std::chrono::days;
+  // A day more than today allows for time zones. Half a year more selects the nearest date.
+  const auto latest = previous_ ? std::chrono::floor<days>(*previous_) + days(182)
+                                : std::chrono::floor<days>(now_) + days(1);
+  // February 29 may be four years ago.
+  auto year = std::chrono::year_month_day(latest).year();
+  for (int tries = 0; tries < 5; ++tries, --year) {
+    const auto date = year / day;
+    if (!date.ok() || std::chrono::sys_days(date) > latest) continue;
+    if (year < kFirstYear || year > kLastYear) break;
+    const auto whole = std::chrono::floor<seconds>(time);
+    return LineTime{from_local(std::chrono::sys_days(date) + whole) + (time - whole), false, end,
+                    false};
+  }
+  return std::nullopt;
 }
 
 // "Mar  1 10:00:00", as syslog and journalctl write it.
@@ -208,20 +227,35 @@ std::optional<LineTime> TimeReader::parse_at(std::string_view line, std::size_t 
 }
 
 std::optional<LineTime> TimeReader::find(std::string_view line) {
+  const auto time = search(line);
+  if (time && (time->has_year || previous_)) previous_ = time->at;
+  return time;
+}
+
+std::optional<LineTime> TimeReader::search(std::string_view line) {
   // Longer prefixes have the names of namespaces and pods.
   constexpr std::size_t kSearched = 300;
   std::optional<LineTime> first;
+  std::size_t first_position = 0;
   const auto end = std::min(line.size(), kSearched);
   for (std::size_t i = 0; i < end; ++i) {
     const char c = line[i];
     // Times begin where a word begins. raft's own logger writes "raft2026/03/01".
     const bool starts = is_digit(c) ? i == 0 || !is_digit(line[i - 1])
                                     : is_letter(c) && (i == 0 || !is_letter(line[i - 1]));
-    if (!starts) continue;
+    if (!starts || (first && !begins_record(line.substr(0, i)))) continue;
     const auto time = parse_at(line, i);
     if (!time) continue;
     if (time->has_zone) return time;
-    if (!first) first = time;
+    if (first && !first->has_year && time->has_year) {
+      // The prefix is in the zone of the reader, so only the year is taken from the program.
+      previous_ = time->at;
+      return parse_at(line, first_position);
+    }
+    if (!first) {
+      first = time;
+      first_position = i;
+    }
     i = time->end;
   }
   if (first) return first;

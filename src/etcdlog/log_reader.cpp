@@ -1,191 +1,179 @@
 #include "etcdlog/log_reader.hpp"
 
 #include <algorithm>
-#include <chrono>
-#include <iterator>
+#include <functional>
 #include <limits>
+#include <tuple>
+#include <utility>
 
-#include "base/printable_text.hpp"
+#include <fmt/format.h>
+
 #include "etcdlog/causes.hpp"
+#include "etcdlog/matcher.hpp"
 
 namespace etcdmon::etcdlog {
 
 namespace {
 
-using std::chrono::minutes;
+constexpr std::size_t kMostUnknown = 500;  ///< different messages of each level
+constexpr std::size_t kMostWaitingBytes = std::size_t{1} << 20U;
 
-// Repetitions after a longer pause are a finding of their own.
-constexpr minutes kPause{10};
-constexpr std::size_t kMostEpisodes = 32;
-constexpr std::size_t kMostMembers = 100;
-constexpr std::size_t kMostUnknown = 500;
-
-void extend(std::optional<WallTime>& first, std::optional<WallTime>& last,
-            std::optional<WallTime> at) {
-  if (!at) return;
-  first = first ? std::min(*first, *at) : *at;
-  last = last ? std::max(*last, *at) : *at;
+bool is_slow_request(const KnownMessage& message) {
+  return message.name() == "apply request took too long";
 }
 
-// Messages differ in ids, numbers and addresses.
-std::string without_numbers(std::string_view text) {
-  std::string out;
-  bool in_number = false;
-  for (const char c : text) {
-    const bool digit = c >= '0' && c <= '9';
-    if (!digit || !in_number) out += digit ? '#' : c;
-    in_number = digit;
+void add_slow_requests(Explanation& explanation, const SlowRequests& requests, bool all) {
+  auto groups = requests.groups();
+  auto& problems = explanation.problems;
+  for (auto& problem : problems) {
+    if (!is_slow_request(*problem.message) || groups.empty()) continue;
+    const auto summary = " " + summary_of(groups);
+    problem.next.text += summary;
+    // Only the advice of a cause is printed, and large requests also delay reads and heartbeats.
+    if (problem.cause && problems[*problem.cause].message->subject == Subject::kSlowness)
+      problems[*problem.cause].next.text += summary;
   }
-  return out;
-}
-
-template <class EpisodeType>
-Duration distance(const EpisodeType& episode, std::optional<WallTime> at) {
-  if (!at || !episode.first) return Duration::zero();
-  if (*at < *episode.first) return *episode.first - *at;
-  return std::max(Duration::zero(), *at - *episode.last);
+  constexpr std::size_t kShown = 5;
+  explanation.other_slow_requests = requests.dropped();
+  for (; !all && groups.size() > kShown; groups.pop_back())
+    explanation.other_slow_requests += groups.back().count;
+  explanation.slow_requests = std::move(groups);
+  if (requests.dropped() > 0)
+    explanation.notes.push_back(fmt::format(
+        "The slow requests form more than {} groups. The smallest groups were dropped, so counts "
+        "may be too low.",
+        SlowRequests::kMostGroups));
 }
 
 }  // namespace
 
 LogReader::LogReader(const Options& options)
-    : splitter_([this](std::string_view line) { read(line); }),
-      parser_(TimeReader(options.zone, options.now)) {}
+    : splitter_([this](std::string_view line) { receive(line); }),
+      parser_(TimeReader(options.zone, options.now)) {
+  totals_.run_by = options.run_by;
+}
 
 void LogReader::begin(std::string member) {
-  splitter_ = LineSplitter([this](std::string_view line) { read(line); });
+  cut_lines_ += splitter_.cut_lines();
+  splitter_ = LineSplitter([this](std::string_view line) { receive(line); });
   member_ = std::move(member);
   last_time_.reset();
 }
 
-std::uint16_t LogReader::index_of(std::string_view member) {
-  const auto found = std::ranges::find(members_, member);
-  const auto index = static_cast<std::uint16_t>(found - members_.begin());
-  if (found == members_.end()) {
-    if (members_.size() == kMostMembers) return index - 1;
-    members_.emplace_back(member);
-  }
-  return index;
+void LogReader::end() {
+  splitter_.finish();
+  read_waiting();
 }
 
-void LogReader::read(std::string_view line) {
+void LogReader::receive(std::string_view line) {
   const auto parsed = parser_.parse(line);
-  ++totals_.lines;
-  if (parsed.at) last_time_ = parsed.at;
-  extend(totals_.first, totals_.last, parsed.at);
-  Matcher::instance().find(parsed.text, found_);
-  if (found_.empty()) {
-    if (level_of(parsed.text) > SourceLevel::kInfo) count_unknown(parsed.text);
+  if (waiting_.empty() && !parsed.year_is_assumed) {
+    read(parsed);
     return;
   }
-  count_known(*found_.front(), parsed, parsed.member.empty() ? member_ : parsed.member);
+  waiting_ += line;
+  waiting_ += '\n';
+  if (parser_.knows_year() || waiting_.size() > kMostWaitingBytes) read_waiting();
 }
 
-void LogReader::count_known(const KnownMessage& message, const LogLine& line,
-                            std::string_view member) {
-  auto& episodes = episodes_[&message];
-  const auto at = line.at ? line.at : last_time_;
-  auto nearest = std::ranges::min_element(
-      episodes, {}, [&](const Episode& episode) { return distance(episode, at); });
-  const bool is_new = nearest == episodes.end() ||
-                      (distance(*nearest, at) > kPause && episodes.size() < kMostEpisodes);
-  if (is_new) {
-    episodes.push_back({.line = message_of(line.text)});
-    nearest = std::prev(episodes.end());
-  } else if (at && nearest->first && *at < *nearest->first) {
-    nearest->line = message_of(line.text);
+void LogReader::read_waiting() {
+  for (std::string_view rest = waiting_; !rest.empty();) {
+    const auto line = rest.substr(0, rest.find('\n'));
+    read(parser_.parse(line));
+    rest.remove_prefix(line.size() + 1);
   }
-  extend(nearest->first, nearest->last, at);
-  ++nearest->count;
-  if (member.empty()) return;
-  const auto index = index_of(member);
-  if (std::ranges::find(nearest->members, index) == nearest->members.end())
-    nearest->members.push_back(index);
+  waiting_.clear();
 }
 
-void LogReader::count_unknown(std::string_view line) {
+void LogReader::read(const LogLine& line) {
+  ++totals_.lines;
+  if (line.year_is_assumed) ++lines_without_year_;
+  if (line.at) {
+    last_time_ = line.at;
+    totals_.first = std::min(totals_.first.value_or(*line.at), *line.at);
+    totals_.last = std::max(totals_.last, line.at);
+  }
+  evidence_.add_prefix(line);
+  Matcher::instance().find(line.text, found_);
+  if (!found_.empty()) {
+    const auto& message = *found_.front();
+    if (message.at_start == AtStart::kBegins) evidence_.add_settings(line.text);
+    if (is_slow_request(message)) slow_requests_.add(line.text);
+    if (!episodes_.add(message, line.text, last_time_, line.member.empty() ? member_ : line.member))
+      count_unknown(line.text, std::max(level_of(line.text), SourceLevel::kFatal));
+    return;
+  }
+  const auto level = level_of(line.text);
+  if (level > SourceLevel::kInfo)
+    count_unknown(line.text, level);
+  else if (level == SourceLevel::kNone && reads_like_error(line.text))
+    count_unknown(line.text, SourceLevel::kError);
+  else if (level == SourceLevel::kNone)
+    ++totals_.unclassified_lines;
+}
+
+void LogReader::count_unknown(std::string_view line, SourceLevel level) {
   ++totals_.unknown_lines;
+  auto& messages = unknown_[level];
   auto text = message_of(line);
   auto key = without_numbers(text);
-  const auto known = unknown_.find(key);
-  if (known != unknown_.end())
+  const auto known = messages.find(key);
+  if (known != messages.end())
     ++known->second.count;
-  else if (unknown_.size() < kMostUnknown)
-    unknown_.emplace(std::move(key), UnknownMessage{std::move(text), level_of(line), 1});
+  else if (messages.size() < kMostUnknown)
+    messages.emplace(std::move(key), UnknownMessage{std::move(text), level, 1});
 }
 
-std::vector<LoggedProblem> LogReader::problems() const {
-  std::vector<LoggedProblem> problems;
-  for (const auto& [message, episodes] : episodes_) {
-    auto sorted = episodes;
-    std::ranges::sort(sorted, {}, &Episode::first);
-    const auto begin = static_cast<std::ptrdiff_t>(problems.size());
-    for (auto& episode : sorted) {
-      // Files that were read later may have closed the pause between two.
-      const bool continues = static_cast<std::ptrdiff_t>(problems.size()) > begin &&
-                             distance(episode, problems.back().last) <= kPause;
-      if (!continues) problems.push_back({.message = message, .line = std::move(episode.line)});
-      auto& problem = problems.back();
-      extend(problem.first, problem.last, episode.first);
-      extend(problem.first, problem.last, episode.last);
-      problem.count += episode.count;
-      for (const auto index : episode.members) {
-        // Also makes it valid UTF-8.
-        const auto member = printable_line(members_[index]);
-        if (std::ranges::find(problem.members, member) == problem.members.end())
-          problem.members.push_back(member);
-      }
-    }
+void LogReader::add_findings(Explanation& explanation, std::size_t limit) const {
+  auto& problems = explanation.problems;
+  problems = episodes_.problems();
+  link_causes(problems);
+  merge_episodes(problems);
+  const auto others =
+      keep_important(problems, limit == 0 ? std::numeric_limits<std::size_t>::max() : limit);
+  for (auto& problem : problems) {
+    explanation.explained_lines += problem.count;
+    const auto member = problem.members.empty() ? std::string() : problem.members.front();
+    problem.next = next_step(*problem.message, *explanation.run_by, episodes_.host_of(member));
   }
-  for (auto& problem : problems) std::ranges::sort(problem.members);
-  return problems;
+  for (const auto& problem : others) {
+    if (problem.message->severity == model::Severity::kInfo) continue;
+    explanation.omitted_lines += problem.count;
+    ++explanation.omitted_problems;
+    if (problem.message->severity == model::Severity::kCritical)
+      ++explanation.omitted_critical_problems;
+  }
 }
 
 Explanation LogReader::explain(std::size_t limit) const {
   auto explanation = totals_;
-  explanation.problems = problems();
-  link_causes(explanation.problems);
-  const auto others = keep_important(explanation.problems,
-                                     limit == 0 ? std::numeric_limits<std::size_t>::max() : limit);
-  for (const auto& problem : explanation.problems) explanation.explained_lines += problem.count;
-  for (const auto& problem : others) {
-    if (is_ordinary(problem)) continue;
-    explanation.omitted_lines += problem.count;
-    ++explanation.omitted_problems;
+  if (explanation.run_by->name.empty()) explanation.run_by = &evidence_.result();
+  explanation.notes = episodes_.notes();
+  add_findings(explanation, limit);
+  add_slow_requests(explanation, slow_requests_, limit == 0);
+
+  for (const auto& [level, messages] : unknown_) {
+    for (const auto& [key, message] : messages) explanation.unknown.push_back(message);
+    if (messages.size() == kMostUnknown)
+      explanation.notes.push_back(
+          fmt::format("Only the first {} different unknown messages of the level {} were kept.",
+                      kMostUnknown, name_of(level)));
   }
-  for (const auto& [key, message] : unknown_) explanation.unknown.push_back(message);
-  std::ranges::stable_sort(explanation.unknown, std::greater{}, &UnknownMessage::count);
+  std::ranges::stable_sort(explanation.unknown, std::greater{}, [](const UnknownMessage& message) {
+    return std::tuple(message.level, message.count);
+  });
   constexpr std::size_t kShown = 10;
   if (limit != 0 && explanation.unknown.size() > kShown) explanation.unknown.resize(kShown);
-  return explanation;
-}
 
-std::string member_of_file(std::string_view path) {
-  std::vector<std::string_view> parts;
-  while (!path.empty()) {
-    const auto part = path.substr(0, path.find('/'));
-    if (!part.empty() && part != "." && part != "..") parts.push_back(part);
-    path.remove_prefix(std::min(path.size(), part.size() + 1));
-  }
-  if (parts.empty()) return {};
-  // The kubelet's directories are NAMESPACE_POD_UID/CONTAINER/0.log.
-  for (const auto part : parts) {
-    const auto pod = part.find('_');
-    const auto uid = part.rfind('_');
-    if (pod != std::string_view::npos && pod != uid && part != parts.back())
-      return std::string(part.substr(pod + 1, uid - pod - 1));
-  }
-  auto name = parts.back();
-  // "etcd.log.2.gz", "etcd-20260301.log"
-  name = name.substr(0, name.find('.'));
-  // Of the day on which it was rotated.
-  const auto date = name.rfind('-');
-  constexpr std::size_t kShortestDate = 6;
-  if (date != std::string_view::npos && name.size() - date > kShortestDate &&
-      name.find_first_not_of("0123456789", date + 1) == std::string_view::npos)
-    name = name.substr(0, date);
-  const bool general = name == "etcd" || name == "messages" || name == "syslog" || name == "log";
-  return std::string(general && parts.size() > 1 ? parts[parts.size() - 2] : name);
+  if (const auto cut = cut_lines_ + splitter_.cut_lines(); cut > 0)
+    explanation.notes.push_back(
+        fmt::format("{} {} longer than {} KiB, and only the beginning was read.", cut,
+                    cut == 1 ? "line is" : "lines are", LineSplitter::kLongest >> 10U));
+  if (lines_without_year_ > 0)
+    explanation.notes.push_back(fmt::format("{} {} no year. The most recent such date was assumed.",
+                                            lines_without_year_,
+                                            lines_without_year_ == 1 ? "line has" : "lines have"));
+  return explanation;
 }
 
 }  // namespace etcdmon::etcdlog

@@ -10,10 +10,12 @@
 
 #include "base/clock.hpp"
 #include "base/time_zone.hpp"
+#include "etcdlog/episodes.hpp"
 #include "etcdlog/explanation.hpp"
 #include "etcdlog/line.hpp"
 #include "etcdlog/line_splitter.hpp"
-#include "etcdlog/matcher.hpp"
+#include "etcdlog/origin.hpp"
+#include "etcdlog/slow_requests.hpp"
 
 namespace etcdmon::etcdlog {
 
@@ -23,7 +25,9 @@ class LogReader {
  public:
   struct Options {
     TimeZone zone = TimeZone::local();  ///< of times without a zone
-    WallTime now;                       ///< completes times without a year
+    WallTime now;                       ///< completes times if no line has a year
+    /// unknown(): as far as the lines show it.
+    const distribution::Distribution* run_by = &distribution::unknown();
   };
 
   explicit LogReader(const Options& options);
@@ -34,38 +38,32 @@ class LogReader {
   void begin(std::string member);
   void add(std::string_view bytes) { splitter_.add(bytes); }
   /// Must follow the last add() of a log.
-  void end() { splitter_.finish(); }
+  void end();
 
   /// The `limit` most important findings; 0: all.
   Explanation explain(std::size_t limit) const;
 
  private:
-  /// One message without longer pauses.
-  struct Episode {
-    std::optional<WallTime> first, last;
-    std::uint64_t count = 0;
-    std::vector<std::uint16_t> members;  ///< indexes into `members_`
-    std::string line;
-  };
-
-  void read(std::string_view line);
-  void count_known(const KnownMessage& message, const LogLine& line, std::string_view member);
-  void count_unknown(std::string_view line);
-  std::uint16_t index_of(std::string_view member);
-  std::vector<LoggedProblem> problems() const;
+  void receive(std::string_view line);
+  void read_waiting();
+  void read(const LogLine& line);
+  void count_unknown(std::string_view line, SourceLevel level);
+  void add_findings(Explanation& explanation, std::size_t limit) const;
 
   LineSplitter splitter_;
   LineParser parser_;
   std::string member_;
   std::optional<WallTime> last_time_;  ///< of lines without a time, such as stack traces
+  std::string waiting_;                ///< lines that wait for a later one with a year
   std::vector<const KnownMessage*> found_;
-  std::vector<std::string> members_;
-  std::map<const KnownMessage*, std::vector<Episode>> episodes_;
-  std::map<std::string, UnknownMessage, std::less<>> unknown_;
+  Episodes episodes_;
+  SlowRequests slow_requests_;
+  DistributionEvidence evidence_;
+  /// By level, so that many kinds of warnings cannot displace an error.
+  std::map<SourceLevel, std::map<std::string, UnknownMessage>> unknown_;
+  std::uint64_t cut_lines_ = 0;  ///< of earlier logs
+  std::uint64_t lines_without_year_ = 0;
   Explanation totals_;
 };
-
-/// "m1" of "/logs/m1/etcd.log.2.gz" and "kube-system_etcd-m1_3f2a/etcd/0.log".
-std::string member_of_file(std::string_view path);
 
 }  // namespace etcdmon::etcdlog

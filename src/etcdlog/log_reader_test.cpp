@@ -10,21 +10,29 @@ namespace etcdmon::etcdlog {
 namespace {
 
 using testing::ElementsAre;
+using testing::HasSubstr;
 
 struct Entry {
   std::string time;
   std::string text;
+  std::string level = "warn";
 };
 
 class LogsOfMembers : public testing::Test {
  protected:
   void read(const std::string& member, const std::vector<Entry>& entries) {
     reader_.begin(member);
-    for (const auto& [time, text] : entries)
-      reader_.add(fmt::format(R"({{"level":"warn","ts":"2026-03-01T{}Z","msg":"{}"}})"
+    for (const auto& [time, text, level] : entries)
+      reader_.add(fmt::format(R"({{"level":"{}","ts":"2026-03-01T{}Z","msg":"{}"}})"
                               "\n",
-                              time, text));
+                              level, time, text));
     reader_.end();
+  }
+
+  Explanation explain(std::string_view log) {
+    reader_.add(log);
+    reader_.end();
+    return reader_.explain(20);
   }
 
   // "10:00:01 slow fdatasync [m1] x3", effects with "  " in front.
@@ -58,16 +66,150 @@ TEST_F(LogsOfMembers, DoNotDependOnTheOrderOfFiles) {
   EXPECT_THAT(story(), ElementsAre("10:05:00 slow fdatasync [m1] x4"));
 }
 
-TEST_F(LogsOfMembers, AreSeparateFindingsAfterAPause) {
-  read("m1", {{"10:00:00", "slow fdatasync"}, {"12:00:00", "slow fdatasync"}});
+TEST_F(LogsOfMembers, MergeEpisodesAndPutTheMostSevereFirst) {
+  for (int hour = 0; hour < 22; ++hour)
+    read("m1", {{fmt::format("{:02}:00:00", hour), "slow fdatasync"},
+                {fmt::format("{:02}:00:01", hour), "apply request took too long"}});
+  // The slow disk just before does not explain a damaged file.
+  read("m1", {{"21:00:30", "walpb: crc mismatch", "fatal"}});
+  EXPECT_THAT(story(), ElementsAre("21:00:30 walpb: crc mismatch [m1] x1",
+                                   "00:00:00 slow fdatasync [m1] x22",
+                                   "  00:00:01 apply request took too long [m1] x22"));
+  EXPECT_EQ(reader_.explain(20).problems.at(1).episodes, 22U);
+  EXPECT_THAT(story(1), ElementsAre("21:00:30 walpb: crc mismatch [m1] x1"));
+}
+
+TEST_F(LogsOfMembers, KeepAnEpisodeApartFromACauseThatItDoesNotHave) {
+  read("m1", {{"10:00:00", "slow fdatasync"},
+              {"10:00:01", "a lost leader b"},
+              {"12:00:00", "a lost leader b"}});
   EXPECT_THAT(story(),
-              ElementsAre("10:00:00 slow fdatasync [m1] x1", "12:00:00 slow fdatasync [m1] x1"));
+              ElementsAre("10:00:00 slow fdatasync [m1] x1", "  10:00:01  lost leader  [m1] x1",
+                          "12:00:00  lost leader  [m1] x1"));
+}
+
+TEST_F(LogsOfMembers, ShowEachUnknownFatalErrorAndCountTheCriticalOnesThatAreCut) {
+  for (char c = 'a'; c < 'a' + 12; ++c)
+    read("m1", {{"10:00:00", std::string("broken ") + c, "fatal"}});
+  const auto explanation = reader_.explain(3);
+  ASSERT_EQ(explanation.problems.size(), 3U);
+  EXPECT_EQ(explanation.problems[1].line, "broken b");
+  EXPECT_EQ(explanation.omitted_critical_problems, Episodes::kMostVariants - 3);
+  EXPECT_EQ(explanation.unknown_lines, 12 - Episodes::kMostVariants);
+}
+
+TEST_F(LogsOfMembers, DoNotLoseAnUnknownErrorAmongWarnings) {
+  for (int i = 0; i < 1200; ++i)
+    read("m1", {{"10:00:00", fmt::format("{:c}{:c}", 'a' + i / 2 % 26, 'a' + i / 52)}});
+  read("m1", {{"10:00:01", "something new", "error"}});
+  const auto explanation = reader_.explain(20);
+  EXPECT_EQ(explanation.unknown.at(0).text, "something new");
+  EXPECT_THAT(explanation.notes, ElementsAre(HasSubstr("first 500 different unknown messages")));
+}
+
+TEST_F(LogsOfMembers, DoNotCallErrorsOfOtherProgramsNormal) {
+  const auto explanation = explain(
+      "2026-03-02 10:00:00,120 ERROR: the store answered 404\n"
+      "2026/03/02 10:00:00 [error] 7#7: none of the hosts answers\n"
+      "[2026/03/02 10:00:00.120 +00:00] [WARN] [store/session.go:10] [\"the session has ended\"]\n"
+      "start.sh: line 3: etcd: command not found\n"
+      "java.io.IOException: closed\n"
+      "2026-03-02 10:00:00,120 INFO: retried after an error\n"
+      "\t/src/errors.go:12 +0x1d\n"
+      "hello\n");
+  EXPECT_EQ(explanation.unknown_lines, 5U);
+  EXPECT_EQ(explanation.unclassified_lines, 2U);
+}
+
+TEST_F(LogsOfMembers, SayWhatWasCutOrAssumed) {
+  EXPECT_THAT(
+      explain("Mar  1 10:00:00 m1 etcd[1]: " + std::string(70'000, 'x')).notes,
+      ElementsAre(HasSubstr("1 line is longer than 64 KiB"), HasSubstr("1 line has no year")));
+}
+
+TEST_F(LogsOfMembers, TakeTheYearFromOtherLines) {
+  const auto explanation = explain(
+      "Dec 31 23:59:58 m1 systemd[1]: Starting etcd\n"
+      "2022-12-31T23:59:59Z a\n"
+      "Jan  1 00:00:01 m1 systemd[1]: Started etcd\n");
+  EXPECT_EQ(explanation.first, *parse_rfc3339("2022-12-31T23:59:58Z"));
+  EXPECT_EQ(explanation.last, *parse_rfc3339("2023-01-01T00:00:01Z"));
+  EXPECT_THAT(explanation.notes, testing::IsEmpty());
+}
+
+TEST_F(LogsOfMembers, JudgeElectionsByHowTheStartEnds) {
+  constexpr auto* kElection = "a is starting a new election at term 1";
+  const auto start = [&](const char* member, const char* minute, std::vector<Entry> rest) {
+    rest.insert(rest.begin(),
+                {{"00", "starting an etcd server", "info"}, {"01", kElection, "info"}});
+    for (auto& entry : rest) entry.time = entry.time.size() == 2 ? minute + entry.time : entry.time;
+    read(member, rest);
+  };
+  start("healthy", "10:00:",
+        {{"02", "a elected leader a", "info"},
+         {"03", "failed to reach the peer URL"},
+         {"05", "established TCP streaming connection with remote peer", "info"}});
+  for (const auto& problem : reader_.explain(20).problems)
+    EXPECT_EQ(problem.message->severity, model::Severity::kInfo) << problem.line;
+  start("alone", "11:00:", {});
+  start("late", "12:00:", {{"12:03:00", "a elected leader a", "info"}});
+  start("again", "13:00:",
+        {{"02", "a elected leader a", "info"},
+         {"20", kElection, "info"},
+         {"21", "a elected leader a", "info"}});
+  EXPECT_THAT(story(), testing::Contains(
+                           "11:00:01 is starting a new election at term [again,alone,late] x3"));
+}
+
+struct DistributionCase {
+  std::string log;
+  std::string chosen;
+  std::string command;
+  std::string text{};
+};
+
+TEST(Commands, FollowTheDistribution) {
+  const std::string fatal = "panic: b\n";
+  const std::string kubeadm =
+      "starting with client TLS, trusted-ca = /etc/kubernetes/pki/etcd/ca.crt\n";
+  const std::string journal = "Mar  1 10:00:00 m1 etcd[1]: ";
+  const auto peer = [](std::string_view host) {
+    return fmt::format(
+        R"({{"msg":"starting an etcd server","initial-advertise-peer-urls":["http://{}:2380"]}})"
+        "\n",
+        host);
+  };
+  const std::vector<DistributionCase> cases{
+      {fatal, "", "", "which is unknown"},
+      {fatal, "k3s", "journalctl -u k3s -n 50 --no-pager"},
+      {fatal, "statefulset", "kubectl logs MEMBER --tail 50", "Replace MEMBER"},
+      {journal + "panic: b", "", "journalctl -u etcd -n 50 --no-pager"},
+      {journal + "panic: b", "k3s", "journalctl -u k3s -n 50 --no-pager"},
+      {journal + kubeadm + fatal, "", "journalctl -u etcd -n 50 --no-pager"},
+      {journal + "a\netcd1-1  | panic: b", "", "", "which is unknown"},
+      {kubeadm + fatal, "",
+       R"sh(tail -n 50 "$(ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log | head -n 1)")sh"},
+      {peer("etcd-1.etcd.db.svc") + fatal, "", "kubectl -n db logs etcd-1 --tail 50"},
+      {"app-etcd1-1  | " + peer("etcd1") + "app-etcd1-1  | panic: b", "",
+       "docker compose logs --tail 50 etcd1"},
+      {peer("$(reboot)") + fatal, "docker", "docker compose logs --tail 50 MEMBER"},
+      {"slow fdatasync", "", "vmstat 1 5"},
+      {"slow fdatasync", "talos", ""},
+  };
+  for (const auto& [log, chosen, command, text] : cases) {
+    LogReader reader({TimeZone::utc(), *parse_rfc3339("2026-03-02"), &distribution::find(chosen)});
+    reader.add(log);
+    reader.end();
+    const auto next = reader.explain(1).problems.at(0).next;
+    EXPECT_EQ(next.command, command) << log;
+    EXPECT_THAT(next.text, HasSubstr(text)) << log;
+  }
 }
 
 TEST_F(LogsOfMembers, KeepTheMostImportantFindingsAndCountTheOthers) {
   read("m1", {{"08:00:00", "slow fdatasync"},
               {"09:00:00", "mvcc: database space exceeded"},
-              {"10:00:00", "raft.node: a elected leader b at term 2"},
+              {"10:00:00", "raft.node: a elected leader b at term 2", "info"},
               {"10:00:00", "something new 17"},
               {"10:00:01", "something new 18"}});
   EXPECT_THAT(story(1), ElementsAre("09:00:00 mvcc: database space exceeded [m1] x1"));
@@ -83,7 +225,7 @@ TEST_F(LogsOfMembers, KeepTheMostImportantFindingsAndCountTheOthers) {
 }
 
 TEST_F(LogsOfMembers, ShowOrdinaryEventsOnlyWithoutProblems) {
-  read("m1", {{"10:00:00", "ready to serve client requests"}});
+  read("m1", {{"10:00:00", "ready to serve client requests", "info"}});
   EXPECT_THAT(story(), ElementsAre("10:00:00 restarting local member [m1] x1"));
   read("m1", {{"11:00:00", "slow fdatasync"}});
   EXPECT_THAT(story(), ElementsAre("11:00:00 slow fdatasync [m1] x1"));
@@ -118,14 +260,26 @@ TEST_F(LogsOfMembers, NeedNoMoreMemoryForManyMembersAndPauses) {
   EXPECT_LE(explanation.unknown.size(), 500U);
   EXPECT_EQ(explanation.explained_lines, 3000U);
   EXPECT_EQ(explanation.unknown_lines, 3000U);
+  EXPECT_THAT(explanation.notes, testing::Contains(HasSubstr("more than 100 members")));
 }
 
-TEST(MemberOfFile, IsThePodOrTheDirectoryOrTheName) {
-  EXPECT_EQ(member_of_file("/var/log/pods/kube-system_etcd-m1_3f2a/etcd/0.log"), "etcd-m1");
-  EXPECT_EQ(member_of_file("logs/m1/etcd.log.2.gz"), "m1");
-  EXPECT_EQ(member_of_file("m1-20260301.log"), "m1");
-  EXPECT_EQ(member_of_file("./m2.log"), "m2");
-  EXPECT_EQ(member_of_file("etcd.log"), "etcd");
+TEST(MembersOfFiles, AreThePodsOrWhatDiffersInThePaths) {
+  using Names = std::vector<std::string>;
+  const std::vector<std::pair<Names, Names>> cases{
+      {{"/var/log/pods/kube-system_etcd-m1_3f2a/etcd/0.log",
+        "kube-system_etcd-m2_3f2b/etcd/1.log.20260301-100000.gz"},
+       {"etcd-m1", "etcd-m2"}},
+      {{"logs/m1/etcd.log.2.gz", "logs/m2/etcd.log", "logs/m2/etcd.log-20260301"},
+       {"m1", "m2", "m2"}},
+      {{"m1-20260301.log", "./m2.log", "m2.1"}, {"m1", "m2", "m2"}},
+      {{"case_12_prod/m1.log", "case_12_prod/m2.log"}, {"m1", "m2"}},
+      {{"m1/var/log/out.txt", "m2/var/log/out.txt"}, {"m1", "m2"}},
+      {{"10.0.0.1.log", "10.0.0.2", "etcd.m1.log", "etcd-0.log", "my log"},
+       {"10.0.0.1", "10.0.0.2", "etcd.m1", "etcd-0", "my log"}},
+      {{"a/m1.log", "b/m1.log", "b/m2.log"}, {"a/m1", "b/m1", "b/m2"}},
+      {{"etcd.log", "etcd.log.1.gz"}, {"", ""}},
+  };
+  for (const auto& [paths, members] : cases) EXPECT_EQ(members_of_files(paths), members);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 
 #include "base/ascii_case.hpp"
 #include "base/assert.hpp"
+#include "etcdlog/line.hpp"
 
 namespace etcdmon::etcdlog {
 
@@ -44,6 +45,28 @@ std::set<std::string> words_of(std::string_view text) {
   return words;
 }
 
+// The part of a line that quotes a client's request; empty: none. A key may contain any text.
+std::string_view quoted_request(std::string_view line) {
+  if (line.find("request") == std::string_view::npos) return {};
+  for (const std::string_view name : {"request", "request content"}) {
+    if (const auto request = field_of(line, name); !request.empty()) return request;
+  }
+  return line.find("\" with result \"") == std::string_view::npos
+             ? std::string_view()
+             : quoted_after(line, "request \"");
+}
+
+bool fits_context(const KnownMessage& message, std::string_view line, SourceLevel level) {
+  const auto in_line = [line](std::string_view text) {
+    return line.find(text) != std::string_view::npos;
+  };
+  if (message.severity == model::Severity::kInfo &&
+      level > std::max(message.level, SourceLevel::kInfo))
+    return false;
+  return (message.with.empty() || std::ranges::any_of(message.with, in_line)) &&
+         std::ranges::none_of(message.unless, in_line);
+}
+
 }  // namespace
 
 struct Matcher::Texts {
@@ -70,12 +93,23 @@ Matcher::~Matcher() = default;
 void Matcher::find(std::string_view line, std::vector<const KnownMessage*>& found) const {
   found.clear();
   thread_local std::vector<int> indexes;
+  thread_local std::string without_request;
+  if (const auto request = quoted_request(line); !request.empty()) {
+    without_request = line;
+    without_request.erase(static_cast<std::size_t>(request.data() - line.data()), request.size());
+    line = without_request;
+  }
   if (!texts_->set.Match(re2::StringPiece(line.data(), line.size()), &indexes)) return;
   for (const int index : indexes) found.push_back(texts_->owners[static_cast<std::size_t>(index)]);
   // All are elements of one array, in the order in which they explain a line.
   std::ranges::sort(found);
   const auto [repeated, end] = std::ranges::unique(found);
   found.erase(repeated, end);
+  const auto level = level_of(line);
+  std::erase_if(found, [&](const auto* message) { return !fits_context(*message, line, level); });
+  // The end of the process matters more than a timeout that the same line mentions.
+  if (level >= SourceLevel::kFatal)
+    std::ranges::stable_sort(found, std::greater{}, &KnownMessage::severity);
 }
 
 const Matcher& Matcher::instance() {
@@ -112,6 +146,8 @@ std::vector<const KnownMessage*> similar_messages(std::string_view text, std::si
           std::ranges::count_if(words, [&](const auto& word) { return wanted.contains(word); }));
       const auto all = static_cast<double>(words.size() + wanted.size()) - shared;
       best = std::max(best, all > 0 ? shared / all : 0);
+      // It is in the text, but did not fit the context.
+      if (text.find(known.text) != std::string_view::npos) best = 1;
     }
     // Two words of five.
     constexpr double kSimilar = 0.4;

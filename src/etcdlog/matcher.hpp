@@ -20,6 +20,8 @@ class Matcher {
   Matcher& operator=(const Matcher&) = delete;
 
   /// Replaces `found` by the messages that `line` contains, the one that explains it first.
+  /// Keys and values of clients are not searched. A harmless message does not explain a line whose
+  /// level is higher than its own.
   void find(std::string_view line, std::vector<const KnownMessage*>& found) const;
 
   /// The only instance of the process. Building one takes some milliseconds.

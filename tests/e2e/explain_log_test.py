@@ -43,6 +43,10 @@ class Files(unittest.TestCase):
             ("calm.log", LINE.replace("warn", "info").replace("slow fdatasync", "ready").encode(), 0, "no known problem", ""),
             ("last line without an end", LINE.strip().encode(), 0, FOUND, ""),
             ("windows.log", b"\xef\xbb\xbf" + LINE.replace("\n", "\r\n").encode(), 0, FOUND, ""),
+            ("carriage returns.log", (LINE * 2).replace("\n", "\r").encode(), 0, "2 times", ""),
+            ("copytruncate.log", bytes(1_000_000) + LINE.encode(), 0, FOUND, ""),
+            ("power-failure.log", LINE.encode() + bytes(512) + LINE.encode(), 0, "2 times", ""),
+            ("unknown.log", b"ERROR: the store answered 404\n", 0, "no known problem, but 1 warning or error is not understood", ""),
             ("powershell.log", LINE.encode("utf-16"), 0, FOUND, ""),
             ("rotated.log.1.gz", packed + packed, 0, "2 times", ""),
             ("cut.log.gz", packed[:-9], 1, "", "is incomplete"),
@@ -78,10 +82,28 @@ class Files(unittest.TestCase):
         finding, = json.loads(done.stdout)["findings"]
         self.assertEqual((finding["first"], finding["members"]), ("2026-03-01T10:00:01Z", ["m1", "m2"]))
 
+    def test_a_missing_file_does_not_turn_the_others_into_a_message(self) -> None:
+        (self.folder / "m1.log").write_text(LINE)
+        done = explain(str(self.folder / "m1.log"), "member two")
+        self.assertIn(FOUND, done.stdout)
+        self.assertIn("cannot read member two", done.stderr)
+
+    def test_names_the_client_of_large_reads(self) -> None:
+        line = {"level": "warn", "msg": "request stats", "time spent": "1.5s", "remote": "10.0.0.7:4711", "response size": 5_000_000,
+                "response type": "/etcdserverpb.KV/Range", "request content": 'key:"/pods/" range_end:"/pods0" '}
+        log = (json.dumps(line) + "\n").encode() * 2
+        self.assertRegex(explain("-", standard_input=log).stdout, r"10\.0\.0\.7 +2 +10 MB +1\.5 s +Range /pods/\*")
+        self.assertEqual(json.loads(explain("-", "-w", "json", standard_input=log).stdout)["slow_requests"],
+                         [{"client": "10.0.0.7", "operation": "Range", "key": "/pods/*", "count": 2, "total_bytes": 10_000_000,
+                           "slowest_seconds": 1.5}])
+
     def test_explains_messages(self) -> None:
         for words, code, text in ((["mvcc: database space exceeded"], 0, "3.4 to 3.7"),
                                   (["database", "space", "exceeded"], 0, "mvcc: database space exceeded"),
                                   (["some", "new", "message"], 1, "not known"),
+                                  (["panic: a"], 0, "which is unknown. Add --distribution"),
+                                  (["--distribution=k3s", "panic: a"], 0, "journalctl -u k3s"),
+                                  (["--distribution=x", "a"], 2, "use one of"),
                                   (["--limit=x", "a"], 2, "--limit"),
                                   (["--config=x", "a"], 2, "--config: unknown flag"),
                                   (["--time-zone=Mars", "a"], 2, "Mars")):
@@ -106,7 +128,7 @@ class Files(unittest.TestCase):
 class Commands(unittest.TestCase):
     def test_own_commands_work_as_printed(self) -> None:
         """Those of other programs depend on the machine."""
-        messages = json.loads(explain("--list", "-w", "json").stdout)
+        messages = json.loads(explain("--list", "-w", "json", "--distribution=kubeadm").stdout)
         commands = sorted({message["next"]["command"] or "" for message in messages})
         own = [command for command in commands if command.startswith("etcd-monitor ")]
         self.assertGreater(len(own), 5)

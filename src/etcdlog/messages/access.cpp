@@ -43,6 +43,7 @@ std::vector<KnownMessage> access_messages() {
       {.texts = {{"invalid auth token"},
                  {"failed to parse a JWT token"},
                  {"failed to parse jwt token", 4, 4}},
+       .level = SourceLevel::kError,
        .subject = Subject::kAccess,
        .severity = Severity::kInfo,
        .headline = "A client uses a token that this member does not know.",

@@ -148,15 +148,16 @@ std::vector<KnownMessage> certificate_messages() {
        .meaning = "etcd does not start.",
        .next = "Set `--cert-file` and `--key-file`, and for peers `--peer-cert-file` and "
                "`--peer-key-file`. Or use http addresses.",
-       .command = "journalctl -u etcd -n 50 --no-pager",
+       .lookup = Lookup::kLog,
        .sample = "KeyFile and CertFile must both be present[key: , cert: /etc/etcd/server.crt]"},
       {.texts = {{"rejected connection"}},
+       .with = {"EOF", "connection reset by peer", "broken pipe",
+                "use of closed network connection"},
        .subject = Subject::kCertificate,
        .severity = Severity::kInfo,
        .headline = "A TLS connection ended before it was established.",
-       .meaning = "With `EOF`, a health check or a load balancer only opened the port: that is "
-                  "harmless. Otherwise the end of the line has the reason.",
-       .next = "Nothing with `EOF`. To avoid the lines, let the health check request /health with "
+       .meaning = "A health check or a load balancer only opened the port, which is harmless.",
+       .next = "Nothing. To avoid the lines, let the health check request /health with "
                "https, or use `--listen-metrics-urls`.",
        .command = "ss -tnp state established '( sport = :2379 )'",
        .sample =

@@ -24,6 +24,7 @@ std::vector<KnownMessage> data_messages() {
                  {"etcdserver: corrupt cluster"},
                  {"alarm CORRUPT raised by peer", 4, 4},
                  {"\"alarm\":\"CORRUPT\"", 4, 5}},
+       .unless = {"alarm disarmed"},
        .level = SourceLevel::kWarn,
        .subject = Subject::kData,
        .severity = Severity::kCritical,
@@ -122,7 +123,7 @@ std::vector<KnownMessage> data_messages() {
                   "damaged file (`invalid database`), or no memory.",
        .next = "Correct the permissions of the data directory. If the file is damaged, replace the "
                "member, or restore a backup if it is the only one.",
-       .command = "ls -l /var/lib/etcd/member/snap/db",
+       .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .sample =
            R"log({"level":"panic","ts":"2026-03-01T10:00:00.000Z","caller":"backend/backend.go:189","msg":"failed to open database","path":"/var/lib/etcd/member/snap/db","error":"invalid database"})log"},

@@ -66,6 +66,7 @@ std::vector<KnownMessage> leader_messages() {
        .next = "Check that the other members run, and port 2380 in both directions.",
        .command = kShowHealth,
        .runbook = "NoLeader",
+       .at_start = AtStart::kExpected,
        .sample =
            R"log({"level":"info","ts":"2026-03-01T10:00:00.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:77","msg":"8e9e05c52164694d is starting a new election at term 46"})log"},
       {.texts = {{"no leader at term"},
@@ -82,6 +83,7 @@ std::vector<KnownMessage> leader_messages() {
        .next = "Start the members that are down, and check port 2380 between the machines.",
        .command = kShowHealth,
        .runbook = "NoLeader",
+       .at_start = AtStart::kExpected,
        .sample = "etcdserver: no leader"},
       {.texts = {{"etcdserver: leader changed"}},
        .level = SourceLevel::kError,
@@ -118,6 +120,7 @@ std::vector<KnownMessage> leader_messages() {
                "peers.",
        .command = kShowHealth,
        .runbook = "QuorumLost",
+       .at_start = AtStart::kExpected,
        .sample = "2026-03-01 10:00:00.000000 E | etcdserver: publish error: etcdserver: request "
                  "timed out"},
       {.texts = {{" elected leader "}, {" became leader at term"}},
@@ -129,6 +132,7 @@ std::vector<KnownMessage> leader_messages() {
        .next = "Nothing.",
        .command = kShowStatus,
        .runbook = "LeaderChanges",
+       .at_start = AtStart::kSettles,
        .sample =
            R"log({"level":"info","ts":"2026-03-01T10:00:00.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:77","msg":"raft.node: 8e9e05c52164694d elected leader 8e9e05c52164694d at term 8"})log"},
   };

@@ -143,7 +143,7 @@ std::vector<KnownMessage> machine_messages() {
        .meaning = "Raft does not need equal clocks, but certificates, tokens and the order of log "
                   "lines do.",
        .next = "Let chrony or systemd-timesyncd set the clock on every member.",
-       .command = "timedatectl",
+       .command = "date -u",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"rafthttp/probing_status.go:86","msg":"prober found high clock drift","round-tripper-name":"ROUND_TRIPPER_RAFT_MESSAGE","remote-peer-id":"91bc3c398fb3c146","clock-drift":"3.2s","rtt":"1ms"})log"},
   };

@@ -127,23 +127,30 @@ std::vector<KnownMessage> membership_messages() {
        .sample =
            "Error: etcdserver: can only promote a learner member which is in sync with leader"},
       {.texts = {{"membership: too many learner members in cluster"}},
+       .unless = {"Validation on configuration change failed"},
        .level = SourceLevel::kError,
        .subject = Subject::kConfiguration,
        .severity = Severity::kCritical,
-       .headline = "After an upgrade from 3.5 to 3.6, etcd takes voting members for learners.",
-       .meaning = "Versions before 3.5.20 did not save promotions completely. etcd 3.6 reads the "
-                  "wrong state and does not start.",
-       .next = "Start the old version again, upgrade all members to the newest 3.5, and only then "
-               "to the newest 3.6.",
-       .command = kShowStatus,
+       .headline = "etcd counts more learners than it allows.",
+       .meaning = "If etcd 3.6 or later exits with this error at startup, either the cluster has "
+                  "more learners than `--max-learners`, or etcd mistakes voters for learners "
+                  "because a version before 3.5.20 did not save their promotion. If etcd keeps "
+                  "running, it only refused to add a learner.",
+       .next = "If the member list shows several learners, promote or remove them, or raise "
+               "`--max-learners`. If it does not, start the old version again, upgrade all members "
+               "to the newest 3.5, and only then to 3.6.",
+       .command = kShowMembers,
        .runbook = "KnownBadVersion",
        .sample = "membership: too many learner members in cluster"},
-      {.texts = {{"etcdserver: too many learner members in cluster"}},
+      {.texts = {{"etcdserver: too many learner members in cluster"},
+                 {"Validation on configuration change failed"}},
+       .with = {"too many learner members"},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .subject = Subject::kRequest,
        .severity = Severity::kWarning,
-       .headline = "The cluster has a learner already, and allows one only.",
-       .meaning = "The new member was not added.",
+       .headline = "etcd refused to add another learner.",
+       .meaning = "The cluster already has as many learners as it allows: one by default. It keeps "
+                  "working.",
        .next = "Promote the learner that exists, or remove it. Then repeat the addition.",
        .command = kShowMembers,
        .runbook = "LearnerNotPromoted",
@@ -195,7 +202,7 @@ std::vector<KnownMessage> membership_messages() {
                   "`--initial-cluster` or `--initial-advertise-peer-urls`, or over older data.",
        .next = "Restore the snapshot again into an empty directory, with the values that etcd is "
                "started with. `etcd-monitor backup restore-plan` prints the commands.",
-       .command = "systemctl cat etcd",
+       .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .sample =
            R"log({"level":"panic","ts":"2026-03-01T10:00:00.000Z","caller":"membership/cluster.go:503","msg":"failed to update; member unknown","cluster-id":"cdf818194e3a8c32","local-member-id":"8e9e05c52164694d","unknown-remote-peer-id":"8e9e05c52164694d"})log"},
@@ -211,7 +218,7 @@ std::vector<KnownMessage> membership_messages() {
                   "or its name was used before.",
        .next = "If the data still exists, correct `--data-dir`. Else remove `--discovery`, and "
                "replace the member from a healthy one: `etcd-monitor member replace NAME`.",
-       .command = "systemctl cat etcd",
+       .lookup = Lookup::kLog,
        .runbook = "MemberUnstarted",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:143","msg":"member has been registered with discovery service","name":"m1","discovery-token":"https://discovery.example.com/57e3"})log"},
@@ -225,9 +232,7 @@ std::vector<KnownMessage> membership_messages() {
        .command = kShowMembers,
        .sample = "Error: etcdserver: member not found"},
       {.texts = {{"could not retrieve cluster information from the given URLs"},
-                 {"cannot fetch cluster info from peer urls"},
-                 {"failed to get cluster response"},
-                 {"could not get cluster response from", 4, 4}},
+                 {"cannot fetch cluster info from peer urls"}},
        .level = SourceLevel::kWarn,
        .subject = Subject::kNetwork,
        .severity = Severity::kCritical,
@@ -238,6 +243,18 @@ std::vector<KnownMessage> membership_messages() {
            "other members run.",
        .command = "ss -tlnp '( sport = :2379 or sport = :2380 )'",
        .runbook = "MemberUnstarted",
+       .sample = "cannot fetch cluster info from peer urls: could not retrieve cluster information "
+                 "from the given URLs"},
+      {.texts = {{"failed to get cluster response"}, {"could not get cluster response from", 4, 4}},
+       .subject = Subject::kNetwork,
+       .severity = Severity::kWarning,
+       .headline = "A starting member could not get the member list from one of its peers.",
+       .meaning = "It asks the next peer. One answer is enough to join the cluster.",
+       .next = "If the member does not start, check the address in the line and whether that peer "
+               "runs.",
+       .command = kShowHealth,
+       .runbook = "MemberUnstarted",
+       .at_start = AtStart::kExpected,
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/cluster_util.go:79","msg":"failed to get cluster response","address":"http://10.0.0.2:2380/members","error":"Get \"http://10.0.0.2:2380/members\": dial tcp 10.0.0.2:2380: connect: connection refused"})log"},
   };

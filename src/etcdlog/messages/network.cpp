@@ -17,6 +17,7 @@ std::vector<KnownMessage> network_messages() {
                "list.",
        .command = kShowHealth,
        .runbook = "MemberUnreachable",
+       .at_start = AtStart::kExpected,
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"rafthttp/probing_status.go:68","msg":"prober detected unhealthy status","round-tripper-name":"ROUND_TRIPPER_SNAPSHOT","remote-peer-id":"91bc3c398fb3c146","rtt":"0s","error":"dial tcp 10.0.0.2:2380: connect: connection refused"})log"},
       {.texts = {{"lost TCP streaming connection with remote peer"},
@@ -55,9 +56,11 @@ std::vector<KnownMessage> network_messages() {
        .next = "Start the member, or remove it if its machine is gone.",
        .command = kShowMembers,
        .runbook = "MemberUnreachable",
+       .at_start = AtStart::kExpected,
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/cluster_util.go:288","msg":"failed to reach the peer URL","address":"https://10.0.0.2:2380/version","remote-member-id":"91bc3c398fb3c146","error":"Get \"https://10.0.0.2:2380/version\": dial tcp 10.0.0.2:2380: i/o timeout"})log"},
       {.texts = {{"buffer is full (overloaded network)"},
+                 {"since sending buffer is full"},
                  {"buffer is full (bad/overloaded network)", 4, 4}},
        .subject = Subject::kNetwork,
        .severity = Severity::kWarning,
@@ -87,7 +90,6 @@ std::vector<KnownMessage> network_messages() {
                  {"established TCP streaming connection with remote peer"},
                  {"established a TCP streaming connection with peer", 4, 4},
                  {"peer became active"}},
-       .level = SourceLevel::kInfo,
        .subject = Subject::kNetwork,
        .severity = Severity::kInfo,
        .headline = "Two members have connected.",
@@ -95,6 +97,7 @@ std::vector<KnownMessage> network_messages() {
                   "that it does not need.",
        .next = "Nothing.",
        .command = kShowHealth,
+       .at_start = AtStart::kSettles,
        .sample =
            R"log({"level":"info","ts":"2026-03-01T10:00:00.000Z","caller":"rafthttp/stream.go:412","msg":"established TCP streaming connection with remote peer","stream-reader-type":"stream Message","remote-peer-id":"91bc3c398fb3c146"})log"},
       {.texts = {{"no such host"},

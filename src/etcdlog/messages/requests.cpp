@@ -13,14 +13,16 @@ std::vector<KnownMessage> slow_requests() {
                  {"took too long (", 4, 4},
                  {"apply entries took too long", 0, 3},
                  {"request stats"}},
+       // At this level, etcd logs the stats of every request.
+       .unless = {R"("level":"debug")"},
        .subject = Subject::kSlowness,
        .severity = Severity::kWarning,
        .headline = "Requests take long.",
        .meaning =
            "Each took over 100 ms inside etcd: a slow disk, too little CPU, or a client that "
            "reads very many keys at once (`range_response_count`).",
-       .next = "Many lines with small responses: look at the disk. Few with large ones: find the "
-               "client that lists so much.",
+       .next = "If the slow requests are large, make their client read in pages (`--limit`) or "
+               "less often. If they are small, look at the disk and the CPU.",
        .command = "vmstat 1 5",
        .runbook = "etcdGRPCRequestsSlow",
        .sample =
@@ -101,7 +103,6 @@ std::vector<KnownMessage> refused_requests() {
        .headline = "A transaction contains more than 128 operations.",
        .meaning = "etcd refuses it.",
        .next = "Split it, or raise `--max-txn-ops` on all members.",
-       .command = "systemctl cat etcd",
        .sample = "etcdserver: too many operations in txn request"},
       {.texts = {{"duplicate key given in txn request"}},
        .level = SourceLevel::kError,

@@ -7,7 +7,6 @@ using model::Severity;
 
 namespace {
 
-constexpr std::string_view kLog = "journalctl -u etcd -n 50 --no-pager";
 constexpr std::string_view kListeners = "ss -tlnp '( sport = :2379 or sport = :2380 )'";
 
 }  // namespace
@@ -29,6 +28,7 @@ std::vector<KnownMessage> start_messages() {
            R"log({"level":"fatal","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"listen tcp 127.0.0.1:2380: bind: address already in use"})log",
        .written_by = "Linux"},
       {.texts = {{"cannot assign requested address"}},
+       .unless = {"connect: cannot assign"},
        .level = SourceLevel::kNone,
        .subject = Subject::kConfiguration,
        .severity = Severity::kCritical,
@@ -41,6 +41,18 @@ std::vector<KnownMessage> start_messages() {
        .command = "ip -brief address",
        .runbook = "CrashLoop",
        .sample = "listen tcp 203.0.113.7:2380: bind: cannot assign requested address",
+       .written_by = "Linux"},
+      {.texts = {{"connect: cannot assign requested address"}},
+       .level = SourceLevel::kNone,
+       .subject = Subject::kNetwork,
+       .severity = Severity::kWarning,
+       .headline = "A program has no local address or port for a new connection.",
+       .meaning = "Either it has used up the ephemeral ports by opening too many connections, or "
+                  "it connects to an IPv6 address such as [::1] on a machine without IPv6.",
+       .next = "If the address in the line is IPv6, use IPv4. Otherwise make the program reuse its "
+               "connections.",
+       .command = "ss -s",
+       .sample = "dial tcp 10.0.0.2:2379: connect: cannot assign requested address",
        .written_by = "Linux"},
       {.texts = {{"db file is flocked by another process, or taking too long"},
                  {"another etcd process is using", 4, 4}},
@@ -67,7 +79,7 @@ std::vector<KnownMessage> start_messages() {
        .meaning = "etcd does not start. The directory belongs to another user, or SELinux forbids "
                   "the access.",
        .next = "Make etcd's user the owner of the directory: `chown -R etcd: DIRECTORY`.",
-       .command = "ls -ld /var/lib/etcd /var/lib/etcd/member",
+       .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .sample = "cannot access data directory: open /var/lib/etcd/.touch: permission denied"},
       {.texts = {{"is required when --listen-client-urls is set explicitly"},
@@ -92,9 +104,36 @@ std::vector<KnownMessage> start_messages() {
            "and of the proxy.",
        .next = "Remove the flag from the unit or the manifest. `etcd --help` lists those that "
                "exist.",
-       .command = kLog,
+       .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .sample = "flag provided but not defined: -enable-v2",
+       .written_by = "Go's flag library"},
+      {.texts = {{"invalid value \"not-yet\""}},
+       .level = SourceLevel::kNone,
+       .subject = Subject::kConfiguration,
+       .severity = Severity::kCritical,
+       .headline = "etcd 3.6 and later do not accept `--v2-deprecation=not-yet`.",
+       .meaning =
+           "etcd does not start. The value keeps the v2 store writable, and 3.6 has no API v2.",
+       .next = "Migrate or delete any v2 data while 3.5 still runs. Then remove the flag or "
+               "`ETCD_V2_DEPRECATION`.",
+       .lookup = Lookup::kLog,
+       .runbook = "CrashLoop",
+       .sample = "invalid value \"not-yet\" for flag -v2-deprecation: invalid value \"not-yet\"",
+       .written_by = "Go's flag library"},
+      {.texts = {{"for flag -"}},
+       .with = {"invalid value", "invalid boolean value"},
+       .level = SourceLevel::kNone,
+       .subject = Subject::kConfiguration,
+       .severity = Severity::kCritical,
+       .headline = "A flag has an invalid value.",
+       .meaning = "The program does not start. The line names the flag and the reason.",
+       .next =
+           "Correct the value. In a URL, an IPv6 address needs brackets: `http://[fd00::1]:2380`.",
+       .lookup = Lookup::kLog,
+       .runbook = "CrashLoop",
+       .is_generic = true,
+       .sample = "invalid value \"fast\" for flag -heartbeat-interval: parse error",
        .written_by = "Go's flag library"},
       {.texts = {{"conflicting environment variable"}},
        .level = SourceLevel::kFatal,
@@ -103,7 +142,7 @@ std::vector<KnownMessage> start_messages() {
        .headline = "An option is set as a flag and as an environment variable.",
        .meaning = "etcd does not start, because it does not know which one counts.",
        .next = "Remove one of them. In a shell: `unset ETCD_NAME`, for example.",
-       .command = "systemctl cat etcd",
+       .lookup = Lookup::kLog,
        .sample =
            R"log({"level":"fatal","ts":"2026-03-01T10:00:00.000Z","caller":"flags/flag.go:85","msg":"conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag))","environment-variable":"ETCD_NAME"})log"},
       {.texts = {{"--election-timeout["}},
@@ -115,7 +154,7 @@ std::vector<KnownMessage> start_messages() {
                   "at most 50 s.",
        .next = "Set both on all members to the same values. The defaults, 1000 and 100, fit one "
                "data centre.",
-       .command = "systemctl cat etcd",
+       .lookup = Lookup::kLog,
        .sample = "--election-timeout[300ms] should be at least as 5 times as "
                  "--heartbeat-interval[100ms]"},
       {.texts = {{"is lower than determined cluster version"}},
@@ -126,7 +165,7 @@ std::vector<KnownMessage> start_messages() {
        .meaning = "It does not start, because it could not read the newer data.",
        .next = "Start the version that ran before. A downgrade needs `etcdctl downgrade enable` "
                "first, and goes one minor version at a time.",
-       .command = "etcd --version",
+       .lookup = Lookup::kLog,
        .runbook = "VersionSkew",
        .sample =
            R"log({"level":"panic","ts":"2026-03-01T10:00:00.000Z","caller":"membership/downgrade.go:70","msg":"invalid downgrade; server version is lower than determined cluster version","current-server-version":"3.4.27","determined-cluster-version":"3.5"})log"},
@@ -146,8 +185,7 @@ std::vector<KnownMessage> start_messages() {
        .runbook = "VersionSkew",
        .sample =
            R"log({"level":"fatal","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"incompatible with current running cluster"})log"},
-      {.texts = {{"detected disallowed custom content in v2store", 5, 6},
-                 {"detected disallowed v2 WAL", 6, 6}},
+      {.texts = {{"detected disallowed custom content in v2store", 5, 6}},
        .level = SourceLevel::kError,
        .subject = Subject::kConfiguration,
        .severity = Severity::kCritical,
@@ -155,11 +193,27 @@ std::vector<KnownMessage> start_messages() {
        .meaning = "etcd does not start. Versions since 3.6 have no API v2.",
        .next =
            "Start the old version again, delete the keys of API v2 with `ETCDCTL_API=2 etcdctl`, "
-           "and repeat the upgrade.",
-       .command = "etcd --version",
+           "and restart it once with `--snapshot-count=1`. Repeat the upgrade when `etcdutl check "
+           "v2store` finds nothing.",
+       .lookup = Lookup::kLog,
        .runbook = "KnownBadVersion",
        .sample = "detected disallowed custom content in v2store for stage "
                  "--v2-deprecation=write-only"},
+      {.texts = {{"detected disallowed v2 WAL", 6, 6}},
+       .level = SourceLevel::kPanic,
+       .subject = Subject::kConfiguration,
+       .severity = Severity::kCritical,
+       .headline =
+           "The write-ahead log contains requests of the old API v2, which 3.6 cannot replay.",
+       .meaning = "etcd does not start. Deleting the v2 keys is not enough: the requests stay in "
+                  "the log until the next raft snapshot.",
+       .next = "Start 3.5 again, delete any v2 keys that are left, and restart it with "
+               "`--snapshot-count=1` and without `--enable-v2`. Write a few keys so that it takes "
+               "a snapshot, then remove the flag. Repeat the upgrade when `etcdutl check v2store` "
+               "of the newest 3.5 finds nothing.",
+       .lookup = Lookup::kLog,
+       .runbook = "KnownBadVersion",
+       .sample = "panic: detected disallowed v2 WAL for stage --v2-deprecation=write-only"},
       {.texts = {{"discovery failed"}, {"listener failed"}},
        .level = SourceLevel::kFatal,
        .subject = Subject::kConfiguration,
@@ -168,9 +222,10 @@ std::vector<KnownMessage> start_messages() {
        .meaning =
            "The error at the end of the line has the reason. Most of the time it has nothing "
            "to do with the discovery service, in spite of the name.",
-       .next = "Paste the error of this line alone to have it explained.",
-       .command = kLog,
+       .next = "Fix the error at the end of the line, then start the member again.",
+       .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
+       .is_generic = true,
        .sample =
            R"log({"level":"fatal","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"wait for cluster"})log"},
       {.texts = {{"panic: runtime error"}, {"fatal error: "}, {"[signal SIG"}},
@@ -182,8 +237,9 @@ std::vector<KnownMessage> start_messages() {
                   "name the functions.",
        .next = "Start the member again. If it crashes again, look for a newer patch version, and "
                "search etcd's issues for the first line after `goroutine`.",
-       .command = "etcd --version",
+       .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
+       .is_generic = true,
        .sample = "panic: runtime error: invalid memory address or nil pointer dereference",
        .written_by = "Go's runtime"},
       {.texts = {{"received signal; shutting down"}, {"signal, shutting down", 4, 4}},
@@ -194,14 +250,26 @@ std::vector<KnownMessage> start_messages() {
        .meaning =
            "systemd, the kubelet or a user ended it. If no one did, a liveness probe failed: "
            "the kubelet restarts etcd when /health does not answer.",
-       .next = "If the stop was not planned, ask systemd or the kubelet for the reason.",
-       .command = "journalctl -n 300 --no-pager | grep -iE 'etcd|liveness'",
+       .next = "If the stop was not planned, find out who requested it.",
+       .lookup = Lookup::kStatus,
        .runbook = "MemberRestarted",
        .sample =
            R"log({"level":"info","ts":"2026-03-01T10:00:00.000Z","caller":"osutil/interrupt_unix.go:65","msg":"received signal; shutting down","signal":"terminated"})log"},
+      {.texts = {{"setting up serving from embedded etcd failed", 6, 7}},
+       .with = {"use of closed network connection", "erver closed"},
+       .level = SourceLevel::kError,
+       .subject = Subject::kMember,
+       .severity = Severity::kInfo,
+       .headline = "The member's servers ended while it stopped.",
+       .meaning = "etcd logs this as an error, but it is part of a normal shutdown.",
+       .next = "Nothing.",
+       .sample =
+           R"log({"level":"error","ts":"2026-03-01T10:00:00.000Z","caller":"embed/etcd.go:912","msg":"setting up serving from embedded etcd failed.","error":"http: Server closed"})log"},
       {.texts = {{"grpc server due to error"},
                  {"use of closed network connection"},
                  {"raft: stopped"}},
+       .with = {"use of closed network connection", "erver closed", "listener closed",
+                "raft: stopped", "has been stopped"},
        .subject = Subject::kMember,
        .severity = Severity::kInfo,
        .headline = "The member closed its ports while it stopped.",
@@ -214,13 +282,14 @@ std::vector<KnownMessage> start_messages() {
                  {"simple token is not cryptographically signed"},
                  {"it isn't recommended to use default name", 6, 7},
                  {"unrecognized environment variable"},
+                 {"is deprecated in v3.", 6, 6},
+                 {"use '--logger=zap' flag instead", 4, 4},
                  {"The recommended permission is"}},
        .subject = Subject::kConfiguration,
        .severity = Severity::kInfo,
        .headline = "etcd recommends another setting.",
        .meaning = "It writes this at every start, and works without the change.",
        .next = "Nothing is urgent. The line names the setting.",
-       .command = "systemctl cat etcd",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"auth/store.go:1241","msg":"simple token is not cryptographically signed"})log"},
       {.texts = {{"found invalid file under data directory"}, {"found invalid file/dir", 4, 4}},
@@ -229,9 +298,19 @@ std::vector<KnownMessage> start_messages() {
        .headline = "The data directory contains files that are not etcd's.",
        .meaning = "etcd ignores them. Often the data directory is the home directory of its user.",
        .next = "Nothing is urgent. Only `member/` belongs to etcd.",
-       .command = "ls -la /var/lib/etcd",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:446","msg":"found invalid file under data directory","filename":".bashrc","data-dir":"/var/lib/etcd"})log"},
+      {.texts = {{"starting an etcd server"}, {"starting with client TLS"}, {"etcd Version: "}},
+       .level = SourceLevel::kInfo,
+       .subject = Subject::kMember,
+       .severity = Severity::kInfo,
+       .headline = "The etcd process was started.",
+       .meaning =
+           "It logs its version and its settings, then reads its data and looks for a leader.",
+       .next = "Nothing, if the start was planned.",
+       .at_start = AtStart::kBegins,
+       .sample =
+           R"log({"level":"info","ts":"2026-03-01T10:00:00.000Z","caller":"embed/etcd.go:323","msg":"starting an etcd server","etcd-version":"3.6.14"})log"},
       {.texts = {{"restarting local member"},
                  {"restarting member", 4, 4},
                  {"ready to serve client requests"}},

@@ -17,7 +17,7 @@ std::vector<KnownMessage> surrounding_messages() {
            "of the members, systemd ends and restarts it again and again.",
        .next = "Start all members at the same time. If they run, read etcd's own lines before this "
                "one. `TimeoutStartSec=infinity` in the unit ends the restarts.",
-       .command = "journalctl -u etcd -n 50 --no-pager",
+       .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .sample =
            "Mar 01 10:00:00 m1 systemd[1]: etcd.service: start operation timed out. Terminating.",
@@ -31,8 +31,9 @@ std::vector<KnownMessage> surrounding_messages() {
        .headline = "etcd ended with an error, and systemd restarts it.",
        .meaning = "The reason is in etcd's last lines before this one. `status=9/KILL` without a "
                   "reason mostly means too little memory.",
-       .next = "Read the lines before this one, or let this command do it.",
-       .command = "journalctl -u etcd -n 300 --no-pager | etcd-monitor explain-log -",
+       .next =
+           "Read the lines before this one, or pass the whole log to `etcd-monitor explain-log`.",
+       .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .sample = "Mar 01 10:00:00 m1 systemd[1]: etcd.service: Main process exited, code=exited, "
                  "status=2/INVALIDARGUMENT",
@@ -63,8 +64,7 @@ std::vector<KnownMessage> surrounding_messages() {
        .meaning = "It only knows that etcd did not become healthy. The reason is in the log of the "
                   "etcd containers.",
        .next = "Read that log on each machine of the control plane.",
-       .command = "crictl logs $(crictl ps -a --name etcd -q | head -1) 2>&1 | etcd-monitor "
-                  "explain-log -",
+       .lookup = Lookup::kLog,
        .runbook = "QuorumLost",
        .sample =
            "FATA[0231] [etcd] Failed to bring up Etcd Plane: [etcd] Etcd Cluster is not healthy",
@@ -78,14 +78,13 @@ std::vector<KnownMessage> unspecific_messages() {
        .level = SourceLevel::kNone,
        .subject = Subject::kMember,
        .severity = Severity::kCritical,
-       .headline = "etcd has ended with this error.",
-       .meaning =
-           "The member does not run until it is started again. This error is not among those "
-           "that are known here.",
+       .headline = "The process exited with an error that is not known here.",
+       .meaning = "If etcd wrote this line, the member is down until it is started again.",
        .next = "Start the member again. If it ends with the same error, search etcd's issues for "
                "its words, and replace the member if the others are healthy.",
-       .command = "etcd --version",
+       .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
+       .is_generic = true,
        .sample = "panic: no lessor to attach lease",
        .written_by = "etcd or a library"},
   };

@@ -24,7 +24,7 @@ function Finding({ finding, now }: { finding: LogFinding; now: number }) {
       <div>
         {finding.cause === null ? <b>{finding.headline}</b> : `led to: ${finding.headline}`}
         {facts && <span className="second"> · {facts}</span>}
-        {finding.cause === null && (
+        {(finding.cause === null || finding.severity === "critical") && (
           <>
             <p className="second">{finding.meaning}</p>
             <p>
@@ -39,7 +39,11 @@ function Finding({ finding, now }: { finding: LogFinding; now: number }) {
 }
 
 function summaryOf({ findings, lines }: ExplainedLog): string {
-  if (findings.length === 0) return "No known problem is in these lines.";
+  if (findings.length === 0) {
+    return lines.unknown === 0
+      ? "No known problem is in these lines."
+      : `No known problem is in these lines, but ${lines.unknown} of them are unknown warnings or errors.`;
+  }
   const rest = lines.total - lines.explained;
   return rest === 0
     ? ""
@@ -74,7 +78,7 @@ export function LogLines({ now }: { now: number }) {
           <>
             <ol className="tape">
               {answer.findings.map((finding) => (
-                <Finding key={`${finding.message} ${finding.first}`} {...{ finding, now }} />
+                <Finding key={`${finding.message} ${finding.first} ${finding.line}`} {...{ finding, now }} />
               ))}
             </ol>
             <p className="note">{summaryOf(answer)}</p>
