@@ -151,9 +151,9 @@ std::string verdict_of(const Explanation& explanation) {
   const bool has_problem = std::ranges::any_of(explanation.problems, [](const auto& problem) {
     return problem.message->severity != model::Severity::kInfo;
   });
-  const auto known =
-      has_problem ? fmt::format("{} {}", with_commas(matter), matter == 1 ? "matters" : "matter")
-                  : "no known problem";
+  auto known = has_problem
+                   ? fmt::format("{} {}", with_commas(matter), matter == 1 ? "matters" : "matter")
+                   : "no known problem";
   const auto unknown = explanation.unknown_lines;
   if (unknown == 0) return known;
   return fmt::format("{}, {} {} not understood", known, has_problem ? "and" : "but",
