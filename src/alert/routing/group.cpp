@@ -51,15 +51,11 @@ struct Due {
 class GroupStepper {
  public:
   GroupStepper(NotificationGroup& group, const Route& route, const RoutingOptions& options, Now now,
-               const Contexts& contexts, const KnownElsewhere* elsewhere)
-      : group_(group),
-        route_(route),
-        options_(options),
-        now_(now),
-        contexts_(contexts),
-        elsewhere_(elsewhere) {}
+               const Contexts& contexts)
+      : group_(group), route_(route), options_(options), now_(now), contexts_(contexts) {}
 
-  GroupStep run() {
+  GroupStep run(const KnownElsewhere& elsewhere) {
+    elsewhere_ = &elsewhere;
     const auto escalation = escalation_due();
     escalates_ = escalation && *escalation <= now_.steady;
     for (const auto& channel : channels()) notify(channel);
@@ -113,7 +109,7 @@ class GroupStepper {
   const RoutingOptions& options_;
   Now now_;
   const Contexts& contexts_;
-  const KnownElsewhere* elsewhere_;
+  const KnownElsewhere* elsewhere_ = nullptr;
   bool escalates_ = false;  ///< in this step
   GroupStep step_;
 };
@@ -530,12 +526,12 @@ std::string dedup_key_of(const NotificationGroup& group) {
 
 GroupStep step_group(NotificationGroup& group, const Route& route, const RoutingOptions& options,
                      Now now, const Contexts& contexts, const KnownElsewhere& elsewhere) {
-  return GroupStepper(group, route, options, now, contexts, &elsewhere).run();
+  return GroupStepper(group, route, options, now, contexts).run(elsewhere);
 }
 
 NextMessages next_messages(NotificationGroup group, const Route& route,
                            const RoutingOptions& options, Now now, const Contexts& contexts) {
-  return GroupStepper(group, route, options, now, contexts, nullptr).next_messages();
+  return GroupStepper(group, route, options, now, contexts).next_messages();
 }
 
 }  // namespace etcdmon::alert

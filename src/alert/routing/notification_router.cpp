@@ -234,12 +234,11 @@ void NotificationRouter::resolve(const std::string& alert_id, Now now) {
   acknowledgements_.erase(alert_id);
   incidents_.resolve(alert_id, now);
   for (const auto& key : firing.groups) {
-    if (firing.alert.state == AlertState::kResolved) {
-      auto& shown = groups_.at(key).entries.at(alert_id).alert;
-      shown.summary = firing.alert.summary;
-      shown.detail = firing.alert.detail;
-      shown.next = {};
-    }
+    auto& shown = groups_.at(key).entries.at(alert_id).alert;
+    const bool has_text = firing.alert.state == AlertState::kResolved;
+    shown.summary = has_text ? firing.alert.summary : forgotten_text(shown.rule, shown.cluster);
+    shown.detail = has_text ? firing.alert.detail : std::string();
+    shown.next = {};
     resolve_in(key, alert_id, now);
   }
   if (find_rule(firing.alert.rule) != nullptr) schedule_cluster(firing.alert.cluster, now);

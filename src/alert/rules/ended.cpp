@@ -185,6 +185,11 @@ std::string unwatched_text(const model::Alert& alert) {
       alert.cluster, alert.rule);
 }
 
+std::string forgotten_text(std::string_view rule, std::string_view cluster) {
+  return fmt::format("The alert {} of {} is no longer evaluated since the monitor restarted.", rule,
+                     cluster);
+}
+
 std::string retired_text(const model::Alert& alert) {
   return fmt::format("The rule {} is no longer used for {}, so its alert has ended.", alert.rule,
                      alert.cluster);

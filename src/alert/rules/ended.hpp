@@ -34,6 +34,8 @@ std::string left_text(std::string_view subject, std::string_view cluster, Durati
 /// Of a user's rule: "Resolved after 3 min 40 s: " and the rule's own summary. Without one, the
 /// summary is the value that is over: "MemberGone no longer fires for s3 of shop. It did for 35 s."
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary);
+/// The monitor has restarted without its cluster or its state.
+std::string forgotten_text(std::string_view rule, std::string_view cluster);
 /// The rule was removed or disabled.
 std::string retired_text(const model::Alert& alert);
 /// The cluster was removed from the configuration.
