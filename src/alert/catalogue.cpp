@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "alert/rule.hpp"
+#include "alert/rules/about_monitor.hpp"
 #include "alert/rules/subjects.hpp"
 #include "alert/user_rule.hpp"
 
@@ -52,7 +53,7 @@ std::span<const Rule> catalogue() {
           &data_rules,           &version_rules,     &certificate_rules,   &disk_rules,
           &election_rules,       &request_rules,     &client_rules,        &queue_rules,
           &failed_request_rules, &database_rules,    &prefix_growth_rules, &backup_rules,
-          &trend_rules,          &dead_rule_rules}) {
+          &repair_rules,         &trend_rules,       &dead_rule_rules}) {
       auto rules = subject();
       std::ranges::move(rules, std::back_inserter(all));
     }
@@ -65,6 +66,7 @@ const Rule* find_rule(std::string_view name) {
   static const auto kByName = [] {
     std::unordered_map<std::string_view, const Rule*> rules;
     for (const auto& rule : catalogue()) rules.emplace(rule.name, &rule);
+    for (const auto& rule : rules_about_monitor()) rules.emplace(rule.name, &rule);
     return rules;
   }();
   const auto found = kByName.find(name);

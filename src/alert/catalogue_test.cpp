@@ -9,6 +9,7 @@
 
 #include "alert/rule.hpp"
 #include "alert/rule_tables.hpp"
+#include "alert/rules/about_monitor.hpp"
 #include "alert/runbooks.hpp"
 #include "base/testing/folders.hpp"
 #include "base/units.hpp"
@@ -62,8 +63,11 @@ TEST(Catalogue, NamesOnlyRulesThatExist) {
 
 // What a rule says in all its texts. A declaration that lacks one is not complete.
 TEST(Catalogue, EveryRuleHasAllTexts) {
-  for (const auto& rule : catalogue()) {
+  std::vector<Rule> rules(catalogue().begin(), catalogue().end());
+  rules.insert(rules.end(), rules_about_monitor().begin(), rules_about_monitor().end());
+  for (const auto& rule : rules) {
     SCOPED_TRACE(rule.name);
+    EXPECT_NE(find_runbook(rule.name), nullptr);
     EXPECT_FALSE(rule.ended.text.empty());
     const bool names_subject = rule.ended.text.find("{subject}") != std::string_view::npos;
     EXPECT_EQ(names_subject, rule.scope == Scope::kSubject);

@@ -359,7 +359,7 @@ bool Engine::relabel(AlertRecord& record, const Finding& finding, Severity sever
 AlertRecord& Engine::record_of(Slot& slot, const Finding& finding, Now now, Events& events) {
   if (auto* const known = record_about(slot.records, finding.subject)) return *known;
   const auto& rule = *slot.active.rule;
-  const auto id = fingerprint(cluster_, rule.name, finding.subject);
+  const auto id = fingerprint(rule.from_monitor ? "" : cluster_, rule.name, finding.subject);
   auto& record = state_[id];
   auto& alert = record.alert;
   alert.id = id;
@@ -394,6 +394,11 @@ void Engine::found(Slot& slot, Finding finding, Now now, Events& events) {
   auto& record = record_of(slot, finding, now, events);
   const bool may_fire = !finding.stays_pending || record.alert.state == AlertState::kFiring;
   record.monitor_only = finding.monitor_only;
+  record.has_own_next = finding.next.has_value();
+  if (finding.next && *finding.next != *record.alert.next) {
+    record.alert.next = *finding.next;
+    touch(record);
+  }
   renew(record, std::move(finding));
   hold(slot, record, severity, now, events, may_fire ? std::optional(severity) : std::nullopt);
 }
@@ -563,7 +568,7 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
     for (const auto& slot : std::span(slots_).first(built_in_)) {
       for (auto* const record : slot.records) {
         auto& alert = record->alert;
-        if (!changed && !alert.next->text.empty()) continue;
+        if (record->has_own_next || (!changed && !alert.next->text.empty())) continue;
         auto next = advice_.of(alert);
         if (next == *alert.next) continue;
         alert.next = std::move(next);

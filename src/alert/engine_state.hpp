@@ -25,6 +25,7 @@ struct AlertRecord {
   model::Severity at_most = model::Severity::kCritical;  ///< as in the last Reading
   bool remembered = false;    ///< restored after a restart and not found since
   bool monitor_only = false;  ///< as in the last Finding
+  bool has_own_next = false;  ///< the last Finding had a next step
   model::AlertPtr shown;      ///< `alert` as it was last published; null: it has changed since
 };
 using EngineState = std::map<std::string, AlertRecord>;  ///< by alert id

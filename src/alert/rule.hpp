@@ -107,6 +107,9 @@ struct Rule {
   /// Concerns a missing member: never fires before kAbsence. Its wait begins with the problem, not
   /// with the finding, because the finding changes between MemberHung and MemberUnreachable.
   bool absence = false;
+  /// Reports the monitor's own work. Such alerts have built-in routes (routing/monitor_routes.hpp),
+  /// and the cluster is not part of their id: pagers know them by it from earlier releases.
+  bool from_monitor = false;
 
   Topic topic = Topic::kOwn;
   Scope scope = Scope::kSubject;
@@ -124,10 +127,10 @@ struct Rule {
   }
 };
 
-/// All built-in rules. A rule comes after those that it yields to, and after those that explain it
-/// in its chain.
+/// All built-in rules on a cluster. A rule comes after those that it yields to, and after those
+/// that explain it in its chain.
 std::span<const Rule> catalogue();
-/// nullptr: there is no built-in rule of this name.
+/// Also finds those of rules/about_monitor.hpp. nullptr: there is no built-in rule of this name.
 const Rule* find_rule(std::string_view name);
 /// Scope::kSubject for the rules of users.
 Scope scope_of(std::string_view rule);

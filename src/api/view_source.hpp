@@ -19,6 +19,8 @@ struct MonitorFacts {
   WallTime started_at;
   Duration uptime{0};
   std::optional<store::WriteFailure> write_failure{};  ///< of state.db
+  model::AlertList
+      alerts{};  ///< about the monitor itself: pending and firing, the most severe first
 };
 
 /// Threads: the loop only.

@@ -16,10 +16,6 @@ namespace {
 
 using store::FleetMember;
 
-// An upgrade or the reboot of a standby takes some minutes.
-constexpr std::chrono::minutes kWithoutStandby{5};
-constexpr std::chrono::minutes kWithOtherConfiguration{10};
-constexpr std::chrono::minutes kWithOtherClock{1};
 constexpr std::chrono::seconds kMaxClockDifference{5};
 
 std::string no_standby(std::span<const FleetMember> members) {
@@ -64,28 +60,16 @@ std::string other_clock(std::span<const FleetMember> members) {
 
 }  // namespace
 
-std::vector<notify::MonitorAlert> FleetAlerts::update(std::span<const FleetMember> members,
-                                                      Now now) {
-  return {
-      alert(no_standby_, alert::kStandbyMissing, kWithoutStandby, no_standby(members), now),
-      alert(configurations_differ_, alert::kFleetConfigDiffers, kWithOtherConfiguration,
-            other_configuration(members), now),
-      alert(clocks_differ_, alert::kFleetClockDiffers, kWithOtherClock, other_clock(members), now)};
-}
-
-notify::MonitorAlert FleetAlerts::alert(Condition& condition, std::string_view rule, Duration wait,
-                                        const std::string& problem, Now now) {
-  if (problem.empty()) condition.since.reset();
-  if (!problem.empty() && !condition.since) condition.since = now;
-  const bool fires = condition.since && now.steady - condition.since->steady >= wait;
-  return {.rule = rule,
-          .subject = "fleet",
-          .resolved = !fires,
-          .summary = fires ? problem : "The monitors of the fleet are in order again.",
-          .next = {.text = "Compare the monitors of the fleet.",
-                   .command = "etcd-monitor fleet status",
-                   .touches = "nothing"},
-          .since = condition.since ? condition.since->wall : now.wall};
+alert::FindingsByRule fleet_findings(std::span<const FleetMember> members) {
+  alert::FindingsByRule all;
+  const auto add = [&all](std::string_view rule, std::string problem) {
+    auto& findings = all[std::string(rule)];
+    if (!problem.empty()) findings.push_back({.subject = "fleet", .summary = std::move(problem)});
+  };
+  add(alert::kStandbyMissing, no_standby(members));
+  add(alert::kFleetConfigDiffers, other_configuration(members));
+  add(alert::kFleetClockDiffers, other_clock(members));
+  return all;
 }
 
 }  // namespace etcdmon::app

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "alert/rules/about_monitor.hpp"
+#include "app/fleet_alerts.hpp"
 #include "app/state_directory.hpp"
 #include "async/when_all.hpp"
 #include "base/host_name.hpp"
@@ -57,35 +58,19 @@ notify::DigestSender::Options digest_options(const DeliverySettings& delivery) {
   return options;
 }
 
-notify::MonitorAlert alert_about(const store::WriteFailure& failure, bool is_over,
-                                 const std::string& path) {
-  if (is_over)
-    return {.rule = alert::kStateNotSaved,
-            .subject = "state.db",
-            .resolved = true,
-            .summary = "The monitor saves its state again.",
-            .since = failure.since};
-  return {.rule = alert::kStateNotSaved,
-          .subject = "state.db",
-          .summary = fmt::format("The monitor cannot save its state: {}.", failure.why),
-          .detail =
-              "Alerts are still sent. A restart would repeat some of them and lose silences "
-              "and acknowledgements that are new.",
-          .next = {.text = "Free space on its disk, and do not restart the monitor before.",
-                   .host = host_name(),
-                   .command = fmt::format("df -h {}", path),
-                   .touches = "nothing"},
-          .since = failure.since};
-}
-
-std::vector<notify::ChannelHealth> broken_channels(const notify::ChannelOptions& options,
-                                                   const notify::MonitorAlerts& alerts) {
-  std::vector<notify::ChannelHealth> broken;
-  for (const auto& name : enabled_channels(options)) {
-    if (const auto since = alerts.broken_since(name))
-      broken.push_back({.channel = name, .broken = true, .failing_since = since});
-  }
-  return broken;
+std::vector<alert::Finding> findings_about(const store::WriteFailure& failure, bool is_over,
+                                           const std::string& path, Now now) {
+  if (is_over) return {};
+  return {{.subject = "state.db",
+           .summary = fmt::format("The monitor cannot save its state: {}.", failure.why),
+           .detail = "Alerts are still sent. A restart would repeat some of them and lose silences "
+                     "and acknowledgements that are new.",
+           .since = now.steady - (now.wall - failure.since),
+           .next = model::Advice{
+               .text = "Free space on its disk, and do not restart the monitor before.",
+               .host = host_name(),
+               .command = fmt::format("df -h {}", path),
+               .touches = "nothing"}}};
 }
 
 // libcurl is loaded at the first use.
@@ -132,10 +117,9 @@ Notifications::Notifications(const Settings& settings, Dependencies dependencies
       alerts_(settings.alerts),
       first_cluster_(settings.clusters.front().name),
       storage_(std::move(storage)),
-      monitor_alerts_([this](store::Change change) { writer().add(std::move(change)); }, clock_,
-                      routing.channels),
       notifier_([this](store::Change change) { writer().add(std::move(change)); }, clock_,
                 std::move(routing), store::AlertHistory(parts_.log_event)),
+      monitor_alerts_(notifier_, clock_, parts_.on_monitor_alerts),
       digest_(*storage_.store, *storage_.writer, notifier_.router(),
               digest_options(alerts_.delivery)),
       delivery_(delivery_dependencies(), delivery_options(alerts_)),
@@ -148,11 +132,7 @@ notify::ChannelDelivery::Dependencies Notifications::delivery_dependencies() {
       .outbox = storage_.outbox(),
       .history = store::AlertHistory(parts_.log_event),
       .firing =
-          [this](const std::string& channel) {
-            auto all = notifier_.router().firing_on(channel);
-            for (auto& alert : monitor_alerts_.firing_on(channel)) all.push_back(std::move(alert));
-            return all;
-          },
+          [this](const std::string& channel) { return notifier_.router().firing_on(channel); },
       .present = [this](const std::string& id) -> std::optional<model::NotifiedAlert> {
         const auto* const alert = notifier_.router().find_firing(id);
         if (alert == nullptr) return std::nullopt;
@@ -170,17 +150,19 @@ Result<void> Notifications::start() {
     if (auto started = parts_.ownership->start(store()); !started) return started;
   }
   const auto before = std::exchange(storage_.saved, {});
+  const auto broken = monitor_alerts_.restore(before);
   if (auto restored = notifier_.restore(before, writer().retention_time()); !restored)
     return restored;
-  ETCDMON_TRY(const auto saved, store().load(store::Kind::kMonitor));
-  monitor_alerts_.restore(saved);
-  delivery_.start(broken_channels(alerts_, monitor_alerts_));
+  delivery_.start(broken);
+  monitor_alerts_.set_channels(delivery_.health());
   scope_.spawn("routing", notifier_.run());
   scope_.spawn("alerts about channels", check_channels());
   scope_.spawn("daily digest", digest_.run(parts_.logger));
   writer().start([this] { delivery_.wake(); },
                  [this](const store::WriteFailure& failure, bool is_over) {
-                   monitor_alerts_.send(alert_about(failure, is_over, storage_.path));
+                   monitor_alerts_.set_findings(
+                       alert::kStateNotSaved,
+                       findings_about(failure, is_over, storage_.path, clock_.now()));
                  });
   parts_.registry.gauge("etcdmon_state_db_failing",
                         "1 while state.db cannot be written: notifications are sent from memory.",
@@ -198,7 +180,7 @@ Result<void> Notifications::start() {
 Task<> Notifications::check_channels() {
   while (true) {
     co_await async::sleep_for(kCheckChannelsEvery);
-    monitor_alerts_.update(delivery_.health());
+    monitor_alerts_.set_channels(delivery_.health());
   }
 }
 
@@ -222,8 +204,8 @@ Task<> Notifications::check_fleet() {
     co_await async::sleep_for(store::FleetMember::kReportEvery);
     const auto& members = parts_.ownership->members();
     if (members.empty()) continue;
-    for (const auto& alert : fleet_alerts_.update(members, clock_.now()))
-      monitor_alerts_.send(alert);
+    for (auto& [rule, findings] : fleet_findings(members))
+      monitor_alerts_.set_findings(rule, std::move(findings));
   }
 }
 
@@ -268,10 +250,7 @@ Task<> Notifications::reload(AlertSettings alerts) {
   if (!channels_changed && !sections.contains("routing")) co_return;
 
   // The routes were checked when the configuration was read.
-  if (auto routing = alerts_.routes()) {
-    monitor_alerts_.set_channels(routing->channels);
-    notifier_.reload(*std::move(routing));
-  }
+  if (auto routing = alerts_.routes()) notifier_.reload(*std::move(routing));
   if (!channels_changed) co_return;
   co_await delivery_.reload(delivery_options(alerts_));
 }

@@ -10,7 +10,6 @@
 
 #include "api/alerts/alerting.hpp"
 #include "api/alerts/dead_letters.hpp"
-#include "app/fleet_alerts.hpp"
 #include "app/settings.hpp"
 #include "notify/heartbeat/heartbeat.hpp"
 #include "notify/sending/alert_notifier.hpp"
@@ -35,6 +34,7 @@ class Notifications final : public api::AlertService, public api::DeadLetterServ
     net::OutboundTransport& outbound;
     metrics::Registry& registry;
     store::AlertHistory::LogEvent log_event;
+    notify::MonitorAlerts::OnStep on_monitor_alerts;
     std::unique_ptr<store::Ownership> ownership;  ///< null: there is no fleet
     Logger logger;
   };
@@ -128,12 +128,11 @@ class Notifications final : public api::AlertService, public api::DeadLetterServ
   std::string first_cluster_;
   SystemClock clock_;
   Storage storage_;
-  notify::MonitorAlerts monitor_alerts_;
   notify::AlertNotifier notifier_;
+  notify::MonitorAlerts monitor_alerts_;
   notify::DigestSender digest_;
   notify::ChannelDelivery delivery_;
   std::unique_ptr<notify::Heartbeat> heartbeat_;
-  FleetAlerts fleet_alerts_;
   async::TaskScope scope_;
 };
 

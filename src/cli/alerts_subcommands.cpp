@@ -12,6 +12,7 @@
 #include <fmt/ranges.h>
 
 #include "alert/label_matcher.hpp"
+#include "alert/rules/about_monitor.hpp"
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/incident_text.hpp"
@@ -76,23 +77,13 @@ bool passes(const ParsedFlags& flags, const json& alert) {
 }
 
 Result<json> all_alerts(const MonitorClient& monitor, const ParsedFlags& flags) {
-  std::vector<std::string> clusters;
-  if (const auto* given = flags.last("cluster")) {
-    clusters.push_back(*given);
-  } else {
-    ETCDMON_TRY(clusters, monitor.clusters());
-  }
+  const auto* const cluster = flags.last("cluster");
+  const auto query = cluster == nullptr ? std::string() : "?cluster=" + url_escape(*cluster);
+  ETCDMON_TRY(auto answer, monitor.get("/api/v1/alerts" + query));
   json all = json::array();
-  for (const auto& cluster : clusters) {
-    ETCDMON_TRY(auto answer, monitor.get("/api/v1/alerts?cluster=" + url_escape(cluster)));
-    for (auto& alert : answer["alerts"]) {
-      if (passes(flags, alert)) all.push_back(std::move(alert));
-    }
+  for (auto& alert : answer["alerts"]) {
+    if (passes(flags, alert)) all.push_back(std::move(alert));
   }
-  // json's iterators do not satisfy the range concepts.
-  std::stable_sort(all.begin(), all.end(), [](const json& a, const json& b) {
-    return rank(text_in(a, "severity")) > rank(text_in(b, "severity"));
-  });
   return all;
 }
 
@@ -107,7 +98,7 @@ Result<json> alerts_with_handling(const MonitorClient& monitor, const ParsedFlag
 
 // An empty list because of a misspelt rule would look like good news.
 Result<void> check_rule_name(const MonitorClient& monitor, const std::string& rule) {
-  if (rule.empty()) return {};
+  if (rule.empty() || alert::is_about_monitor(rule)) return {};
   ETCDMON_TRY(const auto answer, monitor.get("/api/v1/rules"));
   std::vector<std::string> known;
   for (const auto& each : answer.value("rules", json::array()))

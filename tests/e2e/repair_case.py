@@ -91,6 +91,9 @@ class RepairCase(unittest.TestCase):
         except OSError:
             return {"clusters": [{"waiting_for": None, "next_steps": []}], "repairs": []}
 
+    def alert(self, rule: str) -> Dict[str, Any]:
+        return next((each for each in Http("127.0.0.1", self.port).json("/api/v1/alerts")["alerts"] if each["rule"] == rule), {})
+
     def newest(self) -> Dict[str, Any]:
         repairs = self.repairs()["repairs"]
         return repairs[0] if repairs else {"state": "none", "steps": []}

@@ -33,6 +33,7 @@ class Repairs(RepairCase):
         self.assertGreater(min(self.sizes()), 10 * MIB, "nothing may change before the approval")
         self.assertIn("defragment: needed, but it waits: an operator has to approve it", self.command("repair", "plan").stdout)
         self.assertIn(f"to approve: etcd-monitor repair approve {proposed['id']}\n", self.command("repair", "list").stdout)
+        self.assertEqual(self.alert("RepairProposed")["next"]["command"], f"etcd-monitor repair approve {proposed['id']}")
         approved = self.command("repair", "approve", proposed["id"])
         self.assertEqual(approved.returncode, 0, approved.stderr)
         done = self.wait_for_state("done")
@@ -45,6 +46,7 @@ class Repairs(RepairCase):
         listed = self.command("repair", "list")
         self.assertIn("All members are defragmented.", listed.stdout)
         self.assertEqual(self.saved_steps(), ["defragment", "move_leader", "defragment", "defragment"])
+        self.wait("the end of the alert", lambda: not self.alert("RepairProposed"))
 
     def test_a_cluster_with_two_names_is_repaired_under_one(self) -> None:
         self.start_cluster()
@@ -253,6 +255,10 @@ class Repairs(RepairCase):
         self.assertEqual(len(failed["steps"]), 1)
         time.sleep(6)
         self.assertEqual(len(self.repairs()["repairs"]), 1, "it must not try again")
+        self.wait("the alert", lambda: bool(self.alert("RepairFailed")))
+        alert = self.alert("RepairFailed")
+        self.assertEqual((alert["cluster"], alert["severity"], alert["state"]), ("prod", "critical", "firing"))
+        self.assertEqual(self.command("alerts", "ack", alert["id"], "--by=ann").returncode, 0)
 
     def test_an_operator_disarms_at_the_same_time(self) -> None:
         self.start_cluster(f"--quota-backend-bytes={16 * MIB}")

@@ -84,7 +84,8 @@ class BuiltInRules(unittest.TestCase):
     FILES = sorted((FOLDER / "built_in").glob("*.yml"))
     # About the other rules, which tests/e2e/alert_stories_test.cpp has on a real cluster; about benchmarks; and about
     # what other parts of the monitor find.
-    ELSEWHERE = {"DeadRule", "BackupFailing", "BenchmarkRegression", "ErrorBudget", "PrefixGrowth", "Anomaly"}
+    ELSEWHERE = {"DeadRule", "BackupFailing", "BenchmarkRegression", "ErrorBudget", "PrefixGrowth", "Anomaly",
+                 "RepairFailed", "RepairProposed"}
 
     def test_pass(self) -> None:
         for file in self.FILES:

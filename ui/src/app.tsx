@@ -111,7 +111,9 @@ export function App() {
   const incident = useIncident(view.page === "incidents" && view.cluster === null ? view.id : null);
   const work = useMaintenance(view.page === "maintenance" && view.cluster === null ? view.id : null);
   const named = story.data?.alert.cluster ?? incident.data?.cluster ?? work.data?.cluster;
-  const shown = view.cluster ?? named ?? single;
+  // An alert about the monitor itself belongs to no cluster.
+  const isCluster = clusters.data?.clusters.some((each) => each.name === named) ?? true;
+  const shown = view.cluster ?? (isCluster ? named : null) ?? single;
   const isStart = view.cluster === null && view.page === "overview";
   useShortcuts(shown);
   // With one cluster, its overview is the start page.

@@ -8,6 +8,7 @@
 
 #include "alert/alerts_source.hpp"
 #include "alert/rule.hpp"
+#include "alert/rules/about_monitor.hpp"
 #include "config/suggest.hpp"
 
 namespace etcdmon::alert {
@@ -69,6 +70,7 @@ class UnmetConditions {
                                      where, matcher.text(), matcher.name(), *hint));
         continue;
       }
+      if (matcher.name() == "cluster" && matcher.value() == kThisMonitor) continue;
       const auto* const values = values_of(matcher);
       if (values == nullptr || values->empty() || is_met(matcher, *values)) continue;
       found_.push_back(fmt::format("{}: {} matches {}{}", where, matcher.text(), nothing_,

@@ -10,7 +10,7 @@ namespace {
 void collect_matches(const Route& route, const Labels& labels, std::vector<const Route*>& found) {
   bool has_match = false;
   for (const auto& child : route.routes) {
-    if (!all_match(child.matchers, labels)) continue;
+    if ((child.built_in && has_match) || !all_match(child.matchers, labels)) continue;
     collect_matches(child, labels, found);
     has_match = true;
     if (!child.continue_matching) break;

@@ -34,6 +34,8 @@ struct Route {
   std::optional<Duration> escalate_after;  ///< for critical alerts without an acknowledgement
   std::vector<std::string> escalate_to;    ///< channels that are notified then as well
   std::vector<Route> routes;
+  /// It is not in the configuration, and applies only if no route before it has matched.
+  bool built_in = false;
 };
 
 /// Which alerts a channel receives.

@@ -40,7 +40,9 @@ RoutePreview preview_of(const RoutingOptions& options, const Route& route, Sever
 void add_all(const RoutingOptions& options, const Route& route, WallTime at,
              std::vector<RoutePreview>& previews) {
   previews.push_back(preview_of(options, route, Severity::kCritical, at));
-  for (const auto& child : route.routes) add_all(options, child, at, previews);
+  for (const auto& child : route.routes) {
+    if (!child.built_in) add_all(options, child, at, previews);
+  }
 }
 
 }  // namespace

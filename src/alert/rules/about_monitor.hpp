@@ -1,27 +1,27 @@
-// alert/rules/about_monitor.hpp: names of the alerts about the monitor itself. They belong to no
-// cluster and have no rule: notify::MonitorAlerts sends them.
+// alert/rules/about_monitor.hpp: the rules on the monitor itself. Their alerts belong to no
+// cluster, so they have an engine of their own.
 #pragma once
 
-#include <algorithm>
-#include <array>
+#include <span>
 #include <string_view>
+
+#include "alert/rule.hpp"
 
 namespace etcdmon::alert {
 
+/// Their alerts have this in the place of a cluster's name.
+inline constexpr std::string_view kThisMonitor = "etcd-monitor";
+
+/// Its subject and its label `channel` are the name of the channel.
 inline constexpr std::string_view kChannelBroken = "ChannelBroken";
 inline constexpr std::string_view kFleetClockDiffers = "FleetClockDiffers";
 inline constexpr std::string_view kFleetConfigDiffers = "FleetConfigDiffers";
 inline constexpr std::string_view kHistoryDropped = "HistoryDropped";
-inline constexpr std::string_view kRepairFailed = "RepairFailed";
-inline constexpr std::string_view kRepairProposed = "RepairProposed";
 inline constexpr std::string_view kStandbyMissing = "StandbyMissing";
 inline constexpr std::string_view kStateNotSaved = "StateNotSaved";
 
-constexpr bool is_about_monitor(std::string_view rule) {
-  constexpr std::array kNames{kChannelBroken,  kFleetClockDiffers, kFleetConfigDiffers,
-                              kHistoryDropped, kRepairFailed,      kRepairProposed,
-                              kStandbyMissing, kStateNotSaved};
-  return std::ranges::find(kNames, rule) != kNames.end();
-}
+/// They are not part of catalogue(), and the configuration cannot change them.
+std::span<const Rule> rules_about_monitor();
+bool is_about_monitor(std::string_view rule);
 
 }  // namespace etcdmon::alert

@@ -27,6 +27,7 @@ std::vector<Rule> failed_request_rules();
 std::vector<Rule> database_rules();
 std::vector<Rule> prefix_growth_rules();
 std::vector<Rule> backup_rules();
+std::vector<Rule> repair_rules();
 std::vector<Rule> trend_rules();
 std::vector<Rule> dead_rule_rules();
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "alert/rules/about_monitor.hpp"
 #include "api/alertmanager/requests.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/time_slice.hpp"
@@ -67,11 +68,16 @@ Task<std::vector<ListedAlert>> AlertmanagerApi::select(AlertQuery query,
                                                        const Caller& caller) const {
   std::vector<ListedAlert> selected;
   TimeSlice slice;
-  const auto clusters = caller.visible(views_.clusters());
-  for (const auto& cluster : clusters) {
-    const auto view = views_.view(cluster);
-    if (view == nullptr) continue;
-    for (const auto& alert : *view->alerts) {
+  // Each list with the time of its last evaluation.
+  std::vector<std::pair<model::AlertList, WallTime>> lists;
+  for (const auto& cluster : caller.visible(views_.clusters())) {
+    if (const auto view = views_.view(cluster))
+      lists.emplace_back(view->alerts, view->observation.at.wall);
+  }
+  if (caller.may_see(alert::kThisMonitor))
+    lists.emplace_back(views_.monitor().alerts, clock_.now().wall);
+  for (const auto& [alerts, evaluated_at] : lists) {
+    for (const auto& alert : *alerts) {
       if (slice.is_over()) {
         co_await async::yield();
         slice = {};
@@ -79,11 +85,12 @@ Task<std::vector<ListedAlert>> AlertmanagerApi::select(AlertQuery query,
       if (alert->state != model::AlertState::kFiring) continue;
       auto routing = service_.notification_router().routing_of(alert->id, clock_.now().wall);
       if (routing.targets.empty()) {
-        routing.targets.push_back({.channel = std::string(kNoReceiver),
-                                   .group = {{"alertname", alert->rule}, {"cluster", cluster}}});
+        routing.targets.push_back(
+            {.channel = std::string(kNoReceiver),
+             .group = {{"alertname", alert->rule}, {"cluster", alert->cluster}}});
       }
       if (query.selects(*alert->labels, routing))
-        selected.push_back({alert, std::move(routing), view->observation.at.wall});
+        selected.push_back({alert, std::move(routing), evaluated_at});
     }
   }
   co_return selected;

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/rules/about_monitor.hpp"
 #include "api/alerts/alert_routes.hpp"
 #include "api/detail/json_body.hpp"
 #include "api/http/cluster_parameter.hpp"
@@ -109,13 +110,15 @@ void write_list_heading(JsonWriter& out, const std::vector<std::string>& cluster
 
 using AlertInView = std::pair<const model::Alert*, const model::ClusterView*>;
 
-std::vector<AlertInView> most_severe_first(const std::vector<model::ClusterViewPtr>& views) {
+std::vector<AlertInView> most_severe_first(const std::vector<model::ClusterViewPtr>& views,
+                                           const model::AlertList& about_monitor) {
   std::vector<AlertInView> all;
   for (const auto& view : views) {
     for (const auto& alert : *view->alerts) all.emplace_back(alert.get(), view.get());
   }
+  for (const auto& alert : *about_monitor) all.emplace_back(alert.get(), nullptr);
   // Those of one view are in this order already.
-  if (views.size() > 1)
+  if (views.size() > 1 || !about_monitor->empty())
     std::ranges::stable_sort(all, std::greater(),
                              [](const AlertInView& one) { return one.first->severity; });
   return all;
@@ -196,8 +199,13 @@ void Alerting::add_to(HttpRouter& router) {
 
 Task<Response> Alerting::list(const Request& request, const Caller& caller) const {
   std::vector<std::string> clusters;
-  if (auto refused = requested_clusters(request, views_, caller, clusters))
-    co_return *std::move(refused);
+  auto refused = requested_clusters(request, views_, caller, clusters);
+  const bool with_monitor =
+      caller.may_see(alert::kThisMonitor) &&
+      request.parameter("cluster").value_or(alert::kThisMonitor) == alert::kThisMonitor;
+  if (refused && !with_monitor) co_return *std::move(refused);
+  if (refused) clusters = {std::string(alert::kThisMonitor)};
+  const auto about_monitor = with_monitor ? views_.monitor().alerts : model::AlertList();
   std::vector<model::ClusterViewPtr> views;
   for (const auto& cluster : clusters) {
     if (auto view = views_.view(cluster)) views.push_back(std::move(view));
@@ -211,7 +219,7 @@ Task<Response> Alerting::list(const Request& request, const Caller& caller) cons
   write_list_heading(out, clusters, views);
   out.key("alerts").begin_array();
   TimeSlice slice;
-  for (const auto& [alert, view] : most_severe_first(views)) {
+  for (const auto& [alert, view] : most_severe_first(views, about_monitor)) {
     rest::write_alert(out, *alert, view, add_handling);
     if (!slice.is_over()) continue;
     co_await async::yield();

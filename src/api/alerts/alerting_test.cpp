@@ -84,6 +84,22 @@ TEST_F(AlertingTest, RowsSayWhatWasDoneAboutTheAlert) {
   EXPECT_EQ(status(before), 200) << "an acknowledgement changes the page";
 }
 
+TEST_F(AlertingTest, ListsTheAlertsAboutTheMonitor) {
+  model::Alert alert;
+  alert.cluster = "etcd-monitor";
+  alert.rule = "StateNotSaved";
+  views.facts.alerts = std::vector{std::make_shared<const model::Alert>(alert)};
+  const auto listed = [this](const std::string& query) {
+    return json::parse(ask("GET", "/api/v1/alerts" + query).body).at("alerts").size();
+  };
+  EXPECT_EQ(listed(""), 1U);
+  EXPECT_EQ(listed("?cluster=etcd-monitor"), 1U);
+  EXPECT_EQ(listed("?cluster=prod"), 0U);
+  caller = test::caller_on("test", {auth::Action::kRead});
+  EXPECT_EQ(listed(""), 0U);
+  EXPECT_EQ(ask("GET", "/api/v1/alerts?cluster=etcd-monitor").status, 403);
+}
+
 TEST_F(AlertingTest, ListsNoAlertsBeforeTheFirstHealthCheck) {
   const auto page = json::parse(ask("GET", "/api/v1/alerts?cluster=prod").body);
   EXPECT_EQ(page["cluster"], "prod");

@@ -76,9 +76,10 @@ IncidentHeadlines::Cluster& IncidentHeadlines::cluster_of(const Incident& incide
   auto& cluster = known->second;
   if (!is_new) return cluster;
   cluster.view = views_.view(incident.cluster);
-  if (!cluster.view) return cluster;
+  // Incidents of the monitor itself have no view.
+  const auto alerts = cluster.view ? cluster.view->alerts : views_.monitor().alerts;
   std::ranges::copy_if(
-      *cluster.view->alerts, std::back_inserter(cluster.firing),
+      *alerts, std::back_inserter(cluster.firing),
       [](const model::AlertPtr& alert) { return alert->state == model::AlertState::kFiring; });
   std::ranges::stable_sort(cluster.firing, {}, incident_of);
   return cluster;

@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/rules/about_monitor.hpp"
 #include "api/alerts/incident_json.hpp"
 #include "api/detail/json_body.hpp"
 #include "api/http/cluster_parameter.hpp"
@@ -261,7 +262,7 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
                           : sources_.objectives.error_budget(incident->cluster);
   write_budget(out, budget);
   write_timeline(out, insight::make_timeline(*incident, *logs));
-  if (sources_.keeps_metrics)
+  if (sources_.keeps_metrics && !alert::is_about_monitor(incident->effect.rule))
     write_charts(out, *incident);
   else
     out.key("charts").begin_array().end_array();

@@ -71,10 +71,12 @@ void count(const store::Attempt& attempt, const States& states, SilencePreview& 
 Task<Result<SilencePreview>> preview(AlertService& service, const ViewSource& views,
                                      SilenceList silences, WallTime now) {
   SilencePreview preview;
-  for (const auto& cluster : views.clusters()) {
-    const auto view = views.view(cluster);
-    if (view == nullptr) continue;
-    for (const auto& alert : *view->alerts) {
+  std::vector lists{views.monitor().alerts};
+  for (const auto& view : views.views()) {
+    if (view) lists.push_back(view->alerts);
+  }
+  for (const auto& alerts : lists) {
+    for (const auto& alert : *alerts) {
       if (alert->state != model::AlertState::kFiring || !is_muted_by(*alert, silences)) continue;
       preview.alerts.push_back(alert->id);
       preview.routes = alert::merge_routes(

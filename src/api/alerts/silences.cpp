@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "alert/rules/about_monitor.hpp"
 #include "api/alerts/alert_routes.hpp"
 #include "api/alerts/silence_clusters.hpp"
 #include "api/alerts/silence_preview.hpp"
@@ -176,10 +177,12 @@ std::vector<std::string> Silences::warnings_of(const Silence& silence, const Cal
   if (!clusters.empty()) {
     for (const auto& status : rules_.rules(clusters.front()))
       rules.emplace_back(status.rule->rule->name);
+    for (const auto& rule : alert::rules_about_monitor()) rules.emplace_back(rule.name);
   }
   std::vector<std::string> warnings;
   for (const auto& matcher : silence.matchers) {
-    if (matcher.name() == "cluster" && !names_one_of(matcher, clusters))
+    if (matcher.name() == "cluster" && !names_one_of(matcher, clusters) &&
+        !names_one_of(matcher, {std::string(alert::kThisMonitor)}))
       warnings.push_back(fmt::format("{} matches no cluster; there are: {}", matcher.text(),
                                      fmt::join(clusters, ", ")));
     if (matcher.name() != "alertname" || rules.empty() || names_one_of(matcher, rules)) continue;

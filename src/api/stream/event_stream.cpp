@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/rules/about_monitor.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/gzip.hpp"
 #include "api/http/json_writer.hpp"
@@ -199,6 +200,10 @@ EventStream::Text EventStream::next_of_state(Client& client) {
       const auto first = std::exchange(at.alert, at.alert + state_.kMaxAlerts);
       return encoded(client, state_.alerts(name, at.view, first));
     }
+  }
+  if (at.cluster++ == names.size() && wants(client, kAlert, alert::kThisMonitor)) {
+    if (auto text = monitor_alert_messages(views_.monitor().alerts); !text.empty())
+      return encoded(client, std::make_shared<const std::string>(std::move(text)));
   }
   return std::exchange(at.last, nullptr);
 }

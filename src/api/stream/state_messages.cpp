@@ -14,11 +14,11 @@ namespace etcdmon::api {
 namespace {
 
 // The last transition of an active alert.
-std::string active_alert_data(const model::Alert& alert, const model::ClusterView& view) {
+std::string active_alert_data(const model::Alert& alert, const model::ClusterView* view) {
   using What = model::AlertEvent::What;
   const bool firing = alert.state == model::AlertState::kFiring;
   const auto at = firing ? alert.firing_since.value_or(alert.pending_since) : alert.pending_since;
-  return alert_data(firing ? What::kFiring : What::kPending, at, alert, &view);
+  return alert_data(firing ? What::kFiring : What::kPending, at, alert, view);
 }
 
 }  // namespace
@@ -50,6 +50,13 @@ std::string alert_data(model::AlertEvent::What what, WallTime at, const model::A
   return json.take();
 }
 
+std::string monitor_alert_messages(const model::AlertList& alerts) {
+  std::string text;
+  for (const auto& alert : *alerts)
+    text += stream_message("alert", {}, active_alert_data(*alert, nullptr));
+  return text;
+}
+
 StateMessages::Text StateMessages::status(const std::string& cluster,
                                           const model::ClusterViewPtr& view) {
   return shared(cluster, view, 0,
@@ -63,7 +70,7 @@ StateMessages::Text StateMessages::alerts(const std::string& cluster,
     const auto end = std::min(all.size(), first + kMaxAlerts);
     std::string text;
     for (auto i = first; i < end; ++i)
-      text += stream_message("alert", {}, active_alert_data(*all[i], *view));
+      text += stream_message("alert", {}, active_alert_data(*all[i], view.get()));
     return text;
   });
 }

@@ -20,6 +20,8 @@ std::string status_data(const std::string& cluster, const model::ClusterView& vi
 /// `view`: null if it is not known.
 std::string alert_data(model::AlertEvent::What what, WallTime at, const model::Alert& alert,
                        const model::ClusterView* view);
+/// The state of the alerts about the monitor itself.
+std::string monitor_alert_messages(const model::AlertList& alerts);
 
 /// Renders each text when the first client needs it. All clients that read the same view share it,
 /// also those that still read an older view.

@@ -41,13 +41,10 @@ Lifecycle::Stop stop_of(Part& part, Limit... limit) {
   return [&part, limit...] { return part.stop((steady_clock::now() + limit)...); };
 }
 
-notify::MonitorAlert alert_about(const store::HistoryRecorder::Loss& loss) {
-  return {.rule = alert::kHistoryDropped,
-          .subject = "history",
-          .resolved = loss.over,
-          .summary = loss.over ? "The history of metrics and events is stored again."
-                               : fmt::format("Metrics and events are not stored: {}.", loss.why),
-          .since = loss.since};
+std::vector<alert::Finding> findings_about(const store::HistoryRecorder::Loss& loss) {
+  if (loss.over) return {};
+  return {{.subject = "history",
+           .summary = fmt::format("Metrics and events are not stored: {}.", loss.why)}};
 }
 
 }  // namespace
@@ -93,12 +90,20 @@ Result<void> Daemon::start_notifications(std::unique_ptr<store::Ownership> owner
     else
       history_->record(std::move(event));
   };
-  ETCDMON_TRY(notifications_, Notifications::open(settings_, {.executor = loop_.get_executor(),
-                                                              .outbound = outbound_,
-                                                              .registry = registry_,
-                                                              .log_event = std::move(log_event),
-                                                              .ownership = std::move(ownership),
-                                                              .logger = logger_}));
+  auto on_alerts = [this](const std::vector<model::AlertEvent>& events, const alert::EngineState&) {
+    for (const auto& event : events) {
+      if (console_) console_->print(event);
+      if (api_) api_->publish(event);
+    }
+  };
+  ETCDMON_TRY(notifications_,
+              Notifications::open(settings_, {.executor = loop_.get_executor(),
+                                              .outbound = outbound_,
+                                              .registry = registry_,
+                                              .log_event = std::move(log_event),
+                                              .on_monitor_alerts = std::move(on_alerts),
+                                              .ownership = std::move(ownership),
+                                              .logger = logger_}));
   lifecycle_.started("notifications", stop_of(*notifications_, milliseconds(700)));
   return {};
 }
@@ -115,7 +120,7 @@ Result<void> Daemon::start_history() {
                                                      settings_.monitoring.metrics_interval,
                                                      loop_.get_executor(), logger_));
   history_->on_loss([this](const store::HistoryRecorder::Loss& loss) {
-    notifications_->monitor_alerts().send(alert_about(loss));
+    notifications_->monitor_alerts().set_findings(alert::kHistoryDropped, findings_about(loss));
   });
   history_->log().extend_retention([this] { return notifications_->writer().retention_lag(); });
   auto save = [this](store::Change change) { notifications_->writer().add(std::move(change)); };

@@ -167,7 +167,8 @@ api::MonitorFacts MonitoredClusters::monitor() const {
           .build = std::string(compiler()),
           .started_at = started_.wall,
           .uptime = steady_clock::now() - started_.steady,
-          .write_failure = notifications_.writer().failure()};
+          .write_failure = notifications_.writer().failure(),
+          .alerts = notifications_.monitor_alerts().active()};
 }
 
 }  // namespace etcdmon::app

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/rules/about_monitor.hpp"
 #include "base/host_name.hpp"
 
 namespace etcdmon::app {
@@ -32,50 +31,38 @@ const repair::Plan* find_failure(const repair::Memory& memory) {
 
 }  // namespace
 
-notify::MonitorAlert proposal_alert(const std::string& cluster, repair::Mode mode,
-                                    const repair::Memory& memory,
-                                    const std::vector<std::string>& next_steps) {
+std::vector<alert::Finding> proposal_findings(const std::string& cluster, repair::Mode mode,
+                                              const repair::Memory& memory,
+                                              const std::vector<std::string>& next_steps, Now now) {
   const auto& current = memory.current;
-  const bool asks =
-      mode == repair::Mode::kApprove && current && current->state == repair::Plan::State::kProposed;
-  notify::MonitorAlert alert{
-      .rule = alert::kRepairProposed,
-      .subject = cluster,
-      .resolved = !asks,
-      .summary = fmt::format("{} no longer waits for an approval.", cluster)};
-  if (!asks) return alert;
-  alert.summary =
-      fmt::format("A repair of {} waits for your approval. {}", cluster, current->reason);
-  if (!next_steps.empty()) alert.detail = fmt::format("Steps: {}.", fmt::join(next_steps, ", "));
-  alert.next = {.text = "Approve the repair, or reject it.",
-                .host = host_name(),
-                .command = fmt::format("etcd-monitor repair approve {}", current->id),
-                .touches = "one member at a time"};
-  alert.since = current->created;
-  return alert;
+  if (mode != repair::Mode::kApprove || !current ||
+      current->state != repair::Plan::State::kProposed)
+    return {};
+  return {
+      {.subject = cluster,
+       .summary =
+           fmt::format("A repair of {} waits for your approval. {}", cluster, current->reason),
+       .detail = next_steps.empty() ? "" : fmt::format("Steps: {}.", fmt::join(next_steps, ", ")),
+       .since = now.steady - (now.wall - current->created),
+       .next = model::Advice{.text = "Approve the repair, or reject it.",
+                             .host = host_name(),
+                             .command = fmt::format("etcd-monitor repair approve {}", current->id),
+                             .touches = "one member at a time"}}};
 }
 
-notify::MonitorAlert failure_alert(const std::string& cluster, repair::Mode mode,
-                                   const repair::Memory& memory, WallTime now) {
+std::vector<alert::Finding> failure_findings(const std::string& cluster, repair::Mode mode,
+                                             const repair::Memory& memory, Now now) {
   const auto* const failure = find_failure(memory);
-  const bool failed =
-      mode != repair::Mode::kOff && failure != nullptr && now - *failure->ended < kReportFailureFor;
-  notify::MonitorAlert alert{.rule = alert::kRepairFailed,
-                             .subject = cluster,
-                             .resolved = !failed,
-                             .summary = fmt::format("{} may be repaired again.", cluster),
-                             .severity = model::Severity::kCritical};
-  if (!failed) return alert;
-  alert.summary = fmt::format("A repair of {} has stopped. {}", cluster, failure->result);
-  alert.detail =
-      "The next one begins after a pause, which `etcd-monitor repair list` shows and `etcd-monitor "
-      "repair resume` ends.";
-  alert.next = {.text = "Look at its steps, and finish it by hand.",
-                .host = host_name(),
-                .command = "etcd-monitor repair list",
-                .touches = "nothing"};
-  alert.since = *failure->ended;
-  return alert;
+  if (mode == repair::Mode::kOff || failure == nullptr) return {};
+  const auto age = now.wall - *failure->ended;
+  if (age >= kReportFailureFor) return {};
+  return {{.subject = cluster,
+           .severity = model::Severity::kCritical,
+           .summary = fmt::format("A repair of {} has stopped. {}", cluster, failure->result),
+           .detail =
+               "The next one begins after a pause, which `etcd-monitor repair list` shows and "
+               "`etcd-monitor repair resume` ends.",
+           .since = now.steady - age}};
 }
 
 }  // namespace etcdmon::app

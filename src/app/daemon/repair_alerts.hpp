@@ -1,23 +1,23 @@
-// app/daemon/repair_alerts.hpp: alerts about repairs that wait for an operator.
+// app/daemon/repair_alerts.hpp: findings about repairs that need an operator.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "notify/sending/monitor_alerts.hpp"
+#include "alert/rule_input.hpp"
 #include "repair/plan.hpp"
 #include "repair/settings.hpp"
 
 namespace etcdmon::app {
 
-/// RepairProposed: firing while a repair waits for an approval, else resolved.
-notify::MonitorAlert proposal_alert(const std::string& cluster, repair::Mode mode,
-                                    const repair::Memory& memory,
-                                    const std::vector<std::string>& next_steps);
+/// RepairProposed: one finding while a repair waits for an approval.
+std::vector<alert::Finding> proposal_findings(const std::string& cluster, repair::Mode mode,
+                                              const repair::Memory& memory,
+                                              const std::vector<std::string>& next_steps, Now now);
 
-/// RepairFailed: firing for a day after a repair has failed, or until another one has succeeded or
-/// is proposed.
-notify::MonitorAlert failure_alert(const std::string& cluster, repair::Mode mode,
-                                   const repair::Memory& memory, WallTime now);
+/// RepairFailed: one finding for a day after a repair has failed, or until another one has
+/// succeeded or is proposed.
+std::vector<alert::Finding> failure_findings(const std::string& cluster, repair::Mode mode,
+                                             const repair::Memory& memory, Now now);
 
 }  // namespace etcdmon::app

@@ -15,7 +15,7 @@ constexpr WallTime kFailedAt{std::chrono::hours(500'000)};
 TEST(RepairAlerts, ReportAFailureUntilARepairSucceeds) {
   repair::Memory memory;
   const auto resolved = [&memory](Duration after) {
-    return failure_alert("prod", repair::Mode::kAuto, memory, kFailedAt + after).resolved;
+    return failure_findings("prod", repair::Mode::kAuto, memory, {{}, kFailedAt + after}).empty();
   };
   EXPECT_TRUE(resolved(0s));
   memory.current = Plan{.id = "1"};

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "alert/rule.hpp"
+#include "alert/rules/reported.hpp"
 #include "app/daemon/cluster_access.hpp"
 #include "app/daemon/cluster_mute.hpp"
 #include "app/daemon/event_publisher.hpp"
@@ -195,9 +196,12 @@ void Repairs::Cluster::audit_last_step(const repair::Plan& plan) {
 
 void Repairs::Cluster::update_alerts(repair::Mode mode, const repair::Memory& memory,
                                      const std::vector<std::string>& next_steps) {
-  auto& alerts = parts_.notifications.monitor_alerts();
-  alerts.send(proposal_alert(name_, mode, memory, next_steps));
-  alerts.send(failure_alert(name_, mode, memory, clock_.now().wall));
+  auto* const monitor = parts_.clusters.find(name_);
+  if (monitor == nullptr) return;
+  const auto now = clock_.now();
+  monitor->set_findings(alert::kRepairProposed,
+                        proposal_findings(name_, mode, memory, next_steps, now));
+  monitor->set_findings(alert::kRepairFailed, failure_findings(name_, mode, memory, now));
 }
 
 std::string Repairs::Cluster::silence_consequences(const repair::Plan& plan, std::string silence) {

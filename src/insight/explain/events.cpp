@@ -12,7 +12,6 @@
 #include <nlohmann/json.hpp>
 
 #include "alert/rule.hpp"
-#include "alert/rules/about_monitor.hpp"
 #include "base/rfc3339.hpp"
 #include "insight/explain/evidence.hpp"
 #include "insight/explain/signals.hpp"
@@ -63,7 +62,7 @@ std::string repetition_key(const EventLogEntry& event) {
 
 std::string cause_of_rule(std::string_view rule) {
   const auto* const known = alert::find_rule(rule);
-  if (known == nullptr) return alert::is_about_monitor(rule) ? "" : "other";
+  if (known == nullptr) return "other";
   const auto declared = known->relations.cause;
   if (!declared.empty()) return declared == alert::kNoCause ? "" : std::string(declared);
   if (const auto& chart = known->chart) {

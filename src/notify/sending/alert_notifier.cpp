@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include "alert/routing/monitor_routes.hpp"
+#include "alert/rules/about_monitor.hpp"
 #include "notify/sending/alert_records.hpp"
 #include "store/json.hpp"
 #include "store/run_marks.hpp"
@@ -37,7 +39,21 @@ void add_record(T value, store::Change& change) {
   change.render.emplace_back([shared = std::move(shared)] { return record_of(*shared); });
 }
 
+// The engine that the alert belongs to.
+std::string owner_of(const model::Alert& alert) {
+  const bool is_own = alert.cluster == alert::kThisMonitor && alert::is_about_monitor(alert.rule);
+  return is_own ? AlertNotifier::kNoCluster : alert.cluster;
+}
+
 }  // namespace
+
+AlertNotifier::AlertNotifier(Save save, const Clock& clock, alert::RoutingOptions routing,
+                             store::AlertHistory history)
+    : save_(std::move(save)),
+      clock_(clock),
+      configured_(std::move(routing)),
+      router_(alert::with_monitor_routes(configured_, {})),
+      history_(std::move(history)) {}
 
 Result<AlertNotifier::Saved> AlertNotifier::Saved::read(store::StateStore& store) {
   Saved saved;
@@ -49,6 +65,13 @@ Result<AlertNotifier::Saved> AlertNotifier::Saved::read(store::StateStore& store
   ETCDMON_TRY(saved.incidents, store.load(store::Kind::kIncident));
   ETCDMON_TRY(const auto marks, store::load_run_marks(store));
   saved.running_until = marks.running_until;
+  ETCDMON_TRY(const auto others, store.load(store::Kind::kMonitor));
+  for (const auto& record : others) {
+    auto released = parse_released_alert(record);
+    if (!released) continue;
+    saved.alerts[owner_of(released->alert)].push_back(released->alert);
+    saved.released.push_back(*std::move(released));
+  }
   return saved;
 }
 
@@ -57,7 +80,7 @@ Result<AlertNotifier::Saved::Alerts> AlertNotifier::Saved::parse_alerts(
   Alerts alerts;
   for (const auto& record : records) {
     ETCDMON_TRY(auto alert, store::parse_alert(record.body));
-    alerts[alert.cluster].push_back(std::move(alert));
+    alerts[owner_of(alert)].push_back(std::move(alert));
   }
   return alerts;
 }
@@ -103,6 +126,23 @@ std::vector<model::Alert> AlertNotifier::find_active(const Saved::Alerts& saved,
   return active;
 }
 
+void AlertNotifier::adopt(const std::vector<ReleasedAlert>& released,
+                          std::vector<alert::NotificationGroup>& groups,
+                          store::Change& change) const {
+  const auto now = clock_.now();
+  std::set<std::string> changed;
+  for (const auto& each : released) {
+    changed.merge(add_to_groups(each, router_.options(), now, groups));
+    change.remove.push_back({store::Kind::kMonitor, each.key});
+    if (!saved_.contains(owner_of(each.alert))) continue;
+    add_record(each.alert, change);
+    history_.record({{model::AlertEvent::What::kFiring, each.alert, now.wall}}, change);
+  }
+  for (const auto& group : groups) {
+    if (changed.contains(group.key)) add_record(group, change);
+  }
+}
+
 Result<void> AlertNotifier::restore(const Saved& saved, WallTime retention_time) {
   const auto now = clock_.now();
   store::Change outdated;
@@ -116,6 +156,7 @@ Result<void> AlertNotifier::restore(const Saved& saved, WallTime retention_time)
     ETCDMON_TRY(auto group, parse_group(record, now, router_.options()));
     restored.groups.push_back(std::move(group));
   }
+  adopt(saved.released, restored.groups, outdated);
   for (const auto& record : saved.silences) {
     ETCDMON_TRY(auto silence, parse_silence(record));
     if (silence.ends_at + alert::SilenceSet::kKept < retention_time)
@@ -229,8 +270,15 @@ void AlertNotifier::route(store::Change change, Now now) {
 
 void AlertNotifier::reload(alert::RoutingOptions routing) {
   const auto now = clock_.now();
-  router_.reload(std::move(routing), now);
+  configured_ = std::move(routing);
+  router_.reload(alert::with_monitor_routes(configured_, failing_channels_), now);
   route({}, now);
+}
+
+void AlertNotifier::set_failing_channels(const std::set<std::string>& channels) {
+  if (channels == failing_channels_) return;
+  failing_channels_ = channels;
+  reload(configured_);
 }
 
 Result<alert::Silence> AlertNotifier::add_silence(alert::Silence silence) {

@@ -16,6 +16,7 @@
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "model/event.hpp"
+#include "notify/sending/released_alerts.hpp"
 #include "store/alert_history.hpp"
 #include "store/state_store.hpp"
 
@@ -32,11 +33,11 @@ class AlertNotifier {
   using Save = std::function<void(store::Change)>;
 
   AlertNotifier(Save save, const Clock& clock, alert::RoutingOptions routing,
-                store::AlertHistory history = store::AlertHistory())
-      : save_(std::move(save)),
-        clock_(clock),
-        router_(std::move(routing)),
-        history_(std::move(history)) {}
+                store::AlertHistory history = store::AlertHistory());
+
+  /// Stands for the cluster of alerts about the monitor itself. Unlike alert::kThisMonitor, it
+  /// cannot be the name of a configured one.
+  static constexpr const char* kNoCluster = "";
 
   /// What state.db has from before a restart.
   struct Saved {
@@ -53,6 +54,7 @@ class AlertNotifier {
     std::vector<store::Record> acknowledgements;
     std::vector<store::Record> incidents;
     std::optional<WallTime> running_until;  ///< as RunMarks::running_until
+    std::vector<ReleasedAlert> released{};  ///< they are also in `alerts`
   };
   /// The saved alerts of a cluster, for its engine.
   alert::EngineState load_alerts(const Saved& saved, const std::string& cluster);
@@ -73,6 +75,8 @@ class AlertNotifier {
   /// Saves the notifications that are due; call it at router().next_due().
   void route() { route({}, clock_.now()); }
   void reload(alert::RoutingOptions routing);
+  /// ChannelBroken is not sent to these channels.
+  void set_failing_channels(const std::set<std::string>& channels);
 
   /// Errors: those of the NotificationRouter, here and below.
   Result<alert::Silence> add_silence(alert::Silence silence);
@@ -94,6 +98,8 @@ class AlertNotifier {
   /// Those that were pending or fired, the oldest first. Records of clusters that are no longer
   /// configured are added to `outdated`.
   std::vector<model::Alert> find_active(const Saved::Alerts& saved, store::Change& outdated) const;
+  void adopt(const std::vector<ReleasedAlert>& released,
+             std::vector<alert::NotificationGroup>& groups, store::Change& change) const;
   void update_values(const alert::EngineState& state, Now now);
   void handle_event(const model::AlertEvent& event, Now now, store::Change& change);
   /// Adds the notifications that are due to `change`, and saves it.
@@ -101,6 +107,8 @@ class AlertNotifier {
 
   Save save_;
   const Clock& clock_;
+  alert::RoutingOptions configured_;
+  std::set<std::string> failing_channels_;
   alert::NotificationRouter router_;
   store::AlertHistory history_;
   std::map<std::string, SavedAlerts> saved_;  ///< by cluster

@@ -1,77 +1,54 @@
-// notify/sending/monitor_alerts.hpp: alerts about the monitor itself, past rules and routes.
+// notify/sending/monitor_alerts.hpp: the engine of the alerts about the monitor itself.
 #pragma once
 
 #include <functional>
-#include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "alert/routing/route.hpp"
+#include "alert/engine.hpp"
 #include "base/clock.hpp"
-#include "base/result.hpp"
-#include "model/notification.hpp"
 #include "notify/delivery_worker.hpp"
-#include "store/state_store.hpp"
+#include "notify/sending/alert_notifier.hpp"
 
 namespace etcdmon::notify {
 
-struct MonitorAlert {
-  std::string_view rule;  ///< "ChannelBroken"
-  std::string subject;
-  bool resolved = false;
-  std::string summary;
-  std::string detail{};
-  model::Advice next{};
-  WallTime since;
-  /// Warnings are sent to pagers only if there is no other channel.
-  model::Severity severity = model::Severity::kWarning;
-};
-
-/// Sends one message when the monitor has a problem, and one when it is solved, also if the monitor
-/// is restarted or reloaded in between.
+/// Evaluates the rules of alert/rules/about_monitor.hpp on the findings that other parts report,
+/// and passes their alerts to the notifier, as ClusterMonitor does for a cluster.
 ///
-/// Threads: the loop only.
+/// Threads:  the loop only.
+/// Lifetime: the notifier and the clock outlive it.
 class MonitorAlerts {
  public:
-  using Channels = std::map<std::string, alert::ChannelFilter>;
-  using Save = std::function<void(store::Change)>;
+  /// Gets the events of each step, and the state after them.
+  using OnStep =
+      std::function<void(const std::vector<model::AlertEvent>&, const alert::EngineState&)>;
 
-  MonitorAlerts(Save save, const Clock& clock, Channels channels)
-      : save_(std::move(save)), clock_(clock), channels_(std::move(channels)) {}
+  MonitorAlerts(AlertNotifier& notifier, const Clock& clock, OnStep on_step = {});
 
-  void set_channels(Channels channels) { channels_ = std::move(channels); }
-  void send(const MonitorAlert& alert);
-  /// Reports broken channels through those that work. Called every few seconds, with the health of
-  /// all enabled channels.
-  void update(const std::vector<ChannelHealth>& channels);
-  /// After a restart, with the records of kind kMonitor. What is not reported again soon is
-  /// resolved.
-  void restore(const std::vector<store::Record>& records);
+  /// Call it before AlertNotifier::restore(). An alert resolves unless its problem is reported
+  /// again within a few minutes. Returns the channels that were broken.
+  std::vector<ChannelHealth> restore(const AlertNotifier::Saved& saved);
 
-  std::vector<model::NotifiedAlert> firing_on(const std::string& channel) const;
-  /// Since when a channel is reported as broken.
-  std::optional<WallTime> broken_since(std::string_view channel) const;
+  /// Replaces the findings of the rule, and evaluates all rules.
+  void set_findings(std::string_view rule, std::vector<alert::Finding> findings);
+  /// Takes the health of all enabled channels. Call it every few seconds, since waits of the other
+  /// rules also end then.
+  void set_channels(const std::vector<ChannelHealth>& channels);
+
+  /// Pending and firing alerts, the most severe first.
+  const model::AlertList& active() const { return active_; }
 
  private:
-  struct Sent {
-    model::NotifiedAlert alert;
-    std::set<std::string> channels;
-    /// After a restart: until then, it must be reported again.
-    std::optional<SteadyTime> confirm_until{};
-  };
-
-  void fire(const MonitorAlert& alert, const std::set<std::string>& channels);
-  void resolve(const std::string& id, const std::string& summary);
-  std::set<std::string> receivers(model::Severity severity,
-                                  const std::set<std::string>& except) const;
-
-  Save save_;
+  AlertNotifier& notifier_;
   const Clock& clock_;
-  Channels channels_;
-  std::map<std::string, Sent> firing_;  ///< by alert id
+  OnStep on_step_;
+  alert::Engine engine_;
+  alert::FindingsByRule findings_;
+  model::AlertList active_;
+  std::set<std::string> broken_;
+  std::set<std::string> avoided_;  ///< ChannelBroken is not sent to these channels
 };
 
 }  // namespace etcdmon::notify

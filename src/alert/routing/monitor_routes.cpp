@@ -1,0 +1,104 @@
+#include "alert/routing/monitor_routes.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "alert/rules/about_monitor.hpp"
+
+namespace etcdmon::alert {
+
+using model::Severity;
+
+namespace {
+
+LabelMatcher label_is(const char* name, std::string_view value) {
+  return LabelMatcher::make(name, LabelMatcher::Op::kEqual, std::string(value)).value();
+}
+
+LabelMatcher is_from_monitor() {
+  std::vector<std::string_view> names;
+  for (const auto& rules : {catalogue(), rules_about_monitor()}) {
+    for (const auto& rule : rules) {
+      if (rule.from_monitor) names.push_back(rule.name);
+    }
+  }
+  return LabelMatcher::make("alertname", LabelMatcher::Op::kMatches,
+                            fmt::format("{}", fmt::join(names, "|")))
+      .value();
+}
+
+Route default_route(const RoutingOptions& options, Severity severity,
+                    const std::set<std::string>& except) {
+  // Each alert has its own message, so there is nothing to wait for.
+  Route route{.name = fmt::format("root/(monitor, {})", name_of(severity)),
+              .group_by = {"..."},
+              .group_interval = std::chrono::seconds(1),
+              .repeat_interval = options.root.repeat_interval,
+              .built_in = true};
+  std::vector<std::string> pagers;
+  for (const auto& [channel, filter] : options.channels) {
+    if (except.contains(channel) || !filter.accepts_firing(severity)) continue;
+    const bool is_last_resort = filter.keeps_incidents && severity != Severity::kCritical;
+    (is_last_resort ? pagers : route.channels).push_back(channel);
+  }
+  if (route.channels.empty()) route.channels = std::move(pagers);
+  return route;
+}
+
+// Its children are the configured routes of the alert, without the channels that fail.
+Route route_around(const std::string& channel, const RoutingOptions& options,
+                   std::set<std::string> failing) {
+  failing.insert(channel);
+  const auto severity = severity_if_broken(options.filter_of(channel));
+  auto around = default_route(options, severity, failing);
+  around.name = fmt::format("root/(without {})", channel);
+  around.matchers = {label_is("alertname", kChannelBroken), label_is("channel", channel)};
+  const Labels labels{{"alertname", std::string(kChannelBroken)},
+                      {"channel", channel},
+                      {"cluster", std::string(kThisMonitor)},
+                      {"severity", std::string(name_of(severity))},
+                      {"subject", channel}};
+  const auto fails = [&failing](const std::string& name) { return failing.contains(name); };
+  const auto accepts = [&](const std::string& name) {
+    return options.filter_of(name).accepts_firing(severity);
+  };
+  bool lost_channel = false;
+  bool has_channel = false;
+  for (const auto* const configured : routes_for(options.root, labels)) {
+    if (configured == &options.root) continue;
+    auto& route = around.routes.emplace_back(*configured);
+    route.name += fmt::format("/(without {})", channel);
+    route.routes.clear();
+    route.matchers.clear();
+    route.continue_matching = true;
+    lost_channel = std::erase_if(route.channels, fails) > 0 || lost_channel;
+    std::erase_if(route.escalate_to, fails);
+    has_channel = has_channel || std::ranges::any_of(route.channels, accepts);
+  }
+  if (lost_channel && !has_channel) around.routes.front().channels = around.channels;
+  return around;
+}
+
+}  // namespace
+
+Severity severity_if_broken(const ChannelFilter& channel) {
+  return channel.keeps_incidents || channel.keeps_groups ? Severity::kCritical : Severity::kWarning;
+}
+
+RoutingOptions with_monitor_routes(RoutingOptions options, const std::set<std::string>& failing) {
+  std::vector<Route> first;
+  for (const auto& [channel, filter] : options.channels)
+    first.push_back(route_around(channel, options, failing));
+  auto& routes = options.root.routes;
+  routes.insert(routes.begin(), first.begin(), first.end());
+  for (const auto severity : {Severity::kCritical, Severity::kWarning}) {
+    auto& route = routes.emplace_back(default_route(options, severity, {}));
+    route.matchers = {label_is("severity", name_of(severity)), is_from_monitor()};
+  }
+  return options;
+}
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,94 @@
+#include "alert/rules/about_monitor.hpp"
+
+#include <algorithm>
+
+#include "alert/rules/declare.hpp"
+
+namespace etcdmon::alert {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr RuleAdvice kCompareMonitors =
+    on_monitor("Compare the monitors of the fleet.", "etcd-monitor fleet status");
+
+// Each text of an end must also be true if the channel or the fleet is no longer configured.
+std::vector<Rule> declare_rules_about_monitor() {
+  return {
+      {.name = kChannelBroken,
+       .help = "A channel does not accept notifications.",
+       .tuning = after(0s, 0s),
+       .from_monitor = true,
+       .meaning = {.headline = "A notification channel is failing.",
+                   .impact = "Its recipients do not receive alerts."},
+       .ended = {Condition::kNone,
+                 "Notifications to {subject} are no longer failing. They failed for {duration}."},
+       .next = without_command("Test the channel with `etcd-monitor alerts test`."),
+       .relations = {.cause = kNoCause}},
+      {.name = kStateNotSaved,
+       .help = "The monitor cannot write state.db.",
+       .tuning = after(0s, 0s),
+       .from_monitor = true,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "The monitor cannot save its state.",
+                   .impact = "A restart would lose new silences and acknowledgements."},
+       .ended = {Condition::kNone, "The monitor saves its state again, after {duration}."},
+       .next = without_command("Free space on the disk of state.db."),
+       .relations = {.cause = kNoCause}},
+      {.name = kHistoryDropped,
+       .help = "Metrics and events are dropped because they cannot be stored.",
+       .tuning = after(0s, 0s),
+       .from_monitor = true,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "The monitor cannot store its history.",
+                   .impact = "Charts and the event log will have a gap."},
+       .ended = {Condition::kNone, "The monitor no longer drops metrics and events."},
+       .next = without_command("Fix the cause that the alert names. Rows that are still waiting "
+                               "are then written automatically."),
+       .relations = {.cause = kNoCause}},
+      // An upgrade or the reboot of a standby takes some minutes.
+      {.name = kStandbyMissing,
+       .help = "No other monitor of the fleet can take over.",
+       .tuning = after(5min, 0s),
+       .from_monitor = true,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "The monitor has no standby.",
+                   .impact = "If this monitor fails, the clusters are not monitored."},
+       .ended = {Condition::kNone, "The fleet no longer lacks a standby, after {duration}."},
+       .next = kCompareMonitors,
+       .relations = {.cause = kNoCause}},
+      {.name = kFleetConfigDiffers,
+       .help = "The monitors of the fleet have different configurations.",
+       .tuning = after(10min, 0s),
+       .from_monitor = true,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "The monitors have different configurations.",
+                   .impact = "A failover may change the clusters, rules or channels."},
+       .ended = {Condition::kNone, "The configurations of the monitors no longer differ."},
+       .next = kCompareMonitors,
+       .relations = {.cause = kNoCause}},
+      {.name = kFleetClockDiffers,
+       .help = "The clocks of the monitors of the fleet differ.",
+       .tuning = after(1min, 0s),
+       .from_monitor = true,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "The monitors' clocks are out of sync.",
+                   .impact = "After a failover, silences may end early or late."},
+       .ended = {Condition::kNone, "The clocks of the monitors no longer differ."},
+       .next = kCompareMonitors,
+       .relations = {.cause = kNoCause}}};
+}
+
+}  // namespace
+
+std::span<const Rule> rules_about_monitor() {
+  static const auto kRules = declare_rules_about_monitor();
+  return kRules;
+}
+
+bool is_about_monitor(std::string_view rule) {
+  return std::ranges::count(rules_about_monitor(), rule, &Rule::name) > 0;
+}
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,34 @@
+// Rules on repairs that need an operator.
+#include "alert/rules/declare.hpp"
+#include "alert/rules/reported.hpp"
+#include "alert/rules/subjects.hpp"
+
+namespace etcdmon::alert {
+
+using namespace std::chrono_literals;
+
+std::vector<Rule> repair_rules() {
+  return {
+      {.name = kRepairFailed,
+       .help = "A repair has stopped before its end.",
+       .tuning = after(0s, 0s),
+       .from_monitor = true,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "The last repair is incomplete."},
+       .ended =
+           {Condition::kNone,
+            "The failed repair of {cluster} is no longer reported. It stopped {duration} ago."},
+       .next = on_monitor("Look at its steps, and finish it by hand.", "etcd-monitor repair list"),
+       .relations = {.cause = kNoCause}},
+      {.name = kRepairProposed,
+       .help = "A repair is waiting for an operator's approval.",
+       .tuning = after(0s, 0s),
+       .from_monitor = true,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "A repair is waiting for approval."},
+       .ended = {Condition::kNone, "The repair of {cluster} is no longer waiting for approval."},
+       .next = on_monitor("Approve the repair, or reject it.", "etcd-monitor repair list"),
+       .relations = {.cause = kNoCause}}};
+}
+
+}  // namespace etcdmon::alert
