@@ -187,6 +187,7 @@ void ClusterMonitor::end_alerts() {
   for (const auto& event : alerts) {
     if (listener_.on_alert) listener_.on_alert(event);
   }
+  if (listener_.on_step) listener_.on_step(alerts, engine_.state());
 }
 
 void ClusterMonitor::restore_leader_changes(std::vector<model::LeaderChange> changes) {
@@ -263,6 +264,7 @@ void ClusterMonitor::step() {
   for (const auto& event : alerts) {
     if (listener_.on_alert) listener_.on_alert(event);
   }
+  if (listener_.on_step) listener_.on_step(alerts, engine_.state());
   if (settled && listener_.on_view) listener_.on_view(view_);
 }
 

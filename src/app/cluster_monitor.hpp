@@ -40,6 +40,8 @@ class ClusterMonitor {
     notify::AlertNotifier* notifier = nullptr;  ///< null: alerts are neither saved nor sent
     std::function<void(const model::Event&)> on_event;
     std::function<void(const model::AlertEvent&)> on_alert;
+    /// All events of a step, also if there are none, and the alerts after it.
+    std::function<void(const std::vector<model::AlertEvent>&, const alert::EngineState&)> on_step{};
     std::function<void(const model::ClusterViewPtr&)> on_view;
     /// Returns the maintenance that runs in a cluster; null: none. Called before `on_view`.
     std::function<model::MaintenancePtr(const model::ClusterView&)> find_maintenance{};

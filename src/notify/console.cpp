@@ -1,11 +1,14 @@
 #include "notify/console.hpp"
 
+#include <algorithm>
 #include <ctime>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "alert/rule.hpp"
 #include "base/printable_text.hpp"
+#include "notify/text.hpp"
 
 namespace etcdmon::notify {
 
@@ -37,15 +40,11 @@ std::string_view word_of(AlertEvent::What what) {
   return "FIRING";
 }
 
-log::Level level_of(Severity severity) {
-  switch (severity) {
-    case Severity::kInfo:
-      return log::Level::kInfo;
-    case Severity::kWarning:
-    case Severity::kCritical:
-      return log::Level::kWarn;
-  }
-  return log::Level::kWarn;
+log::Level level_of(const AlertEvent& event) {
+  if (event.what == AlertEvent::What::kPending) return log::Level::kDebug;
+  const bool is_harmless =
+      event.what == AlertEvent::What::kResolved || event.alert.severity == Severity::kInfo;
+  return is_harmless ? log::Level::kInfo : log::Level::kWarn;
 }
 
 std::string_view colour_of(Severity severity, bool recovered) {
@@ -67,29 +66,62 @@ bool is_recovery(model::EventKind kind) {
          kind == EventKind::kAlarmCleared || kind == EventKind::kVerdictCleared;
 }
 
+// A group for each incident, with neither delays nor reminders.
+alert::RoutingOptions console_routing() {
+  alert::RoutingOptions options;
+  options.root.channels = {"console"};
+  options.root.group_by = {"alertname", "cluster", "subject"};
+  options.root.group_interval = options.dedup_window = Duration(0);
+  options.root.repeat_interval = std::chrono::years(10);
+  return options;
+}
+
+// Whether an alert says the same: it fires at once, or is about to resolve.
+bool is_said_by_alert(const model::Event& event, const model::ClusterView& view) {
+  using enum model::EventKind;
+  const bool is_raised = event.kind == kVerdictRaised || event.kind == kAlarmRaised;
+  if (!is_raised && event.kind != kVerdictCleared && event.kind != kAlarmCleared) return false;
+  return std::ranges::any_of(*view.alerts, [&](const model::AlertPtr& alert) {
+    if (alert->state != model::AlertState::kFiring || alert->subject != event.subject) return false;
+    if (is_raised) return alert->summary == event.text;
+    const auto* const rule = alert::find_rule(alert->rule);
+    return rule != nullptr && rule->check &&
+           std::ranges::none_of(view.assessment.verdicts, [&](const model::Verdict& verdict) {
+             return verdict.check == rule->check && verdict.subject == event.subject;
+           });
+  });
+}
+
 }  // namespace
 
-std::string to_line(const AlertEvent& event) {
-  const auto& alert = event.alert;
-  auto text =
-      fmt::format("{} {:<8} {}  {} {}", clock_text(event.at), model::name_of(alert.severity),
-                  alert.cluster, word_of(event.what), alert.summary);
-  const bool is_open = event.what != AlertEvent::What::kResolved;
-  if (is_open && !alert.next->text.empty()) text += " " + alert.next->text;
-  text += fmt::format(" ({}", alert.rule);
-  if (is_open && !alert.runbook.empty()) text += fmt::format(", see {}", alert.runbook);
-  return text + ")";
+Console::Console(Options options, Logger logger)
+    : options_(options), logger_(std::move(logger)), router_(console_routing()) {}
+
+Console::Line Console::line_of(std::string_view word, const model::NotifiedAlert& alert,
+                               WallTime at) {
+  const bool has_runbook = !alert.resolved && !alert.runbook.empty();
+  return {
+      .at = at,
+      .severity = alert.severity,
+      .cluster = alert.cluster,
+      .text = fmt::format("{} {}", word, alert.summary),
+      .advice = alert.resolved ? "" : alert.next.text,
+      .reference = has_runbook ? fmt::format("{}, see {}", alert.rule, alert.runbook) : alert.rule,
+      .recovered = alert.resolved};
 }
 
-std::string to_line(const model::Event& event) {
-  return fmt::format("{} {:<8} {}  {}", clock_text(event.at), model::name_of(event.severity),
-                     event.cluster, event.text);
-}
-
-Console::Console(Options options, Logger logger) : options_(options), logger_(std::move(logger)) {}
-
-void Console::print_line(const std::string& text, Severity severity, bool recovered) {
-  const auto colour = options_.colours ? colour_of(severity, recovered) : std::string_view();
+void Console::print(Line line) {
+  auto text = fmt::format("{} {:<8} {}  {}", clock_text(line.at), model::name_of(line.severity),
+                          line.cluster, line.text);
+  auto& last_advice = clusters_[line.cluster].advice;
+  if (line.recovered) last_advice.clear();
+  if (!line.advice.empty() && line.advice != last_advice) {
+    text += " " + line.advice;
+    last_advice = std::move(line.advice);
+  }
+  if (!line.reference.empty()) text += fmt::format(" ({})", line.reference);
+  const auto colour =
+      options_.colours ? colour_of(line.severity, line.recovered) : std::string_view();
   const auto whole =
       fmt::format("{}{}{}\n", colour, printable_line(text), colour.empty() ? "" : "\x1b[0m");
   // Errors are ignored: the monitor must continue when the terminal is closed or the disk is full.
@@ -97,17 +129,55 @@ void Console::print_line(const std::string& text, Severity severity, bool recove
   std::fflush(options_.out);
 }
 
-void Console::print(const AlertEvent& event) {
-  const auto& alert = event.alert;
-  // A pending info alert is not worth a line.
-  if (event.what == AlertEvent::What::kPending && alert.severity == Severity::kInfo) return;
-  print_line(to_line(event), alert.severity, event.what == AlertEvent::What::kResolved);
+void Console::print(const model::Notification& message) {
+  using enum AlertEvent::What;
+  auto remains = message.remains;
+  for (const auto& incident : incidents_of(message)) {
+    const auto& first = *incident.alerts.front();
+    const auto what = first.resolved ? kResolved : message.got_worse ? kChanged : kFiring;
+    auto line = line_of(word_of(what), first, message.created_at);
+    for (const auto& remaining : std::exchange(remains, {})) line.text += " " + remaining;
+    if (!first.resolved) {
+      line.severity = incident.severity();
+      for (const auto& other : part_of(incident, {}).list) line.text += " Also: " + other;
+    }
+    print(std::move(line));
+  }
+}
+
+void Console::print(const std::string& cluster, const std::vector<AlertEvent>& events,
+                    const alert::EngineState& state, Now now) {
+  auto& routed = clusters_[cluster].routed;
+  for (const auto& event : events) {
+    write_to_log(event);
+    const auto& alert = event.alert;
+    // Users' rules imply nothing, and an alert from before a restart is unknown to the router.
+    const bool is_routed = event.what == AlertEvent::What::kResolved
+                               ? routed.contains(alert.id)
+                               : alert::find_rule(alert.rule) != nullptr;
+    if (is_routed) {
+      routed.insert(alert.id);
+      router_.handle(event, now);
+    }
+    const bool is_pending = event.what == AlertEvent::What::kPending;
+    if (is_pending ? logger_.enabled(log::Level::kDebug) : !is_routed)
+      print(line_of(word_of(event.what), alert::to_notified(alert), event.at));
+  }
+  std::erase_if(routed, [&](const std::string& id) {
+    const auto found = state.find(id);
+    if (found == state.end())
+      router_.forget_pending(id);
+    else
+      router_.update(found->second.alert, now);
+    return found == state.end();
+  });
+  for (const auto& message : router_.step(now).notifications) print(message);
+}
+
+void Console::write_to_log(const AlertEvent& event) const {
   if (!options_.structured) return;
-  const auto level =
-      event.what == AlertEvent::What::kResolved || event.what == AlertEvent::What::kPending
-          ? log::Level::kInfo
-          : level_of(alert.severity);
-  logger_.write(level, "alert",
+  const auto& alert = event.alert;
+  logger_.write(level_of(event), "alert",
                 {{"what", model::name_of(event.what)},
                  {"alert_id", alert.id},
                  {"cluster", alert.cluster},
@@ -118,8 +188,17 @@ void Console::print(const AlertEvent& event) {
                  {"runbook", alert.runbook}});
 }
 
-void Console::print(const model::Event& event) {
-  print_line(to_line(event), event.severity, is_recovery(event.kind));
+void Console::print(const model::Event& event, const model::ClusterView* view) {
+  if (view == nullptr || !is_said_by_alert(event, *view)) {
+    const bool has_advice = event.severity > Severity::kInfo && view != nullptr && view->next &&
+                            view->next->subject == event.subject;
+    print(Line{.at = event.at,
+               .severity = event.severity,
+               .cluster = event.cluster,
+               .text = event.text,
+               .advice = has_advice ? view->next->advice.text : "",
+               .recovered = is_recovery(event.kind)});
+  }
   if (!options_.structured) return;
   logger_.write(log::Level::kInfo, "event",
                 {{"kind", model::name_of(event.kind)},

@@ -2,40 +2,68 @@
 #pragma once
 
 #include <cstdio>
+#include <map>
+#include <set>
 #include <string>
+#include <vector>
 
+#include "alert/engine_state.hpp"
+#include "alert/routing/notification_router.hpp"
 #include "base/log.hpp"
 #include "model/alert.hpp"
+#include "model/cluster_view.hpp"
 #include "model/event.hpp"
 
 namespace etcdmon::notify {
 
-/// "15:04:05 critical shop  FIRING s3 of shop is down. … Start s3, and restart nothing else.
-/// (MemberUnreachable, see docs/runbooks/MemberUnreachable.md)"
-std::string to_line(const model::AlertEvent& event);
-/// "15:04:05 warning  prod-a  member infra1 is unreachable (refused)"
-std::string to_line(const model::Event& event);
-
-/// Nothing is queued: a line that cannot be written is lost.
+/// Prints events at once, and of the alerts what a chat channel would receive without its delays:
+///
+///     15:04:05 warning  shop  s3 is down. Start s3, and restart nothing else.
+///     15:05:05 warning  shop  FIRING s3 of shop is down. … (MemberUnreachable, see docs/…)
+///
+/// Routes and silences do not apply. Nothing is queued: a line that cannot be written is lost.
 ///
 /// Threads: the loop only.
 class Console {
  public:
   struct Options {
     std::FILE* out = stdout;
-    bool colours = false;     ///< only on a terminal
-    bool structured = false;  ///< also write each line to the log, with its values as fields
+    bool colours = false;  ///< only on a terminal
+    /// Also write each event and each change of an alert to the log, with its values as fields.
+    bool structured = false;
   };
   Console(Options options, Logger logger);
 
-  void print(const model::AlertEvent& event);
-  void print(const model::Event& event);
+  /// Call it after each step of the cluster's engine, with its events and its state.
+  void print(const std::string& cluster, const std::vector<model::AlertEvent>& events,
+             const alert::EngineState& state, Now now);
+  /// `view`: of the step that has found the event; nullptr: there is none.
+  void print(const model::Event& event, const model::ClusterView* view);
 
  private:
-  void print_line(const std::string& text, model::Severity severity, bool recovered);
+  struct Cluster {
+    std::set<std::string> routed;  ///< ids of the alerts that the router knows
+    std::string advice;            ///< the last one that was printed, until something recovers
+  };
+  struct Line {
+    WallTime at;
+    model::Severity severity = model::Severity::kInfo;
+    std::string cluster;
+    std::string text;
+    std::string advice{};
+    std::string reference{};  ///< in parentheses
+    bool recovered = false;
+  };
+
+  static Line line_of(std::string_view word, const model::NotifiedAlert& alert, WallTime at);
+  void print(const model::Notification& message);
+  void print(Line line);
+  void write_to_log(const model::AlertEvent& event) const;
 
   Options options_;
   Logger logger_;
+  alert::NotificationRouter router_;
+  std::map<std::string, Cluster> clusters_;
 };
 
 }  // namespace etcdmon::notify

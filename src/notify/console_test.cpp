@@ -12,14 +12,79 @@ namespace {
 using namespace std::chrono_literals;
 using testing::HasSubstr;
 
+using What = model::AlertEvent::What;
+
+struct Log final : log::Sink {
+  void write(log::Level at, std::string_view message, const std::vector<log::Field>& bound,
+             std::initializer_list<log::Field> fields) override {
+    if (enabled(at)) text += log::format_line(log::Format::kJson, "", at, message, bound, fields);
+  }
+  bool enabled(log::Level at) const override { return at >= level; }
+  void set_level(log::Level to) override { level = to; }
+  void flush() override {}
+
+  log::Level level = log::Level::kInfo;
+  std::string text;
+};
+
+struct Terminal {
+  explicit Terminal(bool colours = false)
+      : console({.out = file.get(), .colours = colours, .structured = true}, Logger(log)) {}
+
+  // What was printed since the last call.
+  std::string read() {
+    std::string text(4096, '\0');
+    EXPECT_EQ(std::fseek(file.get(), position, SEEK_SET), 0);
+    text.resize(std::fread(text.data(), 1, text.size(), file.get()));
+    position += static_cast<long>(text.size());
+    return text;
+  }
+  std::string step(const std::vector<model::AlertEvent>& events) {
+    now = {now.steady + 1min, now.wall + 1min};
+    for (const auto& event : events) {
+      state[event.alert.id].alert = event.alert;
+      if (event.what == What::kResolved) state.erase(event.alert.id);
+    }
+    console.print("prod-a", events, state, now);
+    return read();
+  }
+
+  std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::tmpfile(), &std::fclose};
+  long position = 0;
+  std::shared_ptr<Log> log = std::make_shared<Log>();
+  Console console;
+  alert::EngineState state;
+  Now now{SteadyTime(1h), WallTime(1'760'178'600s)};
+};
+
 std::string written(bool colours, const model::AlertEvent& event) {
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::tmpfile(), &std::fclose);
-  Console console({.out = file.get(), .colours = colours}, Logger{});
-  console.print(event);
-  EXPECT_EQ(std::fseek(file.get(), 0, SEEK_SET), 0);
-  std::string text(1024, '\0');
-  text.resize(std::fread(text.data(), 1, text.size(), file.get()));
-  return text;
+  return Terminal(colours).step({event});
+}
+
+model::AlertEvent transition(What what, const std::string& rule, const std::string& subject) {
+  using enum model::AlertState;
+  model::AlertEvent event{.what = what, .alert = {}, .at = WallTime(1'760'178'600s)};
+  auto& alert = event.alert;
+  alert.id = rule + subject;
+  alert.cluster = "prod-a";
+  alert.rule = rule;
+  alert.subject = subject;
+  alert.state = what == What::kPending ? kPending : what == What::kResolved ? kResolved : kFiring;
+  alert.summary = rule + " in prod-a.";
+  alert.labels = alert::Labels{{"alertname", rule}, {"cluster", "prod-a"}, {"subject", subject}};
+  alert.next = model::Advice{.text = "Start infra1."};
+  alert.pending_since = event.at;
+  return event;
+}
+
+model::Event event_of(model::EventKind kind, std::string text) {
+  return {.kind = kind,
+          .severity = model::Severity::kWarning,
+          .cluster = "prod-a",
+          .member = MemberId{1},
+          .subject = "infra1",
+          .text = std::move(text),
+          .at = WallTime(1'760'178'600s)};
 }
 
 model::AlertEvent quorum_lost() {
@@ -32,6 +97,7 @@ model::AlertEvent quorum_lost() {
       .rule = "QuorumLost",
       .subject = "",
       .severity = model::Severity::kCritical,
+      .state = model::AlertState::kFiring,
       .summary = "prod-a is down: 1 of 3 members answers.",
       .detail = {},
       .value = {},
@@ -65,12 +131,55 @@ TEST(Console, UsesColoursOnlyWhenEnabled) {
   EXPECT_THAT(written(true, quorum_lost()), HasSubstr("\x1b[31;1m"));
 }
 
-TEST(Console, PendingInfoAlertsAreNotPrinted) {
-  auto event = quorum_lost();
-  event.what = model::AlertEvent::What::kPending;
-  EXPECT_THAT(written(false, event), HasSubstr("PENDING prod-a is down"));
-  event.alert.severity = model::Severity::kInfo;
-  EXPECT_EQ(written(false, event), "");
+TEST(Console, PrintsPendingAlertsOnlyAtDebugLevel) {
+  Terminal terminal;
+  EXPECT_EQ(terminal.step({transition(What::kPending, "MemberUnreachable", "infra1")}), "");
+  EXPECT_EQ(terminal.log->text, "");
+  terminal.log->level = log::Level::kDebug;
+  EXPECT_THAT(terminal.step({transition(What::kPending, "MemberHung", "infra2")}),
+              HasSubstr("PENDING MemberHung"));
+  EXPECT_THAT(terminal.log->text, HasSubstr(R"("what":"pending","alert_id":"MemberHunginfra2")"));
+}
+
+TEST(Console, ReportsADeadMemberOnce) {
+  Terminal terminal;
+  model::ClusterView view;
+  view.next = {
+      .rule = "MemberUnreachable", .subject = "infra1", .advice = {.text = "Start infra1."}};
+  terminal.console.print(event_of(model::EventKind::kMemberDown, "infra1 is down."), &view);
+  EXPECT_THAT(terminal.read(),
+              testing::EndsWith("warning  prod-a  infra1 is down. Start infra1.\n"));
+  EXPECT_THAT(terminal.step({transition(What::kFiring, "MemberUnreachable", "infra1")}),
+              testing::EndsWith("FIRING MemberUnreachable in prod-a. (MemberUnreachable)\n"));
+  EXPECT_EQ(terminal.step({transition(What::kFiring, "QuorumAtRisk", "")}), "");
+  EXPECT_THAT(terminal.log->text, HasSubstr(R"("rule":"QuorumAtRisk")"));
+  const auto end = terminal.step({transition(What::kResolved, "MemberUnreachable", "infra1"),
+                                  transition(What::kResolved, "QuorumAtRisk", "")});
+  EXPECT_THAT(end, HasSubstr("RESOLVED MemberUnreachable"));
+  EXPECT_EQ(std::ranges::count(end, '\n'), 1);
+}
+
+TEST(Console, PrintsEachNewFact) {
+  Terminal terminal;
+  for (const auto& event : {transition(What::kFiring, "MemberUnreachable", "infra1"),
+                            transition(What::kFiring, "MemberUnreachable", "infra2"),
+                            transition(What::kFiring, "RuleOfAUser", "infra1"),
+                            transition(What::kResolved, "RuleOfAUser", "infra1"),
+                            transition(What::kResolved, "BackupAge", "")})
+    EXPECT_THAT(terminal.step({event}), HasSubstr(event.alert.summary)) << event.alert.id;
+}
+
+TEST(Console, OmitsAnEventThatAnAlertReports) {
+  Terminal terminal;
+  const auto alarm = transition(What::kFiring, "AlarmNospace", "infra1").alert;
+  model::ClusterView view;
+  for (const bool fires : {false, true}) {
+    if (fires) view.alerts = std::vector{std::make_shared<const model::Alert>(alarm)};
+    for (const auto kind : {model::EventKind::kAlarmRaised, model::EventKind::kAlarmCleared}) {
+      terminal.console.print(event_of(kind, alarm.summary), &view);
+      EXPECT_EQ(terminal.read().empty(), fires);
+    }
+  }
 }
 
 TEST(Console, IgnoresWriteErrors) {
@@ -80,18 +189,7 @@ TEST(Console, IgnoresWriteErrors) {
   // As for a terminal, so that each line causes a write.
   std::setvbuf(full.get(), nullptr, _IOLBF, BUFSIZ);
   Console console({.out = full.get()}, Logger{});
-  EXPECT_NO_THROW(console.print(quorum_lost()));
-}
-
-TEST(Console, EventsAreOneLine) {
-  const model::Event event{.kind = model::EventKind::kMemberDown,
-                           .severity = model::Severity::kWarning,
-                           .cluster = "prod-a",
-                           .member = MemberId{1},
-                           .subject = "infra1",
-                           .text = "member infra1 is unreachable (refused)",
-                           .at = WallTime(1'760'178'600s)};
-  EXPECT_THAT(to_line(event), HasSubstr("warning  prod-a  member infra1 is unreachable (refused)"));
+  EXPECT_NO_THROW(console.print("prod-a", {quorum_lost()}, {}, Now{}));
 }
 
 }  // namespace

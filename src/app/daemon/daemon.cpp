@@ -59,17 +59,21 @@ Daemon::Daemon(Loop& loop, Settings settings, const Logger& logger, std::string 
 
 Daemon::~Daemon() = default;
 
-std::unique_ptr<notify::Console> Daemon::make_console() const {
-  if (!settings_.alerts.console.enabled) return nullptr;
-  return std::make_unique<notify::Console>(
-      notify::Console::Options{.out = stdout,
-                               .colours = ::isatty(STDOUT_FILENO) == 1,
-                               .structured = settings_.logging.format == log::Format::kJson},
-      logger_);
+// A console that stays enabled remembers what it has printed.
+void Daemon::configure_console() {
+  if (!settings_.alerts.console.enabled) {
+    console_.reset();
+  } else if (!console_) {
+    console_ = std::make_unique<notify::Console>(
+        notify::Console::Options{.out = stdout,
+                                 .colours = ::isatty(STDOUT_FILENO) == 1,
+                                 .structured = settings_.logging.format == log::Format::kJson},
+        logger_);
+  }
 }
 
 Result<void> Daemon::start(TakeOver from) {
-  console_ = make_console();
+  configure_console();
   // Ends a second monitor in the same directory before it opens history.db.
   if (auto started = start_notifications(std::move(from.ownership)); !started) return started;
   if (auto started = start_history(); !started) return started;
@@ -90,9 +94,11 @@ Result<void> Daemon::start_notifications(std::unique_ptr<store::Ownership> owner
     else
       history_->record(std::move(event));
   };
-  auto on_alerts = [this](const std::vector<model::AlertEvent>& events, const alert::EngineState&) {
+  auto on_alerts = [this](const std::vector<model::AlertEvent>& events,
+                          const alert::EngineState& state) {
+    if (console_)
+      console_->print(notify::AlertNotifier::kNoCluster, events, state, SystemClock{}.now());
     for (const auto& event : events) {
-      if (console_) console_->print(event);
       if (api_) api_->publish(event);
     }
   };
@@ -133,8 +139,8 @@ Result<void> Daemon::start_history() {
 
 Result<void> Daemon::create_clusters() {
   clusters_ = std::make_unique<MonitoredClusters>(
-      loop_.get_executor(), settings_, *notifications_, [this] { return make_listener(); },
-      logger_);
+      loop_.get_executor(), settings_, *notifications_,
+      [this](const std::string& cluster) { return make_listener(cluster); }, logger_);
   access_ = std::make_unique<ClusterAccess>(settings_, *clusters_);
   std::vector<std::string> warnings;
   ETCDMON_TRY(auto options, clusters_->load_options(settings_, warnings));
@@ -171,7 +177,7 @@ Result<void> Daemon::start_monitoring() {
   return {};
 }
 
-ClusterMonitor::Listener Daemon::make_listener() {
+ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
   ClusterMonitor::Listener listener;
   listener.notifier = &notifications_->notifier();
   listener.on_event = [this](const model::Event& event) {
@@ -184,8 +190,11 @@ ClusterMonitor::Listener Daemon::make_listener() {
   };
   listener.on_alert = [this](const model::AlertEvent& event) {
     workers_.maintenances->add(event);
-    if (console_) console_->print(event);
     if (api_) api_->publish(event);
+  };
+  listener.on_step = [this, cluster](const std::vector<model::AlertEvent>& events,
+                                     const alert::EngineState& state) {
+    if (console_) console_->print(cluster, events, state, SystemClock{}.now());
   };
   listener.find_maintenance = [this](const model::ClusterView& view) {
     return workers_.maintenances->update(view);
@@ -201,7 +210,8 @@ ClusterMonitor::Listener Daemon::make_listener() {
 
 void Daemon::publish(const model::Event& event) {
   // The log has each change of the configuration, with its values.
-  if (console_ && event.kind != model::EventKind::kConfigurationChanged) console_->print(event);
+  if (console_ && event.kind != model::EventKind::kConfigurationChanged)
+    console_->print(event, clusters_->view(event.cluster).get());
   if (api_) api_->publish(event);
   const auto notified = notify::change_of(event);
   if (!notified) return history_->record(event);
@@ -339,7 +349,7 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
   co_await notifications_->reload(settings_.alerts);
   co_await api_->reload(settings_.api);
   if (const auto& sink = logger_.sink()) sink->set_level(settings_.logging.level);
-  console_ = make_console();
+  configure_console();
   workers_.backups->reload();
   history_->reload(settings_.storage, settings_.monitoring.metrics_interval);
   co_await clusters_->reload(*options, changes.reconnect);

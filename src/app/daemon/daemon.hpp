@@ -79,8 +79,8 @@ class Daemon final : private EventPublisher {
     std::unique_ptr<Maintenances> maintenances;
   };
 
-  std::unique_ptr<notify::Console> make_console() const;
-  ClusterMonitor::Listener make_listener();
+  void configure_console();
+  ClusterMonitor::Listener make_listener(const std::string& cluster);
   void publish(const model::Event& event) override;
 
   // In the order of the start.

@@ -100,7 +100,7 @@ Task<> MonitoredClusters::remove(std::string name) {
 }
 
 void MonitoredClusters::start(ClusterMonitor& cluster) {
-  auto listener = make_listener_();
+  auto listener = make_listener_(cluster.name());
   listener.on_view = [this, next = std::move(listener.on_view)](const model::ClusterViewPtr& view) {
     if (auto change = memory_.update(*view)) notifications_.writer().add(*std::move(change));
     if (next) next(view);

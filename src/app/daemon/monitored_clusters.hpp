@@ -29,7 +29,7 @@ class Notifications;
 // lint: allow(members): what all clusters share
 class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
  public:
-  using MakeListener = std::function<ClusterMonitor::Listener()>;
+  using MakeListener = std::function<ClusterMonitor::Listener(const std::string& cluster)>;
   using OptionsByName = std::map<std::string, ClusterOptions>;
 
   MonitoredClusters(Executor executor, const Settings& settings, Notifications& notifications,
