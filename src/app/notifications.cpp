@@ -15,7 +15,6 @@
 #include "config/time_zones.hpp"
 #include "notify/sending/digest_time.hpp"
 #include "store/json.hpp"
-#include "store/run_marks.hpp"
 
 namespace etcdmon::app {
 
@@ -25,7 +24,6 @@ using namespace std::chrono_literals;
 
 // After this long without saving, the heartbeat reports failure: a restart would lose alerts.
 constexpr std::chrono::seconds kMaxWithoutSaving{60};
-constexpr std::chrono::seconds kSaveWithin{5};
 constexpr std::chrono::seconds kCheckChannelsEvery{5};
 
 notify::DeliveryOptions delivery_options(const AlertSettings& alerts) {
@@ -33,20 +31,6 @@ notify::DeliveryOptions delivery_options(const AlertSettings& alerts) {
           .broken_after = alerts.delivery.broken_after,
           .give_up_after = alerts.delivery.give_up_after,
           .external_url = alerts.external_url};
-}
-
-Result<store::StateWriter::Options> writer_options(const Settings& settings,
-                                                   const std::string& path,
-                                                   store::StateStore& store) {
-  ETCDMON_TRY(const auto marks, store::load_run_marks(store));
-  store::StateWriter::Options options{.retention = settings.storage.retention,
-                                      .audit_retention = settings.storage.audit,
-                                      .retention_time = marks.retention_time,
-                                      .deliver_after = settings.queue.redis.deliver_after};
-  if (path == kInMemory) return options;
-  options.backup_path = path + ".backup";
-  ETCDMON_TRY(options.memory, store::StateStore::open({.path = std::string(kInMemory)}));
-  return options;
 }
 
 notify::DigestSender::Options digest_options(const DeliverySettings& delivery) {
@@ -87,69 +71,63 @@ Result<void> check_transport(net::OutboundTransport& outbound) {
 
 Result<std::unique_ptr<Notifications>> Notifications::open(const Settings& settings,
                                                            Dependencies dependencies) {
-  Storage storage;
-  ETCDMON_TRY(storage.path, state_path(settings));
   ETCDMON_TRY(auto routing, settings.alerts.routes());
   const bool sends =
       !enabled_channels(settings.alerts).empty() || settings.alerts.heartbeat.enabled;
   if (sends) {
     if (auto checked = check_transport(dependencies.outbound); !checked) return checked.error();
   }
-  ETCDMON_TRY(storage.store, store::StateStore::open({.path = storage.path}));
-  ETCDMON_TRY(storage.saved, notify::AlertNotifier::Saved::read(*storage.store));
-  if (const auto& fleet = dependencies.ownership)
-    storage.saved.running_until = std::max(storage.saved.running_until, fleet->last_owner_seen());
-  ETCDMON_TRY(auto options, writer_options(settings, storage.path, *storage.store));
-  storage.writer = std::make_unique<store::StateWriter>(dependencies.executor, *storage.store,
-                                                        std::move(options), dependencies.logger);
+  auto& state = dependencies.state;
+  ETCDMON_TRY(auto saved, notify::AlertNotifier::Saved::read(state.store()));
+  if (const auto* const fleet = state.fleet())
+    saved.running_until = std::max(saved.running_until, fleet->last_owner_seen());
+  std::unique_ptr<notify::SharedQueue> queue;
   if (settings.queue.type == notify::QueueType::kRedis) {
-    ETCDMON_TRY(storage.shared_queue,
-                notify::SharedQueue::make(settings.queue.redis, *storage.store, *storage.writer,
+    ETCDMON_TRY(queue,
+                notify::SharedQueue::make(settings.queue.redis, state.store(), state.writer(),
                                           dependencies.executor, dependencies.logger));
   }
-  return std::unique_ptr<Notifications>(
-      new Notifications(settings, std::move(dependencies), std::move(storage), std::move(routing)));
+  return std::unique_ptr<Notifications>(new Notifications(
+      settings, std::move(dependencies), std::move(saved), std::move(queue), std::move(routing)));
 }
 
-Notifications::Notifications(const Settings& settings, Dependencies dependencies, Storage storage,
+Notifications::Notifications(const Settings& settings, Dependencies dependencies,
+                             notify::AlertNotifier::Saved saved,
+                             std::unique_ptr<notify::SharedQueue> queue,
                              alert::RoutingOptions routing)
     : parts_(std::move(dependencies)),
       alerts_(settings.alerts),
       first_cluster_(settings.clusters.front().name),
-      storage_(std::move(storage)),
+      saved_(std::move(saved)),
+      shared_queue_(std::move(queue)),
       notifier_([this](store::Change change) { writer().add(std::move(change)); }, clock_,
                 std::move(routing), store::AlertHistory(parts_.log_event)),
       monitor_alerts_(notifier_, clock_, parts_.on_monitor_alerts),
-      digest_(*storage_.store, *storage_.writer, notifier_.router(),
-              digest_options(alerts_.delivery)),
+      digest_(parts_.state.store(), writer(), notifier_.router(), digest_options(alerts_.delivery)),
       delivery_(delivery_dependencies(), delivery_options(alerts_)),
       scope_(parts_.executor, parts_.logger) {}
 
 notify::ChannelDelivery::Dependencies Notifications::delivery_dependencies() {
-  return {
-      .executor = parts_.executor,
-      .outbound = parts_.outbound,
-      .outbox = storage_.outbox(),
-      .history = store::AlertHistory(parts_.log_event),
-      .firing =
-          [this](const std::string& channel) { return notifier_.router().firing_on(channel); },
-      .present = [this](const std::string& id) -> std::optional<model::NotifiedAlert> {
-        const auto* const alert = notifier_.router().find_firing(id);
-        if (alert == nullptr) return std::nullopt;
-        return alert::to_notified(*alert);
-      },
-      .confirm = parts_.ownership == nullptr
-                     ? notify::DeliveryWorker::Confirm()
-                     : [fleet = parts_.ownership.get()] { return fleet->confirm_for_message(); },
-      .registry = parts_.registry,
-      .logger = parts_.logger};
+  return {.executor = parts_.executor,
+          .outbound = parts_.outbound,
+          .outbox = outbox(),
+          .history = store::AlertHistory(parts_.log_event),
+          .firing =
+              [this](const std::string& channel) { return notifier_.router().firing_on(channel); },
+          .present = [this](const std::string& id) -> std::optional<model::NotifiedAlert> {
+            const auto* const alert = notifier_.router().find_firing(id);
+            if (alert == nullptr) return std::nullopt;
+            return alert::to_notified(*alert);
+          },
+          .confirm = parts_.state.fleet() == nullptr
+                         ? notify::DeliveryWorker::Confirm()
+                         : [fleet = parts_.state.fleet()] { return fleet->confirm_for_message(); },
+          .registry = parts_.registry,
+          .logger = parts_.logger};
 }
 
 Result<void> Notifications::start() {
-  if (parts_.ownership != nullptr) {
-    if (auto started = parts_.ownership->start(store()); !started) return started;
-  }
-  const auto before = std::exchange(storage_.saved, {});
+  const auto before = std::exchange(saved_, {});
   const auto broken = monitor_alerts_.restore(before);
   if (auto restored = notifier_.restore(before, writer().retention_time()); !restored)
     return restored;
@@ -162,13 +140,10 @@ Result<void> Notifications::start() {
                  [this](const store::WriteFailure& failure, bool is_over) {
                    monitor_alerts_.set_findings(
                        alert::kStateNotSaved,
-                       findings_about(failure, is_over, storage_.path, clock_.now()));
+                       findings_about(failure, is_over, parts_.state.path(), clock_.now()));
                  });
-  parts_.registry.gauge("etcdmon_state_db_failing",
-                        "1 while state.db cannot be written: notifications are sent from memory.",
-                        {}, [this] { return writer().failure() ? 1.0 : 0.0; });
-  if (parts_.ownership) start_fleet();
-  if (const auto& queue = storage_.shared_queue) {
+  if (parts_.state.fleet() != nullptr) scope_.spawn("alerts about the fleet", check_fleet());
+  if (const auto& queue = shared_queue_) {
     queue->add_to(parts_.registry);
     auto open = [this] { return notifier_.router().open_incidents(clock_.now().wall); };
     scope_.spawn("open incidents", queue->report_open_incidents(std::move(open)));
@@ -184,53 +159,28 @@ Task<> Notifications::check_channels() {
   }
 }
 
-void Notifications::start_fleet() {
-  const auto& fleet = *parts_.ownership;
-  parts_.registry.gauge(
-      "etcdmon_fleet_standbys", "Standbys that can take over from this monitor.", {}, [&fleet] {
-        return static_cast<double>(
-            std::ranges::count_if(fleet.members(), [](const store::FleetMember& member) {
-              return !member.is_owner && member.answers() && member.report.is_ready;
-            }));
-      });
-  parts_.registry.gauge("etcdmon_fleet_lease_failing",
-                        "1 while PostgreSQL does not confirm that this monitor is the active one.",
-                        {}, [&fleet] { return fleet.is_unavailable() ? 1.0 : 0.0; });
-  scope_.spawn("alerts about the fleet", check_fleet());
-}
-
 Task<> Notifications::check_fleet() {
   while (true) {
     co_await async::sleep_for(store::FleetMember::kReportEvery);
-    const auto& members = parts_.ownership->members();
+    const auto& members = parts_.state.fleet()->members();
     if (members.empty()) continue;
     for (auto& [rule, findings] : fleet_findings(members))
       monitor_alerts_.set_findings(rule, std::move(findings));
   }
 }
 
-Task<> Notifications::save_rest(Deadline deadline) {
-  writer().mark_running();
-  const bool saved = co_await writer().flush(deadline);
-  if (!saved)
-    parts_.logger.error("some alerts were not saved: their messages are repeated after a restart");
-}
-
 Task<> Notifications::stop(Deadline deadline) {
   // At the same time: if the disk is full, messages that are being sent still need their time.
   std::vector<Task<>> last;
-  last.push_back(save_rest(deadline));
+  last.push_back(parts_.state.flush(deadline));
   last.push_back(delivery_.stop(deadline));
   co_await async::when_all(std::move(last));
   co_await scope_.close();
-  co_await writer().stop(deadline);
-  if (parts_.ownership != nullptr) co_await parts_.ownership->release(deadline);
-  co_await store().close(deadline);
 }
 
 Result<void> Notifications::check_reload(const AlertSettings& alerts) {
   if (enabled_channels(alerts).empty()) return {};
-  if (storage_.path == kInMemory)
+  if (parts_.state.path() == kInMemory)
     return Error{
         ErrorCode::kFailedPrecondition,
         "the first channel needs a state.db, which is created at start: restart the monitor"};
@@ -293,7 +243,7 @@ Result<alert::Silence> Notifications::expire_silence(std::string_view id) {
 
 Result<void> Notifications::acknowledge(alert::Acknowledgement acknowledgement) {
   auto done = notifier_.acknowledge(std::move(acknowledgement));
-  if (done && storage_.shared_queue) storage_.shared_queue->report_now();
+  if (done && shared_queue_) shared_queue_->report_now();
   return done;
 }
 
@@ -305,28 +255,12 @@ void Notifications::set_analysis(std::string_view incident, model::IncidentAnaly
   notifier_.set_analysis(incident, std::move(analysis));
 }
 
-Task<Result<void>> Notifications::saved() {
-  auto done = co_await writer().saved(clock_.now().steady + kSaveWithin);
-  if (!done || parts_.ownership == nullptr) co_return done;
-  const auto deadline = clock_.now().steady + store::LeaseTimes::kAnswerWithin;
-  // Without PostgreSQL, the change is valid too: it is stored there later.
-  static_cast<void>(co_await parts_.ownership->stored(deadline));
-  co_return done;
-}
-
-Task<Result<void>> Notifications::saved_in_fleet() {
-  auto done = co_await writer().saved(clock_.now().steady + kSaveWithin);
-  if (!done || parts_.ownership == nullptr) co_return done;
-  co_return co_await parts_.ownership->stored(clock_.now().steady +
-                                              store::LeaseTimes::kAnswerWithin);
-}
-
 Task<Result<store::AlertHistoryPage>> Notifications::history(store::AlertHistoryQuery query) {
-  return storage_.store->history(std::move(query));
+  return parts_.state.store().history(std::move(query));
 }
 
 Task<Result<std::vector<store::Attempt>>> Notifications::attempts(store::AttemptQuery query) {
-  return storage_.store->attempts(std::move(query));
+  return parts_.state.store().attempts(std::move(query));
 }
 
 Task<Result<notify::TestMessageResult>> Notifications::send_test_message(std::string channel) {
@@ -334,17 +268,17 @@ Task<Result<notify::TestMessageResult>> Notifications::send_test_message(std::st
 }
 
 Task<Result<std::vector<store::DeadLetter>>> Notifications::dead_letters(std::size_t limit) {
-  return storage_.outbox().dead_letters(limit);
+  return outbox().dead_letters(limit);
 }
 
 Task<Result<void>> Notifications::retry_dead_letter(std::string id) {
-  const auto revived = co_await storage_.outbox().requeue(std::move(id));
+  const auto revived = co_await outbox().requeue(std::move(id));
   if (revived) delivery_.wake();
   co_return revived;
 }
 
 Task<Result<void>> Notifications::drop_dead_letter(std::string id) {
-  return storage_.outbox().drop(std::move(id));
+  return outbox().drop(std::move(id));
 }
 
 }  // namespace etcdmon::app

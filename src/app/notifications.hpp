@@ -1,4 +1,4 @@
-// app/notifications.hpp: opens state.db, and connects what turns alerts into notifications.
+// app/notifications.hpp: connects what turns alerts into notifications.
 #pragma once
 
 #include <functional>
@@ -11,6 +11,7 @@
 #include "api/alerts/alerting.hpp"
 #include "api/alerts/dead_letters.hpp"
 #include "app/settings.hpp"
+#include "app/state_database.hpp"
 #include "notify/heartbeat/heartbeat.hpp"
 #include "notify/sending/alert_notifier.hpp"
 #include "notify/sending/channel_delivery.hpp"
@@ -18,8 +19,6 @@
 #include "notify/sending/digest_sender.hpp"
 #include "notify/sending/monitor_alerts.hpp"
 #include "notify/sending/shared_queue.hpp"
-#include "store/fleet/ownership.hpp"
-#include "store/state_writer.hpp"
 
 namespace etcdmon::app {
 
@@ -35,22 +34,22 @@ class Notifications final : public api::AlertService, public api::DeadLetterServ
     metrics::Registry& registry;
     store::AlertHistory::LogEvent log_event;
     notify::MonitorAlerts::OnStep on_monitor_alerts;
-    std::unique_ptr<store::Ownership> ownership;  ///< null: there is no fleet
+    StateDatabase& state;
     Logger logger;
   };
 
-  /// Blocks until state.db is open and read. Errors: those of StateStore::open() and
-  /// AlertSettings::routes(); kDataLoss; kFailedPrecondition: libcurl is not installed.
+  /// Blocks until the saved alerts are read. Errors: those of AlertSettings::routes(); kDataLoss;
+  /// kFailedPrecondition: libcurl is not installed.
   static Result<std::unique_ptr<Notifications>> open(const Settings& settings,
                                                      Dependencies dependencies);
 
   /// The saved alerts of a cluster, for its engine.
   alert::EngineState load_alerts(const std::string& cluster) {
-    return notifier_.load_alerts(storage_.saved, cluster);
+    return notifier_.load_alerts(saved_, cluster);
   }
-  /// After load_alerts() of each cluster. Errors: kDataLoss.
+  /// After load_alerts() of each cluster. Also starts the writer of state.db. Errors: kDataLoss.
   Result<void> start();
-  /// Saves pending changes, waits briefly for running attempts, and closes state.db.
+  /// Saves pending changes, and waits briefly for running attempts.
   Task<> stop(Deadline deadline);
   /// Errors: kFailedPrecondition: these settings need a restart.
   Result<void> check_reload(const AlertSettings& alerts);
@@ -58,8 +57,7 @@ class Notifications final : public api::AlertService, public api::DeadLetterServ
   /// If it is enabled. After start().
   void start_heartbeat(std::function<std::vector<notify::ClusterStatus>()> clusters);
 
-  store::StateStore& store() { return *storage_.store; }
-  store::StateWriter& writer() { return *storage_.writer; }
+  StateDatabase& state() { return parts_.state; }
   notify::AlertNotifier& notifier() { return notifier_; }
   notify::MonitorAlerts& monitor_alerts() { return monitor_alerts_; }
   /// Shown by services that list changes beside incidents. `with` is saved before.
@@ -73,27 +71,9 @@ class Notifications final : public api::AlertService, public api::DeadLetterServ
   Result<void> acknowledge(alert::Acknowledgement acknowledgement) override;
   Result<void> add_note(std::string_view incident, model::IncidentNote note) override;
   void set_analysis(std::string_view incident, model::IncidentAnalysis analysis) override;
-  /// In a fleet, also waits for PostgreSQL for up to two seconds, so that a standby has the
-  /// changes.
-  Task<Result<void>> saved() override;
-  /// The same, but fails if PostgreSQL has not confirmed it: for steps that must not run on two
-  /// monitors.
-  Task<Result<void>> saved_in_fleet();
-  /// After a reload: the cluster of test messages, and the hash that the fleet compares.
-  void set_monitor(std::string first_cluster, std::string configuration) {
-    first_cluster_ = std::move(first_cluster);
-    if (parts_.ownership) parts_.ownership->set_configuration(std::move(configuration));
-  }
-  /// Null: there is no fleet.
-  const store::Ownership* fleet() const { return parts_.ownership.get(); }
-  /// Why another monitor may be the owner of the clusters; empty: this one is.
-  std::string fleet_obstacle() const {
-    return parts_.ownership == nullptr ? std::string() : parts_.ownership->repair_obstacle();
-  }
-  /// As PostgresOptions::fleet_holder.
-  std::string fleet_holder() const {
-    return parts_.ownership == nullptr ? std::string() : parts_.ownership->row().holder;
-  }
+  Task<Result<void>> saved() override { return parts_.state.saved(); }
+  /// After a reload.
+  void set_cluster_of_test_messages(std::string cluster) { first_cluster_ = std::move(cluster); }
   Task<Result<store::AlertHistoryPage>> history(store::AlertHistoryQuery query) override;
   Task<Result<std::vector<store::Attempt>>> attempts(store::AttemptQuery query) override;
   std::vector<notify::ChannelHealth> channels() const override { return delivery_.health(); }
@@ -103,31 +83,22 @@ class Notifications final : public api::AlertService, public api::DeadLetterServ
   Task<Result<void>> drop_dead_letter(std::string id) override;
 
  private:
-  /// What changes pass on their way to a channel.
-  struct Storage {
-    std::string path;
-    std::unique_ptr<store::StateStore> store;
-    std::unique_ptr<store::StateWriter> writer;
-    std::unique_ptr<notify::SharedQueue> shared_queue;  ///< null: notifications wait in state.db
-    notify::AlertNotifier::Saved saved;                 ///< until start()
-
-    store::Outbox& outbox() { return shared_queue ? shared_queue->outbox() : writer->outbox(); }
-  };
-
-  Notifications(const Settings& settings, Dependencies dependencies, Storage storage,
+  Notifications(const Settings& settings, Dependencies dependencies,
+                notify::AlertNotifier::Saved saved, std::unique_ptr<notify::SharedQueue> queue,
                 alert::RoutingOptions routing);
 
+  store::StateWriter& writer() { return parts_.state.writer(); }
+  store::Outbox& outbox() { return shared_queue_ ? shared_queue_->outbox() : writer().outbox(); }
   notify::ChannelDelivery::Dependencies delivery_dependencies();
   Task<> check_channels();
-  void start_fleet();
   Task<> check_fleet();
-  Task<> save_rest(Deadline deadline);
 
   Dependencies parts_;
   AlertSettings alerts_;
   std::string first_cluster_;
   SystemClock clock_;
-  Storage storage_;
+  notify::AlertNotifier::Saved saved_;                 ///< until start()
+  std::unique_ptr<notify::SharedQueue> shared_queue_;  ///< null: notifications wait in state.db
   notify::AlertNotifier notifier_;
   notify::MonitorAlerts monitor_alerts_;
   notify::DigestSender digest_;

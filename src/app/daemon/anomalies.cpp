@@ -44,7 +44,7 @@ Anomalies::Anomalies(const Insight::Parts& parts) : parts_(parts) {}
 Result<void> Anomalies::reload() {
   std::vector<store::Record> records;
   if (clusters_.size() < parts_.settings.clusters.size()) {
-    ETCDMON_TRY(records, parts_.notifications.store().load(store::Kind::kMonitor));
+    ETCDMON_TRY(records, parts_.state.store().load(store::Kind::kMonitor));
     std::ranges::sort(records, {}, &store::Record::key);
   }
   for (auto& [name, cluster] : clusters_) cluster.anomalies.set_settings(parts_.settings.anomalies);
@@ -167,7 +167,7 @@ void Anomalies::save(const Cluster& cluster, const insight::AnomalyChanges& chan
   for (const auto& anomaly : changes.changed)
     change.put.push_back(cluster.anomalies.record_of(anomaly));
   for (const auto& id : changes.removed) change.remove.push_back(cluster.anomalies.key_of(id));
-  parts_.notifications.writer().add(std::move(change));
+  parts_.state.writer().add(std::move(change));
 }
 
 void Anomalies::save_series(Cluster& cluster) {
@@ -179,7 +179,7 @@ void Anomalies::save_series(Cluster& cluster) {
     cluster.saved.insert(record.key);
   }
   for (const auto& key : old) change.remove.push_back({.kind = store::Kind::kMonitor, .key = key});
-  if (!change.empty()) parts_.notifications.writer().add(std::move(change));
+  if (!change.empty()) parts_.state.writer().add(std::move(change));
 }
 
 void Anomalies::update_alerts(const Cluster& cluster) const {
@@ -214,7 +214,7 @@ Result<void> Anomalies::mute(const Series& series, std::optional<WallTime> until
                  fmt::format("member: {} has no member \"{}\"", series.cluster, series.member)};
   auto& anomalies = clusters_.at(series.cluster).anomalies;
   anomalies.mute({.metric = metric, .member = series.member, .until = until});
-  parts_.notifications.writer().add(store::Change{.put = {anomalies.mutes_record()}});
+  parts_.state.writer().add(store::Change{.put = {anomalies.mutes_record()}});
   return {};
 }
 
@@ -225,7 +225,7 @@ Result<void> Anomalies::unmute(const Series& series) {
     return Error{ErrorCode::kNotFound,
                  fmt::format("{}{}{} is not muted", series.metric,
                              series.member.empty() ? "" : " of ", series.member)};
-  parts_.notifications.writer().add(store::Change{.put = {anomalies.mutes_record()}});
+  parts_.state.writer().add(store::Change{.put = {anomalies.mutes_record()}});
   return {};
 }
 

@@ -36,7 +36,7 @@ Task<> Benchmarks::stop() {
 
 Result<std::string> Benchmarks::configuration(const std::string& cluster) const {
   // Two benchmarks at once would overload the cluster.
-  if (auto obstacle = parts_.notifications.fleet_obstacle(); !obstacle.empty())
+  if (auto obstacle = parts_.state.fleet_obstacle(); !obstacle.empty())
     return Error{ErrorCode::kUnavailable, std::move(obstacle), Cause::kLocal};
   return child_configuration(parts_.settings, cluster);
 }

@@ -15,6 +15,7 @@ namespace etcdmon::app {
 
 class MonitoredClusters;
 class Notifications;
+class StateDatabase;
 
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the references outlive it.
@@ -26,6 +27,7 @@ class Benchmarks final : private api::BenchmarkHost {
     const Settings& settings;
     MonitoredClusters& clusters;
     Notifications& notifications;
+    StateDatabase& state;
     store::HistoryStore& history;
     Logger logger;
   };

@@ -75,7 +75,8 @@ void Daemon::configure_console() {
 Result<void> Daemon::start(TakeOver from) {
   configure_console();
   // Ends a second monitor in the same directory before it opens history.db.
-  if (auto started = start_notifications(std::move(from.ownership)); !started) return started;
+  if (auto opened = open_state(std::move(from.ownership)); !opened) return opened;
+  if (auto started = start_notifications(); !started) return started;
   if (auto started = start_history(); !started) return started;
   if (auto created = create_clusters(); !created) return created;
   if (auto started = start_backups(); !started) return started;
@@ -87,7 +88,21 @@ Result<void> Daemon::start(TakeOver from) {
   return start_api(std::move(from.clients));
 }
 
-Result<void> Daemon::start_notifications(std::unique_ptr<store::Ownership> ownership) {
+Result<void> Daemon::open_state(std::unique_ptr<store::Ownership> ownership) {
+  ETCDMON_TRY(state_,
+              StateDatabase::open(settings_, std::move(ownership), loop_.get_executor(), logger_));
+  lifecycle_.started("notifications and state.db", [this] { return close_state(); });
+  return {};
+}
+
+// With one deadline, since both wait for the same disk.
+Task<> Daemon::close_state() {
+  const auto deadline = steady_clock::now() + milliseconds(700);
+  if (notifications_) co_await notifications_->stop(deadline);
+  co_await state_->close(deadline);
+}
+
+Result<void> Daemon::start_notifications() {
   auto log_event = [this](store::EventLogEntry event, store::Change* change) {
     if (change != nullptr)
       history_->record(std::move(event), *change);
@@ -108,9 +123,8 @@ Result<void> Daemon::start_notifications(std::unique_ptr<store::Ownership> owner
                                               .registry = registry_,
                                               .log_event = std::move(log_event),
                                               .on_monitor_alerts = std::move(on_alerts),
-                                              .ownership = std::move(ownership),
+                                              .state = *state_,
                                               .logger = logger_}));
-  lifecycle_.started("notifications", stop_of(*notifications_, milliseconds(700)));
   return {};
 }
 
@@ -121,17 +135,16 @@ Result<void> Daemon::start_history() {
         "silences and history are lost when this program stops: the directory is read-only",
         {{"directory", provided}});
   auto storage = settings_.storage;
-  storage.postgres.fleet_holder = notifications_->fleet_holder();
+  storage.postgres.fleet_holder = state_->fleet_holder();
   ETCDMON_TRY(history_, store::HistoryRecorder::open(storage, directory,
                                                      settings_.monitoring.metrics_interval,
                                                      loop_.get_executor(), logger_));
   history_->on_loss([this](const store::HistoryRecorder::Loss& loss) {
     notifications_->monitor_alerts().set_findings(alert::kHistoryDropped, findings_about(loss));
   });
-  history_->log().extend_retention([this] { return notifications_->writer().retention_lag(); });
-  auto save = [this](store::Change change) { notifications_->writer().add(std::move(change)); };
-  if (auto kept = history_->keep_events(notifications_->store(), std::move(save)); !kept)
-    return kept;
+  history_->log().extend_retention([this] { return state_->writer().retention_lag(); });
+  auto save = [this](store::Change change) { state_->writer().add(std::move(change)); };
+  if (auto kept = history_->keep_events(state_->store(), std::move(save)); !kept) return kept;
   history_->start(registry_);
   lifecycle_.started("history", stop_of(*history_, milliseconds(700)));
   return {};
@@ -149,12 +162,11 @@ Result<void> Daemon::create_clusters() {
 }
 
 Result<void> Daemon::start_backups() {
-  workers_.backups = std::make_unique<Backups>(loop_.get_executor(),
-                                               Backups::Parts{.settings = settings_,
-                                                              .clusters = *clusters_,
-                                                              .store = notifications_->store(),
-                                                              .events = *this},
-                                               logger_);
+  workers_.backups = std::make_unique<Backups>(
+      loop_.get_executor(),
+      Backups::Parts{
+          .settings = settings_, .clusters = *clusters_, .store = state_->store(), .events = *this},
+      logger_);
   lifecycle_.started("backups", stop_of(*workers_.backups));
   return workers_.backups->add_new();
 }
@@ -163,6 +175,7 @@ Result<void> Daemon::load_maintenances() {
   workers_.maintenances =
       std::make_unique<Maintenances>(Maintenances::Parts{.clusters = *clusters_,
                                                          .notifications = *notifications_,
+                                                         .state = *state_,
                                                          .access = *access_,
                                                          .events = *this,
                                                          .logger = logger_});
@@ -170,6 +183,7 @@ Result<void> Daemon::load_maintenances() {
 }
 
 Result<void> Daemon::start_monitoring() {
+  if (auto started = state_->start(registry_); !started) return started;
   if (auto started = notifications_->start(); !started) return started;
   clusters_->start();
   lifecycle_.started("clusters", stop_of(*clusters_));
@@ -184,7 +198,7 @@ ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
     publish(event);
     if (event.kind == model::EventKind::kLeaderChanged) {
       const auto view = clusters_->find(event.cluster)->view();
-      notifications_->writer().add(
+      state_->writer().add(
           store::save_leader_changes(event.cluster, view->assessment.leader.history));
     }
   };
@@ -227,6 +241,7 @@ void Daemon::start_benchmarks() {
                                                      .settings = settings_,
                                                      .clusters = *clusters_,
                                                      .notifications = *notifications_,
+                                                     .state = *state_,
                                                      .history = history_->log(),
                                                      .logger = logger_});
   workers_.benchmarks->start();
@@ -237,6 +252,7 @@ Result<void> Daemon::start_repairs() {
   workers_.repairs = std::make_unique<Repairs>(Repairs::Parts{.executor = loop_.get_executor(),
                                                               .clusters = *clusters_,
                                                               .notifications = *notifications_,
+                                                              .state = *state_,
                                                               .access = *access_,
                                                               .settings = settings_,
                                                               .backups = *workers_.backups,
@@ -255,6 +271,7 @@ Result<void> Daemon::start_insight() {
                                                       .clusters = *clusters_,
                                                       .access = *access_,
                                                       .notifications = *notifications_,
+                                                      .state = *state_,
                                                       .history = *history_,
                                                       .registry = registry_,
                                                       .outbound = outbound_,
@@ -281,11 +298,11 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
                           .backups = *workers_.backups,
                           .insight = insight_->services(),
                           .connections = *access_,
-                          .state = notifications_->store(),
-                          .writer = notifications_->writer(),
+                          .state = state_->store(),
+                          .writer = state_->writer(),
                           .history = history_->log(),
                           .keeps_metrics = history_->keeps_metrics(),
-                          .fleet = notifications_->fleet(),
+                          .fleet = state_->fleet(),
                           .configuration =
                               [this] {
                                 return api::EffectiveConfiguration{
@@ -344,8 +361,9 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
 
   for (const auto& name : changes.removed) co_await remove_cluster(name);
   settings_ = std::move(settings);
-  notifications_->set_monitor(settings_.clusters.front().name,
-                              monitor_facts(settings_).configuration);
+  notifications_->set_cluster_of_test_messages(settings_.clusters.front().name);
+  if (auto* const fleet = state_->fleet())
+    fleet->set_configuration(monitor_facts(settings_).configuration);
   co_await notifications_->reload(settings_.alerts);
   co_await api_->reload(settings_.api);
   if (const auto& sink = logger_.sink()) sink->set_level(settings_.logging.level);

@@ -35,6 +35,7 @@ class Maintenances;
 class MonitoredClusters;
 class Notifications;
 class Repairs;
+class StateDatabase;
 
 /// What a standby passes on when it becomes the active monitor.
 struct TakeOver {
@@ -46,6 +47,7 @@ struct TakeOver {
 ///
 /// Threads:  the loop only. Lifetime: stop() must have completed before destruction, also after a
 /// failed start().
+// lint: allow(members): it owns one of each part, and only connects them
 class Daemon final : private EventPublisher {
  public:
   /// `config_file`: where the settings come from; empty: not from a file.
@@ -84,7 +86,8 @@ class Daemon final : private EventPublisher {
   void publish(const model::Event& event) override;
 
   // In the order of the start.
-  Result<void> start_notifications(std::unique_ptr<store::Ownership> ownership);
+  Result<void> open_state(std::unique_ptr<store::Ownership> ownership);
+  Result<void> start_notifications();
   Result<void> start_history();
   Result<void> create_clusters();
   Result<void> start_backups();
@@ -95,6 +98,7 @@ class Daemon final : private EventPublisher {
   Result<void> start_insight();
   Result<void> start_api(api::StandbyClients clients);
 
+  Task<> close_state();
   Task<> remove_cluster(std::string name);
 
   Loop& loop_;
@@ -106,6 +110,7 @@ class Daemon final : private EventPublisher {
   net::OutboundTransport outbound_;
   std::unique_ptr<notify::Console> console_;  ///< null: disabled
   std::unique_ptr<store::HistoryRecorder> history_;
+  std::unique_ptr<StateDatabase> state_;
   std::unique_ptr<Notifications> notifications_;
   std::unique_ptr<MonitoredClusters> clusters_;
   std::unique_ptr<ClusterAccess> access_;

@@ -27,6 +27,7 @@ class EventPublisher;
 class Forecasts;
 class MonitoredClusters;
 class Notifications;
+class StateDatabase;
 class Objectives;
 class Prefixes;
 class Reports;
@@ -45,6 +46,7 @@ class Insight {
     MonitoredClusters& clusters;
     const ClusterAccess& access;
     Notifications& notifications;
+    StateDatabase& state;
     store::HistoryRecorder& history;
     metrics::Registry& registry;
     net::OutboundTransport& outbound;

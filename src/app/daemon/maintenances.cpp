@@ -47,7 +47,7 @@ std::string with_reason(std::string text, const std::string& reason) {
 }  // namespace
 
 Result<void> Maintenances::load() {
-  ETCDMON_TRY(const auto records, parts_.notifications.store().load(store::Kind::kMonitor));
+  ETCDMON_TRY(const auto records, parts_.state.store().load(store::Kind::kMonitor));
   for (const auto& record : records) {
     if (!record.key.starts_with(kRecordPrefix)) continue;
     ETCDMON_TRY(auto saved, parse_maintenance(record.body));
@@ -250,7 +250,7 @@ void Maintenances::save(const std::string& name, Cluster& cluster) {
                                           .is_announced = cluster.is_announced});
   if (record == cluster.saved) return;
   cluster.saved = record;
-  parts_.notifications.writer().add(
+  parts_.state.writer().add(
       store::Change{.put = {{store::Kind::kMonitor, fmt::format("{}{}", kRecordPrefix, name),
                              std::move(record)}}});
 }

@@ -24,6 +24,7 @@ class ClusterAccess;
 class EventPublisher;
 class MonitoredClusters;
 class Notifications;
+class StateDatabase;
 
 /// Threads:  the loop only.
 /// Lifetime: the parts outlive it.
@@ -32,6 +33,7 @@ class Maintenances final : public api::MaintenanceService {
   struct Parts {
     MonitoredClusters& clusters;
     Notifications& notifications;
+    StateDatabase& state;
     const ClusterAccess& access;
     EventPublisher& events;
     Logger logger;

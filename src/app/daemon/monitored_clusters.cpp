@@ -22,6 +22,7 @@ MonitoredClusters::MonitoredClusters(Executor executor, const Settings& settings
     : executor_(executor),
       settings_(settings),
       notifications_(notifications),
+      state_(notifications.state()),
       make_listener_(std::move(make_listener)),
       logger_(logger),
       started_(SystemClock{}.now()),
@@ -47,8 +48,8 @@ Result<void> MonitoredClusters::add_new(OptionsByName options) {
     index();
     return {};
   }
-  ETCDMON_TRY(auto leader_changes, store::load_leader_changes(notifications_.store()));
-  ETCDMON_TRY(auto known_clusters, store::load_known_clusters(notifications_.store()));
+  ETCDMON_TRY(auto leader_changes, store::load_leader_changes(state_.store()));
+  ETCDMON_TRY(auto known_clusters, store::load_known_clusters(state_.store()));
   for (auto& [name, added] : options) {
     const auto& known = known_clusters[name];
     const bool is_known = !known.members.empty() && known.is_of(added.collect.endpoints);
@@ -102,7 +103,7 @@ Task<> MonitoredClusters::remove(std::string name) {
 void MonitoredClusters::start(ClusterMonitor& cluster) {
   auto listener = make_listener_(cluster.name());
   listener.on_view = [this, next = std::move(listener.on_view)](const model::ClusterViewPtr& view) {
-    if (auto change = memory_.update(*view)) notifications_.writer().add(*std::move(change));
+    if (auto change = memory_.update(*view)) state_.writer().add(*std::move(change));
     if (next) next(view);
   };
   cluster.start(std::move(listener));
@@ -167,7 +168,7 @@ api::MonitorFacts MonitoredClusters::monitor() const {
           .build = std::string(compiler()),
           .started_at = started_.wall,
           .uptime = steady_clock::now() - started_.steady,
-          .write_failure = notifications_.writer().failure(),
+          .write_failure = state_.writer().failure(),
           .alerts = notifications_.monitor_alerts().active()};
 }
 

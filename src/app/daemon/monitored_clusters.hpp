@@ -21,6 +21,7 @@
 namespace etcdmon::app {
 
 class Notifications;
+class StateDatabase;
 
 /// Owns one ClusterMonitor for each cluster of the configuration, and what they share.
 ///
@@ -70,6 +71,7 @@ class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
   Executor executor_;
   const Settings& settings_;
   Notifications& notifications_;
+  StateDatabase& state_;
   MakeListener make_listener_;
   Logger logger_;
   Now started_;

@@ -33,7 +33,7 @@ Objectives::Objectives(const Insight::Parts& parts) : parts_(parts) {}
 Result<void> Objectives::reload() {
   std::vector<store::Record> records;
   if (clusters_.size() < parts_.settings.clusters.size()) {
-    ETCDMON_TRY(records, parts_.notifications.store().load(store::Kind::kMonitor));
+    ETCDMON_TRY(records, parts_.state.store().load(store::Kind::kMonitor));
   }
   for (const auto& configured : parts_.settings.clusters) {
     const auto& name = configured.name;
@@ -118,7 +118,7 @@ void Objectives::add(const model::ClusterView& view) {
 
 void Objectives::save(const std::string& name, Cluster& cluster, SteadyTime now) {
   cluster.saved = now;
-  parts_.notifications.writer().add(
+  parts_.state.writer().add(
       store::Change{.put = {{store::Kind::kMonitor, level_key(name), cluster.level.to_json()}}});
 }
 

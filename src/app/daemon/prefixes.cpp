@@ -111,7 +111,7 @@ Prefixes::~Prefixes() = default;
 Result<void> Prefixes::reload() {
   std::vector<store::Record> records;
   if (clusters_.size() < parts_.settings.clusters.size()) {
-    ETCDMON_TRY(records, parts_.notifications.store().load(store::Kind::kMonitor));
+    ETCDMON_TRY(records, parts_.state.store().load(store::Kind::kMonitor));
   }
   // The monitor may have another user now.
   for (const auto& [name, cluster] : clusters_) cluster->may_watch = true;
@@ -219,7 +219,7 @@ Task<> Prefixes::measure(Cluster& cluster) {
   cluster.not_before = steady_clock::now() + kRetryAfter;
   cluster.history.add(cluster.count->counter.take(cluster.count->begun));
   cluster.count.reset();
-  parts_.notifications.writer().add(store::Change{
+  parts_.state.writer().add(store::Change{
       .put = {{store::Kind::kMonitor, usage_key(cluster.name), cluster.history.to_json()}},
       .remove = {{store::Kind::kMonitor, count_key(cluster.name)}}});
   judge(cluster);
@@ -240,7 +240,7 @@ void Prefixes::postpone(Cluster& cluster, const Error& why) const {
 void Prefixes::save_count(Cluster& cluster) const {
   if (!cluster.count) return;
   cluster.count_saved = steady_clock::now();
-  parts_.notifications.writer().add(store::Change{
+  parts_.state.writer().add(store::Change{
       .put = {{store::Kind::kMonitor, count_key(cluster.name), cluster.count->to_json()}}});
 }
 

@@ -91,7 +91,7 @@ std::string Repairs::Cluster::other_work() const {
   const auto& router = parts_.notifications.notification_router();
   auto mute =
       own ? find_mute(*own, router.silences(), router.options(), clock_.now().wall) : std::string();
-  return mute.empty() ? parts_.notifications.fleet_obstacle() : mute;
+  return mute.empty() ? parts_.state.fleet_obstacle() : mute;
 }
 
 Task<Result<etcd::ClusterState>> Repairs::Cluster::read_state(std::chrono::seconds patience) {
@@ -164,12 +164,12 @@ Task<> Repairs::Cluster::disconnect() {
 }
 
 void Repairs::Cluster::save(std::string record) {
-  parts_.notifications.writer().add(
+  parts_.state.writer().add(
       store::Change{.put = {{store::Kind::kMonitor, record_key(name_), std::move(record)}}});
 }
 
 Task<Result<void>> Repairs::Cluster::saved() {
-  return parts_.notifications.saved_in_fleet();
+  return parts_.state.saved_in_fleet();
 }
 
 void Repairs::Cluster::publish(model::EventKind kind, model::Severity severity, std::string text) {
@@ -184,7 +184,7 @@ void Repairs::Cluster::publish(model::EventKind kind, model::Severity severity, 
 void Repairs::Cluster::audit_last_step(const repair::Plan& plan) {
   const auto& record = plan.steps.back();
   const auto& member = record.step.name;
-  parts_.notifications.writer().add(store::AuditEntry{
+  parts_.state.writer().add(store::AuditEntry{
       .at = record.started,
       .who = plan.approved_by.empty() ? std::string(kMonitorName) : plan.approved_by,
       .how = "repair",

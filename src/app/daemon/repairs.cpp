@@ -42,7 +42,7 @@ Repairs::Repairs(Parts parts) : parts_(std::move(parts)), scope_(parts_.executor
 Repairs::~Repairs() = default;
 
 Result<void> Repairs::start() {
-  ETCDMON_TRY(const auto records, parts_.notifications.store().load(store::Kind::kMonitor));
+  ETCDMON_TRY(const auto records, parts_.state.store().load(store::Kind::kMonitor));
   if (const auto& queue = parts_.settings.queue; queue.type == notify::QueueType::kRedis) {
     ETCDMON_TRY(const auto redis, notify::redis_options(queue.redis));
     locks_ = std::make_unique<store::RedisLocks>(parts_.clusters.resolver(), redis);
@@ -76,7 +76,7 @@ Result<void> Repairs::reload() {
   const auto& configured = parts_.settings.clusters;
   std::vector<store::Record> records;
   if (clusters_.size() < configured.size()) {
-    ETCDMON_TRY(records, parts_.notifications.store().load(store::Kind::kMonitor));
+    ETCDMON_TRY(records, parts_.state.store().load(store::Kind::kMonitor));
   }
   std::vector<std::string> automatic;
   // In the order of the configuration, which decides who repairs a cluster that has two names.
@@ -177,11 +177,11 @@ Result<void> Repairs::resume(std::string_view name, api::RepairDecision decision
 
 Task<Result<void>> Repairs::stop_all(bool is_stopped, api::RepairDecision decision) {
   stop_->set(is_stopped, std::move(decision.by), std::move(decision.reason));
-  return parts_.notifications.saved();
+  return parts_.state.saved();
 }
 
 void Repairs::on_stop_changed(const repair::StopState& state) {
-  parts_.notifications.writer().add(
+  parts_.state.writer().add(
       store::Change{.put = {{store::Kind::kMonitor, std::string(kStopKey), to_json(state)}}});
   const auto& last = state.last;
   const auto text = state.is_stopped ? state.obstacle()

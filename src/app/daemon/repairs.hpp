@@ -21,6 +21,7 @@ class ClusterAccess;
 class EventPublisher;
 class MonitoredClusters;
 class Notifications;
+class StateDatabase;
 
 /// A repair::RepairLoop for each cluster, and the requests of the API.
 ///
@@ -32,6 +33,7 @@ class Repairs final : public api::RepairService {
     Executor executor;
     MonitoredClusters& clusters;
     Notifications& notifications;
+    StateDatabase& state;
     const ClusterAccess& access;
     const Settings& settings;
     const Backups& backups;

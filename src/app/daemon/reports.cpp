@@ -99,7 +99,7 @@ Task<Result<insight::Report>> Reports::make(std::vector<std::string> clusters, W
 }
 
 Task<Result<void>> Reports::read_alerts(ReportFacts& facts) {
-  auto& store = parts_.notifications.store();
+  auto& store = parts_.state.store();
   // Shared with the thread of the database.
   const auto alerts = std::make_shared<insight::ReportedAlerts>(facts);
   const auto visited =
@@ -132,7 +132,7 @@ Task<Result<void>> Reports::send_if_due(WallTime now) {
   const auto settings = parts_.settings.reports;
   if (settings.schedule == ReportSchedule::kOff) co_return Result<void>{};
   if (!last_) {
-    const auto records = co_await parts_.notifications.store().records(store::Kind::kMonitor);
+    const auto records = co_await parts_.state.store().records(store::Kind::kMonitor);
     if (!records) co_return records.error();
     const auto saved = std::ranges::find(*records, kLastReport, &store::Record::key);
     if (saved != records->end()) last_ = parse_rfc3339(saved->body).value_or(now);
@@ -153,7 +153,7 @@ Task<Result<void>> Reports::send_if_due(WallTime now) {
 
 void Reports::save_last(WallTime at) {
   last_ = at;
-  parts_.notifications.writer().add(
+  parts_.state.writer().add(
       store::Change{.put = {{store::Kind::kMonitor, std::string(kLastReport), to_rfc3339(at)}}});
 }
 
