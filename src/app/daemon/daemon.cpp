@@ -41,13 +41,10 @@ Lifecycle::Stop stop_of(Part& part, Limit... limit) {
   return [&part, limit...] { return part.stop((steady_clock::now() + limit)...); };
 }
 
-notify::MonitorAlert alert_about(const store::HistoryRecorder::Loss& loss) {
-  return {.rule = alert::kHistoryDropped,
-          .subject = "history",
-          .resolved = loss.over,
-          .summary = loss.over ? "The history of metrics and events is stored again."
-                               : fmt::format("Metrics and events are not stored: {}.", loss.why),
-          .since = loss.since};
+std::vector<alert::Finding> findings_about(const store::HistoryRecorder::Loss& loss) {
+  if (loss.over) return {};
+  return {{.subject = "history",
+           .summary = fmt::format("Metrics and events are not stored: {}.", loss.why)}};
 }
 
 }  // namespace
@@ -62,19 +59,24 @@ Daemon::Daemon(Loop& loop, Settings settings, const Logger& logger, std::string 
 
 Daemon::~Daemon() = default;
 
-std::unique_ptr<notify::Console> Daemon::make_console() const {
-  if (!settings_.alerts.console.enabled) return nullptr;
-  return std::make_unique<notify::Console>(
-      notify::Console::Options{.out = stdout,
-                               .colours = ::isatty(STDOUT_FILENO) == 1,
-                               .structured = settings_.logging.format == log::Format::kJson},
-      logger_);
+// A console that stays enabled remembers what it has printed.
+void Daemon::configure_console() {
+  if (!settings_.alerts.console.enabled) {
+    console_.reset();
+  } else if (!console_) {
+    console_ = std::make_unique<notify::Console>(
+        notify::Console::Options{.out = stdout,
+                                 .colours = ::isatty(STDOUT_FILENO) == 1,
+                                 .structured = settings_.logging.format == log::Format::kJson},
+        logger_);
+  }
 }
 
 Result<void> Daemon::start(TakeOver from) {
-  console_ = make_console();
+  configure_console();
   // Ends a second monitor in the same directory before it opens history.db.
-  if (auto started = start_notifications(std::move(from.ownership)); !started) return started;
+  if (auto opened = open_state(std::move(from.ownership)); !opened) return opened;
+  if (auto started = start_notifications(); !started) return started;
   if (auto started = start_history(); !started) return started;
   if (auto created = create_clusters(); !created) return created;
   if (auto started = start_backups(); !started) return started;
@@ -86,20 +88,43 @@ Result<void> Daemon::start(TakeOver from) {
   return start_api(std::move(from.clients));
 }
 
-Result<void> Daemon::start_notifications(std::unique_ptr<store::Ownership> ownership) {
+Result<void> Daemon::open_state(std::unique_ptr<store::Ownership> ownership) {
+  ETCDMON_TRY(state_,
+              StateDatabase::open(settings_, std::move(ownership), loop_.get_executor(), logger_));
+  lifecycle_.started("notifications and state.db", [this] { return close_state(); });
+  return {};
+}
+
+// With one deadline, since both wait for the same disk.
+Task<> Daemon::close_state() {
+  const auto deadline = steady_clock::now() + milliseconds(700);
+  if (notifications_) co_await notifications_->stop(deadline);
+  co_await state_->close(deadline);
+}
+
+Result<void> Daemon::start_notifications() {
   auto log_event = [this](store::EventLogEntry event, store::Change* change) {
     if (change != nullptr)
       history_->record(std::move(event), *change);
     else
       history_->record(std::move(event));
   };
-  ETCDMON_TRY(notifications_, Notifications::open(settings_, {.executor = loop_.get_executor(),
-                                                              .outbound = outbound_,
-                                                              .registry = registry_,
-                                                              .log_event = std::move(log_event),
-                                                              .ownership = std::move(ownership),
-                                                              .logger = logger_}));
-  lifecycle_.started("notifications", stop_of(*notifications_, milliseconds(700)));
+  auto on_alerts = [this](const std::vector<model::AlertEvent>& events,
+                          const alert::EngineState& state) {
+    if (console_)
+      console_->print(notify::AlertNotifier::kNoCluster, events, state, SystemClock{}.now());
+    for (const auto& event : events) {
+      if (api_) api_->publish(event);
+    }
+  };
+  ETCDMON_TRY(notifications_,
+              Notifications::open(settings_, {.executor = loop_.get_executor(),
+                                              .outbound = outbound_,
+                                              .registry = registry_,
+                                              .log_event = std::move(log_event),
+                                              .on_monitor_alerts = std::move(on_alerts),
+                                              .state = *state_,
+                                              .logger = logger_}));
   return {};
 }
 
@@ -110,17 +135,16 @@ Result<void> Daemon::start_history() {
         "silences and history are lost when this program stops: the directory is read-only",
         {{"directory", provided}});
   auto storage = settings_.storage;
-  storage.postgres.fleet_holder = notifications_->fleet_holder();
+  storage.postgres.fleet_holder = state_->fleet_holder();
   ETCDMON_TRY(history_, store::HistoryRecorder::open(storage, directory,
                                                      settings_.monitoring.metrics_interval,
                                                      loop_.get_executor(), logger_));
   history_->on_loss([this](const store::HistoryRecorder::Loss& loss) {
-    notifications_->monitor_alerts().send(alert_about(loss));
+    notifications_->monitor_alerts().set_findings(alert::kHistoryDropped, findings_about(loss));
   });
-  history_->log().extend_retention([this] { return notifications_->writer().retention_lag(); });
-  auto save = [this](store::Change change) { notifications_->writer().add(std::move(change)); };
-  if (auto kept = history_->keep_events(notifications_->store(), std::move(save)); !kept)
-    return kept;
+  history_->log().extend_retention([this] { return state_->writer().retention_lag(); });
+  auto save = [this](store::Change change) { state_->writer().add(std::move(change)); };
+  if (auto kept = history_->keep_events(state_->store(), std::move(save)); !kept) return kept;
   history_->start(registry_);
   lifecycle_.started("history", stop_of(*history_, milliseconds(700)));
   return {};
@@ -128,8 +152,8 @@ Result<void> Daemon::start_history() {
 
 Result<void> Daemon::create_clusters() {
   clusters_ = std::make_unique<MonitoredClusters>(
-      loop_.get_executor(), settings_, *notifications_, [this] { return make_listener(); },
-      logger_);
+      loop_.get_executor(), settings_, *notifications_,
+      [this](const std::string& cluster) { return make_listener(cluster); }, logger_);
   access_ = std::make_unique<ClusterAccess>(settings_, *clusters_);
   std::vector<std::string> warnings;
   ETCDMON_TRY(auto options, clusters_->load_options(settings_, warnings));
@@ -138,12 +162,11 @@ Result<void> Daemon::create_clusters() {
 }
 
 Result<void> Daemon::start_backups() {
-  workers_.backups = std::make_unique<Backups>(loop_.get_executor(),
-                                               Backups::Parts{.settings = settings_,
-                                                              .clusters = *clusters_,
-                                                              .store = notifications_->store(),
-                                                              .events = *this},
-                                               logger_);
+  workers_.backups = std::make_unique<Backups>(
+      loop_.get_executor(),
+      Backups::Parts{
+          .settings = settings_, .clusters = *clusters_, .store = state_->store(), .events = *this},
+      logger_);
   lifecycle_.started("backups", stop_of(*workers_.backups));
   return workers_.backups->add_new();
 }
@@ -152,6 +175,7 @@ Result<void> Daemon::load_maintenances() {
   workers_.maintenances =
       std::make_unique<Maintenances>(Maintenances::Parts{.clusters = *clusters_,
                                                          .notifications = *notifications_,
+                                                         .state = *state_,
                                                          .access = *access_,
                                                          .events = *this,
                                                          .logger = logger_});
@@ -159,6 +183,7 @@ Result<void> Daemon::load_maintenances() {
 }
 
 Result<void> Daemon::start_monitoring() {
+  if (auto started = state_->start(registry_); !started) return started;
   if (auto started = notifications_->start(); !started) return started;
   clusters_->start();
   lifecycle_.started("clusters", stop_of(*clusters_));
@@ -166,21 +191,24 @@ Result<void> Daemon::start_monitoring() {
   return {};
 }
 
-ClusterMonitor::Listener Daemon::make_listener() {
+ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
   ClusterMonitor::Listener listener;
   listener.notifier = &notifications_->notifier();
   listener.on_event = [this](const model::Event& event) {
     publish(event);
     if (event.kind == model::EventKind::kLeaderChanged) {
       const auto view = clusters_->find(event.cluster)->view();
-      notifications_->writer().add(
+      state_->writer().add(
           store::save_leader_changes(event.cluster, view->assessment.leader.history));
     }
   };
   listener.on_alert = [this](const model::AlertEvent& event) {
     workers_.maintenances->add(event);
-    if (console_) console_->print(event);
     if (api_) api_->publish(event);
+  };
+  listener.on_step = [this, cluster](const std::vector<model::AlertEvent>& events,
+                                     const alert::EngineState& state) {
+    if (console_) console_->print(cluster, events, state, SystemClock{}.now());
   };
   listener.find_maintenance = [this](const model::ClusterView& view) {
     return workers_.maintenances->update(view);
@@ -196,7 +224,8 @@ ClusterMonitor::Listener Daemon::make_listener() {
 
 void Daemon::publish(const model::Event& event) {
   // The log has each change of the configuration, with its values.
-  if (console_ && event.kind != model::EventKind::kConfigurationChanged) console_->print(event);
+  if (console_ && event.kind != model::EventKind::kConfigurationChanged)
+    console_->print(event, clusters_->view(event.cluster).get());
   if (api_) api_->publish(event);
   const auto notified = notify::change_of(event);
   if (!notified) return history_->record(event);
@@ -212,6 +241,7 @@ void Daemon::start_benchmarks() {
                                                      .settings = settings_,
                                                      .clusters = *clusters_,
                                                      .notifications = *notifications_,
+                                                     .state = *state_,
                                                      .history = history_->log(),
                                                      .logger = logger_});
   workers_.benchmarks->start();
@@ -222,6 +252,7 @@ Result<void> Daemon::start_repairs() {
   workers_.repairs = std::make_unique<Repairs>(Repairs::Parts{.executor = loop_.get_executor(),
                                                               .clusters = *clusters_,
                                                               .notifications = *notifications_,
+                                                              .state = *state_,
                                                               .access = *access_,
                                                               .settings = settings_,
                                                               .backups = *workers_.backups,
@@ -240,6 +271,7 @@ Result<void> Daemon::start_insight() {
                                                       .clusters = *clusters_,
                                                       .access = *access_,
                                                       .notifications = *notifications_,
+                                                      .state = *state_,
                                                       .history = *history_,
                                                       .registry = registry_,
                                                       .outbound = outbound_,
@@ -266,11 +298,11 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
                           .backups = *workers_.backups,
                           .insight = insight_->services(),
                           .connections = *access_,
-                          .state = notifications_->store(),
-                          .writer = notifications_->writer(),
+                          .state = state_->store(),
+                          .writer = state_->writer(),
                           .history = history_->log(),
                           .keeps_metrics = history_->keeps_metrics(),
-                          .fleet = notifications_->fleet(),
+                          .fleet = state_->fleet(),
                           .configuration =
                               [this] {
                                 return api::EffectiveConfiguration{
@@ -329,12 +361,13 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
 
   for (const auto& name : changes.removed) co_await remove_cluster(name);
   settings_ = std::move(settings);
-  notifications_->set_monitor(settings_.clusters.front().name,
-                              monitor_facts(settings_).configuration);
+  notifications_->set_cluster_of_test_messages(settings_.clusters.front().name);
+  if (auto* const fleet = state_->fleet())
+    fleet->set_configuration(monitor_facts(settings_).configuration);
   co_await notifications_->reload(settings_.alerts);
   co_await api_->reload(settings_.api);
   if (const auto& sink = logger_.sink()) sink->set_level(settings_.logging.level);
-  console_ = make_console();
+  configure_console();
   workers_.backups->reload();
   history_->reload(settings_.storage, settings_.monitoring.metrics_interval);
   co_await clusters_->reload(*options, changes.reconnect);

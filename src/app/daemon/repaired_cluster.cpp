@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "alert/rule.hpp"
+#include "alert/rules/reported.hpp"
 #include "app/daemon/cluster_access.hpp"
 #include "app/daemon/cluster_mute.hpp"
 #include "app/daemon/event_publisher.hpp"
@@ -90,7 +91,7 @@ std::string Repairs::Cluster::other_work() const {
   const auto& router = parts_.notifications.notification_router();
   auto mute =
       own ? find_mute(*own, router.silences(), router.options(), clock_.now().wall) : std::string();
-  return mute.empty() ? parts_.notifications.fleet_obstacle() : mute;
+  return mute.empty() ? parts_.state.fleet_obstacle() : mute;
 }
 
 Task<Result<etcd::ClusterState>> Repairs::Cluster::read_state(std::chrono::seconds patience) {
@@ -163,12 +164,12 @@ Task<> Repairs::Cluster::disconnect() {
 }
 
 void Repairs::Cluster::save(std::string record) {
-  parts_.notifications.writer().add(
+  parts_.state.writer().add(
       store::Change{.put = {{store::Kind::kMonitor, record_key(name_), std::move(record)}}});
 }
 
 Task<Result<void>> Repairs::Cluster::saved() {
-  return parts_.notifications.saved_in_fleet();
+  return parts_.state.saved_in_fleet();
 }
 
 void Repairs::Cluster::publish(model::EventKind kind, model::Severity severity, std::string text) {
@@ -183,7 +184,7 @@ void Repairs::Cluster::publish(model::EventKind kind, model::Severity severity, 
 void Repairs::Cluster::audit_last_step(const repair::Plan& plan) {
   const auto& record = plan.steps.back();
   const auto& member = record.step.name;
-  parts_.notifications.writer().add(store::AuditEntry{
+  parts_.state.writer().add(store::AuditEntry{
       .at = record.started,
       .who = plan.approved_by.empty() ? std::string(kMonitorName) : plan.approved_by,
       .how = "repair",
@@ -195,9 +196,12 @@ void Repairs::Cluster::audit_last_step(const repair::Plan& plan) {
 
 void Repairs::Cluster::update_alerts(repair::Mode mode, const repair::Memory& memory,
                                      const std::vector<std::string>& next_steps) {
-  auto& alerts = parts_.notifications.monitor_alerts();
-  alerts.send(proposal_alert(name_, mode, memory, next_steps));
-  alerts.send(failure_alert(name_, mode, memory, clock_.now().wall));
+  auto* const monitor = parts_.clusters.find(name_);
+  if (monitor == nullptr) return;
+  const auto now = clock_.now();
+  monitor->set_findings(alert::kRepairProposed,
+                        proposal_findings(name_, mode, memory, next_steps, now));
+  monitor->set_findings(alert::kRepairFailed, failure_findings(name_, mode, memory, now));
 }
 
 std::string Repairs::Cluster::silence_consequences(const repair::Plan& plan, std::string silence) {
