@@ -11,6 +11,8 @@ namespace {
 // most members are replaced, and if only some are, since the others may still return.
 constexpr std::chrono::seconds kMostReplaced{10};
 constexpr std::chrono::seconds kSomeReplaced{300};
+// The members of a restored cluster begin to answer within this time of each other.
+constexpr std::chrono::seconds kMembersStart{30};
 
 // A restored cluster has at least a hundredth of the old revision. One that was created again is
 // empty, or has the first few changes of its clients.
@@ -135,6 +137,7 @@ bool MembershipTracker::is_listed(MemberId id) const {
 std::optional<ClusterId> MembershipTracker::find_successor(
     const std::vector<const model::MemberFacts*>& members, SteadyTime now) {
   const auto since = std::exchange(successor_since_, std::nullopt);
+  const auto only_other_since = std::exchange(only_other_since_, std::nullopt);
   facts_.restored_as.reset();
   std::optional<ClusterId> successor;
   std::size_t replaced = 0;
@@ -145,19 +148,30 @@ std::optional<ClusterId> MembershipTracker::find_successor(
     successor = found;
     if (!member->entry.id.none()) ++replaced;
   }
+  // No member is asked at an endpoint at which another cluster has answered.
+  const auto foreign = std::ranges::find_if(endpoints_, [this](const auto& endpoint) {
+    return endpoint.cluster_id && !endpoint.cluster_id->none() &&
+           endpoint.cluster_id != facts_.cluster_id;
+  });
+  if (!successor && foreign != endpoints_.end()) successor = foreign->cluster_id;
+  if (!successor) return std::nullopt;
+  only_other_since_ = only_other_since.value_or(now);
+  const bool most = 2 * replaced > facts_.members.size();
   // A successor answers at least at one configured endpoint.
   const bool configured = std::ranges::any_of(
       endpoints_, [&](const auto& endpoint) { return endpoint.cluster_id == successor; });
+  if (has_restored_data(other_revision_, revision_) &&
+      ((most && configured) || now - *only_other_since_ < kMembersStart))
+    facts_.restored_as = successor;
   if (replaced == 0 || !configured) return std::nullopt;
   successor_since_ = since.value_or(now);
-  const bool most = 2 * replaced > facts_.members.size();
-  if (most && has_restored_data(other_revision_, revision_)) facts_.restored_as = successor;
   if (now - *successor_since_ < (most ? kMostReplaced : kSomeReplaced)) return std::nullopt;
   return successor;
 }
 
 void MembershipTracker::start_over() {
   successor_since_.reset();
+  only_other_since_.reset();
   revision_ = 0;
   facts_ = {};
   addresses_ = {};

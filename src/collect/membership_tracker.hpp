@@ -67,8 +67,10 @@ class MembershipTracker {
   std::vector<model::EndpointFacts> endpoints_;
   etcd::AddressBook addresses_;
   std::optional<SteadyTime> successor_since_;
-  SteadyTime in_doubt_until_{};      ///< see remember()
-  std::int64_t revision_ = 0;        ///< the highest one of this cluster
+  SteadyTime in_doubt_until_{};  ///< see remember()
+  std::int64_t revision_ = 0;    ///< the highest one of this cluster
+  /// Since then only another cluster has answered, at whichever addresses.
+  std::optional<SteadyTime> only_other_since_;
   std::int64_t other_revision_ = 0;  ///< the last one of another cluster at these endpoints
   bool new_answers_ = false;
   bool is_lost_ = false;

@@ -105,9 +105,12 @@ TEST_F(MembershipTrackerTest, ASuccessorWithDataWasRestored) {
     std::int64_t now;
     std::uint64_t replaced;  // of three members
     bool is_restored;
+    Duration after = 30s;
   } table[] = {{66, 6, 3, true},       {66, 1, 3, false},      {66, 1'000'000'006, 2, true},
-               {48'211, 600, 3, true}, {48'211, 12, 3, false}, {66, 6, 1, false}};
-  for (const auto& [before, now, replaced, is_restored] : table) {
+               {48'211, 600, 3, true}, {48'211, 12, 3, false}, {66, 6, 1, false},
+               {66, 6, 1, true, 29s},  {66, 6, 0, true, 29s},  {66, 6, 0, false},
+               {66, 1, 1, false, 0s}};
+  for (const auto& [before, now, replaced, is_restored, after] : table) {
     MembershipTracker tracker({"a:2379"});
     tracker_ = tracker;
     auto answer = status_of(1);
@@ -118,6 +121,7 @@ TEST_F(MembershipTrackerTest, ASuccessorWithDataWasRestored) {
     answer.revision = now;
     tracker_.on_answer("a:2379", answer);
     successor(replaced, kStart);
+    successor(replaced, kStart + after);
     EXPECT_EQ(tracker_.facts().restored_as.has_value(), is_restored) << before << " → " << now;
   }
 }

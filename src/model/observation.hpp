@@ -40,8 +40,8 @@ struct MembershipFacts {
   /// outdated.
   std::optional<SteadyTime> changed_at;
   std::optional<ClusterId> cluster_id;
-  /// Another cluster with the data of this one answers at the addresses of most members, and none
-  /// of this one: it was restored from a backup, and will be watched in a few seconds.
+  /// Only another cluster with the data of this one answers, at the addresses of most members or
+  /// since a short time: this one was restored from a backup, and will be watched in a few seconds.
   std::optional<ClusterId> restored_as;
 };
 
