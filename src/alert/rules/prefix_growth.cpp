@@ -93,7 +93,7 @@ std::vector<Rule> prefix_growth_rules() {
            .tuning = after(0s, 60s),
            .topic = Topic::kGrowth,
            .meaning = {.headline = "Some keys grow very fast."},
-           .ended = {Condition::kNone,
+           .ended = {Condition::kWritesWork,
                      "The keys below {subject} of {cluster} grow normally again. They grew too "
                      "fast for {duration}."},
            .next = {&inspect_prefix},

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <utility>
 
 #include "base/key_prefix.hpp"
@@ -15,6 +16,9 @@ using namespace std::chrono_literals;
 constexpr auto kGrowthWindow = 10min;
 constexpr auto kKeptFor = 2 * kGrowthWindow;
 constexpr auto kBetweenSizes = 10s;
+// The growth has ended if this time had less than a small part of it. Steady growth has 30 %.
+constexpr auto kEndedAfter = 3min;
+constexpr double kSmallPart = 0.05;
 
 // "default" for "/registry/pods/default/web" and its resource; empty: the object has no namespace.
 std::string_view namespace_of(std::string_view key, std::string_view resource) {
@@ -59,7 +63,15 @@ DatabaseSizes::Growth DatabaseSizes::growth() const {
     }
   }
   const double bytes = last_.bytes - std::max(smallest.bytes, before.value_or(0));
-  return {std::max(0.0, bytes), last_.at - smallest.at};
+  // A compaction may have undone the rise.
+  double rise = 0;
+  double highest = last_.bytes;
+  for (const auto& size : sizes_ | std::views::reverse) {
+    if (last_.at - size.at > kEndedAfter) break;
+    highest = std::max(highest, size.bytes);
+    rise = std::max(rise, highest - size.bytes);
+  }
+  return {rise < kSmallPart * bytes ? 0 : std::max(0.0, bytes), last_.at - smallest.at};
 }
 
 void WriteSample::add(std::string_view key, std::int64_t bytes, std::string_view writer) {

@@ -25,7 +25,8 @@ class DatabaseSizes {
     Duration within{0};
   };
   /// The growth within the last ten minutes, beyond the largest size of the ten minutes before: old
-  /// revisions make a database grow until the next compaction, which is normal.
+  /// revisions make a database grow until the next compaction, which is normal. None if the
+  /// database has hardly grown for three minutes.
   Growth growth() const;
 
  private:

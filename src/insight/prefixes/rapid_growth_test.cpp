@@ -28,6 +28,8 @@ TEST(DatabaseSizes, GrowBeyondWhatTheNextCompactionFrees) {
        [](double minute) { return 500 + 40 * std::fmod(minute, 5); }, 29, 0},
       {"growth in spite of compactions",
        [](double minute) { return 500 + 20 * minute + 40 * std::fmod(minute, 5); }, 29, 200},
+      {"paused for two minutes", [](double minute) { return 50 * std::min(minute, 2.0); }, 4, 100},
+      {"ended four minutes ago", [](double minute) { return 50 * std::min(minute, 2.0); }, 6, 0},
       {"shrinks", [](double minute) { return 500 - 10 * minute; }, 12, 0},
   };
   for (const auto& c : cases) {
