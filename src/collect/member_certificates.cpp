@@ -1,8 +1,10 @@
 #include "collect/member_certificates.hpp"
 
 #include <algorithm>
+#include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "net/endpoint.hpp"
 #include "net/stream.hpp"
@@ -66,28 +68,35 @@ void MemberCertificates::renew_scraper() {
   scraper_renewed_at_ = std::chrono::steady_clock::now();
 }
 
-Task<> MemberCertificates::look_for_renewed() {
+Task<Result<void>> MemberCertificates::handshake(net::Endpoint endpoint, Deadline deadline) {
   const auto connection = connection_.current();
-  const auto now = std::chrono::steady_clock::now();
-  const auto soon = SystemClock{}.now().wall + kCertificateExpiresSoon;
-  const bool expires_soon = std::ranges::any_of(
-      facts_.certificates, [soon](const auto& known) { return known.not_after <= soon; });
-  const auto endpoint = net::parse_endpoint(facts_.endpoint);
-  if (!connection || !expires_soon || !endpoint || !endpoint->tls ||
-      now - checked_at_ < 10 * context_.options.monitoring.health_check_interval)
-    co_return;
-  checked_at_ = now;
-  net::ConnectOptions options{.endpoint = *endpoint, .tls = context_.options.tls, .resume = false};
-  const auto stream = co_await net::Stream::connect(context_.resolver, std::move(options),
-                                                    now + context_.options.dial_timeout);
-  if (!stream || connection != connection_.current() || (*stream)->peer_certificates().empty())
-    co_return;
-  if (scraper_.scraping()) {
-    checked_at_ = {};  // the scrape needs its connection: the next health check tries again
-    co_return;
+  const auto chain = std::make_shared<std::vector<net::Certificate>>();
+  net::ConnectOptions options{.endpoint = std::move(endpoint),
+                              .tls = context_.options.tls,
+                              .received_certificates = chain,
+                              .resume = false};
+  const auto stream =
+      co_await net::Stream::connect(context_.resolver, std::move(options), deadline);
+  if (connection == connection_.current() && !chain->empty()) {
+    // Without a valid certificate, the scraper could not replace its connection.
+    if (stream && may_scraper_be_outdated(chain->front())) renew_scraper();
+    renewed_ = chain->front();
+    update();
   }
-  renewed_ = (*stream)->peer_certificates().front();
-  renew_scraper();
+  if (!stream) co_return stream.error();
+  co_return Result<void>();
+}
+
+bool MemberCertificates::may_scraper_be_outdated(const net::Certificate& shown) const {
+  const auto now = SystemClock{}.now();
+  // The metrics URL may have a certificate of its own, which is renewed at another time.
+  const bool is_due =
+      now.steady - scraper_renewed_at_ >= 10 * context_.options.monitoring.health_check_interval;
+  return std::ranges::any_of(facts_.certificates, [&](const CertificateFacts& known) {
+    if (known.where == CertificateFacts::kClientUrl) return known.not_after != shown.not_after;
+    return known.where == CertificateFacts::kMetricsUrl && is_due &&
+           known.not_after <= now.wall + kCertificateExpiresSoon;
+  });
 }
 
 }  // namespace etcdmon::collect

@@ -14,8 +14,8 @@ namespace etcdmon::collect {
 
 /// Updates `certificates` of the member's facts.
 ///
-/// A connection may last for months and only knows the certificate of its handshake. So before that
-/// one expires, a new connection finds out whether the server has a renewed one.
+/// A connection may last for months and only knows the certificate of its handshake. Only a new
+/// connection shows whether the server has another one now.
 ///
 /// Threads:  the loop only.
 /// Lifetime: all references outlive it.
@@ -29,12 +29,15 @@ class MemberCertificates {
   /// A new connection has the present certificate. If that is another one, the scraper's connection
   /// still has the old one.
   void on_connected();
-  Task<> look_for_renewed();
+  /// Opens and closes a connection with a full TLS handshake, and takes the server's certificate,
+  /// also an invalid one.
+  Task<Result<void>> handshake(net::Endpoint endpoint, Deadline deadline);
 
  private:
   void add(std::string_view where, const net::Certificate& certificate);
   void add_metrics_certificate(const net::Certificate* shown,
                                const std::vector<model::CertificateFacts>& before);
+  bool may_scraper_be_outdated(const net::Certificate& shown) const;
   /// Postponed while a scrape uses the connection.
   void renew_scraper();
 
@@ -43,8 +46,7 @@ class MemberCertificates {
   const MemberConnection& connection_;
   MemberScraper& scraper_;
   std::optional<net::Certificate> renewed_;  ///< newer than that of the present connection
-  SteadyTime checked_at_;
-  bool scraper_outdated_ = false;  ///< its connection must be closed
+  bool scraper_outdated_ = false;            ///< its connection must be closed
   SteadyTime scraper_renewed_at_;
 };
 

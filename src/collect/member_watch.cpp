@@ -24,6 +24,9 @@ constexpr std::string_view kWriteProbeKey = "etcd-monitor/write-probe";
 // An advertised URL that did not work is tried again after this time.
 constexpr std::chrono::minutes kAdvertisedAgain{10};
 constexpr std::size_t kReconnectAfterOthers = 5;
+// The pause between two attempts while new connections fail.
+constexpr std::chrono::seconds kNewConnectionAgain{5};
+constexpr std::uint32_t kMissesOfLostMember = 3;
 
 model::ProbeOutcome outcome(SteadyTime sent, std::optional<Error> error) {
   return model::ProbeOutcome{sent, steady_clock::now(), std::move(error)};
@@ -92,6 +95,7 @@ void MemberWatch::update(WatchTarget target) {
 void MemberWatch::on_connection_event(const etcd::ConnectionEvent& event) {
   using Kind = etcd::ConnectionEvent::Kind;
   if (event.kind == Kind::kConnected) {
+    facts_.new_connection.reset();
     certificates_.on_connected();
     if (facts_.connection.connects > 1 && scraper_.wanted().wants_any()) scrape_now();
   }
@@ -250,7 +254,48 @@ Task<> MemberWatch::health_check() {
   co_await async::when_all(std::move(requests));
   co_await check_advertised();
   certificates_.update();
-  context_.scope.spawn("certificates", shared_from_this(), certificates_.look_for_renewed());
+  context_.scope.spawn("new connection", shared_from_this(), check_new_connections());
+}
+
+// The monitor's connections last for months, while applications need new ones all the time.
+Task<> MemberWatch::check_new_connections() {
+  const auto last = facts_.new_connection ? facts_.new_connection->sent : facts_.connection.since;
+  // Health checks are more frequent while the cluster is in trouble.
+  const bool is_due =
+      steady_clock::now() - last >= context_.options.monitoring.health_check_interval / 2;
+  if (checks_new_connections_ || !is_due || !answering()) co_return;
+  checks_new_connections_ = true;
+  // A single failure proves nothing, so the first attempt need not wait for the dial timeout.
+  auto attempt = co_await try_new_connection(read_timeout());
+  if (attempt.ok()) facts_.new_connection = attempt;
+  while (!attempt.ok() && !retired_ && facts_.missed < kMissesOfLostMember) {
+    attempt = co_await try_new_connection(context_.options.dial_timeout);
+    facts_.new_connection = attempt;
+    context_.changed(Urgency::kSoon);
+    if (!attempt.ok()) co_await async::sleep_for(kNewConnectionAgain);
+  }
+  checks_new_connections_ = false;
+}
+
+// The kernel completes a TCP handshake also for a process that accepts no connections. A TLS
+// handshake or an answer proves that it does.
+Task<model::ProbeOutcome> MemberWatch::try_new_connection(Duration timeout) {
+  const auto sent = steady_clock::now();
+  const auto deadline = sent + timeout;
+  const auto endpoint = net::parse_endpoint(facts_.endpoint);
+  std::optional<Error> error;
+  if (endpoint && endpoint->tls) {
+    const auto shaken = co_await certificates_.handshake(*endpoint, deadline);
+    error = error_of(shaken);
+  } else {
+    const auto status = co_await connection_.status_on_new_connection(url(), deadline);
+    error = error_of(status);
+  }
+  // Either etcd sent the error, or it lies with the monitor or its resolver.
+  const bool is_no_fault =
+      error && (error->cause == Cause::kNone || error->cause == Cause::kLocal ||
+                error->cause == Cause::kDns || is_own_delay(*error, deadline));
+  co_return outcome(sent, is_no_fault ? std::nullopt : std::move(error));
 }
 
 Task<> MemberWatch::read_local_members(MemberConnection::Ptr connection) {

@@ -103,6 +103,8 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   void on_other_member(const model::StatusSample& sample);
   void on_missed(const Error& error, SteadyTime sent, SteadyTime now);
   Task<> second_probe();
+  Task<> check_new_connections();
+  Task<model::ProbeOutcome> try_new_connection(Duration timeout);
   void scrape_now();
   Task<> read_local_members(MemberConnection::Ptr connection);
   Task<> read(MemberConnection::Ptr connection, etcd::Consistency consistency);
@@ -119,6 +121,7 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   bool read_by_other_member_ = false;
   bool reading_ = false;
   bool probing_ = false;
+  bool checks_new_connections_ = false;
   bool retired_ = false;
   bool discarded_pulse_ = false;
   bool leader_view_changed_ = false;

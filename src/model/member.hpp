@@ -162,6 +162,8 @@ struct MemberFacts {
   std::optional<ProbeOutcome> linearizable_read;
   std::optional<ProbeOutcome> serializable_read;
   std::optional<ProbeOutcome> write_probe;  ///< only if it is enabled
+  /// The last attempt to use a new connection. Reset when `connection` is established again.
+  std::optional<ProbeOutcome> new_connection;
   MemberListPtr local_members;  ///< the member list that this member returned last; may be nullptr
   SteadyTime local_members_at;
   std::optional<HashSample> hash;

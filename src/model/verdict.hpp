@@ -152,6 +152,8 @@ struct PartitionAssessment {
   /// Of a split: members that reach each other, the largest group first.
   std::vector<std::vector<MemberId>> groups;
   std::string text;  ///< "infra1 is cut off from infra2 and infra3"
+  /// Names of the members that have lost contact with the leader, so requests through them fail.
+  std::vector<std::string> cut_off{};
 };
 /// True if links between members are cut, not only the monitor's path to one of them.
 bool is_cut(const PartitionAssessment& partition);

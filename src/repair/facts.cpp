@@ -49,6 +49,10 @@ std::string find_unready_member(const model::ClusterView& view) {
     if (member.id.none() || is_busy_leader(view, member)) continue;
     if (member.reach != Reach::kReachable)
       return fmt::format("{} is {}", member.name, name_of(member.reach));
+    // CrashLoop ends as soon as the member answers again.
+    if (member.restarts_15m > 2)
+      return fmt::format("{} has restarted {} times within 15 minutes", member.name,
+                         member.restarts_15m);
     if (!member.healthy) return fmt::format("it is not known whether {} is healthy", member.name);
   }
   for (const auto& member : view.observation.members) {

@@ -125,6 +125,16 @@ TEST_P(Path, AMemberThatAcceptsNoConnectionsIsUnreachable) {
   monitor().until(all_healthy(3), 10s, "healthy again");
 }
 
+TEST_P(Path, AMemberThatAcceptsNoNewConnectionsIsReported) {
+  start();
+  proxy(1).ignore();
+  monitor().until(has(Check::kNewConnectionsFailing, name(1)), 25s, "reported");
+  EXPECT_THAT(monitor().verdicts_except({"NewConnectionsFailing"}), IsEmpty())
+      << monitor().report();
+  proxy(1).heal();
+  monitor().until(all_healthy(3), 15s, "healthy again");
+}
+
 TEST_P(Path, ARefusedConnectionIsReportedAtOnce) {
   start();
   proxy(1).refuse();

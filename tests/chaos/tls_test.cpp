@@ -274,6 +274,24 @@ TEST_P(Tls, ARenewedServerCertificateIsNoticedWithoutReconnecting) {
   EXPECT_EQ(monitor.view()->observation.members[0].connection.connects, 1U);
 }
 
+TEST_P(Tls, AnExpiredCertificateIsNoticedWithoutReconnecting) {
+  auto made = options(ClientAuth::kNo);
+  made.members = 1;
+  const auto files = authority_.issue({.begins = -kDay, .ends = kYear});
+  made.tls->cert = files.cert;
+  made.tls->key = files.key;
+  const EtcdCluster cluster(std::move(made));
+  RecordedMonitor monitor(watch({cluster.endpoint(0)}, trusting()));
+  monitor.until(all_healthy(1), 10s, "healthy before");
+  authority_.renew(files, {.begins = -2 * kDay, .ends = -kDay});
+  monitor.until(has(Check::kCertificateExpiry, cluster.member(0).name + " client url"), 15s,
+                "reported");
+  authority_.renew(files, {});
+  monitor.until(not_met(has(Check::kCertificateExpiry)), 15s, "the new certificate is noticed");
+  EXPECT_THAT(monitor.verdicts_except({"CertificateExpiry"}), IsEmpty()) << monitor.report();
+  EXPECT_EQ(monitor.view()->observation.members[0].connection.connects, 1U);
+}
+
 // The monitor's other connection, to /metrics, still knows the old certificate.
 TEST_P(Tls, ACertificateThatIsRenewedByARestartIsNotReportedAgain) {
   auto made = options(ClientAuth::kNo);

@@ -144,6 +144,15 @@ bool is_down_or_isolated(State cluster, Said said) {
   return each(cluster, said, [](Member one) { return !one.serves; });
 }
 
+// When a link returns, the monitor notices the new quorum sooner than the link.
+bool has_just_missed_leader(const Past& past, Said said) {
+  return past.held(past.now - kNoticedWithin, past.now, [&](State cluster) {
+    return each(cluster, said, [&](Member one) {
+      return !one.serves || cluster.is_cut(one.name, cluster.leader);
+    });
+  });
+}
+
 bool is_unstable(State cluster, Said /*said*/) {
   return cluster.leader_changes > 1;
 }
@@ -152,8 +161,40 @@ bool has_stable_leader(State cluster, Said /*said*/) {
   return cluster.has_quorum && cluster.own_leader_changes <= 3;
 }
 
-bool runs_steadily(State cluster, Said said) {
-  return each(cluster, said, [](Member one) { return one.runs && one.starts <= 2; });
+bool has_run_steadily(const Past& past, Said said) {
+  return !past.held(past.now - 90s, past.now, [&](State cluster) { return !kRuns(cluster, said); });
+}
+
+std::ptrdiff_t count_outages(const Past& past, Said said) {
+  const auto down = past.episodes([&](State cluster) { return kIsDown(cluster, said); });
+  return std::ranges::count_if(
+      down, [&](const Episode& one) { return one.end >= past.now - 15min - kNoticedWithin; });
+}
+
+// Long outages are reported on their own, and do not count.
+bool failed_so_often(const Past& past, Said said) {
+  return said.time(1) == 15min && count_outages(past, said) >= std::lround(said.numbers.at(0));
+}
+
+bool failed_twice(const Past& past, Said said) {
+  return said.time(0) == 15min && count_outages(past, said) >= 2;
+}
+
+bool has_failed(const Past& past, Said said) {
+  return count_outages(past, said) > 1;
+}
+
+// From the beginning of one outage to the end of the last one.
+bool flapped_for(const Past& past, Said said) {
+  const auto down = past.episodes([&](State cluster) { return kIsDown(cluster, said); });
+  return std::ranges::any_of(down, [&](const Episode& first) {
+    return std::chrono::abs(down.back().end - first.begin - said.time(0)) <= 2 * kNoticedWithin;
+  });
+}
+
+// The state of one moment does not show it.
+bool always(State /*cluster*/, Said /*said*/) {
+  return true;
 }
 
 bool changed_so_often(State cluster, Said said) {
@@ -185,6 +226,12 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     Claim{"{s3} of {shop} has restarted {3} times within {15 minutes}", &restarted_so_often,
           kSomeFail}
         .after(&restarts),
+    Claim{"{s3} of {shop} has [gone down|stopped answering] {3} times within {15 minutes}", &always,
+          kSomeFail}
+        .recalling(&failed_so_often),
+    Claim{"{s3} of {shop} has [gone down|stopped answering] twice within {15 minutes}", &always,
+          kSomeFail}
+        .recalling(&failed_twice),
     Claim{"{s3} of {shop} is {6,000} [changes|change] behind the leader", kIsCutOff, kAtRisk}
         .recalling(&missed_so_many_changes),
     {"Reads through {s3} of {shop} fail, although it runs", kIsCutOff, kSomeFail},
@@ -202,12 +249,15 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
      kSomeFail},
     {"Network fault in {shop}: {s3} may be cut off from the leader {s1}", &is_cut_from_leader,
      kSomeFail},
-    {"Some members of {shop} may have lost contact", &has_cut, kSomeFail},
-    {"Some members of {shop} may have lost contact: {s3} may be cut off from the leader {s1}",
+    {"The network between the members of {shop} may be failing", &has_cut, kSomeFail},
+    {"The network between the members of {shop} may be failing: {s3} may be cut off from the "
+     "leader {s1}",
      &is_cut_from_leader, kSomeFail},
     {"Some members of {shop} cannot reach the leader", &some_miss_leader, kSomeFail},
     // Quorum.
     {"The cluster still works", &accepts_writes},
+    Claim{"The cluster still works, but requests through {s3} fail", &accepts_writes, kSomeFail}
+        .recalling(&has_just_missed_leader),
     Claim{"The cluster still works, but stops if one more member fails",
           &all<&accepts_writes, kNeedsAll>}
         .after(&accepts_writes),
@@ -258,6 +308,8 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     {"{s3} defragments its database and answers no requests until it ends", kDefragments},
     {"Wait until it has ended", kDefragments},
     {"Read in the log of {s3} why etcd ends", &restarts},
+    {"Check whether the network link of {s3} goes down, or its host pauses or is overloaded",
+     &has_failed},
     {"Bring {s3} back first if you can", kIsDown},
     {"Bring {4} back first if you can", &has_never_started},
     {"Start etcd on 10.0.0.{4} with the settings that `member add` printed", &has_never_started},
@@ -283,7 +335,8 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     {"If only the second one does, it cannot reach the leader", kIsCutOff},
     // Ends.
     {"{s3} of {shop} [answers again|has started]", kRuns},
-    {"{s3} of {shop} runs steadily again", &runs_steadily},
+    Claim{"{s3} of {shop} [runs|answers] steadily again", kRuns}.recalling(&has_run_steadily),
+    {"It was flapping for {2 min}", &flapped_for},
     {"{s3} of {shop} has caught up with the leader", kServes},
     {"Reads through {s3} of {shop} work again", kServes},
     Claim{"{s3} is no longer a member of {shop}", &has_left}.recalling(&was_member),

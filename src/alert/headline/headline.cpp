@@ -59,22 +59,6 @@ const model::CertificateFacts* certificate_of(std::string_view subject,
   return nullptr;
 }
 
-// The members of a split cluster that do not reach the leader. Empty: the cluster is not split.
-std::vector<std::string> cut_off_members(const ClusterView& cluster) {
-  std::vector<std::string> names;
-  const auto& assessment = cluster.assessment;
-  const auto& groups = assessment.partition.groups;
-  const auto& leader = assessment.leader.leader;
-  if (!leader || groups.size() < 2) return names;
-  for (const auto& group : groups) {
-    if (std::ranges::find(group, *leader) != group.end()) continue;
-    for (const auto& member : assessment.members) {
-      if (std::ranges::find(group, member.id) != group.end()) names.push_back(member.name);
-    }
-  }
-  return names;
-}
-
 // Whether other members reach one that the monitor does not reach.
 bool is_reached_by_others(const std::string& name, const ClusterView& cluster) {
   const auto& peers = cluster.assessment.peers;
@@ -108,7 +92,7 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
       return;
     case kOther:
       if (problem.rule == name_of(model::Check::kPartition)) {
-        problem.members = cut_off_members(cluster);
+        problem.members = cluster.assessment.partition.cut_off;
         if (!problem.members.empty()) problem.kind = kNetworkSplit;
       } else if (problem.rule == name_of(model::Check::kCertificateExpiry)) {
         // Applications cannot use one that is not valid yet, so the text of the alert is shown.
@@ -127,9 +111,10 @@ std::string_view effect_of_others(const ClusterView& cluster) {
   const auto& assessment = cluster.assessment;
   const auto affects = [](const model::Verdict& verdict) {
     return counts_against_health(verdict) &&
-           kind_of(name_of(verdict.check), verdict.subject) <= ProblemKind::kMemberNotServing;
+           (kind_of(name_of(verdict.check), verdict.subject) <= ProblemKind::kMemberNotServing ||
+            verdict.check == model::Check::kNewConnectionsFailing);
   };
-  if (std::ranges::any_of(assessment.verdicts, affects) || !cut_off_members(cluster).empty())
+  if (std::ranges::any_of(assessment.verdicts, affects) || !assessment.partition.cut_off.empty())
     return kOthersAffect;
   return may_lack_quorum(cluster) ? "Applications may not work." : kApplicationsWork;
 }
@@ -223,14 +208,17 @@ bool is_within_limit(const model::Alert& alert, const ClusterView& cluster) {
 // it has.
 bool is_over(const model::Alert& alert, const Problem& problem, const ClusterView* cluster) {
   if (cluster == nullptr) return false;
-  if (problem.kind == ProblemKind::kOther) return is_within_limit(alert, *cluster);
+  const auto check = model::parse_check(alert.rule);
+  const bool is_about_health =
+      check && definition_of(*check).effect == model::CheckEffect::kUnhealthy;
+  if (problem.kind == ProblemKind::kOther && !is_about_health)
+    return is_within_limit(alert, *cluster);
   const auto& assessment = cluster->assessment;
   if (assessment.quorum.has_quorum != true || !assessment.healthy) return false;
   if (kind_of(alert.rule, {}) == ProblemKind::kOneMoreFailure)
     return assessment.quorum.failures_tolerated > 0;
   if (problem.kind == ProblemKind::kCertificateExpired) return problem.since > assessment.at.wall;
-  return model::parse_check(alert.rule) &&
-         verdict_of(alert, *cluster) == assessment.verdicts.size();
+  return check && verdict_of(alert, *cluster) == assessment.verdicts.size();
 }
 
 // All problems of a cluster or an incident. The first one in the table decides the texts, and the
@@ -336,6 +324,7 @@ void add_verdicts(const ClusterView& cluster, const std::vector<bool>& reported,
     problem.summary = verdict.summary;
     problem.fires = false;
     add_state(verdict.subject, cluster, problem);
+    problem.otherwise = effect_of_others(cluster);
     problems.add(std::move(problem));
   }
 }
@@ -407,7 +396,8 @@ Headline headline_of(const ClusterView& cluster) {
   add_alerts(cluster, reported, problems);
   add_verdicts(cluster, reported, problems);
   if (is_at_risk(cluster) && !is_planned(cluster, "QuorumAtRisk", {}))
-    problems.add(Problem{.kind = ProblemKind::kOneMoreFailure});
+    problems.add(
+        Problem{.kind = ProblemKind::kOneMoreFailure, .otherwise = effect_of_others(cluster)});
   if (may_lack_quorum(cluster) && !problems.is_proven()) return not_known(cluster);
   if (const auto planned = planned_headline(cluster, problems)) return *planned;
   if (!problems.empty()) return problems.headline();

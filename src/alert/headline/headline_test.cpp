@@ -140,6 +140,7 @@ void split(ClusterState& cluster) {
   cluster.view.assessment.partition.kind = model::PartitionKind::kSplit;
   cluster.view.assessment.partition.groups = {{MemberId{1}, MemberId{2}, MemberId{3}},
                                               {MemberId{4}, MemberId{5}}};
+  cluster.view.assessment.partition.cut_off = {"infra4", "infra5"};
   cluster.finds(Check::kPartition, kWarning);
 }
 
@@ -327,6 +328,25 @@ INSTANTIATE_TEST_SUITE_P(
         ClusterCase{"TheProblemIsOverAndItsAlertStillFires",
                     [](ClusterState& c) { c.fires("QuorumLost", kCritical); }, "Quorum was lost.",
                     "Applications work again.", Tone::kNotice},
+        ClusterCase{"AMemberIsRepairedAndItsAlertStillFires",
+                    [](ClusterState& c) { c.fires("CrashLoop", kWarning, "infra3"); },
+                    "One member kept restarting.", "Applications work again.", Tone::kNotice},
+        ClusterCase{"TheLinkToTheLeaderIsCut",
+                    [](ClusterState& c) {
+                      c.tolerates(0).finds(Check::kPartition, kWarning);
+                      c.view.assessment.partition.cut_off = {"infra3"};
+                    },
+                    "The network splits the cluster.",
+                    "Requests to infra3 have failed since {since}.", Tone::kWarning,
+                    Impact::kSomeFail, 10min, 3},
+        ClusterCase{"OneMemberIsDownAndAnotherAcceptsNoConnections",
+                    [](ClusterState& c) {
+                      c.finds(Check::kMemberUnreachable, kWarning, "infra3")
+                          .finds(Check::kNewConnectionsFailing, kWarning, "infra2");
+                    },
+                    "One member is down.",
+                    "Another problem affects applications. infra3 has been down since {since}.",
+                    Tone::kWarning, Impact::kSomeFail},
         ClusterCase{
             "TheDatabaseIsNearlyFull",
             [](ClusterState& c) { c.has_size(86).fires("QuotaSteps", kCritical, "infra1"); },

@@ -13,11 +13,11 @@ namespace {
 void suspected_partition(const RuleInput& input, std::vector<Finding>& findings) {
   const auto& partition = input.assessment.partition;
   if (!partition.suspected) return;
-  findings.push_back(
-      {.severity = model::Severity::kWarning,
-       .summary = fmt::format("Some members of {} may have lost contact{}{}.", input.seen.cluster,
-                              partition.text.empty() ? "" : ": ", partition.text),
-       .detail = "First signs: the metrics do not show yet which links are cut."});
+  findings.push_back({.severity = model::Severity::kWarning,
+                      .summary = fmt::format(
+                          "The network between the members of {} may be failing{}{}.",
+                          input.seen.cluster, partition.text.empty() ? "" : ": ", partition.text),
+                      .detail = "First signs: the metrics do not show yet which links are cut."});
 }
 
 }  // namespace

@@ -154,8 +154,7 @@ std::vector<Rule> queue_rules() {
                  "{subject} of {cluster} has enough file descriptors again. They were short for "
                  "{duration}."},
        .next = on_member("Find the client with the most connections, and restart that client.",
-                         "ss -tn state established '( sport = :{client_port} )' | awk '{print $4}' "
-                         "| sed 's/:[0-9]*$//' | sort | uniq -c | sort -n | tail"),
+                         kConnectionsCommand),
        .chart = share_of(Metric::kOpenFds, Metric::kMaxFds),
        .relations = {.explains = {{.rules = {"FdHigh"}}}}},
   };

@@ -76,6 +76,21 @@ void say_slow_reads(const RuleInput& input, const Reading& reading, double limit
   out.detail = "Measured by this monitor's own linearizable reads, over one minute.";
 }
 
+// etcd smooths its round trips, so a probe that waited during an outage keeps them high for two
+// minutes after it, and the percentile for five more. Without readings, a pending alert begins its
+// wait again, which is longer than that.
+void slowest_round_trips(const RuleInput& input, RuleMemory& memory,
+                         std::vector<Reading>& readings) {
+  const auto& assessment = input.assessment;
+  const auto has_just_failed = [&assessment](const model::MemberAssessment& member) {
+    return member.presence == model::Presence::kDown && assessment.at.steady - member.since < 1min;
+  };
+  if (model::is_cut(assessment.partition) ||
+      std::ranges::any_of(assessment.members, has_just_failed))
+    return;
+  slowest_of<Metric::kPeerRttP99, Timed::kPeerRtt>(input, memory, readings);
+}
+
 void say_slow_peers(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
   out.summary = fmt::format(
       "The network of {} is slow: 1 message in 100 to a member takes over {} there and back "
@@ -91,7 +106,7 @@ std::vector<Rule> request_rules() {
       {.name = "etcdMemberCommunicationSlow",
        .help = "The slowest hundredth of the round trips to a peer is too slow.",
        .tuning = beyond({kOff, 0.15, kOff}, 10min),
-       .measure = &slowest_of<Metric::kPeerRttP99, Timed::kPeerRtt>,
+       .measure = &slowest_round_trips,
        .say = &say_slow_peers,
        .unit = Unit::kSeconds,
        .values = {.look_back = 5min, .missing_because = "no peers, or no traffic to them yet"},

@@ -1,4 +1,4 @@
-// When etcdGRPCRequestsSlow ends, and how severe it is.
+// When alerts about slow requests and round trips begin and end, and how severe they are.
 #include <gtest/gtest.h>
 
 #include "alert/rule_settings.hpp"
@@ -37,6 +37,26 @@ TEST(SlowRequests, EndsSoonAfterTheMemberIsFastAgain) {
   scene.members[0].durations = measured(0.002F);
   EXPECT_EQ(run(3min), "") << "a disk may stall every few minutes";
   EXPECT_EQ(run(3min), "infra1 of prod is fast again. It was slow for 19 min.");
+}
+
+TEST(SlowRoundTrips, AreNotReportedForWhatAnOutageLeavesBehind) {
+  const auto* const rule = find_rule("etcdMemberCommunicationSlow");
+  auto scene = Scene::of(3);
+  Engine engine("prod", {{rule, rule->tuning}});
+  const auto fires_within = [&](std::chrono::minutes time) {
+    for (auto left = time; left > 0min; left -= 1min) {
+      scene.advance(1min);
+      (void)engine.step(scene.now, scene.input());
+    }
+    return !engine.active()->empty() && engine.active()->at(0)->state == model::AlertState::kFiring;
+  };
+  scene.set(Metric::kPeerRttP99, 3);
+  scene.assessment.partition.kind = model::PartitionKind::kIsolatedMember;
+  scene.assessment.partition.cut_links = {{MemberId{1}, MemberId{3}}};
+  EXPECT_FALSE(fires_within(5min));
+  scene.assessment.partition = {};
+  EXPECT_FALSE(fires_within(7min));
+  EXPECT_TRUE(fires_within(4min)) << "the network is slow";
 }
 
 // The monitor's own requests may be slow because the monitor is.

@@ -64,7 +64,8 @@ const std::vector<TextCase> kTextCases = {
                                  .text = "infra3 may be cut off from the leader infra1"};
      },
      recover,
-     "Some members of prod may have lost contact: infra3 may be cut off from the leader infra1.",
+     "The network between the members of prod may be failing: infra3 may be cut off from the "
+     "leader infra1.",
      "The members of prod are in contact again. That was in doubt for 30 min."},
     {"RevisionStall", [](Scene& s) { s.assessment.members[2].lag = 2000; },
      [](Scene& s) { s.assessment.members[2].lag = 0; },

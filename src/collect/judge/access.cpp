@@ -1,4 +1,5 @@
-// Requests that fail although the member answers: missing permissions, reads, /metrics.
+// Requests that fail although the member answers: missing permissions, reads, new connections,
+// /metrics.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -84,6 +85,32 @@ void report_reads(const CheckContext& context, std::size_t i, const MemberMemory
                 local ? member.serializable.failing_since : member.linearizable.failing_since});
 }
 
+// CertificateExpiry reports that already.
+bool has_invalid_certificate(const model::MemberFacts& facts, WallTime now) {
+  return std::ranges::any_of(facts.certificates, [now](const model::CertificateFacts& one) {
+    return one.where != model::CertificateFacts::kMetricsUrl &&
+           (now < one.not_before || now >= one.not_after);
+  });
+}
+
+void report_new_connections(const CheckContext& context, std::size_t i, const ReachMemory& reach,
+                            VerdictCollector& verdicts) {
+  const auto& subject = context.input.subjects[i];
+  const auto& attempt = subject.facts->new_connection;
+  if (!subject.listed || !attempt || attempt->ok()) return;
+  // It may have failed because the member was down or busy, which other checks report.
+  const bool answers = reach.reach == Reach::kReachable || reach.reach == Reach::kNotAuthorised;
+  if (!answers || attempt->sent < reach.since) return;
+  if (attempt->error->cause == Cause::kTls &&
+      has_invalid_certificate(*subject.facts, context.input.observation.at.wall))
+    return;
+  verdicts.add({Check::kNewConnectionsFailing, Severity::kWarning, subject.facts->entry.id,
+                subject.label,
+                fmt::format("New connections to {} fail, although existing ones work.",
+                            context.input.name_of(subject)),
+                fmt::format("Last error: {}.", attempt->error->message), attempt->sent});
+}
+
 void report_metrics(const CheckContext& context, std::size_t i, const MemberMemory& member,
                     VerdictCollector& verdicts) {
   const auto& subject = context.input.subjects[i];
@@ -155,6 +182,7 @@ void report_access(const CheckContext& context, VerdictCollector& verdicts) {
     count_failures(facts.serializable_read, members[i].reach, members[i].serializable);
     count_failures(facts.scrape, members[i].reach, members[i].scrape);
     report_reads(context, i, members[i], verdicts);
+    report_new_connections(context, i, members[i].reach, verdicts);
     report_metrics(context, i, members[i], verdicts);
   }
   report_authorisation(context, verdicts);

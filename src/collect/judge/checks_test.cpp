@@ -38,6 +38,13 @@ void add_endpoint(TestCluster& cluster, std::string url, std::vector<MemberId> a
                                            .tried = true});
 }
 
+void fail_new_connection(TestCluster& cluster, Cause cause) {
+  const auto now = cluster.observation.at.steady;
+  cluster.observation.members[1].new_connection =
+      model::ProbeOutcome{now, now, Error{ErrorCode::kUnavailable, "no connection", cause}};
+  cluster.run(1);
+}
+
 void report_short_member_list(TestCluster& cluster) {
   auto members = cluster.observation.membership.members;
   members.pop_back();
@@ -51,7 +58,7 @@ void restart(TestCluster& cluster) {
   cluster.kill("b");
   cluster.run(5);
   cluster.start("b");
-  cluster.run(20);
+  cluster.run(9);
 }
 
 void set_watchers(TestCluster& cluster, double each) {
@@ -170,6 +177,15 @@ const CheckCase kCheckCases[] = {
      restart},
     {Check::kCrashLoop, "b", kWarning, "b of test has restarted 3 times within 15 minutes.",
      [](TestCluster& c) { restart(c), restart(c), restart(c); }},
+    {Check::kMemberFlapping, "b", kWarning,
+     "b of test has stopped answering 3 times within 15 minutes.",
+     [](TestCluster& c) {
+       for (int i = 0; i < 3; ++i)
+         c["b"].mode = Mode::kStopped, c.run(12), c["b"].mode = Mode::kUp, c.run(8);
+     }},
+    {Check::kNewConnectionsFailing, "b", kWarning,
+     "New connections to b of test fail, although existing ones work.",
+     [](TestCluster& c) { fail_new_connection(c, Cause::kTimeout); }},
     {Check::kLearnerLagging, "d", kWarning,
      "The learner d of test does not catch up, so it cannot become a voting member.",
      [](TestCluster& c) { c["a"].applied = 100'000, c.run(660); }, 3, 1},
@@ -251,8 +267,10 @@ TEST(Checks, FindVotersThatWereRemovedOneAfterTheOther) {
 TEST_P(Checks, FindTheirFaultAgainAfterARestart) {
   const auto& tested = GetParam();
   // These faults are the monitor's own, over, or reported by a single answer in these tests.
-  constexpr std::array kOver{Check::kMonitorStalled, Check::kMonitorIsolated,
-                             Check::kMemberRestarted, Check::kMemberListDisagreement};
+  constexpr std::array kOver{
+      Check::kMonitorStalled,         Check::kMonitorIsolated, Check::kMemberRestarted,
+      Check::kMemberListDisagreement, Check::kCrashLoop,       Check::kMemberFlapping,
+      Check::kNewConnectionsFailing};
   TestCluster cluster(tested.voters, tested.learners);
   cluster.run(31);
   tested.cause(cluster);
@@ -302,6 +320,24 @@ TEST(CrashLoop, IsFoundAlthoughNoStartIsAnswered) {
   EXPECT_THAT(cluster.verdict(Check::kCrashLoop, "b").summary,
               testing::StartsWith("b of test has started at least 3 times since it went down"));
   EXPECT_TRUE(cluster.has(Check::kMemberUnreachable, "b"));
+}
+
+TEST(NewConnections, AreNotReportedIfSomethingElseExplainsTheirFailure) {
+  TestCluster cluster(3);
+  cluster.run(5);
+  fail_new_connection(cluster, Cause::kTls);
+  EXPECT_EQ(cluster.problems(), "NewConnectionsFailing(b)");
+  cluster.observation.members[1].certificates = {{"client url", "CN=b", "CN=ca", {}, WallTime(1h)}};
+  cluster.run(1);
+  EXPECT_EQ(cluster.problems(), "CertificateExpiry(b client url)");
+  cluster.observation.members[1].certificates = {};
+  cluster["b"].mode = Mode::kStopped;
+  cluster.run(15);
+  fail_new_connection(cluster, Cause::kTimeout);
+  EXPECT_EQ(cluster.problems(), "MemberHung(b)");
+  cluster["b"].mode = Mode::kUp;
+  cluster.run(1);
+  EXPECT_EQ(cluster.problems(), "");
 }
 
 TEST(Endpoint, SaysThatNoneOfSeveralWorks) {

@@ -569,14 +569,15 @@ TEST(Judge, CrashLoop) {
   TestCluster cluster(3);
   cluster.run(30);
   for (int i = 0; i < 3; ++i) {
+    cluster.run(15);
     cluster.kill("b");
     cluster.run(5);
     cluster.start("b");
-    cluster.run(20);
+    cluster.run(9);
   }
   EXPECT_EQ(cluster.problems(), "CrashLoop(b)");
+  cluster.run(20);
   EXPECT_EQ(cluster.assessment.members[1].restarts_15m, 3U);
-  cluster.run(15 * 60);
   expect_healthy(cluster);
 }
 

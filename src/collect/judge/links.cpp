@@ -27,6 +27,8 @@ constexpr Duration kFirstWindow = seconds(5);
 constexpr Duration kPeersDecideWithin = seconds(6);
 // A page that arrives this soon after a process ended may still count its last messages.
 constexpr Duration kLastMessages = seconds(1);
+// A process that ends right after its start shows on the pages of its peers for less than this.
+constexpr Duration kRunsAgainAfter = seconds(30);
 // If the pages of this time do not decide, more pages do not help.
 constexpr Duration kMetricsNeededFor = seconds(20);
 
@@ -272,6 +274,7 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
   std::vector<bool> reachable(members.size(), false);
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& reach = members[i].reach;
+    if (!reach.down_since) reach.stopped_at.reset();
     if (!is_down(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
     // Its peers reach it after each start.
     if (members[i].starts.failed.is_crash_loop()) continue;
@@ -282,6 +285,10 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
         (reach.reach == Reach::kUnreachable && reports.active && reports.answers_probes) ||
         (input.subjects[i].facts->answers == 0 && shows_live_host(reach.cause) &&
          is_active_for_all(input, members, members[i]));
+    if (!reachable[i] && reach.cause == Cause::kRefused && input.subjects[i].facts->answers > 0 &&
+        is_lost_by_peers(input, members, members[i].id))
+      reach.stopped_at = input.now;
+    if (reach.stopped_at && input.now - *reach.stopped_at < kRunsAgainAfter) reachable[i] = false;
     if (reachable[i] || !reach.undecided) reach.worked_for_peers = reachable[i];
     // When it starts again, its peers may notice that before the monitor does.
     if (!reachable[i] && (reach.cause == Cause::kRefused || reach.is_gone))

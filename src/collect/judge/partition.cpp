@@ -193,6 +193,31 @@ bool lost_connections(const Links& links) {
   return false;
 }
 
+// A follower neither writes nor serves linearizable reads without both directions of its link to
+// the leader.
+std::vector<std::string> find_cut_off(const Links& links) {
+  const auto leader = static_cast<std::size_t>(
+      std::ranges::find(links.peers.members, links.leader.current) - links.peers.members.begin());
+  std::vector<std::size_t> rows;
+  for (std::size_t row = 0; leader < links.size() && row < links.size(); ++row) {
+    if (row != leader && (links.is_broken(row, leader) || lacks_leader(links, row)))
+      rows.push_back(row);
+  }
+  return names_of(links, rows);
+}
+
+// What applications notice.
+std::string describe_effect(const CheckContext& context, bool serving) {
+  if (!serving) return " The cluster accepts no writes.";
+  // Another finding says that all writes fail.
+  if (has_alarm(context)) return {};
+  const auto& cut_off = context.partition.cut_off;
+  if (cut_off.empty()) return " The cluster still works.";
+  return fmt::format(
+      " The cluster still works, but requests through {} fail.",
+      cut_off.size() > 2 ? fmt::format("{} members", cut_off.size()) : join_names(cut_off));
+}
+
 void name_unreachable_from_us(const JudgeInput& input, const std::vector<bool>& reachable_by_peers,
                               model::PartitionAssessment& partition) {
   std::vector<std::string> names;
@@ -235,6 +260,7 @@ model::PartitionAssessment judge_partition(const JudgeInput& input, MemberMemori
     partition.suspected = partition.suspected || memory.suspected || lost_connections(links);
     name_silent_ends(links, memory, partition);
   }
+  if (partition.kind != PartitionKind::kNone) partition.cut_off = find_cut_off(links);
   name_unreachable_from_us(input, reachable_by_peers, partition);
   return partition;
 }
@@ -257,10 +283,10 @@ void report_partition(const CheckContext& context, VerdictCollector& verdicts) {
        serving ? Severity::kWarning : Severity::kCritical,
        {},
        {},
-       fmt::format("Network fault in {}: {}. The cluster {}.", context.input.cluster(),
+       fmt::format("Network fault in {}: {}.{}", context.input.cluster(),
                    partition.text.size() > kLongestText ? "many members do not reach each other"
                                                         : partition.text,
-                   serving ? "still works" : "accepts no writes"),
+                   describe_effect(context, serving)),
        std::move(detail),
        {}});
 }

@@ -34,6 +34,8 @@ constexpr seconds kEndpointPatience{5};
 constexpr seconds kStartTakes{10};
 // After this long, BackendBusy is a warning.
 constexpr seconds kBusyTooLong{10};
+// TCP doubles the pause between two retransmissions up to this time.
+constexpr seconds kLongestBackoff{120};
 
 struct ReachResult {
   Reach reach = Reach::kUnknown;
@@ -301,8 +303,16 @@ void detect_own_isolation(const JudgeInput& input, const std::vector<ReachResult
                       input.observation.pulse_rounds - monitor.silent_round < kRoundsHeldBack;
 }
 
+// After a network outage, etcd's streams to a member stay silent until TCP retransmits, which may
+// take as long as the outage did. That is no new cut.
+Duration backoff_of_streams(const ReachMemory& lost, SteadyTime now) {
+  if (!is_host_silent(lost.cause) || is_proven_dead(lost) || lost.worked_for_peers) return {};
+  return std::min<Duration>(now - lost.not_well_since, kLongestBackoff);
+}
+
 void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memory) {
   const bool was_down = is_down(memory.reach);
+  const auto backoff = backoff_of_streams(memory, input.now);
   const auto not_well_since =
       memory.reach == Reach::kSuspect ? std::max(memory.since, input.now - kProofTakes) : input.now;
   // The member has just started, and its links are not established yet.
@@ -322,7 +332,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
       memory.not_well_since = not_well_since;
     }
   } else if (model::is_alive(memory.reach) && memory.reach != Reach::kSuspect) {
-    if (was_down) memory.disturbed_at = input.now;
+    if (was_down) memory.disturbed_at = input.now + backoff;
     memory.down_since.reset();
   }
 }

@@ -14,7 +14,7 @@ namespace {
 
 // Enough to make each finding hold, whatever its limit.
 constexpr std::chrono::hours kLongAgo{24};
-constexpr std::size_t kManyStarts = 3;
+constexpr std::size_t kManyFailures = 3;
 constexpr double kManyWatches = 100;
 
 MemberMemory& memory_of(JudgeState& state, MemberId id, SteadyTime now) {
@@ -33,7 +33,10 @@ void restore_member_finding(const model::Alert& alert, Check check, SteadyTime s
       memory.earlier_divergence = EarlierDivergence{since, alert.detail};
       break;
     case Check::kCrashLoop:
-      memory.starts.recent.assign(kManyStarts, since);
+      memory.starts.recent.assign(kManyFailures, since);
+      break;
+    case Check::kMemberFlapping:
+      memory.outages.assign(kManyFailures, ShortOutage{since, since});
       break;
     case Check::kLearnerLagging:
       memory.learner = {.caught_up_since = {}, .best_lag = 0, .progress_at = since - kLongAgo};

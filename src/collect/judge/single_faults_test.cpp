@@ -410,7 +410,8 @@ TEST(AfterARestart, FindingsContinueUntilNewEvidenceRefutesThem) {
                                    now));
   cluster["a"].applied = 100'000;
   cluster.run(120);
-  EXPECT_EQ(cluster.problems(), "DataDivergence(c) CrashLoop(b) LearnerLagging(d)");
+  EXPECT_EQ(cluster.problems(), "DataDivergence(c) LearnerLagging(d)");
+  EXPECT_EQ(cluster.assessment.members[1].restarts_15m, 3U) << "the next one is a crash loop";
   EXPECT_EQ(cluster.verdict(Check::kDataDivergence, "c").since, now.steady - 10min);
   EXPECT_EQ(cluster.assessment.leader.changes_1h, 4U);
   cluster["d"].applied = 100'000;

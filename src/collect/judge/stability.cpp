@@ -1,4 +1,4 @@
-// Restarts, crash loops, and learners that do not catch up.
+// Restarts, members that fail repeatedly, and learners that do not catch up.
 #include <algorithm>
 #include <cmath>
 
@@ -17,7 +17,11 @@ using std::chrono::minutes;
 namespace {
 
 constexpr minutes kWindow{15};
-constexpr std::size_t kCrashLoop = 3;
+constexpr std::size_t kFailuresAsLoop = 3;
+// MemberUnreachable and MemberHung report longer outages.
+constexpr minutes kShortOutage{1};
+// Two short outages, at most kShortOutage apart, are enough if they last this long together.
+constexpr std::chrono::seconds kTwoOutages{45};
 // Seconds. process_start_time is computed from the host's wall clock, whose corrections move it
 // slightly without a restart.
 constexpr double kSameStart = 2.0;
@@ -196,48 +200,89 @@ void report_learner(const CheckContext& context, std::size_t i, LearnerMemory& m
        "It has come no closer to the leader for 10 minutes.", memory.progress_at});
 }
 
+void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& member) {
+  const auto now = context.input.now;
+  const auto& reach = member.reach;
+  auto& outages = member.outages;
+  const bool continues = !outages.empty() && !outages.back().ended;
+  if (!reach.down_since) {
+    if (continues) outages.back().ended = now;
+  } else if (now - reach.not_well_since >= kShortOutage) {
+    if (continues) outages.pop_back();
+  } else if (!continues && !reach.undecided && !context.reachable_by_peers[i]) {
+    outages.push_back({reach.not_well_since, {}});
+  }
+  std::erase_if(outages, [now](const ShortOutage& old) { return now - old.began >= kWindow; });
+}
+
+bool are_too_many(const std::vector<ShortOutage>& outages) {
+  if (outages.size() != 2 || !outages.back().ended) return outages.size() >= kFailuresAsLoop;
+  const auto pause = outages.back().began - *outages.front().ended;
+  return pause <= kShortOutage &&
+         *outages.back().ended - outages.front().began - pause >= kTwoOutages;
+}
+
+// Between two failures, `keep_firing_for` continues the alert. A verdict that lasted for that time
+// would call a repaired member unhealthy, and add to the duration of its problem.
+bool has_just_failed(const MemberMemory& member, SteadyTime now) {
+  const auto& starts = member.starts.recent;
+  return (!starts.empty() && now - starts.back() < kLinksSettle) ||
+         (!member.outages.empty() &&
+          now - member.outages.back().ended.value_or(now) < kLinksSettle);
+}
+
+std::string how_often(std::size_t times) {
+  return times == 1 ? "once" : times == 2 ? "twice" : fmt::format("{} times", times);
+}
+
+void report_failures(const CheckContext& context, const Subject& subject,
+                     const MemberMemory& member, VerdictCollector& verdicts) {
+  const auto& starts = member.starts.recent;
+  const auto& outages = member.outages;
+  if (starts.empty() && outages.empty()) return;
+  const auto name = context.input.name_of(subject);
+  const auto add = [&](Check check, std::string summary, SteadyTime since) {
+    verdicts.add({check,
+                  check == Check::kMemberRestarted ? Severity::kInfo : Severity::kWarning,
+                  subject.facts->entry.id,
+                  subject.label,
+                  std::move(summary),
+                  {},
+                  since});
+  };
+  const auto has = [&name](std::string_view failed, std::size_t times) {
+    return fmt::format("{} has {} {} within 15 minutes.", name, failed, how_often(times));
+  };
+  const auto first = std::min(starts.empty() ? SteadyTime::max() : starts.front(),
+                              outages.empty() ? SteadyTime::max() : outages.front().began);
+  const bool is_failing = has_just_failed(member, context.input.now);
+  if (member.starts.failed.is_crash_loop()) {
+    add(Check::kCrashLoop,
+        fmt::format("{} has started at least {} times since it went down, and ended each time.",
+                    name, member.starts.failed.counted),
+        first);
+  } else if (is_failing && starts.size() >= std::max(kFailuresAsLoop, outages.size())) {
+    add(Check::kCrashLoop, has("restarted", starts.size()), first);
+  } else if (is_failing && are_too_many(outages)) {
+    // The start after the last outage may not have happened yet.
+    const bool restarts = starts.size() + 1 >= outages.size();
+    add(restarts ? Check::kCrashLoop : Check::kMemberFlapping,
+        has(restarts ? "gone down" : "stopped answering", outages.size()), first);
+  } else if (!starts.empty()) {
+    add(Check::kMemberRestarted, has("restarted", starts.size()), starts.front());
+  }
+}
+
 }  // namespace
 
 void report_stability(const CheckContext& context, VerdictCollector& verdicts) {
   auto& members = context.memory.members;
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& subject = context.input.subjects[i];
-    const auto& recent = members[i].starts.recent;
-    const MemberId id = subject.facts->entry.id;
     report_learner(context, i, members[i].learner, verdicts);
-    if (!subject.listed || recent.empty()) continue;
-    const auto name = context.input.name_of(subject);
-    const auto& failed = members[i].starts.failed;
-    if (failed.is_crash_loop()) {
-      verdicts.add(
-          {Check::kCrashLoop,
-           Severity::kWarning,
-           id,
-           subject.label,
-           fmt::format("{} has started at least {} times since it went down, and ended each "
-                       "time.",
-                       name, failed.counted),
-           {},
-           recent.front()});
-    } else if (recent.size() >= kCrashLoop) {
-      verdicts.add(
-          {Check::kCrashLoop,
-           Severity::kWarning,
-           id,
-           subject.label,
-           fmt::format("{} has restarted {} times within 15 minutes.", name, recent.size()),
-           {},
-           recent.front()});
-    } else {
-      verdicts.add({Check::kMemberRestarted,
-                    Severity::kInfo,
-                    id,
-                    subject.label,
-                    fmt::format("{} has restarted {} within 15 minutes.", name,
-                                recent.size() == 1 ? "once" : "twice"),
-                    {},
-                    recent.front()});
-    }
+    if (!subject.listed) continue;
+    remember_outages(context, i, members[i]);
+    report_failures(context, subject, members[i], verdicts);
   }
 }
 

@@ -35,6 +35,8 @@ struct ReachMemory {
   /// It is silent, and only the next pages of its peers show whether it works.
   bool undecided = false;
   bool worked_for_peers = false;  ///< their last word, since the monitor lost it
+  /// Since it went down: when it last refused connections while its peers had lost it too.
+  std::optional<SteadyTime> stopped_at;
   /// The monitor uses a published port or a tunnel, which accepts connections on its own.
   bool is_forwarded = false;
   /// Of a member that is down: when the first sign of it appeared.
@@ -89,6 +91,12 @@ struct ElectionCounter {
   std::uint32_t pages = 0;
 };
 
+/// A time of less than a minute in which a member did not work.
+struct ShortOutage {
+  SteadyTime began;
+  std::optional<SteadyTime> ended;
+};
+
 /// Progress of a learner.
 struct LearnerMemory {
   std::optional<SteadyTime> caught_up_since;
@@ -122,6 +130,7 @@ struct MemberMemory {
   ReadMemory scrape;
   PageMemory page;
   StartMemory starts;
+  std::vector<ShortOutage> outages;  ///< of the last 15 minutes, oldest first (stability.cpp)
   ElectionCounter elections;
   LearnerMemory learner;
   std::optional<EarlierDivergence> earlier_divergence;

@@ -211,7 +211,7 @@ void TestCluster::answer(SimMember& member, MemberFacts& facts) {
 void TestCluster::miss(SimMember& member, MemberFacts& facts) {
   ++member.silent_steps;
   ++facts.missed;
-  if (member.mode == Mode::kDead) {
+  if (member.mode == Mode::kDead || member.mode == Mode::kRefusing) {
     if (facts.connection.state == ConnectionFacts::State::kUp) facts.connection.last_ended = now_;
     facts.connection.state = ConnectionFacts::State::kDown;
     facts.connection.since = now_;

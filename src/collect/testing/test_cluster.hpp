@@ -21,6 +21,7 @@ enum class Mode : std::uint8_t {
   kDead,        ///< the process has ended: connections are refused
   kStopped,     ///< SIGSTOP: connections stay open, nothing answers
   kBlackHoled,  ///< packets from the monitor are dropped
+  kRefusing,    ///< it works with its peers, but refuses the connections of clients
   kBusy,        ///< Status waits for the backend, /metrics answers
   kNotAllowed,  ///< every RPC ends with PermissionDenied
   kNoToken,     ///< every RPC ends with "invalid auth token"

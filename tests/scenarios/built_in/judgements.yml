@@ -186,12 +186,30 @@ tests:
   - name: CrashLoop
     interval: 1s
     input_series:
-      - {series: 'etcdmon_verdict{instance="infra1", check="CrashLoop", severity="warning"}', values: '0x9 1x9 0x305'}
+      - {series: 'etcdmon_verdict{instance="infra1", check="CrashLoop", severity="warning"}', values: '0x9 1x9 0x245'}
     alert_rule_test:
       - {eval_time: 9s, alertname: CrashLoop}
       - {eval_time: 10s, alertname: CrashLoop, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
-      - {eval_time: 318s, alertname: CrashLoop, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
-      - {eval_time: 319s, alertname: CrashLoop}
+      - {eval_time: 258s, alertname: CrashLoop, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 259s, alertname: CrashLoop}
+  - name: MemberFlapping
+    interval: 1s
+    input_series:
+      - {series: 'etcdmon_verdict{instance="infra1", check="MemberFlapping", severity="warning"}', values: '0x9 1x9 0x125'}
+    alert_rule_test:
+      - {eval_time: 9s, alertname: MemberFlapping}
+      - {eval_time: 10s, alertname: MemberFlapping, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 138s, alertname: MemberFlapping, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 139s, alertname: MemberFlapping}
+  - name: NewConnectionsFailing
+    interval: 1s
+    input_series:
+      - {series: 'etcdmon_verdict{instance="infra1", check="NewConnectionsFailing", severity="warning"}', values: '0x9 1x39 0x25'}
+    alert_rule_test:
+      - {eval_time: 39s, alertname: NewConnectionsFailing}
+      - {eval_time: 40s, alertname: NewConnectionsFailing, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 68s, alertname: NewConnectionsFailing, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 69s, alertname: NewConnectionsFailing}
   - name: LearnerLagging
     interval: 1s
     input_series:

@@ -1,0 +1,139 @@
+// Members that fail repeatedly, and what a cut link means for requests.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "collect/testing/test_cluster.hpp"
+
+namespace etcdmon::collect {
+namespace {
+
+using model::Check;
+using test::Mode;
+using test::TestCluster;
+
+struct RepeatedFault {
+  const char* name;
+  Mode mode;
+  int down;  ///< seconds
+  int up;
+  int times;
+  std::optional<Check> check{};
+  int within = 100;
+};
+
+// The checks about repeated failures of "b", with the second in which each was first found.
+std::map<Check, int> play(TestCluster& cluster, const RepeatedFault& fault) {
+  std::map<Check, int> found;
+  const int period = fault.down + fault.up;
+  for (int second = 0; second < fault.times * period; ++second) {
+    if (second % period == 0) cluster["b"].mode = fault.mode;
+    if (second % period == fault.down && fault.mode == Mode::kDead) cluster.start("b");
+    if (second % period == fault.down) cluster["b"].mode = Mode::kUp;
+    cluster.run(1);
+    for (const auto check : {Check::kCrashLoop, Check::kMemberFlapping}) {
+      if (cluster.has(check, "b")) found.emplace(check, second);
+    }
+  }
+  return found;
+}
+
+TEST(RepeatedFailures, AreOneProblemThatEndsWhenTheMemberWorks) {
+  const RepeatedFault table[] = {
+      {"short hangs", Mode::kStopped, 12, 8, 6, Check::kMemberFlapping},
+      {"longer hangs", Mode::kStopped, 25, 35, 8, Check::kMemberFlapping},
+      {"rare hangs", Mode::kStopped, 15, 300, 3, Check::kMemberFlapping, 645},
+      {"slow restarts", Mode::kDead, 25, 12, 4, Check::kCrashLoop},
+      {"fast restarts", Mode::kDead, 5, 5, 6, Check::kCrashLoop, 25},
+      {"one slow restart", Mode::kDead, 55, 60, 1},
+      {"two fast restarts", Mode::kDead, 10, 20, 2},
+      {"two restarts minutes apart", Mode::kDead, 40, 120, 2},
+      {"hangs that other checks report", Mode::kStopped, 90, 30, 4},
+      {"only the monitor's path", Mode::kBlackHoled, 25, 12, 6}};
+  for (const auto& fault : table) {
+    SCOPED_TRACE(fault.name);
+    TestCluster cluster(3);
+    cluster.run(40);
+    const auto found = play(cluster, fault);
+    if (fault.check) {
+      EXPECT_THAT(found,
+                  testing::ElementsAre(testing::Pair(*fault.check, testing::Le(fault.within))));
+    } else {
+      EXPECT_THAT(found, testing::IsEmpty());
+    }
+    cluster.run(20);
+    test::expect_healthy(cluster);
+  }
+}
+
+TEST(RepeatedFailures, ContinueWithTheNextFailureAfterARestartOfTheMonitor) {
+  const RepeatedFault table[] = {
+      {"CrashLoop", Mode::kDead, 5, 15, 1, Check::kCrashLoop},
+      {"MemberFlapping", Mode::kStopped, 12, 8, 1, Check::kMemberFlapping}};
+  for (const auto& fault : table) {
+    TestCluster cluster(3);
+    cluster.run(1);
+    model::Alert alert;
+    alert.rule = fault.name;
+    alert.firing_since = cluster.observation.at.wall;
+    alert.labels = std::map<std::string, std::string>{{"member_id", "2"}};
+    cluster.restore(make_judge_state({alert}, cluster.observation.at));
+    cluster.run(40);
+    EXPECT_EQ(cluster.problems(), "");
+    EXPECT_THAT(play(cluster, fault), testing::ElementsAre(testing::Key(*fault.check)));
+  }
+}
+
+TEST(RepeatedFailures, AStartThatOnlyThePeersSeeIsNoRecovery) {
+  TestCluster cluster(3);
+  cluster.run(40);
+  cluster.kill("b");
+  cluster.run(35);
+  for (int second = 0; second < 40; ++second) {
+    // The monitor's requests are refused, while the peers hear from it for a moment.
+    if (second == 0) cluster["b"].mode = Mode::kRefusing;
+    if (second == 3) cluster["b"].mode = Mode::kDead;
+    cluster.run(1);
+    ASSERT_EQ(cluster.assessment.healthy, false) << second;
+  }
+  cluster["b"].mode = Mode::kRefusing;
+  cluster.run(45);
+  EXPECT_TRUE(cluster.verdict(Check::kMemberUnreachable, "b").monitor_only);
+}
+
+TEST(CutLink, IsNotTheSilenceOfStreamsAfterANetworkOutage) {
+  TestCluster cluster(3);
+  cluster.run(40);
+  cluster["c"].mode = Mode::kBlackHoled;
+  cluster.cut("a", "c");
+  cluster.cut("b", "c");
+  cluster.follow({"c"}, "", 5);
+  cluster.run(30);
+  cluster["c"].mode = Mode::kUp;
+  cluster.run(30);
+  EXPECT_EQ(cluster.problems(), "ReadFailing(c)");
+  cluster.run(30);
+  EXPECT_EQ(cluster.problems(), "Partition()") << "TCP has retransmitted by now";
+}
+
+TEST(CutLink, SaysWhichRequestsFail) {
+  const struct {
+    const char* from;
+    bool has_alarm;
+    std::string_view ends;
+  } table[] = {{"a", false, "each other. The cluster still works, but requests through c fail."},
+               {"b", false, "each other. The cluster still works."},
+               {"a", true, "each other."}};
+  for (const auto& [from, has_alarm, ends] : table) {
+    TestCluster cluster(3);
+    cluster.run(40);
+    if (has_alarm) {
+      for (const auto* name : {"a", "b", "c"}) cluster[name].errors = {"memberID:2 alarm:NOSPACE "};
+    }
+    cluster.cut(from, "c");
+    cluster.run(40);
+    EXPECT_THAT(cluster.verdict(Check::kPartition).summary, testing::EndsWith(ends));
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::collect
