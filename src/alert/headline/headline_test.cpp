@@ -138,8 +138,6 @@ void silence(ClusterState& cluster) {
 
 void split(ClusterState& cluster) {
   cluster.view.assessment.partition.kind = model::PartitionKind::kSplit;
-  cluster.view.assessment.partition.groups = {{MemberId{1}, MemberId{2}, MemberId{3}},
-                                              {MemberId{4}, MemberId{5}}};
   cluster.view.assessment.partition.cut_off = {"infra4", "infra5"};
   cluster.finds(Check::kPartition, kWarning);
 }
@@ -331,14 +329,10 @@ INSTANTIATE_TEST_SUITE_P(
         ClusterCase{"AMemberIsRepairedAndItsAlertStillFires",
                     [](ClusterState& c) { c.fires("CrashLoop", kWarning, "infra3"); },
                     "One member kept restarting.", "Applications work again.", Tone::kNotice},
-        ClusterCase{"TheLinkToTheLeaderIsCut",
-                    [](ClusterState& c) {
-                      c.tolerates(0).finds(Check::kPartition, kWarning);
-                      c.view.assessment.partition.cut_off = {"infra3"};
-                    },
+        ClusterCase{"NoMemberToSpareBehindACutLink", [](ClusterState& c) { split(c.tolerates(0)); },
                     "The network splits the cluster.",
-                    "Requests to infra3 have failed since {since}.", Tone::kWarning,
-                    Impact::kSomeFail, 10min, 3},
+                    "Requests to infra4 and infra5 have failed since {since}.", Tone::kWarning,
+                    Impact::kSomeFail},
         ClusterCase{"OneMemberIsDownAndAnotherAcceptsNoConnections",
                     [](ClusterState& c) {
                       c.finds(Check::kMemberUnreachable, kWarning, "infra3")
