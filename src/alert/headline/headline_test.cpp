@@ -138,8 +138,7 @@ void silence(ClusterState& cluster) {
 
 void split(ClusterState& cluster) {
   cluster.view.assessment.partition.kind = model::PartitionKind::kSplit;
-  cluster.view.assessment.partition.groups = {{MemberId{1}, MemberId{2}, MemberId{3}},
-                                              {MemberId{4}, MemberId{5}}};
+  cluster.view.assessment.partition.cut_off = {"infra4", "infra5"};
   cluster.finds(Check::kPartition, kWarning);
 }
 
@@ -327,6 +326,21 @@ INSTANTIATE_TEST_SUITE_P(
         ClusterCase{"TheProblemIsOverAndItsAlertStillFires",
                     [](ClusterState& c) { c.fires("QuorumLost", kCritical); }, "Quorum was lost.",
                     "Applications work again.", Tone::kNotice},
+        ClusterCase{"AMemberIsRepairedAndItsAlertStillFires",
+                    [](ClusterState& c) { c.fires("CrashLoop", kWarning, "infra3"); },
+                    "One member kept restarting.", "Applications work again.", Tone::kNotice},
+        ClusterCase{"NoMemberToSpareBehindACutLink", [](ClusterState& c) { split(c.tolerates(0)); },
+                    "The network splits the cluster.",
+                    "Requests to infra4 and infra5 have failed since {since}.", Tone::kWarning,
+                    Impact::kSomeFail},
+        ClusterCase{"OneMemberIsDownAndAnotherAcceptsNoConnections",
+                    [](ClusterState& c) {
+                      c.finds(Check::kMemberUnreachable, kWarning, "infra3")
+                          .finds(Check::kNewConnectionsFailing, kWarning, "infra2");
+                    },
+                    "One member is down.",
+                    "Another problem affects applications. infra3 has been down since {since}.",
+                    Tone::kWarning, Impact::kSomeFail},
         ClusterCase{
             "TheDatabaseIsNearlyFull",
             [](ClusterState& c) { c.has_size(86).fires("QuotaSteps", kCritical, "infra1"); },

@@ -93,7 +93,7 @@ std::vector<Rule> prefix_growth_rules() {
            .tuning = after(0s, 60s),
            .topic = Topic::kGrowth,
            .meaning = {.headline = "Some keys grow very fast.", .past = {"Some keys grew fast."}},
-           .ended = {Condition::kNone,
+           .ended = {Condition::kWritesWork,
                      "The database of {cluster} no longer fills with {subject}. They grew too "
                      "fast for {duration}.",
                      &content_of},
