@@ -399,7 +399,7 @@ std::string runbook_link(const NotifiedAlert& alert, std::string_view external_u
 }
 
 std::string dashboard_link(const NotifiedAlert& alert, std::string_view external_url) {
-  // Test messages and alerts about the monitor itself have no page; the settings show its channels.
+  // Test messages have no page; the settings show the channels.
   const bool has_page = alert.labels.contains("cluster") && alert.rule != kTestRule;
   if (!has_page) return url_below(external_url, "ui/settings");
   return url_below(external_url, alert.incident_id.empty() ? "ui/alerts/" + alert.id

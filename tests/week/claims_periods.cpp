@@ -86,7 +86,8 @@ constexpr Period kDown{kIsDown};
 constexpr Period kHung{kHangs};
 constexpr Period kUnstarted{&member_is_not<&MemberState::has_started>};
 constexpr Period kCutOff{.visible = &all<kIsCutOff, kHasQuorum>,
-                         .exists = &member_is_not<&MemberState::serves>};
+                         .exists = &member_is_not<&MemberState::serves>,
+                         .late = 1min};  // until it has missed enough changes
 constexpr Period kSilent{&no_member_answers};
 constexpr Period kWithoutQuorum{kHasNoQuorum};
 constexpr Period kWithoutSpare{.visible = &all<&lacks_member, kHasQuorum>,

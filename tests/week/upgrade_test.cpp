@@ -21,9 +21,7 @@ using testing::IsEmpty;
 using testing::SizeIs;
 
 // Keys of release 0.1.0, which kept one state for all channels of a group.
-// lint: allow(plain-word): a released key
 constexpr const char* kSharedState = "told";
-// lint: allow(plain-word): a released key
 constexpr const char* kSharedChannels = "told_to";
 
 constexpr std::array kServices{"pagerduty", "opsgenie", "webhook"};

@@ -431,6 +431,13 @@ Advice correct_client_url(const AdviceCase& about) {
 
 Advice start_missing_voters(const AdviceCase& about) {
   const auto& facts = about.facts;
+  // Reads prove only seconds later that a cluster without a leader has lost its quorum.
+  if (about.rule == "NoLeader" && facts.has_quorum != false) {
+    auto proven = facts;
+    proven.has_quorum = false;
+    return start_missing_voters(
+        {proven, about.access, about.rule, about.subject, about.member, about.revision});
+  }
   const auto missing = missing_voters_of(facts);
   if (missing.empty()) {
     const auto unstarted = members_that(facts, [](const AdvisedMember& member) {
@@ -442,8 +449,7 @@ Advice start_missing_voters(const AdviceCase& about) {
       return start_or_remove_unstarted(one);
     }
     if (!facts.cut_links.empty()) return repair_links(about);
-    if (facts.has_quorum == false || std::ranges::none_of(facts.members, &AdvisedMember::leader))
-      return test_peer_ports(about);
+    if (facts.has_quorum == false) return test_peer_ports(about);
     if (facts.voters > 0 && facts.voters <= 2) {
       return {
           .text = "Add members when you can: a cluster of three voters survives the loss of one.",

@@ -124,6 +124,11 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   if (concerns_member && member) {
     if (const auto trouble = problem_of_member(assessment, *member); !trouble.empty())
       return doubt(fmt::format("{} of {}", alert.subject, alert.cluster), trouble);
+    // Such a member writes nothing, so nothing is slow on it.
+    if (needs == kMemberHasLoad &&
+        std::ranges::count(assessment.partition.cut_off, alert.subject) > 0)
+      return doubt(fmt::format("{} of {}", alert.subject, alert.cluster),
+                   "it cannot reach the leader");
   }
   if (needs == kMemberWorks || (concerns_member && !member)) return std::nullopt;
   if (assessment.quorum.voters == 0) return std::nullopt;

@@ -170,7 +170,6 @@ Response MetricsHistory::status() const {
     out.member_or_null("why", unavailable_since ? why : health.last_error);
     out.member("written", health.written).member("waiting", health.waiting);
     out.member("waiting_on_disk", spooled).member("dropped", health.dropped);
-    // lint: allow(plain-word): a released field
     out.member_or_null("begun_anew", damage_report);
   }
   Response response;

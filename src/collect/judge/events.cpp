@@ -279,7 +279,8 @@ void add_verdict_events(const std::vector<model::Verdict>& now,
   for (const auto& verdict : before) {
     if (has_own_event(verdict.check) || has_no_end(verdict.check) || holds(now, verdict)) continue;
     recorder.add(is_alarm(verdict.check) ? EventKind::kAlarmCleared : EventKind::kVerdictCleared,
-                 Severity::kInfo, verdict.member, verdict.subject, "Resolved: " + verdict.summary);
+                 Severity::kInfo, verdict.member, verdict.subject,
+                 "No longer true: " + verdict.summary);
   }
 }
 

@@ -69,7 +69,6 @@ Heartbeat::Heartbeat(HeartbeatOptions options, net::OutboundTransport& outbound,
     : options_(std::move(options)),
       http_(outbound),
       logger_(logger),
-      // lint: allow(plain-word): a label of release 0.1.0
       delivered_(count(registry, "heard")),
       failed_(count(registry, "failed")),
       withheld_(count(registry, "withheld")) {}

@@ -21,9 +21,7 @@ using SentState = SentAlert::State;
 using Names = std::vector<std::string>;
 
 // Release 0.1.0 kept one state for all channels of a group.
-// lint: allow(plain-word): the key of release 0.1.0
 constexpr const char* kSharedState = "told";
-// lint: allow(plain-word): the key of release 0.1.0
 constexpr const char* kSharedChannels = "told_to";
 
 std::int64_t count_of(WallTime time) {

@@ -86,11 +86,9 @@ store::Record record_of_0_1_0(const std::string& state) {
           R"({"route": "root", "labels": {"cluster": "prod"}, "each_alone": false,
               "first_seen": 1760000000000000000, "last_sent": 1760000000000000000, "messages": 1,
               "escalated": false, )"
-          // lint: allow(plain-word): a key of release 0.1.0
           R"("told_to": ["pagerduty", "slack"],
               "entries": [{"acknowledged_news": false,
                            "alert": "{\"alerts\": [{\"id\": \"0a\", \"severity\": \"warning\"}]}", )"
-          // lint: allow(plain-word): a key of release 0.1.0
           R"("told": {"at": 1760000000000000000, )" +
               state + "}}]}"};
 }

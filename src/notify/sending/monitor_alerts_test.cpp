@@ -91,7 +91,6 @@ class MonitorAlertsTest : public testing::Test {
     return std::exchange(sent_, {});
   }
   void store_as_released(const std::string& name, const std::string& channels) {
-    // lint: allow(plain-word): a key in state.db
     save({.put = {{store::Kind::kMonitor, "told/" + name, "2026-11-30T23:00:00Z " + channels}}});
   }
 

@@ -17,7 +17,6 @@ namespace etcdmon::notify {
 namespace {
 
 // The key ends with "RULE/SUBJECT". The body is the time, followed by the channels.
-// lint: allow(plain-word): a key in state.db
 constexpr std::string_view kReleasedPrefix = "told/";
 
 bool was_critical(const model::Alert& alert) {

@@ -25,7 +25,6 @@ local function channel_keys(base)
     -- state of all alerts that were reported under the key: alerts; with '1' after an escalation:
     -- escalated; and with a resolved message that is not queued yet: over_body, over_created,
     -- over_content. Release 0.1.0 does not know alerts and escalated.
-    -- lint: allow(plain-word): a key that release 0.1.0 uses
     last_queued = base .. ':told:',
     -- Sorted set of the monitors that see an alert, by the time at which their reports expire.
     holders = base .. ':holders:',
