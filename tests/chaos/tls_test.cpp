@@ -181,18 +181,15 @@ TEST_P(Tls, AnInvalidServerCertificateIsExplained) {
       EXPECT_THAT(verdict->summary + "; " + verdict->detail, HasSubstr(part));
     // /metrics has the same certificate, whose expiry may also be reported.
     const auto expiry = "CertificateExpiry " + name + " metrics url";
-    for (const auto& other_verdict : monitor.verdicts_except({"MemberUnreachable"}))
+    // The third outage is also reported as a repeated failure.
+    for (const auto& other_verdict :
+         monitor.verdicts_except({"MemberUnreachable", "CrashLoop", "MemberFlapping"}))
       EXPECT_TRUE(title == std::string_view("Expired") && other_verdict == expiry)
           << monitor.report();
 
     authority_.renew(own, {});
-    // The third start may be reported as a crash loop.
-    const auto healthy_again = [](const model::ClusterView& now) {
-      const auto& verdicts = now.assessment.verdicts;
-      return all_healthy(3)(now) ||
-             (verdicts.size() == 1 && verdicts[0].check == Check::kCrashLoop);
-    };
-    monitor.until(healthy_again, 10s, "healthy with a valid certificate");
+    // A repeated failure is reported until the member has answered for 10 s.
+    monitor.until(all_healthy(3), 25s, "healthy with a valid certificate");
   }
 }
 

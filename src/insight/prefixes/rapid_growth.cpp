@@ -18,7 +18,7 @@ constexpr auto kKeptFor = 2 * kGrowthWindow;
 constexpr auto kBetweenSizes = 10s;
 // The growth has ended if this time had less than a small part of it. Steady growth has 30 %.
 constexpr auto kEndedAfter = 3min;
-constexpr double kSmallPart = 0.05;
+constexpr double kSmallPart = 0.15;
 
 // "default" for "/registry/pods/default/web" and its resource; empty: the object has no namespace.
 std::string_view namespace_of(std::string_view key, std::string_view resource) {
