@@ -129,7 +129,8 @@ TEST_P(Path, AMemberThatAcceptsNoNewConnectionsIsReported) {
   start();
   proxy(1).ignore();
   monitor().until(has(Check::kNewConnectionsFailing, name(1)), 25s, "reported");
-  EXPECT_THAT(monitor().verdicts_except({"NewConnectionsFailing"}), IsEmpty())
+  // The first scrape needs a new connection too.
+  EXPECT_THAT(monitor().verdicts_except({"NewConnectionsFailing", "MetricsUnavailable"}), IsEmpty())
       << monitor().report();
   proxy(1).heal();
   monitor().until(all_healthy(3), 15s, "healthy again");
@@ -227,6 +228,11 @@ TEST_P(Leaks, AThousandReconnectsLeakNothing) {
   expect_all_healthy();
   clear_monitors();
   auto before = footprint();
+  // On a busy machine, the members are healthy before all scrapers have connected again.
+  for (int i = 0; i < 30; ++i) {
+    std::this_thread::sleep_for(100ms);
+    before.descriptors = std::max(before.descriptors, footprint().descriptors);
+  }
   reconnect(1'000);
   expect_all_healthy();
   clear_monitors();
