@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
 #include "alert/rule_tables.hpp"
 #include "alert/rules/about_monitor.hpp"
@@ -82,6 +83,17 @@ TEST(Catalogue, EveryRuleHasAllTexts) {
     EXPECT_EQ(past.impact == PastMeaning{}.impact,
               rule.meaning.impact.starts_with(Meaning{}.impact))
         << "applications worked only if they work while it fires";
+  }
+}
+
+TEST(Catalogue, EveryResolvedAlertHasAHeadlineOfItsRule) {
+  for (const auto& rule : catalogue()) {
+    model::Alert alert;
+    alert.rule = rule.name;
+    alert.subject = "infra1";
+    alert.state = model::AlertState::kResolved;
+    alert.resolved_at = alert.pending_since + 1min;
+    EXPECT_THAT(headline_of(alert, nullptr).text, testing::Not(testing::HasSubstr("has ended")));
   }
 }
 

@@ -9,8 +9,8 @@ target_link_libraries(etcdmon_week PUBLIC etcdmon_pch etcdmon_app etcdmon_notify
                       nlohmann_json::nlohmann_json re2 GTest::gtest)
 
 etcdmon_test(week_test
-             SOURCES cases_test.cpp events.cpp events_test.cpp known_failures.cpp on_call_test.cpp oracle_test.cpp overlap_test.cpp random_test.cpp
-                     rare_failures.cpp upgrade_test.cpp week_test.cpp
+             SOURCES cases_test.cpp events.cpp events_test.cpp known_failures.cpp network_cases_test.cpp on_call_test.cpp oracle_test.cpp overlap_test.cpp
+                     random_test.cpp rare_failures.cpp upgrade_test.cpp week_test.cpp
              LIBS etcdmon_week etcdmon_kit
              LABEL week)
 # The lists change with most fixes of the monitor, and compile quickly alone.

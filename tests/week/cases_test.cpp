@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "week/fault_cases.hpp"
 #include "week/known_failures.hpp"
 
 namespace etcdmon::week {
@@ -16,12 +17,6 @@ namespace {
 using enum Action;
 using testing::ElementsAreArray;
 using testing::IsEmpty;
-
-struct FaultCase {
-  std::string name;
-  Steps steps;
-  std::vector<std::string> messages;  ///< in the chat
-};
 
 const FaultCase kFaultCases[] = {
     {"SlowDisk",
@@ -408,16 +403,6 @@ const FaultCase kFaultCases[] = {
      {{1200s, kStop, 2}, {1257s, kHang, 1}, {1262s, kStart, 1}},
      {"Warning: s2 of shop is down.",
       "Resolved: s2 of shop answers again. It was down for 11 min."}},
-    {"MemberIsIsolated",
-     {{600s, kIsolate, 3}, {1200s, kHealNetwork, 0}},
-     {"Warning: Network fault in shop: s3 is cut off from s1 and s2. The cluster still works, but "
-      "requests through s3 fail.",
-      "CRITICAL: 100 % of the requests to s3 of shop fail.",
-      "Resolved: the members of shop reach each other again. They did not for 10 min."}},
-    {"FollowersAreCutFromEachOther",
-     {{600s, kCutLink, 2}, {4200s, kHealNetwork, 0}},
-     {"Warning: Network fault in shop: s2 and s3 do not reach each other. The cluster still works.",
-      "Resolved: the members of shop reach each other again. They did not for 60 min."}},
     {"HashOfAMemberDiffers",
      {{600s, kCorrupt, 3}, {1800s, kRepairData, 0}},
      {"CRITICAL: the data of s3 of shop differs from the other members, so its clients may read "
@@ -433,26 +418,6 @@ const FaultCase kFaultCases[] = {
       "wrong values.",
       "CRITICAL: the members of shop have different data, so etcd refuses all writes.",
       "Resolved: the alarm CORRUPT of shop is over. It lasted 11 min."}},
-    {"QuorumReturnsWhileAMemberHangs",
-     {{906s, kCutLink, 2}, {2060s, kHang, 1}, {5549s, kHealNetwork, 0}, {6295s, kStart, 1}},
-     {"Warning: Network fault in shop: s2 and s3 do not reach each other. The cluster still works.",
-      "CRITICAL: Network fault in shop: s2 and s3 do not reach each other. The cluster accepts no "
-      "writes.",
-      "CRITICAL: the cluster shop has no leader, so writes fail.",
-      "Resolved: the cluster shop has a leader again. It had none for 58 min. Not resolved: s1 of "
-      "shop hangs: it runs, but answers nothing.",
-      "Resolved: s1 of shop answers again. It hung for 1 h 11 min."}},
-    {"MemberStopsWhenALinkReturns",
-     {{1800s, kCutLink, 3}, {2400s, kHealNetwork, 0}, {2400s, kStop, 2}},
-     {"Warning: Network fault in shop: s1 and s3 do not reach each other. The cluster still works, "
-      "but requests through s3 fail.",
-      "CRITICAL: 100 % of the requests to s3 of shop fail.",
-      "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: Requests to s3 of shop succeed again. Too many failed for 9 min 50 s. Not "
-      "resolved: s2 of shop is down.",
-      "Resolved: s2 of shop answers again. It was down for 10 min.",
-      "Resolved: the cluster shop can lose a member again without stopping. It could not for 20 "
-      "min."}},
     {"MemberReturnsAfterASlowDisk",
      {{0s, kHang, 1}, {1200s, kSlowDisk, 3}, {1800s, kRepairDisk, 3}, {1920s, kStart, 1}},
      {"Warning: s1 of shop hangs: it runs, but answers nothing. The cluster still works, but stops "
@@ -476,57 +441,6 @@ const FaultCase kFaultCases[] = {
       "Resolved: the leader of shop is stable again. It changed 4 times within 4 minutes. Not "
       "resolved: s3 of shop is down.",
       "Resolved: s3 of shop answers again. It was down for 10 min."}},
-    {"MemberIsReplacedAfterTwoPartitions",
-     {{0s, kCutLink, 2},
-      {0s, kHang, 2},
-      {60s, kStart, 2},
-      {709s, kStop, 1},
-      {1211s, kHealNetwork, 0},
-      {1371s, kIsolate, 3},
-      {1562s, kHealNetwork, 0},
-      {1567s, kReplace, 1}},
-     {"Warning: Network fault in shop: s2 and s3 do not reach each other. The cluster still works.",
-      "CRITICAL: Network fault in shop: s2 and s3 do not reach each other. The cluster accepts no "
-      "writes.",
-      "CRITICAL: the cluster shop has no leader, so writes fail: the old leader s1 is down.",
-      "Resolved: the cluster shop has a leader again. It had none for 8 min 20 s. Not resolved: s1 "
-      "of shop is down.",
-      "CRITICAL: the cluster shop has no leader, so writes fail.",
-      "CRITICAL: Network fault in shop: s2 and s3 do not reach each other. The cluster accepts no "
-      "writes.",
-      "Resolved: the cluster shop works again. It was down for 3 min 11 s."}},
-    {"LinkIsCutWhileTheDatabaseIsFull",
-     {{600s, kFill, 100}, {1200s, kCutLink, 1}},
-     {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
-      "Warning: Network fault in shop: s1 and s2 do not reach each other.",
-      "Resolved: the members of shop reach each other again. They did not for 10 min.",
-      "Resolved: the cluster shop accepts writes again. It refused them for 20 min."}},
-    {"LinkIsCutDuringACorruptAlarm",
-     {{600s, kCorrupt, 3}, {660s, kRaiseCorrupt, 0}, {1200s, kCutLink, 1}},
-     {"CRITICAL: the members of shop have different data, so etcd refuses all writes.",
-      "Warning: Network fault in shop: s1 and s2 do not reach each other.",
-      "Resolved: the members of shop reach each other again. They did not for 10 min.",
-      "Resolved: the alarm CORRUPT of shop is over. It lasted 20 min."}},
-    {"SlowMemberIsCutOff",
-     {{725s, kSlowDisk, 2}, {840s, kIsolate, 2}},
-     {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
-      "Warning: Network fault in shop: s2 is cut off from s1 and s3. The cluster still works, but "
-      "requests through s2 fail.",
-      "CRITICAL: 100 % of the requests to s2 of shop fail.",
-      "Resolved: the members of shop reach each other again. They did not for 10 min. Not "
-      "resolved: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
-      "Resolved: s2 of shop is fast again. It was slow for 12 min."}},
-    {"MemberReturnsBehindACutLink",
-     {{872s, kStop, 2}, {1143s, kCutLink, 2}, {1240s, kStart, 2}, {1293s, kHang, 1}},
-     {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: s2 of shop answers again. It was down for 6 min 10 s.",
-      "Warning: Network fault in shop: s2 and s3 do not reach each other. The cluster still works.",
-      "CRITICAL: Network fault in shop: s2 and s3 do not reach each other. The cluster accepts no "
-      "writes.",
-      "CRITICAL: the cluster shop has no leader, so writes fail.",
-      "Resolved: the cluster shop has a leader again. It had none for 10 min. Not resolved: "
-      "Network fault in shop: s2 and s3 do not reach each other.",
-      "Resolved: the members of shop reach each other again. They did not for 11 min."}},
     {"QuorumIsLostDuringASilence",
      {{478s, kStop, 2},
       {3621s, kSilence, 48},
@@ -536,15 +450,6 @@ const FaultCase kFaultCases[] = {
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s2 of shop answers again. It was down for 1 h 16 min. Not resolved: 97 % of the "
       "requests to s1 of shop fail. Not resolved: s3 of shop is down."}},
-    {"DiskBecomesSlowDuringAPartition",
-     {{686s, kIsolate, 2}, {2524s, kSlowDisk, 1}, {3330s, kHealNetwork, 0}},
-     {"Warning: Network fault in shop: s2 is cut off from s1 and s3. The cluster still works, but "
-      "requests through s2 fail.",
-      "CRITICAL: 100 % of the requests to s2 of shop fail.",
-      "CRITICAL: the disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: the members of shop reach each other again. They did not for 44 min. Not "
-      "resolved: The disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: the disk of s1 of shop is fast again. It was slow for 24 min."}},
     {"CertificateExpiresDuringAReplacement",
      {{2400s, kStop, 3},
       {2400s, kExpire, 89},
@@ -580,30 +485,11 @@ const FaultCase kFaultCases[] = {
       "down.",
       "CRITICAL: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s2 of shop answers again. It was down for 50 min."}},
-    {"LastConnectedMemberHangs",
-     {{600s, kIsolate, 2}, {1800s, kStop, 3}, {2400s, kHang, 1}},
-     {"Warning: Network fault in shop: s2 is cut off from s1 and s3. The cluster still works, but "
-      "requests through s2 fail.",
-      "CRITICAL: 100 % of the requests to s2 of shop fail.",
-      "CRITICAL: Network fault in shop: s1 and s2 do not reach each other. The cluster accepts no "
-      "writes.",
-      "CRITICAL: the cluster shop has no leader, so writes fail.",
-      "CRITICAL: s1 of shop hangs: it runs, but answers nothing.",
-      "Resolved: the cluster shop works again. It was down for 20 min."}},
     {"MemberWithALargeDatabaseIsReplaced",
      {{600s, kFill, 85}, {3600s, kStop, 1}, {3600s, kReplace, 1}},
      {"CRITICAL: the database of shop is 85 % full: 1.8 GB of 2.1 GB. It will probably be full in "
       "1 to 49 minutes.",
       "Resolved: the database of shop has space again: 301 MB of 2.1 GB. Space was short for 1 h 1 "
-      "min."}},
-    {"SpaceIsFreedBehindACutLink",
-     {{600s, kFill, 99}, {780s, kCutLink, 3}, {780s, kFreeSpace, 0}},
-     {"CRITICAL: the database of shop is 99.0 % full: 2.1 GB of 2.1 GB. It will probably be full "
-      "within a minute.",
-      "Warning: Network fault in shop: s1 and s3 do not reach each other. The cluster still works, "
-      "but requests through s3 fail.",
-      "Resolved: the members of shop reach each other again. They did not for 10 min.",
-      "Resolved: the database of shop has space again: 301 MB of 2.1 GB. Space was short for 13 "
       "min."}},
     {"MemberRestartsForFourMinutes",
      {{600s, kStop, 3},
@@ -616,7 +502,9 @@ const FaultCase kFaultCases[] = {
       "Resolved: s3 of shop runs steadily again. It kept restarting for 4 min 44 s."}},
 };
 
-class FaultCases : public testing::TestWithParam<FaultCase> {};
+// NOLINTEND(bugprone-suspicious-missing-comma)
+
+}  // namespace
 
 TEST_P(FaultCases, CauseTrueMessages) {
   Simulation week("shop", 1);
@@ -630,7 +518,4 @@ TEST_P(FaultCases, CauseTrueMessages) {
 INSTANTIATE_TEST_SUITE_P(Table, FaultCases, testing::ValuesIn(kFaultCases),
                          [](const auto& fault) { return fault.param.name; });
 
-// NOLINTEND(bugprone-suspicious-missing-comma)
-
-}  // namespace
 }  // namespace etcdmon::week

@@ -419,15 +419,6 @@ TEST(AlertHeadline, SaysWhetherItFires) {
   EXPECT_EQ(ended.impact, "It lasted 1 min 30 s.");
 }
 
-TEST(AlertHeadline, OfEveryRuleHasAPastTense) {
-  const ClusterState cluster;
-  for (const auto& rule : catalogue()) {
-    auto alert = cluster.alert_of(std::string(rule.name), kWarning, "infra1");
-    alert.resolved_at = cluster.scene.now.wall;
-    EXPECT_THAT(headline_of(alert, nullptr).text, testing::Not(testing::HasSubstr("has ended")));
-  }
-}
-
 struct IncidentCase {
   std::vector<std::pair<std::string, std::string>> alerts;  ///< rule and subject, a minute apart
   std::string_view text;                                    ///< after the end
