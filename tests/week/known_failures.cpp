@@ -66,6 +66,7 @@ std::span<const KnownFailure> known_failures() {
        "After a member returns, the partition is resolved before the metrics can show its cut link "
        "again."},
       {"TwoMembersWithDifferentData",
+       // NOLINTNEXTLINE(bugprone-suspicious-missing-comma): it continues on the next line
        {"untrue: The data of {s3} of {shop} differs from the other members, so its clients may "
         "read wrong values",
         "untrue: Let no client use {s3}, and do not restart it",
