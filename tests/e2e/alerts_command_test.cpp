@@ -148,9 +148,11 @@ TEST(IncidentPage, HasItsNotesAfterARestart) {
   const Monitor monitor(options);
   const auto story = monitor.json(path);
   EXPECT_EQ(story["ended_at"], nullptr);
-  ASSERT_FALSE(story["timeline"].empty());
-  EXPECT_EQ(story["timeline"].back()["by"], "ann");
-  EXPECT_EQ(story["timeline"].back()["text"], "a new disk");
+  // Events of the restarted monitor may follow the note.
+  const auto is_note = [](const json& entry) {
+    return entry["by"] == "ann" && entry["text"] == "a new disk";
+  };
+  EXPECT_EQ(std::count_if(story["timeline"].begin(), story["timeline"].end(), is_note), 1) << story;
 }
 
 // Alertmanager's own tool.
