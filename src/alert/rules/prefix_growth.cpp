@@ -80,7 +80,9 @@ Finding describe_growth(const RapidGrowth& growth, std::string_view cluster) {
                                human_percent(100 * growth.share));
   const auto rest = growth.quota - growth.in_use;
   if (rest > 0 && growth.bytes > 0) {
-    const std::chrono::duration<double> left = growth.within * (rest / growth.bytes);
+    std::chrono::duration<double> left = growth.within * (rest / growth.bytes);
+    if (growth.bytes_per_second > 0)
+      left = std::min(left, std::chrono::duration<double>(rest / growth.bytes_per_second));
     finding.detail += fmt::format(" At this rate, the database is full in {}.",
                                   human_duration(std::chrono::duration_cast<Duration>(left)));
   }

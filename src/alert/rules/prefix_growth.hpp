@@ -38,7 +38,8 @@ struct RapidGrowth {
   double share = 0;          ///< of the written bytes that these keys have, from 0 to 1
   double bytes = 0;          ///< growth of the database
   Duration within{0};
-  double in_use = 0;  ///< size of the database, bytes
+  double bytes_per_second = 0;  ///< now; 0: as during `within`
+  double in_use = 0;            ///< size of the database, bytes
   double quota = 0;
 };
 

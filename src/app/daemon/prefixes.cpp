@@ -355,6 +355,7 @@ Task<> Prefixes::find_growing_keys(Cluster& cluster) {
     co_return;
   found->bytes = growth.bytes;
   found->within = growth.within;
+  found->bytes_per_second = growth.bytes_per_second;
   found->in_use = static_cast<double>(view->metrics.db_size_in_use.value_or(0));
   found->quota = static_cast<double>(view->metrics.db_quota.value_or(0));
   cluster.no_watch_before = begun + kBetweenWatches;

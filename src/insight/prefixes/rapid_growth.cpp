@@ -19,6 +19,7 @@ constexpr auto kBetweenSizes = 10s;
 // The growth has ended if this time had less than a small part of it. Steady growth has 30 %.
 constexpr auto kEndedAfter = 3min;
 constexpr double kSmallPart = 0.15;
+constexpr double kQuietPart = 0.01;
 
 // "default" for "/registry/pods/default/web" and its resource; empty: the object has no namespace.
 std::string_view namespace_of(std::string_view key, std::string_view resource) {
@@ -71,7 +72,18 @@ DatabaseSizes::Growth DatabaseSizes::growth() const {
     highest = std::max(highest, size.bytes);
     rise = std::max(rise, highest - size.bytes);
   }
-  return {rise < kSmallPart * bytes ? 0 : std::max(0.0, bytes), last_.at - smallest.at};
+  Growth growth{rise < kSmallPart * bytes ? 0 : std::max(0.0, bytes), last_.at - smallest.at};
+  if (growth.bytes == 0) return growth;
+  // A quiet time before the growth must not dilute it.
+  for (const auto& size : sizes_) {
+    const auto within = last_.at - size.at;
+    if (size.at < smallest.at || within < kBetweenSizes) continue;
+    if (size.bytes - smallest.bytes <= kQuietPart * growth.bytes) growth.within = within;
+    growth.bytes_per_second =
+        std::max(growth.bytes_per_second,
+                 (last_.bytes - size.bytes) / std::chrono::duration<double>(within).count());
+  }
+  return growth;
 }
 
 void WriteSample::add(std::string_view key, std::int64_t bytes, std::string_view writer) {

@@ -23,6 +23,7 @@ class DatabaseSizes {
   struct Growth {
     double bytes = 0;
     Duration within{0};
+    double bytes_per_second = 0;  ///< the highest rate of any period that lasts until now
   };
   /// The growth within the last ten minutes, beyond the largest size of the ten minutes before: old
   /// revisions make a database grow until the next compaction, which is normal. None if the

@@ -42,6 +42,14 @@ TEST(DatabaseSizes, GrowBeyondWhatTheNextCompactionFrees) {
   EXPECT_EQ(DatabaseSizes().growth().bytes, 0);
 }
 
+TEST(DatabaseSizes, AQuietTimeDoesNotDiluteTheRate) {
+  DatabaseSizes sizes;
+  for (auto at = 0s; at <= 9min; at += 1s)
+    sizes.add(kStart + at, 500 + 3 * static_cast<double>(std::max(at - 8min, 0s).count()));
+  EXPECT_EQ(sizes.growth().within, 1min);
+  EXPECT_NEAR(sizes.growth().bytes_per_second, 3, 0.01);
+}
+
 TEST(WriteSample, NamesResourceNamespaceAndWriterOfMostBytes) {
   WriteSample sample;
   EXPECT_FALSE(sample.largest());
