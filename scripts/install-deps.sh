@@ -56,6 +56,7 @@ test   python3-grpcio                                 a gRPC server that misbeha
 test   python3-jsonschema                             holds the API's answers to its contract
 test   python3-h2                                     an HTTP/2 peer that misbehaves on purpose
 test   iproute2                                       network namespaces for true partitions
+test   iputils-ping                                   a next step tests a link with it
 test   nftables                                       cuts links inside them
 test   xz-utils                                       compressed logs
 test   bzip2                                          compressed logs

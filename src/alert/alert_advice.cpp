@@ -3,8 +3,7 @@
 #include <chrono>
 
 #include "alert/advice/advice.hpp"
-#include "alert/cause/cause.hpp"
-#include "base/printable_text.hpp"
+#include "alert/cause/diagnosis.hpp"
 
 namespace etcdmon::alert {
 
@@ -13,22 +12,12 @@ namespace {
 // The commands of some next steps contain the revision of the cluster, which grows all the time.
 constexpr std::chrono::seconds kExpires{10};
 // Links and disks are slow again and again, and their alerts continue meanwhile.
-constexpr std::chrono::minutes kStaysSlow{5};
+constexpr std::chrono::minutes kStaysSlow{2};
 
-std::optional<Slowdown> slowdown_of(const RuleInput& input) {
-  const auto cause = cause_of_slowdown(input.seen, input.assessment, input.members);
-  if (!cause) return std::nullopt;
-  return Slowdown{cause->kind, printable_line(cause->member), printable_line(cause->text)};
-}
-
-// Half of the limit: a follower asks the leader for each linearizable read, so it is slower.
-bool is_leader_slow(const RuleInput& input) {
-  const double limit = static_cast<double>(input.thresholds.max_latency.count()) / 2;
-  for (std::size_t i = 0; i < input.members.size(); ++i) {
-    if (input.assessment.members[i].leader)
-      return input.members[i].read_probe_median_1m_ms.value_or(0) > limit;
-  }
-  return false;
+model::Diagnosis cause_in(const RuleInput& input) {
+  auto cause = diagnose({input.seen, input.assessment, input.members});
+  cause.evidence.clear();
+  return cause;
 }
 
 }  // namespace
@@ -36,19 +25,15 @@ bool is_leader_slow(const RuleInput& input) {
 AdviceFacts AlertAdvice::current_facts(const RuleInput& input) {
   auto facts = advice_facts(input.seen, input.assessment);
   const auto now = input.seen.at.steady;
-  for (const auto& link : facts.slow_links) slow_links_[link] = now;
-  std::erase_if(slow_links_, [now](const auto& link) { return now - link.second > kStaysSlow; });
-  facts.slow_links.clear();
-  for (const auto& [link, at] : slow_links_) facts.slow_links.push_back(link);
   facts.filling = filling_;
-  if (auto slowdown = slowdown_of(input)) {
-    slowdown_ = std::move(slowdown);
-    slowdown_at_ = now;
-  } else if (now - slowdown_at_ > kStaysSlow) {
-    slowdown_.reset();
+  auto cause = cause_in(input);
+  const bool is_kept = cause_.is_confident() && !cause_.blocks && !cause.is_confident() &&
+                       now - cause_at_ <= kStaysSlow;
+  if (!is_kept) {
+    cause_ = std::move(cause);
+    cause_at_ = now;
   }
-  facts.slowdown = slowdown_;
-  facts.leader_is_slow = is_leader_slow(input);
+  facts.cause = cause_;
   return facts;
 }
 
@@ -79,6 +64,7 @@ model::Advice AlertAdvice::of(const model::Alert& alert) const {
 model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& input) const {
   auto facts = advice_facts(input.seen, input.assessment);
   facts.filling = filling_;
+  facts.cause = cause_in(input);
   return advise({.facts = facts,
                  .access = access_,
                  .rule = model::name_of(verdict.check),

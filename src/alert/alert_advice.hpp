@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <utility>
 
@@ -42,10 +41,8 @@ class AlertAdvice {
   AdviceFacts facts_;
   std::int64_t revision_ = 0;             ///< see common_revision()
   std::optional<SteadyTime> changed_at_;  ///< nullopt: the next update must read the state
-  /// When each link was last slow: packets are lost at random, so it is not always.
-  std::map<std::pair<MemberId, MemberId>, SteadyTime> slow_links_;
-  std::optional<Slowdown> slowdown_;
-  SteadyTime slowdown_at_{};  ///< when `slowdown_` was last found
+  model::Diagnosis cause_;
+  SteadyTime cause_at_{};  ///< when `cause_` was last found
 };
 
 }  // namespace etcdmon::alert

@@ -3,10 +3,15 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <vector>
 
+#include "model/diagnosis.hpp"
+
 namespace etcdmon::alert {
+
+using model::CauseKind;
 
 /// Which alerts a relation connects.
 enum class Extent : std::uint8_t {
@@ -98,10 +103,10 @@ struct Relations {
   bool delays_key_counts = false;
   /// While it fires, no error budget causes an alert: operators know the problem.
   bool uses_up_budgets = false;
-  /// The kind of cause that `explain` counts it as. Empty: that of the metric in its chart.
-  std::string_view cause{};
+  /// The kind of cause that it points to. nullopt: that of the metric in its chart.
+  std::optional<CauseKind> cause{};
 };
 /// Relations::cause of a lasting condition, or of the monitor: not something that just happened.
-inline constexpr std::string_view kNoCause = "-";
+inline constexpr CauseKind kNoCause = CauseKind::kUnknown;
 
 }  // namespace etcdmon::alert

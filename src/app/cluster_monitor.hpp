@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "alert/cause/cause_events.hpp"
 #include "alert/engine.hpp"
 #include "alert/live_source.hpp"
 #include "async/event.hpp"
@@ -128,6 +129,7 @@ class ClusterMonitor {
   collect::Collector collector_;
   collect::JudgeStatePtr judged_;
   alert::Engine engine_;
+  alert::CauseEvents causes_;
   alert::LiveSource wanted_;  ///< the series that user rules need
   Listener listener_;
   model::ClusterViewPtr view_;

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/cause/cause.hpp"
+#include "alert/cause/diagnosis.hpp"
 #include "alert/headline/headline.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
@@ -156,9 +156,10 @@ json to_json(const model::ClusterView& view, const std::vector<SilentServer>& si
   return out;
 }
 
-void print(const alert::SlowdownCause& cause) {
+void print(const model::Diagnosis& cause) {
+  if (!cause.is_known()) return;
   fmt::print("\n  Cause ({}): {}\n", name_of(cause.certainty), cause.text);
-  for (const auto& value : cause.evidence) fmt::print("    {}\n", value);
+  for (const auto& evidence : cause.evidence) fmt::print("    {}\n", evidence.text);
 }
 
 void print(const model::NextStep& next) {
@@ -201,7 +202,7 @@ void print(const model::ClusterView& view, const std::vector<SilentServer>& sile
     if (!verdict.detail.empty()) fmt::print("           {}\n", printable_line(verdict.detail));
   }
   for (const auto& server : silent) fmt::print("  {}\n", describe(server));
-  if (const auto cause = alert::cause_of_slowdown(view)) print(*cause);
+  print(alert::diagnose(alert::symptoms_of(view)));
   if (view.next) print(*view.next);
 }
 
@@ -248,8 +249,22 @@ bool is_read_in_doubt(const model::ClusterView& view) {
     return !view.observation.last_health_check ||
            (member.status && member.status->leader != view.assessment.leader.leader);
   };
-  return view.assessment.healthy == true &&
+  const bool is_decided = std::ranges::any_of(view.assessment.verdicts, [](const auto& verdict) {
+    return counts_against_health(verdict) && verdict.check != model::Check::kLeaderDisputed &&
+           verdict.check != model::Check::kLeaderViewDisagreement;
+  });
+  return view.assessment.healthy && !is_decided &&
          std::ranges::any_of(view.observation.members, is_in_doubt);
+}
+
+// A member that sends its metrics but no Status is unhealthy only if that lasts.
+bool is_status_in_doubt(const model::ClusterView& view) {
+  const auto& members = view.assessment.members;
+  return view.assessment.healthy == true &&
+         std::ranges::count(members, model::Reach::kBackendBusy, &model::MemberAssessment::reach) +
+                 std::ranges::count(members, model::Reach::kSuspect,
+                                    &model::MemberAssessment::reach) >
+             0;
 }
 
 // Before the first complete health check, some members may not have answered yet.
@@ -270,7 +285,8 @@ Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
     while (steady_clock::now() < certain &&
            (is_quorum_in_doubt(*cluster.view()) || is_member_in_doubt(*cluster.view())))
       co_await async::sleep_for(std::chrono::milliseconds(50));
-    while (steady_clock::now() < deadline && is_read_in_doubt(*cluster.view()))
+    while (steady_clock::now() < deadline &&
+           (is_read_in_doubt(*cluster.view()) || is_status_in_doubt(*cluster.view())))
       co_await async::sleep_for(std::chrono::milliseconds(50));
     co_await async::sleep_until(
         std::min<Deadline>(deadline, steady_clock::now() + std::chrono::milliseconds(300)));

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "async/when_all.hpp"
+#include "collect/path_check.hpp"
 #include "net/endpoint.hpp"
 
 namespace etcdmon::collect {
@@ -146,6 +147,8 @@ Task<> MemberWatch::pulse() {
     if (discarded_pulse_) co_return;
     on_missed(status.error(), sent, steady_clock::now());
   }
+  if (context_.own_delay <= kMaxMeasuredDelay && needs_path_check(facts_, steady_clock::now()))
+    context_.scope.spawn("path check", shared_from_this(), check_path(context_.resolver, facts_));
   context_.changed(Urgency::kSoon);
 }
 

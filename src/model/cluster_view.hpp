@@ -36,12 +36,35 @@ struct LatencySummary {
   std::optional<double> p50_ms, p95_ms, p99_ms;
 };
 
-/// Rates of the last minute, or between the last two pages if these are further apart. Those in
+/// How long the operations of the last minute took, in seconds.
+struct RecentTimes {
+  double count = 0;  ///< at least 1
+  double p50 = 0, p90 = 0, p95 = 0, p99 = 0;
+};
+
+/// What has happened since a member last completed a sync of its log. A sync that does not return
+/// is in no histogram.
+struct SinceLastSync {
+  Duration lasted{0};         ///< at least: between the first and the last page without one
+  double received_bytes = 0;  ///< raft messages
+  double sent_bytes = 0;      ///< raft messages, and the heartbeats of its streams
+  Duration proposals_pending_for{0};
+};
+
+/// Values of the last minute, or between the last two pages if these are further apart. Those in
 /// MemberView::values cover five minutes.
 struct RecentRates {
   std::optional<double> error_ratio;        ///< 0 without requests
   std::optional<double> failed_proposals;   ///< per second
   std::optional<double> failed_heartbeats;  ///< per second
+  std::optional<double> cpu_cores{};
+  std::optional<double> client_sent_bytes{};      ///< per second
+  std::optional<double> client_received_bytes{};  ///< per second
+  std::optional<double> read_requests{};          ///< per second
+  std::optional<double> requests{};               ///< per second
+  std::optional<double> events{};                 ///< per second, to watchers
+  std::optional<RecentTimes> syncs{}, commits{}, reads{}, writes{};
+  SinceLastSync since_last_sync{};
 };
 
 struct MemberView {

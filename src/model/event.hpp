@@ -43,6 +43,7 @@ enum class EventKind : std::uint8_t {
   kClusterRestored,
   kMaintenanceStarted,
   kMaintenanceEnded,
+  kCauseFound,  ///< its subject is the name of a CauseKind
   kCount
 };
 std::string_view name_of(EventKind kind);         ///< "leader_changed"

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "model/diagnosis.hpp"
 #include "model/headline.hpp"
 #include "model/verdict.hpp"
 
@@ -35,29 +36,6 @@ struct IncidentNote {
   bool operator==(const IncidentNote&) const = default;
 };
 
-/// A value or an event that supports a cause.
-struct IncidentEvidence {
-  std::string text;              ///< "Free disk space of m3"
-  std::string metric{};          ///< whose chart shows it; empty: an event
-  std::string member{};          ///< name; empty: the cluster
-  std::optional<double> before;  ///< the usual value
-  std::optional<double> now;     ///< the value that shows the problem
-  std::string unit;              ///< "bytes", "seconds", …; empty: a plain number
-  std::optional<WallTime> at;    ///< when it changed, or happened
-
-  bool operator==(const IncidentEvidence&) const = default;
-};
-
-/// The most likely cause of an incident.
-struct IncidentCause {
-  std::string kind;       ///< "member_down", "disk_full", "disk", …; empty: not known
-  std::string text;       ///< one or two sentences
-  std::string certainty;  ///< "possible", "likely", "certain"
-  std::vector<IncidentEvidence> evidence;
-
-  bool operator==(const IncidentCause&) const = default;
-};
-
 /// How long a cluster may still be unavailable in the period of its objective.
 struct ErrorBudget {
   double left_seconds = 0;  ///< negative if it is exceeded
@@ -70,7 +48,7 @@ struct ErrorBudget {
 /// What the history says about an incident. It is saved with the incident, since the history is
 /// deleted earlier.
 struct IncidentAnalysis {
-  IncidentCause cause;
+  Diagnosis cause;
   std::string ended_by;               ///< what happened before the problem ended; empty: not known
   std::optional<ErrorBudget> budget;  ///< when it ended
 

@@ -137,6 +137,14 @@ struct CertificateFacts {
   WallTime not_after;
 };
 
+/// TCP handshakes with a member, which its host's kernel answers without any help from etcd. They
+/// are made only while the member answers slowly or not at all.
+struct PathFacts {
+  std::optional<Duration> round_trip;   ///< of the last one; nullopt: it failed, or is outdated
+  std::optional<SteadyTime> tried_at;   ///< the last one
+  std::optional<SteadyTime> silent_at;  ///< the last one that had no answer
+};
+
 /// Everything observed of one member.
 ///
 /// Threads: a value; owned by the loop, copied into views.
@@ -148,6 +156,7 @@ struct MemberFacts {
   std::string fallback_reason;
 
   ConnectionFacts connection;
+  PathFacts path;
 
   // Pulse: a Status call every `pulse_interval`.
   std::optional<StatusSample> status;     ///< the last successful answer

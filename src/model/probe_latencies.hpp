@@ -11,9 +11,6 @@ namespace etcdmon::model {
 struct ProbeLatency {
   std::uint64_t samples = 0;  ///< in the window
   std::optional<double> p50_ms, p95_ms, p99_ms;
-  /// How many more samples the quantile needs; 0: it has enough.
-  std::uint64_t missing_for_p95 = 0;
-  std::uint64_t missing_for_p99 = 0;
   std::string unavailable;  ///< why there are no new samples; empty: there are
 
   bool operator==(const ProbeLatency&) const = default;

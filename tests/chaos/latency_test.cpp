@@ -56,7 +56,7 @@ ETCDMON_NEWEST_AND_NIGHTLY(Latency);
 class LongLatency : public Latency {};
 
 // With the role of docs/permissions.md, and a learner that cannot be asked.
-TEST_P(LongLatency, P95IsKnownWithinTwoMinutes) {
+TEST_P(LongLatency, AllQuantilesAreKnownWithinAMinute) {
   EtcdCluster cluster(options());
   const auto learner = cluster.add_learner();
   cluster.etcdctl({"role", "add", "etcd-monitor"});
@@ -68,12 +68,11 @@ TEST_P(LongLatency, P95IsKnownWithinTwoMinutes) {
                              made.collect.credentials = {"etcd-monitor", Secret("secret")};
                            }});
   const auto complete = [](const model::ClusterView& view) {
-    // Later versions report their own latencies, before the probes have enough samples.
-    if (GetParam().at_least(3, 6) && view.observation.probes.write.missing_for_p95 > 0)
-      return false;
+    // Each voter gets a probe in its turn.
+    if (view.observation.probes.write.samples < 6) return false;
     const auto& metrics = view.metrics;
-    return metrics.read_latency_p50_ms && metrics.read_latency_p95_ms &&
-           metrics.write_latency_p50_ms && metrics.write_latency_p95_ms;
+    return metrics.read_latency_p50_ms && metrics.read_latency_p99_ms &&
+           metrics.write_latency_p50_ms && metrics.write_latency_p99_ms;
   };
   monitor.until(writes_at_least(1), 10s, "a write");
   // Where Status needs a login, a write may succeed before a member has given its status.
@@ -82,11 +81,8 @@ TEST_P(LongLatency, P95IsKnownWithinTwoMinutes) {
   };
   monitor.until(has_status, 10s, "a status");
   const auto revision = monitor.view()->observation.members[0].status->revision;
-  monitor.until(complete, 2min, "P50 and P95 of reads and writes");
+  monitor.until(complete, 1min, "P50 and P99 of reads and writes");
   const auto view = monitor.view();
-  const auto& probes = view->observation.probes;
-  EXPECT_EQ(probes.write.missing_for_p95, 0U);
-  EXPECT_EQ(probes.write.missing_for_p99, 100 - probes.write.samples);
   for (const auto& member : view->observation.members) {
     EXPECT_EQ(member.write_probe.has_value(), member.entry.id != cluster.id(learner));
     ASSERT_TRUE(member.status) << monitor.report();

@@ -23,6 +23,10 @@ def what_clients_saw(record):
 def what_the_product_said(record):
     for text, group in itertools.groupby(record.statuses, key=lambda seen: headline(seen.body)):
         yield next(group).at, "headline", text
+    for _, group in itertools.groupby(record.statuses, key=lambda seen: (seen.body["cause"] or {}).get("text")):
+        at, status = next(group)
+        if cause := status["cause"]:
+            yield at, "cause", "\n".join([f"{cause['text']} ({cause['certainty']})", *cause.get("evidence", ())])
     for at, message in record.messages:
         details = [f"{alert['rule']}: {alert['detail']} Next: {(alert['next'] or {}).get('text')}" for alert in firing(message)]
         yield at, "sent", "\n".join([message["title"], *details])

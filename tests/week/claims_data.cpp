@@ -275,7 +275,8 @@ constexpr auto kDataClaims = std::to_array<Claim>({
         .reporting(kProblem),
     // Next steps.
     {"Check the disk of {s1}: stop or move other programs that use it", kIsSlow, kFine, 1min},
-    {"It leads, so it delays all writes", kIsSlowLeader, kFine, 1min},
+    {"The disk of {s1} is slow", kIsSlow, kFine, 3min},
+    {"It is the leader, so it delays all writes", kIsSlowLeader, kFine, 1min},
     {"See which requests fail on {s1}, and why", &requests_fail, kFine, 1min},
     {"Compact, then defragment one member at a time with the leader last", &has_large_database},
     {"Compact, defragment one member at a time with the leader last, then disarm the alarm",

@@ -161,7 +161,9 @@ Advice advise(const AdviceCase& about) {
                                .subject = about.subject,
                                .member = about.member,
                                .revision = about.revision};
-  return fit_to_host(next_step_of(*next, with_client), about.facts, access);
+  auto step = end_cause(with_client);
+  return fit_to_host(step ? *std::move(step) : next_step_of(*next, with_client), about.facts,
+                     access);
 }
 
 }  // namespace etcdmon::alert

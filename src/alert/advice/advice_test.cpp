@@ -56,20 +56,34 @@ void s3_is_cut_off(AdvisedCluster& cluster) {
   for (const auto* other : {"s1", "s2"})
     cluster.facts.cut_links.emplace_back(cluster["s3"].id, cluster[other].id);
 }
-void disk_of_leader_is_slow(AdvisedCluster& cluster) {
-  cluster.facts.slowdown = {SlowdownCause::Kind::kDisk, "s1", "The disk of s1 is slow."};
+model::Diagnosis likely(CauseKind kind, std::string member, std::string text) {
+  return {.kind = kind,
+          .text = std::move(text),
+          .certainty = model::Certainty::kLikely,
+          .member = std::move(member)};
 }
-void leader_reads_slowly(AdvisedCluster& cluster) {
-  cluster.facts.leader_is_slow = true;
+void disk_of_leader_is_slow(AdvisedCluster& cluster) {
+  cluster.facts.cause = likely(CauseKind::kDisk, "s1", "The disk of s1 is slow.");
+}
+void disk_of_s2_stalls(AdvisedCluster& cluster) {
+  cluster.facts.cause = likely(CauseKind::kDisk, "s2", "The disk of s2 has stalled.");
+  cluster.facts.cause.blocks = true;
 }
 void s2_has_no_cpu(AdvisedCluster& cluster) {
-  cluster.facts.slowdown = {SlowdownCause::Kind::kCpu, "s2", "s2 gets too little CPU."};
+  cluster.facts.cause = likely(CauseKind::kCpu, "s2", "s2 gets too little CPU.");
+}
+void s2_has_no_cpu_or_a_slow_disk(AdvisedCluster& cluster) {
+  cluster.facts.cause = {.kind = CauseKind::kCpu,
+                         .text = "Either A, or B.",
+                         .member = "s2",
+                         .alternative = CauseKind::kDisk};
 }
 void uses_kubeadm(AdvisedCluster& cluster) {
   cluster.facts.run_by = &distribution::find("kubeadm");
 }
 void s2_loses_packets_to_s3(AdvisedCluster& cluster) {
-  cluster.facts.slow_links = {{cluster["s2"].id, cluster["s3"].id}};
+  cluster.facts.cause = likely(CauseKind::kNetwork, "s2", "The link between s2 and s3 is slow.");
+  cluster.facts.cause.peer = "s3";
 }
 void tls_fails(AdvisedCluster& cluster) {
   cluster.facts.tls_faults = {"https://10.0.0.1:2379"};
@@ -235,8 +249,10 @@ const std::vector<StepCase> kSteps = {
      "update a3 --peer-urls=http://10.0.0.33:2380\n"
      "(the member list: the peer URL of s3)"},
     {"Partition", "", s3_is_cut_off,
-     "Repair the network of s3: its links to s1 and s2 are cut. Restart nothing.\n"
-     "10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.2 2380\n"
+     "Repair the network of s3: its links to s1 and s2 are cut. If only the large ping fails, "
+     "check the MTU. Restart nothing.\n"
+     "10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.2 2380; ping -c 1 -W 2 10.0.0.1; "
+     "ping -c 1 -W 2 -s 4000 10.0.0.1\n"
      "(nothing)"},
     {"MemberUnstarted", "s3", s3_never_started,
      "Start etcd on 10.0.0.3 with the settings that `member add` printed. If this member is not "
@@ -327,7 +343,8 @@ const std::vector<StepCase> kSteps = {
      "$ etcdctl --endpoints=http://10.0.0.2:2379 snapshot save ./s2.db\n"
      "(nothing in etcd; writes files to the current directory)"},
     {"etcdHighFsyncDurations", "s1", as_it_is,
-     "Check the disk of s1: stop or move other programs that use it. It leads, so it delays all "
+     "Check the disk of s1: stop or move other programs that use it. It is the leader, so it "
+     "delays all "
      "writes.\n"
      "10.0.0.1$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
      "(nothing)"},
@@ -336,22 +353,43 @@ const std::vector<StepCase> kSteps = {
      "10.0.0.2$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
      "(nothing)"},
     {"HighLatency", "s3", s2_loses_packets_to_s3,
-     "Repair the network between s3 and s2: packets are late or lost. Restart nothing.\n"
-     "10.0.0.3$ ss -ti dst 10.0.0.2 | grep -E 'rtt|retrans'\n"
+     "The link between s2 and s3 is slow. Look for long round trips and retransmissions on the "
+     "connections of s2.\n"
+     "10.0.0.2$ ss -tin state established dst 10.0.0.3 | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ "
+     "]+|retrans:[^ ]+' | head -n 40\n"
      "(nothing)"},
     {"HighLatency", "s2", disk_of_leader_is_slow,
-     "Check the disk of s1: stop or move other programs that use it. It leads, so it delays all "
-     "writes.\n"
+     "The disk of s1 is slow. Check the disk of s1: stop or move other programs that use it. It is "
+     "the leader, so it delays all writes.\n"
      "10.0.0.1$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
      "(nothing)"},
-    {"etcdGRPCRequestsSlow", "s3", leader_reads_slowly,
-     "Check the disk of s1: stop or move other programs that use it. It leads, so it delays all "
-     "writes.\n"
-     "10.0.0.1$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
+    {"etcdGRPCRequestsSlow", "s3", as_it_is,
+     "The cause is not known. The log of s3 names its slow requests and syncs.\n"
+     "10.0.0.3$ journalctl -u etcd -n 2000 --no-pager | grep -E 'took too long|slow|heartbeat' | "
+     "tail -n 20\n"
      "(nothing)"},
     {"HighLatency", "s3", s2_has_no_cpu,
-     "s2 gets too little CPU. See which programs use it.\n"
-     "10.0.0.2$ top -b -n 1 | head -n 15; vmstat 1 3\n"
+     "s2 gets too little CPU. Check whether other programs use the CPU of s2, or a limit throttles "
+     "etcd.\n"
+     "10.0.0.2$ top -b -n 1 | head -n 15; grep -s throttled /sys/fs/cgroup$(sed -n 's/^0:://p' "
+     "/proc/$(pgrep -xo etcd)/cgroup)/cpu.stat\n"
+     "(nothing)"},
+    {"HighLatency", "s3", s2_has_no_cpu_or_a_slow_disk,
+     "Either A, or B. Check whether other programs use the CPU of s2, or a limit throttles etcd. "
+     "Check the disk of s2: stop or move other programs that use it.\n"
+     "10.0.0.2$ top -b -n 1 | head -n 15; grep -s throttled /sys/fs/cgroup$(sed -n 's/^0:://p' "
+     "/proc/$(pgrep -xo etcd)/cgroup)/cpu.stat\n"
+     "vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
+     "(nothing)"},
+    {"LeaderDisputed", "", disk_of_s2_stalls,
+     "The disk of s2 has stalled. Check the volume of s2: a thread in state D is waiting for it. "
+     "Restart no other member.\n"
+     "10.0.0.2$ ps -Lo stat,wchan:24,comm -C etcd | grep -v ^S; vmstat 1 3\n"
+     "(nothing)"},
+    {"ReadFailing", "s2", disk_of_s2_stalls,
+     "The disk of s2 has stalled. Check the volume of s2: a thread in state D is waiting for it. "
+     "Restart no other member.\n"
+     "10.0.0.2$ ps -Lo stat,wchan:24,comm -C etcd | grep -v ^S; vmstat 1 3\n"
      "(nothing)"},
     {"WatchesLost", "", as_it_is,
      "Start the clients that watched this cluster, or let them reach it again: in Kubernetes, the "
@@ -364,14 +402,11 @@ const std::vector<StepCase> kSteps = {
      "10.0.0.1$ tail -n 20 \"$(ls -t "
      "/var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log | head -n 1)\"\n"
      "(nothing)"},
-    {"HighLatency", "s1", s2_loses_packets_to_s3,
-     "Check the disk of s1: stop or move other programs that use it. It leads, so it delays all "
-     "writes.\n"
-     "10.0.0.1$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
-     "(nothing)"},
     {"PartitionSuspected", "", s2_loses_packets_to_s3,
-     "Repair the network between s2 and s3: packets are late or lost. Restart nothing.\n"
-     "10.0.0.2$ ss -ti dst 10.0.0.3 | grep -E 'rtt|retrans'\n"
+     "The link between s2 and s3 is slow. Look for long round trips and retransmissions on the "
+     "connections of s2.\n"
+     "10.0.0.2$ ss -tin state established dst 10.0.0.3 | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ "
+     "]+|retrans:[^ ]+' | head -n 40\n"
      "(nothing)"},
     {"EndpointUnusable", "", tls_fails,
      "See whether the certificate at this endpoint has expired or is for another name, and renew "
@@ -533,7 +568,8 @@ TEST(Advice, NamesTheSmallerSideOfAPartition) {
       cluster.facts.cut_links.emplace_back(cluster[left].id, cluster[right].id);
   }
   EXPECT_EQ(cluster.advice("Partition").text,
-            "Repair the network of s4: its links to s1, s2 and s3 are cut. Restart nothing.");
+            "Repair the network of s4: its links to s1, s2 and s3 are cut. If only the large ping "
+            "fails, check the MTU. Restart nothing.");
 }
 
 TEST(ShellWord, QuotesWhatAShellWouldInterpret) {

@@ -67,52 +67,6 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
   return member;
 }
 
-// The mean round trip between two members, in milliseconds, as the end that measured more reports
-// it; nullopt: unknown.
-std::optional<double> round_trip(const model::PeerMatrix& peers, std::size_t a, std::size_t b) {
-  const auto there = peers.rtt_ms[a * peers.members.size() + b];
-  const auto back = peers.rtt_ms[b * peers.members.size() + a];
-  return there && back ? std::max(there, back) : there ? there : back;
-}
-
-bool is_slow(const model::PeerMatrix& peers, std::size_t a, std::size_t b) {
-  constexpr double kSlowMs = 30;
-  constexpr double kMuchFaster = 5;
-  const auto direct = round_trip(peers, a, b);
-  if (!direct || *direct < kSlowMs) return false;
-  for (std::size_t other = 0; other < peers.members.size(); ++other) {
-    if (other == a || other == b) continue;
-    const auto first = round_trip(peers, a, other);
-    const auto second = round_trip(peers, other, b);
-    if (first && second && *direct > kMuchFaster * (*first + *second)) return true;
-  }
-  return false;
-}
-
-// A process that hangs delays its peers, too.
-bool answers_steadily(const model::Assessment& assessment, MemberId id, SteadyTime now) {
-  constexpr std::chrono::minutes kSteady{1};
-  const auto member = std::ranges::find(assessment.members, id, &model::MemberAssessment::id);
-  return member != assessment.members.end() && member->reach == Reach::kReachable &&
-         now - member->since >= kSteady;
-}
-
-std::vector<std::pair<MemberId, MemberId>> slow_links_of(const model::Assessment& assessment,
-                                                         SteadyTime now) {
-  const auto& peers = assessment.peers;
-  std::vector<std::pair<MemberId, MemberId>> links;
-  if (peers.rtt_ms.size() != peers.members.size() * peers.members.size()) return links;
-  for (std::size_t a = 0; a < peers.members.size(); ++a) {
-    for (std::size_t b = a + 1; b < peers.members.size(); ++b) {
-      const bool is_network = answers_steadily(assessment, peers.members[a], now) &&
-                              answers_steadily(assessment, peers.members[b], now);
-      if (is_network && is_slow(peers, a, b))
-        links.emplace_back(peers.members[a], peers.members[b]);
-    }
-  }
-  return links;
-}
-
 }  // namespace
 
 AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment& assessment) {
@@ -148,7 +102,6 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
     return verdict.check == model::Check::kAlarmCorrupt;
   });
   facts.cut_links = assessment.partition.cut_links;
-  facts.slow_links = slow_links_of(assessment, seen.at.steady);
   return facts;
 }
 

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "alert/cause/cause.hpp"
 #include "distribution/distribution.hpp"
+#include "model/diagnosis.hpp"
 #include "model/observation.hpp"
 #include "model/verdict.hpp"
 
@@ -62,15 +62,6 @@ struct Filling {
   bool operator==(const Filling&) const = default;
 };
 
-/// Why requests are slow, without the measured values, which change all the time.
-struct Slowdown {
-  SlowdownCause::Kind kind = SlowdownCause::Kind::kDisk;
-  std::string member{};  ///< name; empty: several
-  std::string text{};    ///< "The disk of m2 is slow."
-
-  bool operator==(const Slowdown&) const = default;
-};
-
 struct AdviceFacts {
   std::string cluster;
   std::vector<AdvisedMember> members;  ///< by name
@@ -80,16 +71,14 @@ struct AdviceFacts {
   std::optional<bool> has_quorum;
   bool corrupt = false;  ///< the alarm CORRUPT is active
   std::vector<std::pair<MemberId, MemberId>> cut_links;
-  /// Links that lose or delay packets: a detour through another member is much faster.
-  std::vector<std::pair<MemberId, MemberId>> slow_links;
   std::vector<std::string> tls_faults;    ///< endpoints at which TLS fails
   std::vector<std::string> grpc_proxies;  ///< endpoints at which etcd's gRPC proxy answers
   /// One server of each second cluster that has the id of this one; only name and URL are known.
   std::vector<AdvisedMember> rivals{};
   Filling filling{};
-  std::optional<Slowdown> slowdown{};  ///< nullopt: nothing is slow, or it is unknown why
+  /// Why requests are slow or hang, without its evidence, which changes all the time.
+  model::Diagnosis cause{};
   bool never_compacted = false;
-  bool leader_is_slow = false;  ///< its own linearizable reads are slow
   const distribution::Distribution* run_by = &distribution::unknown();  ///< never null
 
   bool operator==(const AdviceFacts&) const = default;

@@ -61,33 +61,6 @@ TEST(AdviceFacts, AHostThatIsSilentForAnHourMayBeLost) {
   EXPECT_FALSE(gone_after(60min)) << "its host answers";
 }
 
-struct LinkCase {
-  const char* name;
-  std::vector<std::optional<double>> rtt_ms;  ///< row-major, between three members
-  std::vector<std::pair<MemberId, MemberId>> slow;
-};
-
-TEST(AdviceFacts, NameLinksThatAreSlowerThanADetour) {
-  constexpr std::nullopt_t kNone = std::nullopt;
-  const std::pair first_and_second(MemberId{1}, MemberId{2});
-  for (const auto& [name, rtt_ms, slow] : {
-           LinkCase{"AllAreFast", {kNone, 2, 3, 2, kNone, 2, 3, 2, kNone}, {}},
-           LinkCase{"PacketLoss", {kNone, 330, 3, 2, kNone, 2, 3, 2, kNone}, {first_and_second}},
-           LinkCase{
-               "SeenFromOneEnd", {kNone, kNone, 3, 45, kNone, 2, 3, 2, kNone}, {first_and_second}},
-           LinkCase{"AMemberFarAway", {kNone, 2, 90, 2, kNone, 90, 90, 90, kNone}, {}},
-           LinkCase{"NothingIsKnown", {}, {}},
-       }) {
-    auto scene = Scene::of(3);
-    scene.assessment.peers.members = {MemberId{1}, MemberId{2}, MemberId{3}};
-    scene.assessment.peers.rtt_ms = rtt_ms;
-    EXPECT_EQ(advice_facts(scene.seen, scene.assessment).slow_links, slow) << name;
-    scene.assessment.members[1].since = scene.now.steady - 59s;
-    EXPECT_TRUE(advice_facts(scene.seen, scene.assessment).slow_links.empty())
-        << name << ": it may have hung";
-  }
-}
-
 TEST(AdviceFacts, TheCommonRevisionIsTheLowestOfTheVoters) {
   auto scene = Scene::of(4);
   for (const int i : {0, 1, 2, 3})

@@ -1,4 +1,4 @@
-// Next steps for the disk, the certificates and the pages of one machine.
+// Next steps for the certificates and the pages of one machine.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -11,24 +11,6 @@ namespace etcdmon::alert {
 
 using model::Advice;
 
-namespace {
-
-Advice look_at_disk_of(const AdvisedMember& member) {
-  return {
-      .text = fmt::format("Check the disk of {}: stop or move other programs that use it.{}",
-                          member.name, member.leader ? " It leads, so it delays all writes." : ""),
-      .host = member.host,
-      .command = std::string(kDiskCommand),
-      .touches = "nothing"};
-}
-
-const AdvisedMember* leader_in(const AdviceFacts& facts) {
-  const auto found = std::ranges::find(facts.members, true, &AdvisedMember::leader);
-  return found == facts.members.end() ? nullptr : &*found;
-}
-
-}  // namespace
-
 std::string certificate_command(std::string_view url) {
   auto [host, port] = address_of(url);
   if (host.find(':') != std::string::npos) host = fmt::format("[{}]", host);
@@ -36,16 +18,6 @@ std::string certificate_command(std::string_view url) {
       "openssl s_client -connect {} </dev/null 2>/dev/null | openssl x509 -noout -subject -dates "
       "-ext subjectAltName",
       shell_word(fmt::format("{}:{}", host, port.empty() ? "2379" : port)));
-}
-
-Advice look_at_disk(const AdviceCase& about) {
-  const auto* const member = member_in(about);
-  return member == nullptr ? look_at_disk_of_leader(about) : look_at_disk_of(*member);
-}
-
-Advice look_at_disk_of_leader(const AdviceCase& about) {
-  const auto* const leader = leader_in(about.facts);
-  return leader == nullptr ? test_peer_ports(about) : look_at_disk_of(*leader);
 }
 
 Advice renew_certificate(const AdviceCase& about) {

@@ -256,107 +256,9 @@ Advice update_peer_url(const AdviceCase& about, const AdvisedMember& member,
           .touches = fmt::format("the member list: the peer URL of {}", member.name)};
 }
 
-// By a slow link of this member; of any member if `id` is none().
-std::optional<Advice> repair_slow_link(const AdviceFacts& facts, MemberId id) {
-  const auto found = std::ranges::find_if(facts.slow_links, [id](const auto& link) {
-    return id.none() || link.first == id || link.second == id;
-  });
-  if (found == facts.slow_links.end()) return std::nullopt;
-  const auto member_with = [&facts](MemberId wanted) {
-    return std::ranges::find(facts.members, wanted, &AdvisedMember::id);
-  };
-  auto from = member_with(found->first);
-  auto to = member_with(found->second);
-  if (from == facts.members.end() || to == facts.members.end()) return std::nullopt;
-  if (to->id == id) std::swap(from, to);
-  return Advice{
-      .text = fmt::format("Repair the network between {} and {}: packets are late or lost. Restart "
-                          "nothing.",
-                          from->name, to->name),
-      .host = from->host,
-      .command =
-          fmt::format("ss -ti dst {} | grep -E 'rtt|retrans'", shell_word(peer_address(*to).host)),
-      .touches = "nothing"};
-}
-
-// nullopt: it is unknown what makes the cluster slow.
-std::optional<Advice> end_slowdown(const AdviceCase& about) {
-  const auto& slowdown = about.facts.slowdown;
-  if (!slowdown) return std::nullopt;
-  auto there = about;
-  const auto& members = about.facts.members;
-  const auto named = std::ranges::find(members, slowdown->member, &AdvisedMember::name);
-  if (named != members.end()) there.member = named->id;
-  const auto* const member = member_in(there);
-  using Kind = SlowdownCause::Kind;
-  switch (slowdown->kind) {
-    case Kind::kDisk:
-      return look_at_disk(there);
-    case Kind::kLoad:
-    case Kind::kCpu:
-      return Advice{.text = slowdown->text + " See which programs use it.",
-                    .host = member == nullptr ? std::string() : member->host,
-                    .command = "top -b -n 1 | head -n 15; vmstat 1 3",
-                    .touches = "nothing"};
-    case Kind::kLargeReads:
-      return Advice{.text = slowdown->text + " Find these clients, and let them read in pages."};
-    case Kind::kDefragmentation:
-    case Kind::kCompaction:
-      return Advice{.text = slowdown->text + " Wait until it has ended."};
-    case Kind::kNetwork:
-      return look_at_slow_network(there);
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
-Advice find_why_slow(const AdviceCase& about) {
-  if (auto link = repair_slow_link(about.facts, about.member)) return *std::move(link);
-  if (auto known = end_slowdown(about)) return *std::move(known);
-  return about.facts.leader_is_slow ? look_at_disk_of_leader(about) : look_at_disk(about);
-}
-
-Advice find_why_leader_is_slow(const AdviceCase& about) {
-  // The member that waits may have the slow link, too.
-  if (!about.member.none()) {
-    if (auto link = repair_slow_link(about.facts, about.member)) return *std::move(link);
-  }
-  const auto& members = about.facts.members;
-  const auto leader = std::ranges::find(members, true, &AdvisedMember::leader);
-  if (leader != members.end()) {
-    if (auto link = repair_slow_link(about.facts, leader->id)) return *std::move(link);
-  }
-  if (auto known = end_slowdown(about)) return *std::move(known);
-  return look_at_disk_of_leader(about);
-}
-
-Advice find_why_leader_changes(const AdviceCase& about) {
-  if (auto link = repair_slow_link(about.facts, {})) return *std::move(link);
-  const auto& members = about.facts.members;
-  const auto leader = std::ranges::find(members, true, &AdvisedMember::leader);
-  if (leader == members.end()) return test_peer_ports(about);
-  return read_log(about.facts, *leader,
-                  fmt::format("Read in the log of {} why the members elected it. The usual causes "
-                              "are a slow disk, too little CPU, and a network that loses packets.",
-                              leader->name),
-                  2000, " | grep -iE 'elect|leader|took too long' | tail -n 20");
-}
-
-Advice look_at_slow_network(const AdviceCase& about) {
-  if (auto link = repair_slow_link(about.facts, about.member)) return *std::move(link);
-  const auto* const member = member_in(about);
-  if (member == nullptr) return test_peer_ports(about);
-  return {
-      .text = fmt::format("Check the network between {} and the other members.", member->name),
-      .host = member->host,
-      .command = fmt::format("ss -ti '( sport = :{0} or dport = :{0} )' | grep -E 'rtt|retrans'",
-                             peer_address(*member).port),
-      .touches = "nothing"};
-}
-
 Advice find_failing_requests(const AdviceCase& about) {
-  if (auto link = repair_slow_link(about.facts, about.member)) return *std::move(link);
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
   const auto url = member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url;
@@ -507,18 +409,23 @@ Advice repair_links(const AdviceCase& about) {
   });
   const auto others = worst == facts.members.end() ? Members{} : cut_from(*worst);
   if (others.empty()) {
-    if (auto link = repair_slow_link(facts, {})) return *std::move(link);
+    if (facts.cause.kind == model::CauseKind::kNetwork) return find_why_slow(about);
     return {.text = "Wait a minute: the monitor finds out which links are cut. Restart nothing.",
             .host = etcdctl_host(about.access),
             .command = etcdctl_for_all(about) + " endpoint status -w table",
             .touches = "nothing"};
   }
-  return {.text = fmt::format("Repair the network of {}: its {} to {} {} cut. Restart nothing.",
-                              worst->name, others.size() > 1 ? "links" : "link",
-                              join_with_and(names_in(others)), others.size() > 1 ? "are" : "is"),
-          .host = worst->host,
-          .command = test_peer_ports_of(others),
-          .touches = "nothing"};
+  // A connection needs only small packets. The kernel splits a large ping into full-size ones.
+  const auto other = shell_word(peer_address(*others.front()).host);
+  return {
+      .text = fmt::format("Repair the network of {}: its {} to {} {} cut. If only the large ping "
+                          "fails, check the MTU. Restart nothing.",
+                          worst->name, others.size() > 1 ? "links" : "link",
+                          join_with_and(names_in(others)), others.size() > 1 ? "are" : "is"),
+      .host = worst->host,
+      .command = fmt::format("{0}; ping -c 1 -W 2 {1}; ping -c 1 -W 2 -s 4000 {1}",
+                             test_peer_ports_of(others), other),
+      .touches = "nothing"};
 }
 
 Advice test_peer_ports(const AdviceCase& about) {

@@ -1,6 +1,7 @@
 // alert/advice/steps.hpp: next steps that depend on the state of the cluster.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,15 +36,17 @@ model::Advice add_members_again(const AdviceCase& about);
 model::Advice repair_links(const AdviceCase& about);
 model::Advice test_peer_ports(const AdviceCase& about);
 model::Advice test_path_to_leader(const AdviceCase& about);
-/// If a link of the member loses packets, its network; else what slows the cluster down; if that is
-/// unknown, the disk of the leader if it is slow, too, or else that of the member.
-model::Advice find_why_slow(const AdviceCase& about);
-/// The same for the leader.
-model::Advice find_why_leader_changes(const AdviceCase& about);
-model::Advice find_why_leader_is_slow(const AdviceCase& about);
-model::Advice look_at_slow_network(const AdviceCase& about);
 model::Advice find_failing_requests(const AdviceCase& about);
 model::Advice find_stopped_clients(const AdviceCase& about);
+
+// causes.cpp: what the diagnosis has found.
+/// The step for AdviceFacts::cause if that explains the case, whatever its rule advises.
+std::optional<model::Advice> end_cause(const AdviceCase& about);
+/// The same for requests that are slow. If the cause is unknown, it says so.
+model::Advice find_why_slow(const AdviceCase& about);
+model::Advice find_why_leader_changes(const AdviceCase& about);
+model::Advice look_at_disk(const AdviceCase& about);
+model::Advice find_frozen_watcher(const AdviceCase& about);
 
 // database.cpp: databases that are full, fragmented, damaged or different.
 model::Advice free_space_and_disarm(const AdviceCase& about);
@@ -58,9 +61,7 @@ model::Advice make_backup(const AdviceCase& about);
 // prefixes.cpp: prefixes that grow out of line.
 model::Advice inspect_prefix(const AdviceCase& about);
 
-// hosts.cpp: disks, certificates and pages of one machine.
-model::Advice look_at_disk(const AdviceCase& about);
-model::Advice look_at_disk_of_leader(const AdviceCase& about);
+// hosts.cpp: certificates and pages of one machine.
 model::Advice renew_certificate(const AdviceCase& about);
 model::Advice read_metrics_page(const AdviceCase& about);
 model::Advice correct_rule(const AdviceCase& about);

@@ -60,7 +60,7 @@ std::vector<Rule> busy_member_rules() {
   return {
       {.name = "BackendBusy",
        .help = "A member's database blocks Status for long, although the process answers.",
-       .tuning = after(120s, 10s),
+       .tuning = after(60s, 10s),
        .check = model::Check::kBackendBusy,
        .topic = Topic::kLostMember,
        .meaning = {.problem = ProblemKind::kMemberNotServing},
@@ -74,7 +74,7 @@ std::vector<Rule> busy_member_rules() {
                      .mutes = Muted::kWhileMemberIsBusy,
                      .caused_by_repairs = true,
                      .uses_up_budgets = true,
-                     .cause = "disk"}},
+                     .cause = CauseKind::kDisk}},
       {.name = "DefragInProgress",
        .help = "A defragmentation takes three times longer than expected.",
        .tuning = beyond({kOff, 3.0, kOff}, 0s),
@@ -95,7 +95,7 @@ std::vector<Rule> busy_member_rules() {
        .relations = {.explains = consequences,
                      .mutes = Muted::kWhileMemberIsBusy,
                      .caused_by_repairs = true,
-                     .cause = "defragmentation"}},
+                     .cause = CauseKind::kDefragmentation}},
   };
 }
 

@@ -56,7 +56,7 @@ std::vector<Rule> certificate_rules() {
        .relations = {.explains = {{.rules = {"CertificateExpiry"}},
                                   {.rules = {"CertificateExpired"}, .joins = Joins::kTogether},
                                   {.rules = {"EndpointUnusable"}, .joins = Joins::kNewEffect}},
-                     .cause = "certificate"}},
+                     .cause = CauseKind::kCertificate}},
       {.name = "CertificateExpiry",
        .aliases = {"CertExpiry"},
        .help = "A certificate expires soon, or is not valid yet.",
@@ -74,7 +74,7 @@ std::vector<Rule> certificate_rules() {
        .relations = {.yields_to = {"CertificateExpired"},
                      .yields_if = SameFor::kSubject,
                      .explains = {{.rules = {"CertificateExpiry"}}},
-                     .cause = "certificate"}},
+                     .cause = CauseKind::kCertificate}},
   };
 }
 

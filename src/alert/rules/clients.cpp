@@ -22,7 +22,7 @@ std::vector<Rule> client_rules() {
                      "Clients watch {cluster} again. They did not for {duration}."},
            .next = {&find_stopped_clients},
            .chart = only(model::Metric::kWatchers),
-           .relations = {.cause = "load"}}};
+           .relations = {.cause = CauseKind::kLoad}}};
 }
 
 }  // namespace etcdmon::alert

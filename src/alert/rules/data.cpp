@@ -54,7 +54,7 @@ std::vector<Rule> data_rules() {
        .ended = {Condition::kAnyMemberAnswers,
                  "The alarm CORRUPT of {cluster} is over. It lasted {duration}."},
        .next = {&find_corrupt_member},
-       .relations = {.chain = Chain::kDamagedData, .cause = "data"}},
+       .relations = {.chain = Chain::kDamagedData, .cause = CauseKind::kData}},
       {.name = "DataDivergence",
        .aliases = {"HashMismatch"},
        .help = "Members hash the same revision differently, seen twice.",
@@ -66,7 +66,7 @@ std::vector<Rule> data_rules() {
                  "The data of {subject} of {cluster} is the same as on the other members again. It "
                  "differed for {duration}."},
        .next = {&save_member_with_other_data},
-       .relations = {.chain = Chain::kDamagedData, .cause = "data"}},
+       .relations = {.chain = Chain::kDamagedData, .cause = CauseKind::kData}},
       {.name = "RevisionDivergence",
        .help = "Members at the same raft index have different revisions.",
        .tuning = after(0s, 30s),
@@ -77,7 +77,7 @@ std::vector<Rule> data_rules() {
                  "{subject} of {cluster} has the same revision as the others again. It differed "
                  "for {duration}."},
        .next = {&save_member_with_other_data},
-       .relations = {.chain = Chain::kDamagedData, .cause = "data"}},
+       .relations = {.chain = Chain::kDamagedData, .cause = CauseKind::kData}},
       {.name = "DataRolledBack",
        .help = "The revision fell: the cluster has older data than before.",
        .tuning = after(0s, 60s),
@@ -96,7 +96,7 @@ std::vector<Rule> data_rules() {
            "wait "
            "for revisions that come again with other contents. If newer data exists in a backup or "
            "on the disk of a member, save it before it is deleted."),
-       .relations = {.cause = "data"}},
+       .relations = {.cause = CauseKind::kData}},
       {.name = "AlarmNospace",
        .help = "etcd raised NOSPACE: writes are refused.",
        .tuning = after(0s, 30s),
@@ -111,7 +111,7 @@ std::vector<Rule> data_rules() {
        .relations = {.explains = {{.rules = {"AlarmNospace", "AlarmActive", "QuotaSteps",
                                              "DatabaseSize", "etcdDatabaseQuotaLowSpace"}},
                                   {.sign = Sign::kUnsteady, .joins = Joins::kNewEffect}},
-                     .cause = "database"}},
+                     .cause = CauseKind::kDatabase}},
       {.name = "AlarmActive",
        .help = "etcd has raised an alarm of any kind.",
        .tuning = after(60s, 60s),

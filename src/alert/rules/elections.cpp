@@ -75,7 +75,7 @@ Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning)
                         .caused_by_repairs = true,
                         .caused_by_maintenance = true,
                         .uses_up_budgets = true,
-                        .cause = "leader"}};
+                        .cause = CauseKind::kLeader}};
 }
 
 }  // namespace

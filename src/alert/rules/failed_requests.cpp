@@ -68,7 +68,7 @@ std::vector<Rule> failed_request_rules() {
        .ended = {Condition::kMemberHasLoad,
                  "Writes through {subject} of {cluster} succeed again. Too many failed for "
                  "{duration}."},
-       .next = {&find_why_leader_is_slow},
+       .next = {&find_why_slow},
        .chart = Chart{Metric::kProposalsFailedRate},
        .relations = relations},
       {.name = "etcdHighNumberOfFailedGRPCRequests",

@@ -44,7 +44,7 @@ std::vector<Rule> leader_rules() {
                                   {.sign = Sign::kUnsteady, .joins = Joins::kNewEffect}},
                      .muted_by = Muted::kWithoutQuorum,
                      .uses_up_budgets = true,
-                     .cause = "leader"}},
+                     .cause = CauseKind::kLeader}},
       {.name = "SplitBrain",
        .help = "Two members lead and both serve linearizable reads.",
        .tuning = after(0s, 30s),
@@ -54,10 +54,10 @@ std::vector<Rule> leader_rules() {
        .ended = {Condition::kClusterWorks,
                  "The cluster {cluster} has a single leader again. It had two for {duration}."},
        .next = {&save_both_leaders},
-       .relations = {.chain = Chain::kLeadership, .cause = "leader"}},
+       .relations = {.chain = Chain::kLeadership, .cause = CauseKind::kLeader}},
       {.name = "LeaderDisputed",
        .help = "Two members claim leadership, without proof that both serve.",
-       .tuning = after(10s, 10s),
+       .tuning = after(45s, 10s),  // longer than ReadFailing, which names the member
        .check = model::Check::kLeaderDisputed,
        .topic = Topic::kSideEffect,
        .scope = Scope::kCluster,
@@ -69,10 +69,10 @@ std::vector<Rule> leader_rules() {
                  "The members of {cluster} agree on their leader again. They did not for "
                  "{duration}."},
        .next = with_etcdctl(
-           "Wait a minute: the old leader steps down as soon as it reaches the others. If it "
-           "does not, repair its network. Restart nothing.",
+           "Find the member with the older raft term, and check its disk and its network. It "
+           "steps down as soon as it hears from the others. Restart nothing.",
            kStatusCommand),
-       .relations = {.chain = Chain::kLeadership, .cause = "leader"}},
+       .relations = {.chain = Chain::kLeadership, .cause = CauseKind::kLeader}},
       {.name = "LeaderViewDisagreement",
        .aliases = {"ViewDivergence"},
        .help = "Members name different leaders for 30 s.",
@@ -112,7 +112,7 @@ std::vector<Rule> leader_rules() {
                      .explains = {{.rules = {"etcdNoLeader"}}},
                      .muted_by = Muted::kWithoutQuorum,
                      .uses_up_budgets = true,
-                     .cause = "leader"}},
+                     .cause = CauseKind::kLeader}},
   };
 }
 

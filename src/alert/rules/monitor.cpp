@@ -29,7 +29,7 @@ std::vector<Rule> monitor_rules() {
        .relations = {.explains = consequences,
                      .mutes = Muted::kWhileMonitorIsInTrouble,
                      .uses_up_budgets = true,
-                     .cause = "monitor"}},
+                     .cause = CauseKind::kMonitor}},
       {.name = "MonitorIsolated",
        .help = "All members became silent at once: probably the monitor's own network.",
        .tuning = after(30s, 10s),
@@ -48,7 +48,7 @@ std::vector<Rule> monitor_rules() {
        .relations = {.explains = consequences,
                      .mutes = Muted::kWhileMonitorIsInTrouble,
                      .uses_up_budgets = true,
-                     .cause = "monitor"}},
+                     .cause = CauseKind::kMonitor}},
   };
 }
 

@@ -47,7 +47,7 @@ std::vector<Rule> network_rules() {
        .next = {&repair_links},
        .relations = {.explains = consequences_and_suspicion,
                      .uses_up_budgets = true,
-                     .cause = "network"}},
+                     .cause = CauseKind::kNetwork}},
       {.name = "PartitionSuspected",
        .help = "First signs of a cut link, before it is known which.",
        .tuning = after(30s, 20s),
@@ -62,7 +62,9 @@ std::vector<Rule> network_rules() {
            {Condition::kLinksWork,
             "The members of {cluster} are in contact again. That was in doubt for {duration}."},
        .next = {&repair_links},
-       .relations = {.yields_to = {"Partition"}, .explains = consequences, .cause = "network"}},
+       .relations = {.yields_to = {"Partition"},
+                     .explains = consequences,
+                     .cause = CauseKind::kNetwork}},
   };
 }
 

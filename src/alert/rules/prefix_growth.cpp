@@ -100,7 +100,7 @@ std::vector<Rule> prefix_growth_rules() {
                      "fast for {duration}.",
                      &content_of},
            .next = {&inspect_prefix},
-           .relations = {.chain = Chain::kFullDatabase, .cause = "database"}}};
+           .relations = {.chain = Chain::kFullDatabase, .cause = CauseKind::kDatabase}}};
 }
 
 }  // namespace etcdmon::alert

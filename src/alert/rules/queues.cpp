@@ -85,7 +85,7 @@ std::vector<Rule> queue_rules() {
        .ended = {Condition::kMemberHasLoad,
                  "Writes through {subject} of {cluster} are fast again. They were held up for "
                  "{duration}."},
-       .next = {&find_why_leader_is_slow},
+       .next = {&find_why_slow},
        .chart = Chart{Metric::kProposalsPending},
        .relations = {.sign = Sign::kUnsteady, .chain = Chain::kSlowness, .uses_up_budgets = true}},
       {.name = "ApplyLag",
@@ -144,11 +144,9 @@ std::vector<Rule> queue_rules() {
        .ended = {Condition::kMemberHasLoad,
                  "The watchers on {subject} of {cluster} are up to date again. They were late for "
                  "{duration}."},
-       .next = on_member(
-           "Find the client that does not read its events: its connection has the largest Send-Q.",
-           "ss -tn state established '( sport = :{client_port} )' | sort -n -k 2 | tail"),
+       .next = {&find_frozen_watcher},
        .chart = Chart{Metric::kSlowWatchers},
-       .relations = {.chain = Chain::kSlowness}},
+       .relations = {.chain = Chain::kSlowness, .cause = CauseKind::kWatcher}},
       {.name = "FdHigh",
        .help = "A member runs out of file descriptors.",
        .tuning = beyond({kOff, 80.0, 90.0}, 120s),
@@ -163,7 +161,7 @@ std::vector<Rule> queue_rules() {
        .next = on_member("Find the client with the most connections, and restart that client.",
                          kConnectionsCommand),
        .chart = share_of(Metric::kOpenFds, Metric::kMaxFds),
-       .relations = {.explains = {{.rules = {"FdHigh"}}}}},
+       .relations = {.explains = {{.rules = {"FdHigh"}}}, .cause = CauseKind::kLoad}},
   };
 }
 

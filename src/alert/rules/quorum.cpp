@@ -51,7 +51,7 @@ std::vector<Rule> quorum_rules() {
                                   {.sign = Sign::kUnsteady, .joins = Joins::kNewEffect}},
                      .mutes = Muted::kWithoutQuorum,
                      .uses_up_budgets = true,
-                     .cause = "member"}},
+                     .cause = CauseKind::kMember}},
       {.name = "etcdInsufficientMembers",
        .help = "Fewer voters are alive than quorum needs.",
        .tuning = beyond({kOff, kOff, 1.0}, 3min),
@@ -69,7 +69,7 @@ std::vector<Rule> quorum_rules() {
                      .explains = {{.rules = {"NoLeader", "etcdNoLeader"}}},
                      .mutes = Muted::kWithoutQuorum,
                      .uses_up_budgets = true,
-                     .cause = "member"}},
+                     .cause = CauseKind::kMember}},
   };
 }
 

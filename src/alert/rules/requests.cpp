@@ -92,11 +92,10 @@ void slowest_round_trips(const RuleInput& input, RuleMemory& memory,
 }
 
 void say_slow_peers(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  out.summary = fmt::format(
-      "The network of {} is slow: 1 message in 100 to a member takes over {} there and back "
-      "(limit {}).",
-      full_name(input, reading), human_duration(Seconds(reading.value)),
-      human_duration(Seconds(limit)));
+  out.summary =
+      fmt::format("{} gets late answers from a peer: 1 round trip in 100 takes over {} (limit {}).",
+                  full_name(input, reading), human_duration(Seconds(reading.value)),
+                  human_duration(Seconds(limit)));
 }
 
 }  // namespace
@@ -111,14 +110,14 @@ std::vector<Rule> request_rules() {
        .unit = Unit::kSeconds,
        .values = {.look_back = 5min, .missing_because = "no peers, or no traffic to them yet"},
        .topic = Topic::kSymptom,
-       .meaning = {.headline = "The network between members is slow.",
+       .meaning = {.headline = "Members answer each other slowly.",
                    .impact = "Writes may be slow.",
-                   .past = {"The network between members was slow.",
+                   .past = {"Members answered each other slowly.",
                             "Writes may have been slow for {lasted}."}},
        .ended = {Condition::kMemberHasLoad,
-                 "The network of {subject} of {cluster} is fast again. It was slow for "
-                 "{duration}."},
-       .next = {&look_at_slow_network},
+                 "{subject} of {cluster} gets fast answers from its peers again. They were late "
+                 "for {duration}."},
+       .next = {&find_why_slow},
        .chart = Chart{Metric::kPeerRttP99},
        .relations = {.sign = Sign::kUnsteady,
                      .explains = {{.rules = {"etcdMemberCommunicationSlow"}}},

@@ -163,7 +163,7 @@ std::vector<Rule> spare_member_rules() {
                      .sign = Sign::kFewerMembers,
                      .muted_by = Muted::kWithoutQuorum | Muted::kWhileMonitorIsInTrouble,
                      .caused_by_maintenance = true,
-                     .cause = "member"}},
+                     .cause = CauseKind::kMember}},
       {.name = "AvailableNodes",
        .help = "Fewer voters are alive than --min-available-nodes requires.",
        .tuning = beyond({kOff, kOff, 2.0}, 60s),
@@ -183,7 +183,7 @@ std::vector<Rule> spare_member_rules() {
                      .sign = Sign::kFewerMembers,
                      .muted_by = Muted::kWithoutQuorum | Muted::kWhileMonitorIsInTrouble,
                      .caused_by_maintenance = true,
-                     .cause = "member"}},
+                     .cause = CauseKind::kMember}},
       {.name = "QuorumAtRisk",
        .help = "One more failure stops the cluster.",
        .tuning = after({5min, 5min, 1h}, 30s),
@@ -200,7 +200,7 @@ std::vector<Rule> spare_member_rules() {
                      .sign = Sign::kFewerMembers,
                      .muted_by = Muted::kWithoutQuorum,
                      .caused_by_maintenance = true,
-                     .cause = "member"}},
+                     .cause = CauseKind::kMember}},
   };
 }
 

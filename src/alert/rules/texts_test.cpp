@@ -169,9 +169,9 @@ const std::vector<TextCase> kTextCases = {
      "infra1 of prod is slow: 1 request in 100 takes over 1 s (limit 0.15 s).",
      "infra1 of prod is fast again. It was slow for 30 min."},
     {"etcdMemberCommunicationSlow", set(Metric::kPeerRttP99, 0.3), set(Metric::kPeerRttP99, 0.01),
-     "The network of infra1 of prod is slow: 1 message in 100 to a member takes over 0.3 s there "
-     "and back (limit 0.15 s).",
-     "The network of infra1 of prod is fast again. It was slow for 30 min."},
+     "infra1 of prod gets late answers from a peer: 1 round trip in 100 takes over 0.3 s (limit "
+     "0.15 s).",
+     "infra1 of prod gets fast answers from its peers again. They were late for 30 min."},
     {"etcdHighNumberOfFailedProposals", set(Metric::kProposalsFailedRate, 5.6),
      set(Metric::kProposalsFailedRate, 0), "Writes through infra1 of prod fail: 5.6 per second.",
      "Writes through infra1 of prod succeed again. Too many failed for 30 min."},

@@ -84,7 +84,7 @@ std::vector<Rule> version_rules() {
        .next = with_etcdctl("Finish the upgrade: one member at a time, the leader last, and wait "
                             "until each is healthy.",
                             kStatusCommand),
-       .relations = {.caused_by_maintenance = true, .cause = "change"}},
+       .relations = {.caused_by_maintenance = true, .cause = CauseKind::kChange}},
       {.name = "KnownBadVersion",
        .help = "A member runs a release with faults that a later one has fixed.",
        .tuning = after(60s, 300s),

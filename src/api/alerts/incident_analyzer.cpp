@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "alert/cause/diagnosis.hpp"
 #include "insight/incident/cause.hpp"
 #include "insight/incident/timeline.hpp"
 
@@ -101,7 +102,7 @@ bool IncidentAnalyzer::is_due(const Incident& incident, WallTime now) {
     return true;
   }
   if (progress.rule != incident.effect.rule)
-    progress = {.rule = incident.effect.rule, .times = 0, .ended = {}};
+    progress = {.rule = incident.effect.rule, .times = 0, .ended = {}, .has_new_problem = true};
   if (reached < kAnalyzedAfter.size())
     next_due_ = std::min(next_due_, began(incident) + kAnalyzedAfter[reached]);
   if (progress.times >= reached) return false;
@@ -112,11 +113,15 @@ bool IncidentAnalyzer::is_due(const Incident& incident, WallTime now) {
 Task<> IncidentAnalyzer::analyze(Incident incident) {
   auto analysis = incident.analysis.value_or(model::IncidentAnalysis{});
   const auto now = sources_.clock.now().wall;
-  const bool is_complete = !analysis.cause.kind.empty() && incident.ended_at &&
+  const bool is_complete = analysis.cause.is_known() && incident.ended_at &&
                            *incident.ended_at - began(incident) > kAnalyzedAfter.back();
-  if (!is_complete) {
+  const bool has_new_problem = std::exchange(progress_[incident.id].has_new_problem, false);
+  // What was diagnosed while the problem lasted is better than what the history suggests later.
+  if (has_new_problem || (!is_complete && !analysis.cause.is_confident())) {
     auto cause = co_await cause_of(incident);
-    if (!cause.kind.empty() || !incident.ended_at) analysis.cause = std::move(cause);
+    const bool is_better = !analysis.cause.is_known() || cause.is_confident() ||
+                           (cause.is_known() && !incident.ended_at);
+    if (is_better || (has_new_problem && !incident.ended_at)) analysis.cause = std::move(cause);
   }
   if (incident.ended_at) {
     store::EventQuery query{.clusters = {incident.cluster},
@@ -152,19 +157,25 @@ Task<std::optional<model::Alert>> IncidentAnalyzer::first_alert(const Incident& 
   co_return std::move(last->events.front().alert);
 }
 
-Task<model::IncidentCause> IncidentAnalyzer::cause_of(const Incident& incident) {
+Task<model::Diagnosis> IncidentAnalyzer::cause_of(const Incident& incident) {
   const auto at = began(incident);
   co_await read_beginning(incident.cluster, at);
   auto recorded = std::make_shared<const insight::RecordedPast>(insight::RecordedPast{
       .at = at, .from = std::chrono::floor<minutes>(at - insight::kReadBefore)});
   std::vector<insight::RecordedSeries> disks;
   if (!beginning_->outages.empty()) disks = co_await read_disks(incident.cluster, *recorded);
+  model::Diagnosis diagnosis;
+  const auto view = sources_.views.view(incident.cluster);
+  if (view && !incident.effect.until)
+    diagnosis =
+        alert::diagnose(alert::symptoms_of(*view), incident.effect.rule, incident.effect.subject);
   // Many clusters can lose members at once, and reading all values of hours is expensive.
-  auto missing = insight::find_missing_members({.incident = incident,
-                                                .recorded = *recorded,
-                                                .outages = beginning_->outages,
-                                                .disks = disks});
-  if (missing) co_return *std::move(missing);
+  auto direct = insight::find_direct_cause({.incident = incident,
+                                            .recorded = *recorded,
+                                            .outages = beginning_->outages,
+                                            .disks = disks,
+                                            .diagnosis = std::move(diagnosis)});
+  if (direct) co_return *std::move(direct);
   if (insight::can_be_measured(incident.effect)) {
     if (!beginning_->past) {
       auto past = co_await past_.read(incident.cluster, at);
@@ -173,16 +184,12 @@ Task<model::IncidentCause> IncidentAnalyzer::cause_of(const Incident& incident) 
     if (beginning_->past) recorded = beginning_->past;
   }
   auto alert = co_await first_alert(incident);
-  std::optional<alert::SlowdownCause> slowdown;
-  const auto view = sources_.views.view(incident.cluster);
-  if (view && !incident.ended_at) slowdown = alert::cause_of_slowdown(*view);
-  auto evaluate = [incident, recorded = std::move(recorded), slowdown = std::move(slowdown),
-                   alert = std::move(alert)]() -> Result<model::IncidentCause> {
-    return insight::find_cause(
-        {.incident = incident, .recorded = *recorded, .slowdown = slowdown, .alert = alert});
+  auto evaluate = [incident, recorded = std::move(recorded),
+                   alert = std::move(alert)]() -> Result<model::Diagnosis> {
+    return insight::find_cause({.incident = incident, .recorded = *recorded, .alert = alert});
   };
   auto cause = co_await pool_.run(std::move(evaluate));
-  co_return cause ? *std::move(cause) : model::IncidentCause{};
+  co_return cause ? *std::move(cause) : model::Diagnosis{};
 }
 
 Task<std::vector<insight::RecordedSeries>> IncidentAnalyzer::read_disks(

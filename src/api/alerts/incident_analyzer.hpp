@@ -51,6 +51,7 @@ class IncidentAnalyzer {
     std::string rule;       ///< of the problem: another one has another cause
     std::size_t times = 0;  ///< since the problem began
     std::optional<WallTime> ended;
+    bool has_new_problem = false;  ///< `rule` has changed since the last analysis
   };
 
   /// What the history has about the start of incidents. Many can begin at once in a cluster.
@@ -63,7 +64,7 @@ class IncidentAnalyzer {
 
   bool is_due(const model::Incident& incident, WallTime now);
   Task<> analyze(model::Incident incident);
-  Task<model::IncidentCause> cause_of(const model::Incident& incident);
+  Task<model::Diagnosis> cause_of(const model::Incident& incident);
   Task<> read_beginning(std::string cluster, WallTime at);
   Task<std::optional<model::Alert>> first_alert(const model::Incident& incident);
   Task<std::vector<insight::RecordedSeries>> read_disks(const std::string& cluster,

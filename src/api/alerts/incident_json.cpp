@@ -21,7 +21,7 @@ using model::Incident;
 
 constexpr std::size_t kMostCharts = 4;
 
-void write_evidence(JsonWriter& out, const model::IncidentEvidence& evidence) {
+void write_evidence(JsonWriter& out, const model::CauseEvidence& evidence) {
   out.begin_object().member("text", evidence.text);
   out.member("before", evidence.before).member("now", evidence.now);
   out.member_or_null("unit", evidence.unit).member_or_null("metric", evidence.metric);
@@ -32,13 +32,13 @@ void write_evidence(JsonWriter& out, const model::IncidentEvidence& evidence) {
 
 void write_cause(JsonWriter& out, const Incident& incident) {
   out.key("likely_cause");
-  if (!incident.analysis || incident.analysis->cause.kind.empty()) {
+  if (!incident.analysis || !incident.analysis->cause.is_known()) {
     out.null();
     return;
   }
   const auto& cause = incident.analysis->cause;
-  out.begin_object().member("kind", cause.kind).member("text", cause.text);
-  out.member("certainty", cause.certainty).key("evidence").begin_array();
+  out.begin_object().member("kind", name_of(cause.kind)).member("text", cause.text);
+  out.member("certainty", name_of(cause.certainty)).key("evidence").begin_array();
   for (const auto& evidence : cause.evidence) write_evidence(out, evidence);
   out.end_array().end_object();
 }

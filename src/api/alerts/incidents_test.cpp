@@ -131,9 +131,9 @@ TEST_F(IncidentsTest, TellWhatHappened) {
                                   .cluster = "prod",
                                   .subject = "s3",
                                   .text = "s3 refuses connections."});
-  service.set_analysis("0a-1760000000", {.cause = {.kind = "member_down",
+  service.set_analysis("0a-1760000000", {.cause = {.kind = model::CauseKind::kMemberDown,
                                                    .text = "s3 went down.",
-                                                   .certainty = "certain",
+                                                   .certainty = model::Certainty::kCertain,
                                                    .evidence = {{.text = "free disk space of s3",
                                                                  .metric = "disk_free_bytes",
                                                                  .member = "s3",

@@ -43,7 +43,8 @@ void write_occurrence(JsonWriter& json, const std::string& cluster,
                       const insight::Occurrence& occurrence) {
   json.begin_object().member("rank", occurrence.rank);
   rest::write_time(json, "at", occurrence.at);
-  json.member("cause", occurrence.cause).member("kind", occurrence.deviation ? "metric" : "event");
+  json.member("cause", name_of(occurrence.cause))
+      .member("kind", occurrence.deviation ? "metric" : "event");
   json.member_or_null("member", occurrence.member).member("text", occurrence.text);
   const auto& deviation = occurrence.deviation;
   json.member("surprise",

@@ -1,16 +1,17 @@
-#include "alert/cause/cause.hpp"
-
+#include "alert/cause/diagnosis.hpp"
 #include "api/rest/pages.hpp"
 
 namespace etcdmon::api::rest {
 
 std::string cause_json(const model::ClusterView& view) {
-  const auto cause = alert::cause_of_slowdown(view);
+  const auto cause = alert::diagnose(alert::symptoms_of(view));
   JsonWriter json;
-  if (!cause) return json.null().take();
-  json.begin_object().member("kind", name_of(cause->kind));
-  json.member_or_null("member", cause->member).member("text", cause->text);
-  json.member("evidence", cause->evidence).member("certainty", name_of(cause->certainty));
+  if (!cause.is_known()) return json.null().take();
+  json.begin_object().member("kind", name_of(cause.kind));
+  json.member_or_null("member", cause.member).member("text", cause.text);
+  json.key("evidence").begin_array();
+  for (const auto& evidence : cause.evidence) json.value(evidence.text);
+  json.end_array().member("certainty", name_of(cause.certainty));
   json.end_object();
   return json.take();
 }

@@ -16,8 +16,8 @@ void write_values(JsonWriter& json, std::string_view name, const model::MetricVa
 void write_probe(JsonWriter& json, std::string_view name, const model::ProbeLatency& probe) {
   json.key(name).begin_object();
   json.member("samples", probe.samples);
-  json.member("missing_for_p95", probe.missing_for_p95);
-  json.member("missing_for_p99", probe.missing_for_p99);
+  const int missing = probe.samples == 0 ? 1 : 0;
+  json.member("missing_for_p95", missing).member("missing_for_p99", missing);
   json.member_or_null("unavailable", probe.unavailable);
   json.end_object();
 }

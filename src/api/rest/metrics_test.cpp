@@ -57,12 +57,11 @@ TEST(CurrentMetricsPage, HasEveryMetricAndNullForUnknownValues) {
 
 TEST(CurrentMetricsPage, SaysWhyLatenciesAreUnknown) {
   auto view = example_view();
-  view.observation.probes.read = {.samples = 57, .missing_for_p99 = 43};
-  view.observation.probes.write = {
-      .missing_for_p95 = 20, .missing_for_p99 = 100, .unavailable = "permission denied"};
+  view.observation.probes.read = {.samples = 57};
+  view.observation.probes.write = {.unavailable = "permission denied"};
   EXPECT_EQ(json::parse(current_metrics_page(view))["probes"], json::parse(R"json({
-    "read": {"samples": 57, "missing_for_p95": 0, "missing_for_p99": 43, "unavailable": null},
-    "write": {"samples": 0, "missing_for_p95": 20, "missing_for_p99": 100,
+    "read": {"samples": 57, "missing_for_p95": 0, "missing_for_p99": 0, "unavailable": null},
+    "write": {"samples": 0, "missing_for_p95": 1, "missing_for_p99": 1,
               "unavailable": "permission denied"}})json"));
 }
 

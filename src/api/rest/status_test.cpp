@@ -281,7 +281,7 @@ TEST(StatusPage, NamesTheCauseOfSlowRequests) {
   view.assessment.members[1].reach = model::Reach::kDefragmenting;
   EXPECT_EQ(json::parse(status_page(view))["cause"], json::parse(R"json({
     "kind": "defragmentation", "member": "infra3",
-    "text": "infra3 defragments its database and answers no requests until it ends.",
+    "text": "infra3 is defragmenting its database, and answers no requests until it has finished.",
     "evidence": ["infra3 reports a running defragmentation"], "certainty": "certain"})json"));
 }
 

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/cause.hpp"
+#include "alert/cause/diagnosis.hpp"
 #include "alert/rule.hpp"
 #include "repair/facts.hpp"
 
@@ -18,10 +18,10 @@ namespace {
 constexpr std::uint64_t kMaxCountedLag = 5'000;
 
 std::string find_slowness(const model::ClusterView& view) {
-  const auto cause = alert::cause_of_slowdown(view);
+  const auto cause = alert::diagnose(alert::symptoms_of(view));
   // Members that are far from each other are no slower for a client of one of them.
-  if (cause && cause->kind != alert::SlowdownCause::Kind::kNetwork)
-    return cause->text.substr(0, cause->text.find_last_not_of('.') + 1);
+  if (cause.is_known() && cause.kind != model::CauseKind::kNetwork)
+    return cause.text.substr(0, cause.text.find_last_not_of('.') + 1);
   const auto slow = std::ranges::find_if(*view.alerts, [](const model::AlertPtr& alert) {
     const auto* const rule = alert::find_rule(alert->rule);
     return rule != nullptr && rule->relations.delays_key_counts;

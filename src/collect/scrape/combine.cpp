@@ -84,17 +84,52 @@ bool has_mixed_versions(const model::Observation& observation) {
   });
 }
 
-Latency latency_of(const Quantiles& server, const model::ProbeLatency& probe,
-                   std::string_view MemberView::* family, std::span<const MemberView> members) {
-  if (const auto* member = slowest(server, members)) {
+struct Requests {
+  Quantiles metrics;
+  std::optional<model::RecentTimes> model::RecentRates::* recent;
+  std::string_view MemberView::* family;
+};
+constexpr Requests kReads{{kServerReadP50, kServerReadP95, kServerReadP99},
+                          &model::RecentRates::reads,
+                          &MemberView::read_latency_source};
+constexpr Requests kWrites{{kServerWriteP50, kServerWriteP95, kServerWriteP99},
+                           &model::RecentRates::writes,
+                           &MemberView::write_latency_source};
+
+// Of the last minute, unless no member has had a request in it.
+Latency latency_of(const Requests& requests, const model::ProbeLatency& probe,
+                   std::span<const MemberView> members) {
+  Latency latency;
+  for (const auto& member : members) {
+    const auto& times = member.recent.*requests.recent;
+    if (!times) continue;
+    if (1e3 * times->p99 > latency.p99_ms)
+      latency.source = fmt::format("server: {}", member.*requests.family);
+    latency.p50_ms = std::max(latency.p50_ms.value_or(0), 1e3 * times->p50);
+    latency.p95_ms = std::max(latency.p95_ms.value_or(0), 1e3 * times->p95);
+    latency.p99_ms = std::max(latency.p99_ms.value_or(0), 1e3 * times->p99);
+  }
+  if (latency.p50_ms) return latency;
+  if (const auto* member = slowest(requests.metrics, members)) {
     const auto ms = [member](Metric metric) {
       const auto seconds = member->values.get(metric);
       return seconds ? std::optional(*seconds * 1e3) : std::nullopt;
     };
-    return {ms(server.p50), ms(server.p95), ms(server.p99),
-            fmt::format("server: {}", member->*family)};
+    const auto& [p50, p95, p99] = requests.metrics;
+    return {ms(p50), ms(p95), ms(p99), fmt::format("server: {}", member->*requests.family)};
   }
   return {probe.p50_ms, probe.p95_ms, probe.p99_ms, probe.p50_ms ? "probe" : ""};
+}
+
+// The alert HighLatency and the chart show the slowest member, so the cluster's value does too.
+void raise_to_slowest_member(Latency& reads, std::span<const MemberView> members) {
+  if (reads.source != "probe") return;
+  for (const auto& member : members) {
+    if (member.values.get(kUp) == 0.0) continue;
+    for (auto* const quantile : {&reads.p50_ms, &reads.p95_ms, &reads.p99_ms}) {
+      if (*quantile) *quantile = std::max(*quantile, member.read_probe_median_1m_ms);
+    }
+  }
 }
 
 // Of a member that is down, only old values are known, and no quota.
@@ -145,14 +180,13 @@ ClusterMetrics combine(const model::Observation& observation, std::span<const Me
   out.error_ratio = out.totals.get(kErrorRatio);
 
   const auto measuring = has_mixed_versions(observation) ? std::span<const MemberView>() : members;
-  auto read = latency_of({kServerReadP50, kServerReadP95, kServerReadP99}, observation.probes.read,
-                         &MemberView::read_latency_source, measuring);
+  auto read = latency_of(kReads, observation.probes.read, measuring);
+  raise_to_slowest_member(read, members);
   out.read_latency_p50_ms = read.p50_ms;
   out.read_latency_p95_ms = read.p95_ms;
   out.read_latency_p99_ms = read.p99_ms;
   out.read_latency_source = std::move(read.source);
-  auto write = latency_of({kServerWriteP50, kServerWriteP95, kServerWriteP99},
-                          observation.probes.write, &MemberView::write_latency_source, measuring);
+  auto write = latency_of(kWrites, observation.probes.write, measuring);
   out.write_latency_p50_ms = write.p50_ms;
   out.write_latency_p95_ms = write.p95_ms;
   out.write_latency_p99_ms = write.p99_ms;

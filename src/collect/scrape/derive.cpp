@@ -88,6 +88,22 @@ struct LatencyQuantiles {
   std::optional<double> p50, p95, p99;  ///< seconds
 };
 
+// nullptr: only its quantiles over five minutes are needed.
+std::optional<model::RecentTimes>* times_in(model::RecentRates& recent,
+                                            const HistogramColumns& histogram) {
+  switch (histogram.family) {
+    case Family::kWalFsync:
+      return &recent.syncs;
+    case Family::kBackendCommit:
+      return &recent.commits;
+    case Family::kRequest:
+    case Family::kGrpcHandling:
+      return histogram.group == Group::kRead ? &recent.reads : &recent.writes;
+    default:
+      return nullptr;
+  }
+}
+
 class Derivation {
  public:
   Derivation(const Digest& digest, const series::MemberSeries& series, SteadyTime at,
@@ -97,10 +113,23 @@ class Derivation {
         window_(series, window_start(series, at - window), at),
         at_(at) {}
 
-  model::RecentRates recent() const {
-    return {.error_ratio = error_ratio(),
-            .failed_proposals = rate(Family::kProposalsFailed),
-            .failed_heartbeats = rate(Family::kHeartbeatSendFailures)};
+  model::RecentRates recent() {
+    const auto reads = rate(Family::kGrpcStarted, Group::kRead);
+    model::RecentRates out{.error_ratio = error_ratio(),
+                           .failed_proposals = rate(Family::kProposalsFailed),
+                           .failed_heartbeats = rate(Family::kHeartbeatSendFailures),
+                           .cpu_cores = rate(Family::kCpuSeconds),
+                           .client_sent_bytes = rate(Family::kClientSent),
+                           .client_received_bytes = rate(Family::kClientReceived),
+                           .read_requests = reads,
+                           .requests = add(reads, rate(Family::kGrpcStarted, Group::kWrite)),
+                           .events = rate(Family::kEvents)};
+    for (const auto& histogram : digest_.histograms()) {
+      // Of several families, the first that counted anything.
+      auto* const times = times_in(out, histogram);
+      if (times != nullptr && !*times) *times = times_of(histogram);
+    }
+    return out;
   }
 
   PageView run() {
@@ -216,6 +245,13 @@ class Derivation {
     quantiles.p95 = series::histogram_quantile(0.95, bounds_, counts_);
     quantiles.p99 = series::histogram_quantile(0.99, bounds_, counts_);
     return quantiles;
+  }
+
+  std::optional<model::RecentTimes> times_of(const HistogramColumns& histogram) {
+    const auto all = quantiles_of(histogram);
+    const auto p90 = series::histogram_quantile(0.90, bounds_, counts_);
+    if (!all.p50 || !p90 || !all.p95 || !all.p99) return std::nullopt;
+    return model::RecentTimes{all.count, *all.p50, *p90, *all.p95, *all.p99};
   }
 
   void publish(const char* operation, Family family, const LatencyQuantiles& quantiles) {
@@ -336,7 +372,8 @@ void apply_probe(const ProbeMetrics& kind, const ProbeWindow& window, SteadyTime
                  model::MemberView& view) {
   const auto& quantiles = window.quantiles(now);
   if (quantiles.count == 0) return;
-  set(view.values, kind.p50, quantiles.p50);
+  const auto median = window.short_quantile(now, 0.5);
+  set(view.values, kind.p50, median ? median : quantiles.p50);
   set(view.values, kind.p95, quantiles.p95);
   set(view.values, kind.p99, quantiles.p99);
   view.latencies.push_back(LatencySummary{.operation = kind.operation,

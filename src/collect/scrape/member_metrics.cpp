@@ -93,7 +93,11 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   page_.wall = wall;
   facts_ = digest_.facts(at, row);
   page_.view = derive_page(digest_, series_, at, options_.rate_window);
-  page_.view.recent = derive_recent(digest_, series_, previous, at);
+  auto& recent = page_.view.recent;
+  recent = derive_recent(digest_, series_, previous, at);
+  recent.since_last_sync = last_sync_.add(at, LastSync::totals_of(digest_, row));
+  if (recent.reads) page_.view.values.set(kServerReadP50, recent.reads->p50);
+  if (recent.writes) page_.view.values.set(kServerWriteP50, recent.writes->p50);
   if (const auto size = page_.view.values.get(kDbSize)) size_trend_.add(at, *size);
   if (const auto later = size_trend_.after(kTrendWindow))
     page_.view.values.set(kDbSizeIn4h, *later);

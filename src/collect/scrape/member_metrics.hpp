@@ -13,6 +13,7 @@
 #include "base/clock.hpp"
 #include "collect/scrape/derive.hpp"
 #include "collect/scrape/digest.hpp"
+#include "collect/scrape/last_sync.hpp"
 #include "collect/scrape/node_metrics.hpp"
 #include "collect/scrape/page_reader.hpp"
 #include "collect/scrape/probe_window.hpp"
@@ -95,6 +96,7 @@ class MemberMetrics {
   series::MemberSeries series_;
   NodeMetrics node_;
   SizeTrend size_trend_;
+  LastSync last_sync_;
   std::array<ProbeWindow, kProbeKinds> probes_;
   ProbeWindow page_times_{ProbeWindow::kShortWindow};
 

@@ -7,8 +7,6 @@ namespace etcdmon::collect {
 
 namespace {
 
-// Half more than P99 needs, since some probes get no answer.
-constexpr std::size_t kSamplesInWindow = ProbeWindow::kSamplesForP99 * 3 / 2;
 // After a login, a member that lags behind may reject a valid token once.
 constexpr int kRefusals = 2;
 
@@ -38,30 +36,20 @@ bool is_temporary(const Error& error) {
 }  // namespace
 
 PooledProbes::PooledProbes(Duration interval)
-    : window_(interval * kSamplesInWindow), stale_after_(std::max(kStaleAfter, 3 * interval)) {}
+    : window_(std::max(ProbeWindow::kShortWindow, 3 * interval)) {}
 
 void PooledProbes::add(const model::ProbeOutcome& outcome) {
   unavailable_ = outcome.ok() ? std::string() : outcome.error->message;
   if (!outcome.ok() && outcome.error->cause != Cause::kTimeout) return;
   window_.add(outcome.rtt(), outcome.finished);
-  last_ = outcome.finished;
 }
 
 model::ProbeLatency PooledProbes::latency(SteadyTime now) const {
-  const auto missing = [](std::size_t needed, std::size_t count) {
-    return needed > count ? needed - count : 0;
-  };
-  const auto& quantiles = window_.quantiles(now);
-  model::ProbeLatency latency{
-      .samples = quantiles.count,
-      .missing_for_p95 = missing(ProbeWindow::kSamplesForP95, quantiles.count),
-      .missing_for_p99 = missing(ProbeWindow::kSamplesForP99, quantiles.count),
-      .unavailable = unavailable_};
-  if (!last_ || now - *last_ > stale_after_) return latency;
-  latency.p50_ms = to_ms(quantiles.p50);
-  latency.p95_ms = to_ms(quantiles.p95);
-  latency.p99_ms = to_ms(quantiles.p99);
-  return latency;
+  return {.samples = window_.quantiles(now).count,
+          .p50_ms = to_ms(window_.quantile_of_any(now, 0.50)),
+          .p95_ms = to_ms(window_.quantile_of_any(now, 0.95)),
+          .p99_ms = to_ms(window_.quantile_of_any(now, 0.99)),
+          .unavailable = unavailable_};
 }
 
 Refusal::Change Refusal::note(const model::ProbeOutcome& outcome) {

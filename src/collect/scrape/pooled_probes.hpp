@@ -11,14 +11,12 @@
 
 namespace etcdmon::collect {
 
-/// A single member gets too few probes for a 99th percentile, all voters together get enough.
+/// The probes of all voters in the last minute, or in three intervals if that is longer. A longer
+/// window would show a change too late, so the high percentiles are usually the slowest probe.
 ///
 /// Threads: one owner.
 class PooledProbes {
  public:
-  /// Without a sample for this long, or for three intervals, the latencies are unknown.
-  static constexpr Duration kStaleAfter = std::chrono::minutes(1);
-
   /// `interval`: the time between two probes.
   explicit PooledProbes(Duration interval);
 
@@ -32,8 +30,6 @@ class PooledProbes {
 
  private:
   ProbeWindow window_;
-  Duration stale_after_;
-  std::optional<SteadyTime> last_;
   std::string unavailable_;
 };
 

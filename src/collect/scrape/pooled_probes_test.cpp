@@ -19,21 +19,20 @@ model::ProbeOutcome failed(Duration sent, Error error, Duration took = 1ms) {
 const Error kTimedOut{ErrorCode::kDeadlineExceeded, "no answer in time", Cause::kTimeout};
 const Error kDenied{ErrorCode::kPermissionDenied, "etcdserver: permission denied"};
 
-TEST(PooledProbes, SaysHowManySamplesAreMissing) {
+TEST(PooledProbes, FollowAChangeWithinAMinute) {
   PooledProbes probes(6s);
-  EXPECT_EQ(probes.latency(at(0s)),
-            (model::ProbeLatency{.missing_for_p95 = 20, .missing_for_p99 = 100}));
-  for (int i = 0; i < 100; ++i) {
-    const auto now = probes.latency(at(i * 6s));
-    EXPECT_EQ(now.samples, static_cast<std::uint64_t>(i));
-    EXPECT_EQ(now.missing_for_p95, static_cast<std::uint64_t>(std::max(20 - i, 0)));
-    EXPECT_EQ(now.missing_for_p99, static_cast<std::uint64_t>(100 - i));
-    EXPECT_EQ(now.p50_ms.has_value(), i >= 1);
-    EXPECT_EQ(now.p95_ms.has_value(), i >= 20);
-    EXPECT_FALSE(now.p99_ms);
-    probes.add(answered(i * 6s, 2ms));
+  EXPECT_EQ(probes.latency(at(0s)), model::ProbeLatency{});
+  int sent = 0;
+  for (const int ms : {2, 250, 4}) {
+    probes.add(answered(sent++ * 6s, ms * 1ms));
+    EXPECT_GE(probes.latency(at(sent * 6s)).p99_ms.value_or(0), 0.99 * ms)
+        << "the first probe counts";
+    while (sent % 10 != 0) probes.add(answered(sent++ * 6s, ms * 1ms));
+    const auto now = probes.latency(at(sent * 6s));
+    EXPECT_EQ(now.samples, 10U);
+    for (const auto quantile : {now.p50_ms, now.p95_ms, now.p99_ms})
+      EXPECT_NEAR(quantile.value_or(0), ms, 0.01 * ms);
   }
-  EXPECT_NEAR(probes.latency(at(600s)).p99_ms.value_or(0), 2, 0.02);
 }
 
 TEST(PooledProbes, EveryThirdProbeMayFail) {
@@ -43,7 +42,7 @@ TEST(PooledProbes, EveryThirdProbeMayFail) {
       probes.add(failed(i * 6s, {ErrorCode::kUnavailable, "etcdserver: leader changed"}));
     else
       probes.add(answered(i * 6s, 2ms));
-    if (i >= 150) {
+    if (i >= 1) {
       ASSERT_TRUE(probes.latency(at(i * 6s)).p99_ms) << i;
     }
   }

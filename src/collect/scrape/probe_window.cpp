@@ -80,8 +80,16 @@ const ProbeWindow::Quantiles& ProbeWindow::quantiles(SteadyTime now) const {
   return quantiles_;
 }
 
+std::optional<double> ProbeWindow::quantile_of_any(SteadyTime now, double share) const {
+  return quantile_since(now - window_, share);
+}
+
 std::optional<double> ProbeWindow::short_quantile(SteadyTime now, double share) const {
-  const std::size_t first = first_from(now - kShortWindow);
+  return quantile_since(now - kShortWindow, share);
+}
+
+std::optional<double> ProbeWindow::quantile_since(SteadyTime from, double share) const {
+  const std::size_t first = first_from(from);
   if (first == samples_.size()) return std::nullopt;
   std::vector<std::uint16_t> buckets;
   buckets.reserve(samples_.size() - first);

@@ -37,6 +37,8 @@ class ProbeWindow {
   };
   /// Over the whole window. With many probes the result may be five seconds old.
   const Quantiles& quantiles(SteadyTime now) const;
+  /// In seconds, over the whole window, however few probes there are; nullopt without one.
+  std::optional<double> quantile_of_any(SteadyTime now, double share) const;
   /// In seconds, over the last kShortWindow; nullopt without a probe. `share`: 0.5 for the median.
   std::optional<double> short_quantile(SteadyTime now, double share) const;
 
@@ -54,6 +56,7 @@ class ProbeWindow {
     std::uint16_t bucket;  ///< of LogLinearBuckets, nanoseconds
   };
 
+  std::optional<double> quantile_since(SteadyTime from, double share) const;
   void drop_old(SteadyTime now);
   std::uint32_t ms_of(SteadyTime at) const;
   /// The index of the first sample in a window that begins at `from`.

@@ -120,17 +120,19 @@ double cores_of(const RecordedPast& past, const std::string& member, WallTime fr
   return most;
 }
 
-// Why a member answers late, as in alert/cause: without CPU, its syncs are slow too. Otherwise it
-// is the network between the member and this monitor.
-std::string cause_of_slow_response(const RecordedPast& past, const std::vector<Evidence>& evidence,
-                                   const Occurrence& occurrence) {
+// Why a member answered late, if no diagnosis was recorded: without CPU, its syncs are slow too.
+// Otherwise it is the network between the member and this monitor.
+model::CauseKind cause_of_slow_response(const RecordedPast& past,
+                                        const std::vector<Evidence>& evidence,
+                                        const Occurrence& occurrence) {
   const auto is_slow = [&](Metric metric) {
     return has_unusual_value(evidence, metric, occurrence.member);
   };
   if (!is_slow(Metric::kWalFsyncP50) && !is_slow(Metric::kWalFsyncP99) &&
       !is_slow(Metric::kBackendCommitP99))
-    return "network";
-  return cores_of(past, occurrence.member, occurrence.at) >= kBusyCores ? "load" : "cpu";
+    return model::CauseKind::kNetwork;
+  return cores_of(past, occurrence.member, occurrence.at) >= kBusyCores ? model::CauseKind::kLoad
+                                                                        : model::CauseKind::kCpu;
 }
 
 }  // namespace
@@ -143,7 +145,7 @@ void add_deviations(const RecordedPast& past, WallTime searched_from,
     const auto& [began, usual, value, surprise] = departed.front().departure;
     evidence.push_back(
         {.occurrence = {.at = std::ranges::min(departed, {}, &Departed::at).at,
-                        .cause = std::string(signal.cause),
+                        .cause = signal.cause,
                         .member = departed.size() == 1 ? departed.front().member : std::string(),
                         .text = describe(signal, departed),
                         .deviation = Deviation{signal.metric, usual, value, surprise}},

@@ -21,33 +21,35 @@ namespace etcdmon::insight {
 
 namespace {
 
+using model::CauseKind;
 using store::EventLogEntry;
 
 struct EventRow {
   std::string_view type;
-  std::string_view cause;
+  CauseKind cause;  ///< kUnknown: the subject names it
   double strength;
 };
 constexpr auto kEvents = std::to_array<EventRow>({
-    {"anomaly_found", "anomaly", 3},
-    {"auth_required", "change", 5},
-    {"backup_made", "backup", 3},
-    {"benchmark_ended", "benchmark", 6},
-    {"clock_stepped", "clock", 4},
-    {"cluster_restored", "change", 6},
-    {"compacted", "compaction", 2},
-    {kConfigurationChanged, "change", 1},
-    {"defrag_started", "defragmentation", 6},
-    {"leader_changed", "leader", 4},
-    {"leader_lost", "leader", 6},
-    {"maintenance_started", "change", 5},
-    {"member_added", "change", 5},
-    {"member_down", "member", 6},
-    {"member_promoted", "change", 5},
-    {"member_removed", "change", 5},
-    {"member_restarted", "member", 5},
-    {"repair_step", "change", 5},
-    {"version_changed", "change", 5},
+    {"anomaly_found", CauseKind::kAnomaly, 3},
+    {"auth_required", CauseKind::kChange, 5},
+    {"backup_made", CauseKind::kBackup, 3},
+    {"benchmark_ended", CauseKind::kBenchmark, 6},
+    {kCauseFound, CauseKind::kUnknown, 12},
+    {"clock_stepped", CauseKind::kClock, 4},
+    {"cluster_restored", CauseKind::kChange, 6},
+    {"compacted", CauseKind::kCompaction, 2},
+    {kConfigurationChanged, CauseKind::kChange, 1},
+    {"defrag_started", CauseKind::kDefragmentation, 6},
+    {"leader_changed", CauseKind::kLeader, 4},
+    {"leader_lost", CauseKind::kLeader, 6},
+    {"maintenance_started", CauseKind::kChange, 5},
+    {"member_added", CauseKind::kChange, 5},
+    {"member_down", CauseKind::kMember, 6},
+    {"member_promoted", CauseKind::kChange, 5},
+    {"member_removed", CauseKind::kChange, 5},
+    {"member_restarted", CauseKind::kMember, 5},
+    {"repair_step", CauseKind::kChange, 5},
+    {"version_changed", CauseKind::kChange, 5},
 });
 
 // If there was none in the hours before.
@@ -60,17 +62,16 @@ std::string repetition_key(const EventLogEntry& event) {
   return event.type == kConfigurationChanged ? event.text : event.subject;
 }
 
-std::string cause_of_rule(std::string_view rule) {
+CauseKind cause_of_rule(std::string_view rule) {
   const auto* const known = alert::find_rule(rule);
-  if (known == nullptr) return "other";
-  const auto declared = known->relations.cause;
-  if (!declared.empty()) return declared == alert::kNoCause ? "" : std::string(declared);
+  if (known == nullptr) return CauseKind::kOther;
+  if (known->relations.cause) return *known->relations.cause;
   if (const auto& chart = known->chart) {
     const auto all = signals();
     const auto signal = std::ranges::find(all, chart->metric, &Signal::metric);
-    if (signal != all.end()) return std::string(signal->cause);
+    if (signal != all.end()) return signal->cause;
   }
-  return "other";
+  return CauseKind::kOther;
 }
 
 double strength_of_alert(model::Severity severity) {
@@ -89,7 +90,7 @@ std::string phrase(std::string text) {
   if (const auto end = text.find(". "); end != std::string::npos) text.resize(end);
   if (text.ends_with('.')) text.pop_back();
   // Other first words may be names.
-  for (const std::string_view word : {"The ", "Reads ", "Writes ", "Network "}) {
+  for (const std::string_view word : {"The ", "Reads ", "Writes ", "Network ", "Clients ", "A "}) {
     if (text.starts_with(word)) text.front() = static_cast<char>(text.front() - 'A' + 'a');
   }
   return text;
@@ -103,6 +104,13 @@ WallTime began_at(const EventLogEntry& event) {
   const auto at = started.is_string() ? parse_rfc3339(started.get<std::string>())
                                       : Result<WallTime>(Error{ErrorCode::kNotFound, "no time"});
   return at ? *at : event.at;
+}
+
+// A benchmark that etcd refused at once.
+bool did_nothing(const EventLogEntry& event, WallTime began) {
+  constexpr std::chrono::seconds kRefusedWithin{3};
+  return event.type == store::kBenchmarkEnded && event.severity != model::Severity::kInfo &&
+         event.at - began < kRefusedWithin;
 }
 
 class EventSearch {
@@ -143,13 +151,15 @@ class EventSearch {
 
   void add(const EventLogEntry& event, const EventRow& row) {
     const auto at = began_at(event);
-    if (at < searched_from_) return;
+    if (at < searched_from_ || did_nothing(event, at)) return;
     auto& repeated = repeated_[{event.type, repetition_key(event)}];
     if (repeated.count++ > 0) return;
     const bool is_unusual = event.type == "compacted" && is_first_compaction();
     const bool concerns_member = !event.member.none() && event.type != "leader_changed";
     repeated.evidence = {.occurrence = {.at = at,
-                                        .cause = std::string(row.cause),
+                                        .cause = row.cause == CauseKind::kUnknown
+                                                     ? model::parse_cause_kind(event.subject)
+                                                     : row.cause,
                                         .member = concerns_member ? event.subject : std::string(),
                                         .text = phrase(event.text),
                                         .deviation = {},
@@ -183,17 +193,17 @@ class EventSearch {
     text = evidence.occurrence.event_type == "leader_changed"
                ? fmt::format("the leader changed {} times", count)
                : fmt::format("{} ({} times)", text, count);
-    evidence.strength = std::min(7.0, evidence.strength + count / 2.0);
+    evidence.strength = std::max(evidence.strength, std::min(7.0, evidence.strength + count / 2.0));
   }
 
   // An alert waits before it fires. The finding that it reports was logged at once.
   void add_alert(const EventLogEntry& event) {
-    auto cause = cause_of_rule(event.subject);
-    if (cause.empty()) return;
+    const auto cause = cause_of_rule(event.subject);
+    if (cause == alert::kNoCause) return;
     const auto at = raised_at(event);
     if (at < searched_from_) return;
     // Nothing is known of what a user's own rule means.
-    const double strength = cause == "other" ? 2 : strength_of_alert(event.severity);
+    const double strength = cause == CauseKind::kOther ? 2 : strength_of_alert(event.severity);
     // A slow disk that all members share would otherwise fill the list.
     auto& [evidence, count] = repeated_[{event.type, event.subject}];
     if (count++ > 0) {
@@ -202,7 +212,7 @@ class EventSearch {
       return;
     }
     evidence = {.occurrence = {.at = at,
-                               .cause = std::move(cause),
+                               .cause = cause,
                                .member = {},
                                .text = phrase(event.text),
                                .deviation = {},
@@ -247,7 +257,7 @@ void add_events(const RecordedPast& past, WallTime usual_until, std::vector<Evid
     const std::vector<std::string> members(names.begin(), names.end());
     evidence.push_back(
         {.occurrence = {.at = at,
-                        .cause = "certificate",
+                        .cause = CauseKind::kCertificate,
                         .member = members.size() == 1 ? members.front() : std::string(),
                         .text = fmt::format("the TLS certificate of {} expired",
                                             model::join_names(members))},

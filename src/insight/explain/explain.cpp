@@ -16,6 +16,7 @@ namespace etcdmon::insight {
 
 namespace {
 
+using model::CauseKind;
 using std::chrono::minutes;
 
 // With less, nothing is known to be usual.
@@ -26,20 +27,20 @@ constexpr minutes kLateBegin{10};
 constexpr std::size_t kMostEffects = 2;
 
 // What an unusual value means, for users.
-constexpr auto kMeanings = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"cpu", "{} got too little CPU"},
-    {"database", "the database grew faster than usual"},
-    {"disk", "the disk of {} became slow"},
-    {"large_reads", "clients read very much at once from {}"},
-    {"load", "clients sent more requests"},
-    {"memory", "{} used more memory"},
-    {"network", "the network of {} became slow"},
+constexpr auto kMeanings = std::to_array<std::pair<CauseKind, std::string_view>>({
+    {CauseKind::kCpu, "{} got too little CPU"},
+    {CauseKind::kDatabase, "the database grew faster than usual"},
+    {CauseKind::kDisk, "the disk of {} became slow"},
+    {CauseKind::kLargeReads, "clients read very much at once from {}"},
+    {CauseKind::kLoad, "clients sent more requests"},
+    {CauseKind::kMemory, "{} used more memory"},
+    {CauseKind::kNetwork, "the network of {} became slow"},
 });
 
 // Empty: the text of the occurrence says it.
 std::string meaning_of(const Occurrence& occurrence) {
   const auto* const row = std::ranges::find(kMeanings, occurrence.cause,
-                                            &std::pair<std::string_view, std::string_view>::first);
+                                            &std::pair<CauseKind, std::string_view>::first);
   if (!occurrence.deviation || row == kMeanings.end()) return {};
   const auto member =
       occurrence.member.empty() ? std::string("several members") : occurrence.member;
@@ -70,7 +71,7 @@ std::string summary_of(const std::vector<Occurrence>& occurrences) {
                        occurrences.size() == 1 ? "only" : "first", first.text);
   }
   auto text = fmt::format("Most likely first cause: {}", meaning_with_values(first));
-  std::vector<std::string> causes{first.cause};
+  std::vector<CauseKind> causes{first.cause};
   std::vector<std::string> effects;
   for (const auto& each : occurrences) {
     if (effects.size() == kMostEffects || !comes_from_first(occurrences, each) ||
@@ -101,7 +102,7 @@ bool is_of_monitor(const Occurrence& occurrence) {
 std::string sentence_of(const Occurrence& occurrence) {
   // Other texts may begin with the name of a member.
   constexpr auto kWords = std::to_array<std::string_view>(
-      {"the ", "clients ", "several ", "reads ", "writes ", "network "});
+      {"the ", "clients ", "several ", "reads ", "writes ", "network ", "a "});
   auto text = meaning_of(occurrence);
   const bool begins_with_metric = text.empty() && occurrence.deviation;
   if (text.empty()) text = occurrence.text;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "model/diagnosis.hpp"
 #include "model/metric.hpp"
 #include "store/history/events.hpp"
 
@@ -56,6 +57,9 @@ std::vector<NeededMetric> needed_metrics();
 /// The types of events that it needs.
 std::vector<std::string> needed_events();
 
+/// The event with a diagnosis that the monitor made at that time.
+inline constexpr std::string_view kCauseFound = "cause_found";
+
 /// A value that left its usual range.
 struct Deviation {
   model::Metric metric = model::Metric::kUp;
@@ -66,8 +70,8 @@ struct Deviation {
 
 /// Something that happened before the time in question.
 struct Occurrence {
-  WallTime at;                         ///< when it began
-  std::string cause;                   ///< "disk", "load", "leader"
+  WallTime at;  ///< when it began
+  model::CauseKind cause{};
   std::string member;                  ///< name; empty: the cluster
   std::string text;                    ///< "p99 fsync time of m1 rose from 3 ms to 0.26 s"
   std::size_t rank = 0;                ///< 1: the most likely first cause

@@ -82,7 +82,7 @@ TEST(Explain, NamesTheDiskBeforeItsConsequences) {
       .add(seconds(400), "leader_changed", "m2", "The leader changed from m1 to m2 (term 3).");
   const auto found = explain(quiet.past());
   const auto& first = first_cause(found);
-  EXPECT_EQ(first.cause, "disk");
+  EXPECT_EQ(name_of(first.cause), "disk");
   EXPECT_EQ(first.member, "m1");
   EXPECT_EQ(first.at, kAsked - minutes(8));
   EXPECT_EQ(
@@ -99,10 +99,10 @@ TEST(Explain, NamesStoppedMembersBeforeTheDelaysOfTheOthers) {
   quiet.set(Metric::kPeerRttP99, "m1", minutes(4), 1.5);
   quiet.add(seconds(304), "member_down", "m3", "m3 is down.");
   const auto found = explain(quiet.past());
-  EXPECT_EQ(first_cause(found).cause, "member") << found.summary;
+  EXPECT_EQ(name_of(first_cause(found).cause), "member") << found.summary;
   // A network that was slow before is the cause.
   quiet.set(Metric::kPeerRttP99, "m1", minutes(6), 1.5);
-  EXPECT_EQ(first_cause(explain(quiet.past())).cause, "network");
+  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "network");
 }
 
 TEST(Explain, SeparatesAStarvedProcessFromASlowDisk) {
@@ -110,7 +110,7 @@ TEST(Explain, SeparatesAStarvedProcessFromASlowDisk) {
   quiet.set(Metric::kWalFsyncP50, "m3", minutes(8), 0.05)
       .set(Metric::kWalFsyncP99, "m3", minutes(8), 0.3)
       .set(Metric::kScrapeDuration, "m3", minutes(8), 0.5);
-  EXPECT_EQ(first_cause(explain(quiet.past())).cause, "cpu");
+  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "cpu");
 }
 
 TEST(Explain, DoesNotReportRegularPeaks) {
@@ -132,7 +132,7 @@ TEST(Explain, FindsTwiceAsManyWritesWithinAMinute) {
       series.values[i] = revision += i < doubled ? 150 : 300;
   }
   const auto found = explain(quiet.past());
-  EXPECT_EQ(first_cause(found).cause, "load") << found.summary;
+  EXPECT_EQ(name_of(first_cause(found).cause), "load") << found.summary;
   EXPECT_EQ(first_cause(found).text, "changes of keys rose from 15 per second to 30 per second");
 }
 
@@ -153,7 +153,7 @@ TEST(Explain, ReportsOnlyUnusuallyLargeCompactions) {
     std::for_each(series.values.begin() + large, series.values.end(),
                   [](double& value) { value += 900'000; });
   }
-  EXPECT_EQ(first_cause(explain(quiet.past())).cause, "compaction");
+  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "compaction");
 }
 
 TEST(Explain, CountsRepeatedEvents) {
@@ -174,7 +174,7 @@ TEST(Explain, ReportsAnAlertWithTheTimeOfItsFinding) {
   const auto found = explain(quiet.past());
   ASSERT_EQ(found.occurrences.size(), 1U);
   EXPECT_EQ(found.occurrences[0].at, kAsked - seconds(300));
-  EXPECT_EQ(found.occurrences[0].cause, "network");
+  EXPECT_EQ(name_of(found.occurrences[0].cause), "network");
 }
 
 TEST(Explain, UsesTheFindingThatTheAlertReports) {
@@ -220,7 +220,7 @@ TEST(Explain, ListsThirtyFindingsAlsoIfTheCauseOfOneIsNotAmongThem) {
       .add(seconds(280), "leader_lost", "prod", "prod has no leader.", {});
   const auto found = explain(quiet.past());
   ASSERT_EQ(found.occurrences.size(), 30U);
-  EXPECT_EQ(first_cause(found).cause, "member");
+  EXPECT_EQ(name_of(first_cause(found).cause), "member");
   for (const auto& occurrence : found.occurrences)
     EXPECT_LE(occurrence.explained_by, 30U) << occurrence.text;
 }
@@ -230,7 +230,7 @@ TEST(Explain, IgnoresAlertsAboutLastingConditions) {
   quiet.add(seconds(300), "alert_firing", "KnownBadVersion", "prod runs etcd 3.5.16.", {});
   EXPECT_TRUE(explain(quiet.past()).occurrences.empty());
   quiet.add(seconds(200), "alert_firing", "OrdersLate", "Orders are late.", {});
-  EXPECT_EQ(first_cause(explain(quiet.past())).cause, "other");
+  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "other");
 }
 
 TEST(Explain, ListsAChangedConfigurationOfTheMonitor) {
@@ -265,7 +265,24 @@ TEST(Explain, ListsAChangedConfigurationOfTheMonitor) {
   // What the members measured does not depend on the monitor.
   QuietPast slow;
   slow.add(minutes(5), type, "", limits, {}).set(Metric::kWalFsyncP99, "m1", minutes(4), 0.26);
-  EXPECT_EQ(first_cause(explain(slow.past())).cause, "disk");
+  EXPECT_EQ(name_of(first_cause(explain(slow.past())).cause), "disk");
+}
+
+TEST(Explain, BelievesARecordedDiagnosis) {
+  QuietPast quiet;
+  quiet.set(Metric::kPeerRttP99, "m1", minutes(5), 0.9);
+  quiet.add(seconds(250), "cause_found", "cpu", "m1 gets too little CPU. It is slow.", {});
+  EXPECT_THAT(explain(quiet.past()).summary,
+              testing::StartsWith("Most likely first cause: m1 gets too little CPU"));
+}
+
+TEST(Explain, IgnoresABenchmarkThatWasRefused) {
+  QuietPast quiet;
+  quiet.add(seconds(60), "benchmark_ended", "mixed", "Benchmark 1 failed: permission denied.", {});
+  EXPECT_TRUE(explain(quiet.past()).occurrences.empty());
+  quiet.past().events[0].detail = R"({"started_at": "2026-12-20T03:10:00Z"})";
+  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "benchmark")
+      << "it ran for a minute";
 }
 
 TEST(Explain, FindsAnExpiredCertificate) {

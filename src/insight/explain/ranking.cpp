@@ -61,6 +61,12 @@ bool outage_leads_to(const Occurrence& outage, const Evidence& effect) {
 
 bool can_lead_to(const Evidence& cause, const Evidence& effect) {
   const auto& [a, b] = std::tie(cause.occurrence, effect.occurrence);
+  // A diagnosis has weighed the values already. Only the monitor's own load can be behind it.
+  if (b.event_type == kCauseFound)
+    return a.cause == model::CauseKind::kBenchmark && a.at <= b.at && b.at <= a.at + kEffectsWithin;
+  if (a.event_type == kCauseFound && b.at + 2 * kSameTime >= a.at &&
+      b.at <= a.at + kEffectsWithin && (effect.occurrence.deviation || model::is_symptom(b.cause)))
+    return true;
   if (a.at > b.at + kSameTime || b.at > a.at + kEffectsWithin) return false;
   if (a.event_type == kConfigurationChanged) return reload_leads_to(a, b);
   if (explains_alert(effect, cause)) return false;

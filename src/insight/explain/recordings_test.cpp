@@ -114,11 +114,11 @@ TEST_P(RecordedIncident, HasItsCauseInTheTopTwo) {
     std::string all = found.summary;
     std::vector<std::string> top;
     for (const auto& occurrence : found.occurrences) {
-      all +=
-          fmt::format("\n{} {} #{} <- {} {}: {} ({:.0f})", to_rfc3339(occurrence.at).substr(11, 8),
-                      occurrence.member, occurrence.rank, occurrence.explained_by, occurrence.cause,
-                      occurrence.text, occurrence.deviation ? occurrence.deviation->surprise : 0);
-      if (occurrence.rank <= 2) top.push_back(occurrence.cause);
+      all += fmt::format(
+          "\n{} {} #{} <- {} {}: {} ({:.0f})", to_rfc3339(occurrence.at).substr(11, 8),
+          occurrence.member, occurrence.rank, occurrence.explained_by, name_of(occurrence.cause),
+          occurrence.text, occurrence.deviation ? occurrence.deviation->surprise : 0);
+      if (occurrence.rank <= 2) top.emplace_back(name_of(occurrence.cause));
     }
     SCOPED_TRACE(all);
     const bool is_found = std::ranges::any_of(GetParam().causes, [&top](const std::string& cause) {

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "insight/value_unit.hpp"
+#include "model/diagnosis.hpp"
 #include "model/metric.hpp"
 
 namespace etcdmon::insight {
@@ -19,8 +20,8 @@ struct Signal {
   enum class Change : std::uint8_t { kRise, kAny, kStep, kFaster };
 
   model::Metric metric = model::Metric::kUp;
-  std::string_view name;   ///< in a sentence: "p99 fsync time"
-  std::string_view cause;  ///< what an unusual value points to: "disk"
+  std::string_view name;     ///< in a sentence: "p99 fsync time"
+  model::CauseKind cause{};  ///< what an unusual value points to
   ValueUnit unit = ValueUnit::kNumber;
   double least = 0;  ///< a smaller distance from the usual value does not matter
   bool of_members = true;
@@ -31,9 +32,5 @@ std::span<const Signal> signals();
 
 /// "0.26 s", "12 MB a second"
 std::string text_of_value(ValueUnit unit, double value);
-
-/// Causes with a lower stage can lead to those with a higher one: a change (0), the load, a
-/// resource, a member, the leader, slow requests (6).
-int stage_of(std::string_view cause);
 
 }  // namespace etcdmon::insight

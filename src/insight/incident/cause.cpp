@@ -21,8 +21,10 @@ namespace etcdmon::insight {
 namespace {
 
 using alert::ProblemKind;
-using model::IncidentCause;
-using model::IncidentEvidence;
+using model::CauseEvidence;
+using model::CauseKind;
+using model::Certainty;
+using model::Diagnosis;
 using std::chrono::minutes;
 using std::chrono::seconds;
 
@@ -55,11 +57,12 @@ std::string unit_name(ValueUnit unit) {
   return {};
 }
 
-// What a member that is down cannot cause.
-bool is_independent_of_members(ProblemKind kind) {
+// What members that are down can cause.
+bool depends_on_members(ProblemKind kind) {
   using enum ProblemKind;
-  return kind == kCorruptAlarm || kind == kDifferentData || kind == kDatabaseFull ||
-         kind == kCertificateExpired || kind == kNetworkSplit || kind == kOther;
+  constexpr std::array kProblems{kQuorumLost,     kNoLeader,   kMemberNotServing,
+                                 kOneMoreFailure, kMemberDown, kElection};
+  return std::ranges::find(kProblems, kind) != kProblems.end();
 }
 
 // The members that were down when the incident began, the last one first.
@@ -112,7 +115,7 @@ const Signal* signal_of(const Occurrence& occurrence) {
   return found == all.end() ? nullptr : &*found;
 }
 
-IncidentEvidence evidence_of(const Occurrence& occurrence) {
+CauseEvidence evidence_of(const Occurrence& occurrence) {
   const auto* const signal = signal_of(occurrence);
   if (signal == nullptr)
     return {.text = occurrence.text, .before = {}, .now = {}, .unit = {}, .at = occurrence.at};
@@ -128,21 +131,33 @@ IncidentEvidence evidence_of(const Occurrence& occurrence) {
       .at = occurrence.at};
 }
 
-std::optional<IncidentCause> first_change_as_cause(const IncidentPast& past) {
+// A cause precedes its effect, and is not the effect itself.
+bool can_be_cause(const Occurrence& occurrence, const IncidentPast& past) {
+  // Values are read only once in a while, and a diagnosis needs a minute of them.
+  const auto seen_late = occurrence.deviation || occurrence.event_type == kCauseFound
+                             ? seconds(75)
+                             : kOutageSeenWithin;
+  const bool is_outage = occurrence.cause == CauseKind::kMember;
+  return occurrence.at <= past.recorded.at + seen_late && !is_outage &&
+         !is_of_monitor(occurrence) && !model::is_symptom(occurrence.cause) &&
+         occurrence.event_type != "alert_firing";
+}
+
+std::optional<Diagnosis> first_change_as_cause(const IncidentPast& past) {
   if (!can_be_measured(past.incident.effect)) return std::nullopt;
   const auto explanation = explain(past.recorded);
   const auto& occurrences = explanation.occurrences;
   const Occurrence* first = nullptr;
   for (const auto& occurrence : occurrences) {
-    // Its own alerts only repeat the problem.
-    if (is_of_monitor(occurrence) || occurrence.event_type == "alert_firing") continue;
+    if (!can_be_cause(occurrence, past)) continue;
     if (first == nullptr || occurrence.rank < first->rank) first = &occurrence;
   }
   if (first == nullptr) return std::nullopt;
-  IncidentCause cause{.kind = first->cause,
-                      .text = sentence_of(*first),
-                      .certainty = first->deviation ? "likely" : "possible",
-                      .evidence = {evidence_of(*first)}};
+  Diagnosis cause{
+      .kind = first->cause,
+      .text = sentence_of(*first),
+      .certainty = first->event_type == kCauseFound ? Certainty::kLikely : Certainty::kPossible,
+      .evidence = {evidence_of(*first)}};
   for (const auto& occurrence : occurrences) {
     if (cause.evidence.size() < kMostEvidence && occurrence.explained_by == 1 &&
         occurrence.deviation)
@@ -151,20 +166,9 @@ std::optional<IncidentCause> first_change_as_cause(const IncidentPast& past) {
   return cause;
 }
 
-// Without recorded values, those of the last minute may still show it.
-IncidentCause present_cause(const alert::SlowdownCause& slowdown) {
-  IncidentCause cause{.kind = std::string(name_of(slowdown.kind)),
-                      .text = slowdown.text,
-                      .certainty = std::string(name_of(slowdown.certainty)),
-                      .evidence = {}};
-  for (const auto& text : slowdown.evidence)
-    cause.evidence.push_back({.text = text, .before = {}, .now = {}, .unit = {}, .at = {}});
-  return cause;
-}
-
-IncidentCause reported_cause(const IncidentPast& past) {
+Diagnosis reported_cause(const IncidentPast& past) {
   if (!past.alert || past.alert->detail.empty()) return {};
-  return {.kind = "alert", .text = past.alert->detail, .certainty = "certain", .evidence = {}};
+  return {.kind = CauseKind::kAlert, .text = past.alert->detail, .certainty = Certainty::kCertain};
 }
 
 bool may_end_a_problem(std::string_view type) {
@@ -188,20 +192,21 @@ bool can_be_measured(const model::IncidentEffect& effect) {
   return std::ranges::find(signals(), rule->chart->metric, &Signal::metric) != signals().end();
 }
 
-std::optional<IncidentCause> find_missing_members(const IncidentPast& past) {
+std::optional<Diagnosis> find_direct_cause(const IncidentPast& past) {
   const auto& effect = past.incident.effect;
-  if (is_independent_of_members(alert::kind_of(effect.rule, effect.subject))) return std::nullopt;
+  const auto diagnosis = past.diagnosis.is_known() ? std::optional(past.diagnosis) : std::nullopt;
   const auto missing = missing_members(past);
-  if (missing.empty()) return std::nullopt;
+  if (missing.empty() || !depends_on_members(alert::kind_of(effect.rule, effect.subject)) ||
+      past.diagnosis.blocks)
+    return diagnosis;
   const auto& last = missing.front();
-  IncidentCause cause{.kind = "member_down",
-                      .text = fmt::format("{} went down.", last.subject),
-                      .certainty = "certain",
-                      .evidence = {}};
+  Diagnosis cause{.kind = CauseKind::kMemberDown,
+                  .text = fmt::format("{} went down.", last.subject),
+                  .certainty = Certainty::kCertain};
   const auto disk = change_until(past, model::Metric::kDiskFree, last.subject, last.at);
   if (disk && disk->now < kFullDisk) {
-    cause.kind = "disk_full";
-    cause.certainty = "likely";
+    cause.kind = CauseKind::kDiskFull;
+    cause.certainty = Certainty::kLikely;
     cause.text = fmt::format("The disk of {} was full, so etcd stopped there.", last.subject);
     cause.evidence.push_back({.text = "Free disk space of " + last.subject,
                               .metric = std::string(name_of(model::Metric::kDiskFree)),
@@ -218,6 +223,9 @@ std::optional<IncidentCause> find_missing_members(const IncidentPast& past) {
                                 .now = size->now,
                                 .unit = "bytes",
                                 .at = {}});
+  } else if (!effect.subject.empty() || (missing.size() == 1 && diagnosis)) {
+    // That a member went down does not explain why it is down.
+    return diagnosis;
   }
   std::vector<std::string> earlier;
   for (const auto& event : missing) {
@@ -237,11 +245,9 @@ std::optional<IncidentCause> find_missing_members(const IncidentPast& past) {
   return cause;
 }
 
-IncidentCause find_cause(const IncidentPast& past) {
-  if (auto cause = find_missing_members(past)) return *std::move(cause);
+Diagnosis find_cause(const IncidentPast& past) {
+  if (auto cause = find_direct_cause(past)) return *std::move(cause);
   if (auto cause = first_change_as_cause(past)) return *std::move(cause);
-  if (past.slowdown && past.incident.effect.level >= model::Impact::kSlow)
-    return present_cause(*past.slowdown);
   return reported_cause(past);
 }
 

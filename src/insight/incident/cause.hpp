@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/cause/cause.hpp"
 #include "insight/explain/explain.hpp"
 #include "model/alert.hpp"
 #include "model/incident.hpp"
@@ -21,8 +20,8 @@ struct IncidentPast {
   std::vector<store::EventLogEntry> outages{};
   /// Free disk space and database sizes of the members, around the start.
   std::vector<RecordedSeries> disks{};
-  std::optional<alert::SlowdownCause> slowdown{};  ///< now; nullopt: nothing is slow
-  std::optional<model::Alert> alert{};             ///< Incident::cause; nullopt: not known any more
+  model::Diagnosis diagnosis{};         ///< of its problem, now; unknown if that has ended
+  std::optional<model::Alert> alert{};  ///< Incident::cause; nullopt: not known any more
 };
 /// The types of events in IncidentPast::outages.
 std::vector<std::string> outage_events();
@@ -30,13 +29,12 @@ std::vector<std::string> outage_events();
 /// Values can explain only problems that are measured: a certificate expires for another reason.
 bool can_be_measured(const model::IncidentEffect& effect);
 
-/// The members that were missing when it began, which needs no recorded values. nullopt: there were
-/// none, or they cannot be the cause.
-std::optional<model::IncidentCause> find_missing_members(const IncidentPast& past);
+/// The diagnosis, or the members that were missing when it began. Needs no recorded values.
+std::optional<model::Diagnosis> find_direct_cause(const IncidentPast& past);
 
-/// Members that are missing come first, then the value that changed first, then what the alert
-/// says. `kind` is empty if no cause is known. Pure.
-model::IncidentCause find_cause(const IncidentPast& past);
+/// The direct cause; else the value that changed first, which is never more than possible; else
+/// what the alert says. Pure.
+model::Diagnosis find_cause(const IncidentPast& past);
 
 /// "ledger-2 answers again. 14 s later ledger-1 was elected."; empty: no event explains the end.
 std::string find_end(const model::Incident& incident,

@@ -48,7 +48,7 @@ struct Scene {
   RecordedPast recorded{.at = kOutageBegan, .from = kOutageBegan - 3h};
   std::vector<store::EventLogEntry> outages;
   std::vector<RecordedSeries> disks;
-  std::optional<alert::SlowdownCause> slowdown{};
+  model::Diagnosis diagnosis{};
   std::optional<model::Alert> alert{};
 
   // The value falls from 9 GB in the last hour.
@@ -58,12 +58,12 @@ struct Scene {
     for (std::size_t i = 120; i < series.values.size(); ++i) series.values[i] = last;
     disks.push_back(std::move(series));
   }
-  model::IncidentCause cause() const {
+  model::Diagnosis cause() const {
     return find_cause({.incident = incident,
                        .recorded = recorded,
                        .outages = outages,
                        .disks = disks,
-                       .slowdown = slowdown,
+                       .diagnosis = diagnosis,
                        .alert = alert});
   }
 };
@@ -76,7 +76,7 @@ TEST(IncidentCause, NamesTheMembersThatAreDown) {
                    event(-47h, "member_up", "m1", "m1 answers again."),
                    event(20s, "member_down", "m4", "m4 does not answer.")};
   const auto cause = scene.cause();
-  EXPECT_EQ(cause.kind, "member_down");
+  EXPECT_EQ(name_of(cause.kind), "member_down");
   EXPECT_EQ(cause.text, "m3 went down. m2 was already down.");
   ASSERT_EQ(cause.evidence.size(), 2U);
   EXPECT_EQ(cause.evidence[0].text, "m3 refuses connections");
@@ -88,11 +88,11 @@ TEST(IncidentCause, NamesTheFullDiskOfAMemberThatStopped) {
   scene.outages = {event(-3s, "member_down", "m3", "m3 refuses connections.")};
   scene.set_free_disk("m2", 0);
   scene.set_free_disk("m3", 5e9);
-  EXPECT_EQ(scene.cause().kind, "member_down") << "its own disk has space";
+  EXPECT_EQ(name_of(scene.cause().kind), "member_down") << "its own disk has space";
   scene.disks.clear();
   scene.set_free_disk("m3", 4e6);
   const auto cause = scene.cause();
-  EXPECT_EQ(cause.kind, "disk_full");
+  EXPECT_EQ(name_of(cause.kind), "disk_full");
   EXPECT_EQ(cause.text, "The disk of m3 was full, so etcd stopped there.");
   EXPECT_EQ(cause.evidence[0].before, 9e9);
   EXPECT_EQ(cause.evidence[0].now, 4e6);
@@ -107,25 +107,52 @@ TEST(IncidentCause, IsTheValueThatChangedFirst) {
   scene.recorded.series = {disk};
   const auto cause = scene.cause();
   EXPECT_EQ(cause.text, "The disk of m1 became slow.");
-  EXPECT_EQ(cause.certainty, "likely");
+  EXPECT_EQ(name_of(cause.certainty), "possible");
   ASSERT_EQ(cause.evidence.size(), 1U);
   EXPECT_EQ(cause.evidence[0].text, "P99 fsync time of m1");
   EXPECT_EQ(cause.evidence[0].unit, "seconds");
   EXPECT_EQ(cause.evidence[0].metric, "wal_fsync_p99_seconds");
   EXPECT_DOUBLE_EQ(*cause.evidence[0].now, 0.26);
-  // Without history, the values of now show it.
-  scene.recorded.series.clear();
-  scene.slowdown.emplace().text = "The disk of m1 is slow.";
-  EXPECT_EQ(scene.cause().text, "The disk of m1 is slow.");
+  scene.diagnosis = {.kind = model::CauseKind::kCpu, .text = "m1 gets too little CPU."};
+  EXPECT_EQ(scene.cause().text, "m1 gets too little CPU.") << "the diagnosis knows better";
+  scene.diagnosis = {};
   // A disk does not make a certificate expire.
   scene.incident.effect = {.rule = "CertificateExpiry", .subject = "m1", .since = kOutageBegan};
-  EXPECT_EQ(scene.cause().kind, "");
+  EXPECT_EQ(name_of(scene.cause().kind), "");
   scene.alert.emplace().detail = "It expires in 9 days.";
   EXPECT_EQ(scene.cause().text, "It expires in 9 days.");
 }
 
+TEST(IncidentCause, IsNotAMemberThatIsDownUnlessThatExplainsIt) {
+  struct Case {
+    const char* rule;
+    const char* subject;
+    const char* text;
+  };
+  for (const auto& [rule, subject, text] :
+       {Case{"QuorumLost", "", "m3 went down."}, Case{"MemberUnreachable", "m3", ""},
+        Case{"HighLatency", "m1", ""}, Case{"AlarmNospace", "m1", ""}}) {
+    Scene scene;
+    scene.outages = {event(-3s, "member_down", "m3", "m3 refuses connections.")};
+    scene.recorded.events = scene.outages;
+    scene.incident.effect.rule = rule;
+    scene.incident.effect.subject = subject;
+    EXPECT_EQ(scene.cause().text, text) << rule;
+  }
+}
+
+TEST(IncidentCause, IsTheDiagnosisThatWasRecordedAtItsStart) {
+  Scene scene;
+  scene.incident.effect.rule = "HighLatency";
+  scene.recorded.events = {event(4min, "cause_found", "disk", "The disk of m1 is slow. Evidence.")};
+  EXPECT_FALSE(scene.cause().is_known()) << "it came after the effect";
+  scene.recorded.events[0].at = kOutageBegan + 20s;
+  EXPECT_EQ(scene.cause().text, "The disk of m1 is slow.");
+  EXPECT_TRUE(scene.cause().is_confident());
+}
+
 TEST(IncidentCause, IsUnknownWithoutHistory) {
-  EXPECT_EQ(Scene().cause(), model::IncidentCause{});
+  EXPECT_EQ(Scene().cause(), model::Diagnosis{});
 }
 
 TEST(IncidentEnd, IsTheLastChangeBeforeIt) {

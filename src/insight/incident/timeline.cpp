@@ -34,7 +34,7 @@ constexpr auto kEventTypes = std::to_array<std::string_view>({
     "leader_changed",   "leader_lost",      "maintenance_ended", "maintenance_started",
     "member_added",     "member_down",      "member_promoted",   "member_removed",
     "member_restarted", "member_up",        "repair_ended",      "repair_step",
-    "version_changed",
+    "version_changed",  "cause_found",
 });
 
 std::string_view recovery_text(model::Impact level) {

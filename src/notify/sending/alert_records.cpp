@@ -225,7 +225,7 @@ std::optional<double> number_in(const Json& json, const char* key) {
   return found == json.end() ? std::nullopt : std::optional(found->get<double>());
 }
 
-Json encode(const model::IncidentEvidence& evidence) {
+Json encode(const model::CauseEvidence& evidence) {
   Json json{{"text", evidence.text},
             {"metric", evidence.metric},
             {"member", evidence.member},
@@ -236,14 +236,14 @@ Json encode(const model::IncidentEvidence& evidence) {
   return json;
 }
 
-model::IncidentEvidence decode_evidence(const Json& json) {
-  model::IncidentEvidence evidence{.text = json.value("text", ""),
-                                   .metric = json.value("metric", ""),
-                                   .member = json.value("member", ""),
-                                   .before = number_in(json, "before"),
-                                   .now = number_in(json, "now"),
-                                   .unit = json.value("unit", ""),
-                                   .at = {}};
+model::CauseEvidence decode_evidence(const Json& json) {
+  model::CauseEvidence evidence{.text = json.value("text", ""),
+                                .metric = json.value("metric", ""),
+                                .member = json.value("member", ""),
+                                .before = number_in(json, "before"),
+                                .now = number_in(json, "now"),
+                                .unit = json.value("unit", ""),
+                                .at = {}};
   if (const auto at = json.find("at"); at != json.end()) evidence.at = time_of(*at);
   return evidence;
 }
@@ -252,9 +252,9 @@ Json encode(const model::IncidentAnalysis& analysis) {
   Json evidence = Json::array();
   for (const auto& each : analysis.cause.evidence) evidence.push_back(encode(each));
   Json json{{"cause",
-             {{"kind", analysis.cause.kind},
+             {{"kind", name_of(analysis.cause.kind)},
               {"text", analysis.cause.text},
-              {"certainty", analysis.cause.certainty},
+              {"certainty", name_of(analysis.cause.certainty)},
               {"evidence", std::move(evidence)}}},
             {"ended_by", analysis.ended_by}};
   if (const auto& budget = analysis.budget)
@@ -266,12 +266,13 @@ Json encode(const model::IncidentAnalysis& analysis) {
 
 model::IncidentAnalysis decode_analysis(const Json& json) {
   const auto& cause = json.at("cause");
-  model::IncidentAnalysis analysis{.cause = {.kind = cause.value("kind", ""),
-                                             .text = cause.value("text", ""),
-                                             .certainty = cause.value("certainty", ""),
-                                             .evidence = {}},
-                                   .ended_by = json.value("ended_by", ""),
-                                   .budget = {}};
+  model::IncidentAnalysis analysis{
+      .cause = {.kind = model::parse_cause_kind(cause.value("kind", "")),
+                .text = cause.value("text", ""),
+                .certainty = model::parse_certainty(cause.value("certainty", "")),
+                .evidence = {}},
+      .ended_by = json.value("ended_by", ""),
+      .budget = {}};
   for (const auto& each : cause.at("evidence"))
     analysis.cause.evidence.push_back(decode_evidence(each));
   if (const auto budget = json.find("budget"); budget != json.end())

@@ -139,9 +139,9 @@ TEST(SilenceRecord, IsReadAsItWasWritten) {
 }
 
 model::IncidentAnalysis analysis() {
-  return {.cause = {.kind = "disk_full",
+  return {.cause = {.kind = model::CauseKind::kDiskFull,
                     .text = "The disk of s3 was full.",
-                    .certainty = "likely",
+                    .certainty = model::Certainty::kLikely,
                     .evidence = {{.text = "free disk space of s3",
                                   .metric = "disk_free_bytes",
                                   .member = "s3",

@@ -15,7 +15,7 @@ ACCEPTED = {
     "cpu": {"cpu"},
     "descriptors": {"load"},
     "large reads": {"large_reads", "load"},
-    "watcher": set(),
+    "watcher": {"watcher"},
     "database full": {"database", "load"},
     "data": {"member_down"},
     "certificate": {"certificate"},

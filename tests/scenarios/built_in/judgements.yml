@@ -33,12 +33,12 @@ tests:
   - name: LeaderDisputed
     interval: 1s
     input_series:
-      - {series: 'etcdmon_verdict{instance="infra1", check="LeaderDisputed", severity="warning"}', values: '0x9 1x19 0x15'}
+      - {series: 'etcdmon_verdict{instance="infra1", check="LeaderDisputed", severity="warning"}', values: '0x9 1x54 0x15'}
     alert_rule_test:
-      - {eval_time: 19s, alertname: LeaderDisputed}
-      - {eval_time: 20s, alertname: LeaderDisputed, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
-      - {eval_time: 38s, alertname: LeaderDisputed, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
-      - {eval_time: 39s, alertname: LeaderDisputed}
+      - {eval_time: 54s, alertname: LeaderDisputed}
+      - {eval_time: 55s, alertname: LeaderDisputed, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 73s, alertname: LeaderDisputed, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 74s, alertname: LeaderDisputed}
   - name: DataDivergence
     interval: 1s
     input_series:
@@ -105,12 +105,12 @@ tests:
   - name: BackendBusy
     interval: 1s
     input_series:
-      - {series: 'etcdmon_verdict{instance="infra1", check="BackendBusy", severity="warning"}', values: '0x9 1x129 0x15'}
+      - {series: 'etcdmon_verdict{instance="infra1", check="BackendBusy", severity="warning"}', values: '0x9 1x69 0x15'}
     alert_rule_test:
-      - {eval_time: 129s, alertname: BackendBusy}
-      - {eval_time: 130s, alertname: BackendBusy, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
-      - {eval_time: 148s, alertname: BackendBusy, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
-      - {eval_time: 149s, alertname: BackendBusy}
+      - {eval_time: 69s, alertname: BackendBusy}
+      - {eval_time: 70s, alertname: BackendBusy, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 88s, alertname: BackendBusy, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
+      - {eval_time: 89s, alertname: BackendBusy}
   - name: NotAuthorised
     interval: 1s
     input_series:

@@ -1,0 +1,177 @@
+// Next steps for the cause that the diagnosis has found.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "alert/advice/steps.hpp"
+#include "alert/rule.hpp"
+
+namespace etcdmon::alert {
+
+using model::Advice;
+
+namespace {
+
+// The second line counts how often the limit of a container or a service has stopped etcd.
+constexpr std::string_view kCpuCommand =
+    "top -b -n 1 | head -n 15; grep -s throttled "
+    "/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/$(pgrep -xo etcd)/cgroup)/cpu.stat";
+constexpr std::string_view kStalledDiskCommand =
+    "ps -Lo stat,wchan:24,comm -C etcd | grep -v ^S; vmstat 1 3";
+
+// What to look for, and the command that shows it.
+struct Inspection {
+  std::string text;
+  std::string command;
+};
+
+const AdvisedMember* member_named(const AdviceFacts& facts, const std::string& name) {
+  const auto found = std::ranges::find(facts.members, name, &AdvisedMember::name);
+  return found == facts.members.end() ? nullptr : &*found;
+}
+
+// Of the case, else the leader, else any that runs; nullptr: none does.
+const AdvisedMember* member_to_inspect(const AdviceCase& about, bool prefers_leader) {
+  const auto& members = about.facts.members;
+  const auto leader = std::ranges::find(members, true, &AdvisedMember::leader);
+  const auto* const own = member_in(about);
+  if (leader != members.end() && (prefers_leader || own == nullptr)) return &*leader;
+  if (own != nullptr) return own;
+  const auto running = std::ranges::find(members, true, &AdvisedMember::runs);
+  return running == members.end() ? nullptr : &*running;
+}
+
+std::string port_of(std::string_view url, std::string_view usual) {
+  auto port = address_of(url).port;
+  return port.empty() ? std::string(usual) : port;
+}
+
+// gRPC's flow control stops etcd before the kernel queues anything, so Send-Q alone shows nothing.
+std::string list_clients(const AdvisedMember& member) {
+  return fmt::format(R"(ss -HtniO state established '( sport = :{} )' | awk '{{split("", v); )"
+                     R"(for (i = 5; i <= NF; i++) {{split($i, f, ":"); v[f[1]] = f[2]}} )"
+                     R"(printf "%.0f bytes sent to %s, silent for %d s\n", v["bytes_sent"], $4, )"
+                     R"(v["lastsnd"] / 1000}}' | sort -rn | head)",
+                     member.advertises_url ? port_of(member.url, "2379") : "2379");
+}
+
+Inspection inspection_of(CauseKind kind, const AdviceFacts& facts, const AdvisedMember& member) {
+  switch (kind) {
+    case CauseKind::kDisk:
+      if (facts.cause.blocks)
+        return {fmt::format("Check the volume of {}: a thread in state D is waiting for it. "
+                            "Restart no other member.",
+                            member.name),
+                std::string(kStalledDiskCommand)};
+      return {fmt::format("Check the disk of {}: stop or move other programs that use it.{}",
+                          member.name,
+                          member.leader ? " It is the leader, so it delays all writes." : ""),
+              std::string(kDiskCommand)};
+    case CauseKind::kCpu:
+      return {
+          fmt::format("Check whether other programs use the CPU of {}, or a limit throttles etcd.",
+                      member.name),
+          std::string(kCpuCommand)};
+    case CauseKind::kLargeReads:
+      return {"Find the client that receives the most bytes, and let it read in pages.",
+              list_clients(member)};
+    case CauseKind::kLoad:
+      return {"Find the busiest client, and slow it down.", list_clients(member)};
+    case CauseKind::kNetwork: {
+      const auto* const peer = member_named(facts, facts.cause.peer);
+      const auto filter = peer == nullptr || peer->peer_urls.empty()
+                              ? std::string()
+                              : " dst " + shell_word(address_of(peer->peer_urls.front()).host);
+      return {fmt::format("Look for long round trips and retransmissions on the connections of {}.",
+                          member.name),
+              fmt::format("ss -tin state established{} | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ "
+                          "]+|retrans:[^ ]+' | head -n 40",
+                          filter)};
+    }
+    default:
+      return {"Wait until it has finished.", {}};
+  }
+}
+
+Advice step_on(const AdvisedMember& member, std::string text, std::string command) {
+  if (command.empty()) return {.text = std::move(text)};
+  return {.text = std::move(text),
+          .host = member.host,
+          .command = std::move(command),
+          .touches = "nothing"};
+}
+
+Advice step_for_cause(const AdviceCase& about) {
+  const auto& cause = about.facts.cause;
+  const auto* member = member_named(about.facts, cause.member);
+  if (member == nullptr) member = member_to_inspect(about, true);
+  if (member == nullptr) return {.text = cause.text};
+  auto [text, command] = inspection_of(cause.kind, about.facts, *member);
+  if (cause.alternative != CauseKind::kUnknown) {
+    const auto other = inspection_of(cause.alternative, about.facts, *member);
+    text += ' ' + other.text;
+    if (!command.empty() && !other.command.empty()) command += '\n';
+    command += other.command;
+  }
+  const bool is_doubtful = !cause.is_confident() && cause.alternative == CauseKind::kUnknown;
+  return step_on(*member,
+                 fmt::format("{}{} {}", is_doubtful ? "Possible cause: " : "", cause.text, text),
+                 std::move(command));
+}
+
+}  // namespace
+
+std::optional<Advice> end_cause(const AdviceCase& about) {
+  using enum Topic;
+  const auto& cause = about.facts.cause;
+  const auto* const rule = find_rule(about.rule);
+  if (rule == nullptr || !cause.is_confident()) return std::nullopt;
+  const auto topic = rule->topic;
+  const auto* const member = member_in(about);
+  const bool is_same = member != nullptr && member->name == cause.member && member->runs;
+  const bool is_blocked = topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
+                          topic == kCutOffMember || (topic == kLostMember && is_same);
+  const bool explains =
+      topic == kSymptom || (topic == kDisk && is_same) || (cause.blocks && is_blocked);
+  return explains ? std::optional(step_for_cause(about)) : std::nullopt;
+}
+
+Advice find_why_slow(const AdviceCase& about) {
+  if (about.facts.cause.is_known()) return step_for_cause(about);
+  const auto* const member = member_to_inspect(about, false);
+  if (member == nullptr)
+    return {.text = "The cause is not known. Check the disks and the CPU of the members."};
+  return read_log(
+      about.facts, *member,
+      fmt::format("The cause is not known. The log of {} names its slow requests and syncs.",
+                  member->name),
+      2000, " | grep -E 'took too long|slow|heartbeat' | tail -n 20");
+}
+
+Advice find_why_leader_changes(const AdviceCase& about) {
+  const auto& members = about.facts.members;
+  const auto leader = std::ranges::find(members, true, &AdvisedMember::leader);
+  if (leader == members.end()) return test_peer_ports(about);
+  return read_log(about.facts, *leader,
+                  fmt::format("Read in the log of {} why the members elected it. The usual causes "
+                              "are a slow disk, too little CPU, and a network that loses packets.",
+                              leader->name),
+                  2000, " | grep -iE 'elect|leader|took too long' | tail -n 20");
+}
+
+Advice look_at_disk(const AdviceCase& about) {
+  const auto* const member = member_to_inspect(about, false);
+  if (member == nullptr) return test_peer_ports(about);
+  auto [text, command] = inspection_of(CauseKind::kDisk, {}, *member);
+  return step_on(*member, std::move(text), std::move(command));
+}
+
+Advice find_frozen_watcher(const AdviceCase& about) {
+  const auto* const member = member_to_inspect(about, false);
+  const std::string text =
+      "Find the client that does not read its events, and restart it: it has received many bytes, "
+      "and has been silent since.";
+  return member == nullptr ? Advice{.text = text} : step_on(*member, text, list_clients(*member));
+}
+
+}  // namespace etcdmon::alert

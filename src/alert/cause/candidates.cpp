@@ -1,0 +1,115 @@
+#include "alert/cause/candidates.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "alert/rule.hpp"
+#include "base/printable_text.hpp"
+#include "base/units.hpp"
+
+namespace etcdmon::alert {
+
+namespace {
+
+constexpr std::chrono::milliseconds kSlowRead{50};
+constexpr double kSlowAnswerSeconds = 0.1;
+// Longer than a flapping link works in between.
+constexpr std::chrono::minutes kSilenceCounts{2};
+
+}  // namespace
+
+void Candidate::weigh(int weight, std::string evidence) {
+  points += weight;
+  cause.evidence.push_back({.text = weight < 0 ? "Against it: " + evidence : std::move(evidence)});
+}
+
+Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
+                         std::string text) {
+  return candidates.emplace_back(Candidate{.cause = {.kind = kind,
+                                                     .text = std::move(text),
+                                                     .certainty = model::Certainty::kLikely,
+                                                     .member = std::move(member)}});
+}
+
+std::string seconds_text(double seconds) {
+  return human_duration(std::chrono::duration<double>(seconds));
+}
+
+std::size_t Patient::size() const {
+  return std::min(
+      {symptoms_.seen.members.size(), symptoms_.members.size(), assessment().members.size()});
+}
+
+std::string Patient::name(std::size_t i) const {
+  return printable_line(subject_of(facts(i)));
+}
+
+std::optional<std::size_t> Patient::find(MemberId id) const {
+  for (std::size_t i = 0; i < size(); ++i) {
+    if (judged(i).id == id) return i;
+  }
+  return std::nullopt;
+}
+
+std::string Patient::compare(std::string_view what, const Highest& seconds) const {
+  auto text =
+      fmt::format("{} takes {} on {}", what, seconds_text(seconds.value), name(seconds.member));
+  if (seconds.next)
+    text += fmt::format(", and at most {} on the others", seconds_text(*seconds.next));
+  return text;
+}
+
+bool Patient::reads_slowly(std::size_t i) const {
+  const auto& read = facts(i).linearizable_read;
+  if (!read || read->rtt() < kSlowRead || !model::is_alive(judged(i).reach)) return false;
+  // The median alone stays high after the end, and a single slow read means little.
+  return !read->ok() || view(i).read_probe_median_1m_ms >= static_cast<double>(kSlowRead.count());
+}
+
+std::optional<double> Patient::slow_answer(std::size_t i) const {
+  const auto& time = view(i).metrics_time_1m;
+  return time >= kSlowAnswerSeconds ? time : std::nullopt;
+}
+
+std::optional<double> Patient::handshake(std::size_t i) const {
+  const auto& time = facts(i).path.round_trip;
+  if (!time) return std::nullopt;
+  const double seconds = std::chrono::duration<double>(*time).count();
+  // A fast handshake with a published port or a tunnel says nothing about the way behind it.
+  constexpr double kFast = 0.02;
+  return facts(i).fallback && seconds < kFast ? std::nullopt : std::optional(seconds);
+}
+
+bool Patient::was_silent(std::size_t i) const {
+  const auto& at = facts(i).path.silent_at;
+  return at && now() - *at < kSilenceCounts;
+}
+
+std::optional<double> Patient::round_trip(std::size_t a, std::size_t b) const {
+  const auto& peers = assessment().peers;
+  const auto count = peers.members.size();
+  const auto row_of = [&](std::size_t i) {
+    return static_cast<std::size_t>(std::ranges::find(peers.members, judged(i).id) -
+                                    peers.members.begin());
+  };
+  const auto [from, to] = std::pair(row_of(a), row_of(b));
+  if (a == b || from == count || to == count || peers.rtt_ms.size() != count * count)
+    return std::nullopt;
+  const auto ms = std::max(peers.rtt_ms[from * count + to], peers.rtt_ms[to * count + from]);
+  return ms ? std::optional(*ms / 1e3) : std::nullopt;
+}
+
+std::optional<double> Patient::fastest_link(std::size_t i) const {
+  std::optional<double> fastest;
+  for (std::size_t other = 0; other < size(); ++other) {
+    const auto time = round_trip(i, other);
+    if (time && model::is_alive(judged(other).reach) && (!fastest || time < fastest))
+      fastest = time;
+  }
+  return fastest;
+}
+
+}  // namespace etcdmon::alert

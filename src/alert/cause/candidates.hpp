@@ -1,0 +1,105 @@
+// alert/cause/candidates.hpp: possible causes, before they are weighed against each other.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "alert/cause/diagnosis.hpp"
+
+namespace etcdmon::alert {
+
+/// The points of the sign without which a cause is no candidate.
+inline constexpr int kSign = 3;
+/// A candidate is likely with this many points, unless another one is close.
+inline constexpr int kLikely = 5;
+
+struct Candidate {
+  model::Diagnosis cause;  ///< with the highest certainty that it can have
+  int points = 0;
+
+  /// Negative points speak against the cause.
+  void weigh(int weight, std::string evidence);
+};
+using Candidates = std::vector<Candidate>;
+/// `member`: its name; empty: several.
+Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
+                         std::string text);
+
+/// A value of the member that has the highest one.
+struct Highest {
+  std::size_t member = 0;
+  double value = 0;
+  std::optional<double> next;  ///< of the other members
+
+  bool stands_out(double times) const { return next && value >= times * *next; }
+};
+
+/// Reads the symptoms by the index of a member.
+class Patient {
+ public:
+  explicit Patient(const Symptoms& symptoms) : symptoms_(symptoms) {}
+
+  const model::Assessment& assessment() const { return symptoms_.assessment; }
+  SteadyTime now() const { return symptoms_.assessment.at.steady; }
+  std::size_t size() const;
+  const model::MemberFacts& facts(std::size_t i) const { return symptoms_.seen.members[i]; }
+  const model::MemberAssessment& judged(std::size_t i) const { return assessment().members[i]; }
+  const model::MemberView& view(std::size_t i) const { return symptoms_.members[i]; }
+  const model::RecentRates& recent(std::size_t i) const { return view(i).recent; }
+  std::string name(std::size_t i) const;
+  std::optional<std::size_t> find(MemberId id) const;
+
+  /// Of the members that are alive. nullopt: no value reaches `least`.
+  template <class Value>
+  std::optional<Highest> highest(double least, const Value& value_of) const {
+    std::optional<Highest> found;
+    for (std::size_t i = 0; i < size(); ++i) {
+      const std::optional<double> value = value_of(i);
+      if (!value || !model::is_alive(judged(i).reach)) continue;
+      if (!found)
+        found = Highest{i, *value, {}};
+      else if (*value > found->value)
+        found = Highest{i, *value, found->value};
+      else
+        found->next = std::max(found->next, value);
+    }
+    return found && found->value >= least ? found : std::nullopt;
+  }
+  /// "fsync takes 0.48 s on m2, and at most 3 ms on the others"
+  std::string compare(std::string_view what, const Highest& seconds) const;
+
+  /// Whether the monitor's linearizable reads through the member are slow or fail now.
+  bool reads_slowly(std::size_t i) const;
+  /// Seconds until it has sent its metrics, if that is slow. It needs CPU for them, but no disk.
+  std::optional<double> slow_answer(std::size_t i) const;
+  /// Seconds of a TCP handshake with its host; nullopt: unknown, or a proxy may answer instead.
+  std::optional<double> handshake(std::size_t i) const;
+  /// Whether a handshake had no answer within the last minutes.
+  bool was_silent(std::size_t i) const;
+  /// Seconds of the slowest round trip between two members; nullopt: unknown.
+  std::optional<double> round_trip(std::size_t a, std::size_t b) const;
+  /// Seconds of its fastest link; nullopt: unknown.
+  std::optional<double> fastest_link(std::size_t i) const;
+
+ private:
+  Symptoms symptoms_;
+};
+
+std::string seconds_text(double seconds);
+
+// resources.cpp: disks, CPU, and what keeps them busy.
+void add_stalled_disks(const Patient& patient, Candidates& candidates);
+void add_slow_resources(const Patient& patient, Candidates& candidates);
+// network.cpp
+void add_slow_network(const Patient& patient, Candidates& candidates);
+void add_cut_links(const Patient& patient, Candidates& candidates);
+// members.cpp: a member that does not answer, or has too many connections or slow watchers.
+void add_lost_member(const Patient& patient, std::size_t member, Candidates& candidates);
+void add_clients(const Patient& patient, std::size_t member, model::CauseKind kind,
+                 Candidates& candidates);
+// database.cpp
+void add_database_content(const Patient& patient, Candidates& candidates);
+
+}  // namespace etcdmon::alert

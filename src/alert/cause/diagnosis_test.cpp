@@ -1,0 +1,412 @@
+#include "alert/cause/diagnosis.hpp"
+
+#include <functional>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "alert/cause/cause_events.hpp"
+#include "alert/testing/scene.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using namespace std::chrono_literals;
+using model::Metric;
+using model::Reach;
+
+// Milliseconds that operations of a member take.
+struct Times {
+  double read = 2;
+  double sync = 3;
+  double usual_sync = 0;  ///< the median; 0: as `sync`
+  double metrics = 5;
+  double handshake = 0;  ///< 0: not measured
+};
+
+Duration of_ms(double ms) {
+  return std::chrono::duration_cast<Duration>(std::chrono::duration<double, std::milli>(ms));
+}
+
+model::RecentTimes recent_times(double count, double median_ms, double ms) {
+  return {count, median_ms / 1e3, ms / 1e3, ms / 1e3, ms / 1e3};
+}
+
+Scene scene_of(const std::vector<Times>& times) {
+  auto scene = Scene::of(static_cast<int>(times.size()));
+  const auto now = scene.assessment.at.steady;
+  auto& peers = scene.assessment.peers;
+  peers = {};
+  for (std::size_t i = 0; i < times.size(); ++i) {
+    const auto& [read, sync, usual_sync, metrics, handshake] = times[i];
+    auto& facts = scene.seen.members[i];
+    facts.linearizable_read = {now - of_ms(read), now, {}};
+    facts.scrape = {now - of_ms(metrics), now, {}};
+    facts.metrics.emplace().has_leader = true;
+    if (handshake > 0) facts.path.round_trip = of_ms(handshake);
+    scene.members[i].read_probe_median_1m_ms = read;
+    scene.members[i].metrics_time_1m = metrics / 1e3;
+    scene.members[i].recent.syncs = recent_times(60, usual_sync > 0 ? usual_sync : sync, sync);
+    scene.assessment.members[i].since = now - 1h;
+    peers.members.push_back(scene.assessment.members[i].id);
+  }
+  peers.rtt_ms.assign(times.size() * times.size(), 1.0);
+  return scene;
+}
+
+void set_link(Scene& scene, std::size_t a, std::size_t b, double ms) {
+  auto& peers = scene.assessment.peers;
+  peers.rtt_ms[a * peers.members.size() + b] = ms;
+}
+
+void slow_links_of_third(Scene& scene) {
+  set_link(scene, 0, 2, 200);
+  set_link(scene, 1, 2, 190);
+}
+
+void lose_third(Scene& scene, Reach reach, Cause cause) {
+  scene.assessment.members[2].reach = reach;
+  scene.assessment.members[2].cause = cause;
+  scene.assessment.members[2].presence = model::Presence::kDown;
+}
+
+void stall_first(Scene& scene) {
+  scene.members[0].recent.since_last_sync = {
+      .lasted = 10s, .received_bytes = 6000, .sent_bytes = 700};
+}
+
+// "cpu|network possible infra1"; empty: unknown.
+std::string summary_of(const model::Diagnosis& cause) {
+  if (!cause.is_known()) return {};
+  const bool has_second = cause.alternative != CauseKind::kUnknown;
+  return fmt::format("{}{}{} {} {}", name_of(cause.kind), has_second ? "|" : "",
+                     name_of(cause.alternative), name_of(cause.certainty), cause.member);
+}
+
+struct CauseCase {
+  std::string_view name;
+  std::vector<Times> times;
+  std::function<void(Scene&)> change;
+  std::string_view expected;
+  std::string_view says = "";  ///< in its text or its evidence
+  std::string_view rule = "";  ///< empty: why requests are slow
+  std::string_view subject = "";
+};
+
+void expect_causes(const std::vector<CauseCase>& cases) {
+  for (const auto& c : cases) {
+    SCOPED_TRACE(c.name);
+    auto scene = scene_of(c.times);
+    if (c.change) c.change(scene);
+    const Symptoms symptoms{scene.seen, scene.assessment, scene.members};
+    const auto cause = c.rule.empty() ? diagnose(symptoms) : diagnose(symptoms, c.rule, c.subject);
+    EXPECT_EQ(summary_of(cause), c.expected);
+    if (!cause.is_known()) continue;
+    EXPECT_THAT(cause.text, testing::EndsWith("."));
+    EXPECT_FALSE(cause.evidence.empty());
+    auto all = cause.text;
+    for (const auto& evidence : cause.evidence) all += '\n' + evidence.text;
+    EXPECT_THAT(all, testing::HasSubstr(std::string(c.says)));
+  }
+}
+
+const std::vector<Times> kWell(3);
+
+TEST(Diagnosis, TellsDisksFromCpu) {
+  expect_causes({
+      {"all is well", kWell, {}, ""},
+      {"a disk of normal speed", {{.sync = 12}, {.sync = 2}, {.sync = 2}}, {}, ""},
+      {"one slow disk",
+       {{}, {.sync = 480}, {}},
+       {},
+       "disk likely infra2",
+       "takes 0.48 s on infra2, and at most 3 ms on the others"},
+      {"a single slow sync",
+       {{}, {.sync = 480}, {}},
+       [](Scene& s) { s.members[1].recent.syncs->count = 1; },
+       ""},
+      {"a slow disk does not explain that the majority is gone",
+       {{}, {.sync = 480}, {}},
+       [](Scene& s) {
+         s.assessment.quorum.has_quorum = false;
+         s.assessment.quorum.available = 1;
+       },
+       ""},
+      {"the disk of a dead member",
+       {{}, {}, {.sync = 480}},
+       [](Scene& s) { lose_third(s, Reach::kUnreachable, Cause::kRefused); },
+       ""},
+      {"a slow disk beside a dead member",
+       {{.sync = 480}, {}, {}},
+       [](Scene& s) { lose_third(s, Reach::kUnreachable, Cause::kRefused); },
+       "disk likely infra1",
+       "",
+       "HighLatency",
+       "infra2"},
+      {"2 % of a core, measured",
+       {{.read = 90, .sync = 50, .usual_sync = 3, .metrics = 542},
+        {.sync = 15, .metrics = 101},
+        {.metrics = 70}},
+       {},
+       "cpu likely infra1",
+       "takes 0.54 s on infra1, and at most 0.1 s on the others"},
+      {"a slow disk on a busy machine, measured",
+       {{.sync = 1983, .metrics = 223}, {.sync = 23, .metrics = 163}, {.metrics = 80}},
+       {},
+       "disk likely infra1"},
+      {"a slow disk of a member whose process is traced",
+       {{.sync = 8, .metrics = 20}, {.sync = 410, .metrics = 250}, {.sync = 8, .metrics = 30}},
+       {},
+       "disk likely infra2"},
+      {"a host without CPU for all members",
+       {{.sync = 90, .metrics = 210}, {.sync = 80, .metrics = 190}, {.sync = 95, .metrics = 200}},
+       {},
+       "cpu possible "},
+      {"all disks are slow", {{.sync = 300}, {.sync = 480}, {.sync = 400}}, {}, "disk likely "},
+      {"one member, slow disk", {{.sync = 480}}, {}, "disk likely infra1"},
+      {"a leader without CPU, whose links seem slow",
+       {{.read = 600}, {.read = 600}, {.read = 500, .metrics = 900}},
+       [](Scene& s) {
+         slow_links_of_third(s);
+         s.members[2].recent.failed_heartbeats = 4;
+       },
+       "cpu likely infra3",
+       "It sends its heartbeats late"},
+      {"a follower without CPU",
+       {{}, {}, {.read = 500, .metrics = 900, .handshake = 0.03}},
+       slow_links_of_third,
+       "cpu likely infra3",
+       "A TCP handshake"},
+  });
+}
+
+TEST(Diagnosis, FindsASyncThatDoesNotReturn) {
+  const auto pending = [](Duration time) {
+    return [time](Scene& s) {
+      for (auto& member : s.members)
+        member.recent.since_last_sync = {.lasted = time, .proposals_pending_for = time};
+    };
+  };
+  expect_causes({
+      {"one member", kWell, stall_first, "disk likely infra1", "has completed no fsync for 10 s"},
+      {"it claims to lead", kWell, stall_first, "disk likely infra1", "has stalled",
+       "LeaderDisputed"},
+      {"its reads fail", kWell, stall_first, "disk likely infra1", "", "ReadFailing", "infra1"},
+      {"a certificate expires meanwhile", kWell, stall_first, "", "", "CertificateExpiry",
+       "infra1"},
+      {"it gets heartbeats, but no large packets", kWell,
+       [](Scene& s) { s.members[0].recent.since_last_sync = {10s, 5600, 6300, 10s}; }, ""},
+      {"it applies a snapshot", kWell,
+       [](Scene& s) {
+         stall_first(s);
+         s.seen.members[0].metrics->snapshot_apply_inflight = true;
+       },
+       ""},
+      {"nobody writes", kWell,
+       [](Scene& s) {
+         for (auto& member : s.members) member.recent.since_last_sync = {1h, 5600, 6300, 0s};
+       },
+       ""},
+      {"all share a volume", kWell, pending(20s), "disk likely ", "several members"},
+      {"an election may still begin", kWell, pending(10s), ""},
+      {"all are cut off", kWell,
+       [&](Scene& s) {
+         pending(20s)(s);
+         for (auto& member : s.seen.members) member.metrics->has_leader = false;
+       },
+       ""},
+      {"the only member", {{}}, pending(10s), "disk likely infra1"},
+  });
+}
+
+TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
+  const std::vector<Times> third_reads_slowly{{}, {}, {.read = 200}};
+  expect_causes({
+      {"all links of a member", third_reads_slowly, slow_links_of_third, "network likely infra3",
+       "The network of infra3 is slow."},
+      {"also the way from the monitor",
+       {{}, {}, {.read = 400, .metrics = 600, .handshake = 200}},
+       slow_links_of_third,
+       "network likely infra3",
+       "The network of infra3 is slow."},
+      {"only the way from the monitor",
+       {{.read = 200, .metrics = 600, .handshake = 200}, {}, {}},
+       {},
+       "network likely infra1",
+       "between this monitor and infra1"},
+      {"a published port hides the way",
+       {{}, {}, {.read = 400, .metrics = 600, .handshake = 0.03}},
+       [](Scene& s) {
+         slow_links_of_third(s);
+         s.seen.members[2].fallback = true;
+       },
+       "cpu|network possible infra3",
+       "Either infra3 gets too little CPU, or the network of infra3 is slow."},
+      {"its link has just been down",
+       {{}, {}, {.read = 400, .metrics = 600, .handshake = 0.03}},
+       [](Scene& s) {
+         slow_links_of_third(s);
+         s.seen.members[2].path.silent_at = s.assessment.at.steady - 20s;
+       },
+       "network likely infra3"},
+      {"round trips are high after an outage", kWell, slow_links_of_third, ""},
+      {"a member has just hung", third_reads_slowly,
+       [](Scene& s) {
+         slow_links_of_third(s);
+         s.assessment.members[2].since = s.assessment.at.steady - 59s;
+       },
+       ""},
+      {"one link", third_reads_slowly, [](Scene& s) { set_link(s, 2, 0, 45); },
+       "network likely infra1", "The link between infra1 and infra3"},
+      {"members far apart",
+       {{.read = 60}, {.read = 60}, {.read = 60}},
+       [](Scene& s) { s.assessment.peers.rtt_ms.assign(9, 60.0); },
+       ""},
+      {"a cut link", kWell,
+       [](Scene& s) {
+         s.assessment.partition.kind = model::PartitionKind::kOneWay;
+         s.assessment.partition.cut_links = {{MemberId{1}, MemberId{2}}};
+       },
+       "network likely ", "infra1 runs, but its messages do not reach infra2", "Partition"},
+  });
+}
+
+TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
+  const auto reads = [](double per_second, double events = 0) {
+    return [=](Scene& s) {
+      s.members[1].recent.client_sent_bytes = 120e6;
+      s.members[1].recent.read_requests = per_second;
+      s.members[1].recent.events = events;
+    };
+  };
+  const auto commits = [](double count, double ms) {
+    return [=](Scene& s) { s.members[0].recent.commits = recent_times(count, ms, ms); };
+  };
+  const std::vector<Times> second_is_slow{{}, {.read = 160, .sync = 90, .metrics = 300}, {}};
+  expect_causes({
+      {"large reads", second_is_slow, reads(12), "large_reads likely infra2",
+       "infra2 sends 120 MB per second, 10 MB for an average read"},
+      {"large reads that slow nothing", kWell, reads(12), ""},
+      {"many small reads", kWell, reads(60'000), ""},
+      {"many watchers", second_is_slow, reads(12, 50'000), "cpu likely infra2"},
+      {"many requests", second_is_slow,
+       [](Scene& s) {
+         s.members[1].recent.cpu_cores = 3.8;
+         s.members[1].recent.requests = 40'000;
+       },
+       "load likely infra2"},
+      {"large writes",
+       {{.sync = 300}, {.sync = 480}, {.sync = 400}},
+       [](Scene& s) { s.members[0].recent.client_received_bytes = 80e6; },
+       "load likely infra1"},
+      {"a defragmentation",
+       {{}, {}, {.sync = 480}},
+       [](Scene& s) { s.assessment.members[0].reach = Reach::kDefragmenting; },
+       "defragmentation certain infra1"},
+      {"a compaction",
+       {{.sync = 70}, {.sync = 60}, {}},
+       commits(548, 90),
+       "compaction likely ",
+       "infra1 had 488 more commits than syncs"},
+      {"a compaction that slows nothing", kWell, commits(548, 9), ""},
+      {"a slow disk with usual commits",
+       {{.sync = 480}, {}, {}},
+       commits(60, 500),
+       "disk likely infra1"},
+  });
+}
+
+TEST(Diagnosis, ExplainsTheProblemOfAnAlert) {
+  const auto lost = [](Reach reach, Cause cause, model::PathFacts path = {}) {
+    return [=](Scene& s) {
+      lose_third(s, reach, cause);
+      s.seen.members[2].path = path;
+      if (path.tried_at) s.seen.members[2].path.silent_at = s.assessment.at.steady - 5s;
+    };
+  };
+  const model::PathFacts silent{.tried_at = SteadyTime{}};
+  const auto has = [](std::vector<std::pair<Metric, double>> values) {
+    return [values = std::move(values)](Scene& s) {
+      for (auto& member : s.members) {
+        for (const auto& [metric, value] : values) member.values.set(metric, value);
+      }
+    };
+  };
+  const auto database = [&has](double in_use, double keys, double revisions) {
+    return has({{Metric::kDbSize, 2e9},
+                {Metric::kDbSizeInUse, in_use},
+                {Metric::kKeys, keys},
+                {Metric::kRevision, 1000 + revisions},
+                {Metric::kCompactRevision, 1000}});
+  };
+  expect_causes({
+      {"refused", kWell, lost(Reach::kUnreachable, Cause::kRefused), "member_down likely infra3",
+       "has stopped", "MemberUnreachable", "infra3"},
+      {"the only missing voter", kWell, lost(Reach::kUnreachable, Cause::kRefused),
+       "member_down likely infra3", "", "QuorumAtRisk"},
+      {"frozen", kWell, lost(Reach::kHung, Cause::kTimeout, {.round_trip = 1ms}),
+       "member_down likely infra3", "is frozen", "MemberHung", "infra3"},
+      {"silent", kWell, lost(Reach::kHung, Cause::kTimeout, silent),
+       "member_down|network possible infra3", "", "MemberHung", "infra3"},
+      {"only the monitor is cut off", kWell,
+       [&](Scene& s) {
+         lost(Reach::kHung, Cause::kTimeout, silent)(s);
+         s.assessment.members[2].presence = model::Presence::kWorks;
+       },
+       "network likely infra3", "between this monitor and infra3", "MemberUnreachable", "infra3"},
+      {"descriptors", kWell, has({{Metric::kOpenFds, 380}, {Metric::kMaxFds, 512}}),
+       "load likely infra2", "too many connections", "NewConnectionsFailing", "infra2"},
+      {"a firewall", kWell, has({{Metric::kOpenFds, 38}, {Metric::kMaxFds, 512}}), "", "",
+       "NewConnectionsFailing", "infra2"},
+      {"a watcher", kWell, has({{Metric::kSlowWatchers, 1}, {Metric::kWatchers, 40}}),
+       "watcher likely infra2", "1 of the 40 watchers", "SlowWatchers", "infra2"},
+      {"old revisions", kWell, database(1.9e9, 500, 90'000), "database likely ", "Old revisions",
+       "AlarmNospace", "infra1"},
+      {"live keys", kWell, database(1.9e9, 90'000, 500), "database likely ",
+       "Keys that still exist", "AlarmNospace", "infra1"},
+      {"both", kWell, database(1.9e9, 900, 500), "database possible ", "", "AlarmNospace",
+       "infra1"},
+      {"free pages", kWell, database(1e8, 900, 500), "database likely ", "not been defragmented",
+       "QuotaSteps", "infra1"},
+      {"a rule of a user", {{.sync = 480}}, {}, "", "", "MyRule"},
+  });
+}
+
+TEST(Diagnosis, SupportsAClusterWithoutValues) {
+  EXPECT_FALSE(diagnose(symptoms_of({})).is_known());
+}
+
+TEST(CauseEvents, RecordEachLastingCauseOnce) {
+  const model::Diagnosis disk{.kind = CauseKind::kDisk,
+                              .text = "The disk of m1 is slow.",
+                              .certainty = model::Certainty::kLikely,
+                              .evidence = {{.text = "One fsync in ten takes 0.4 s on m1"}}};
+  auto possible = disk;
+  possible.certainty = model::Certainty::kPossible;
+  struct Step {
+    Duration at;
+    model::Diagnosis cause;
+    bool is_recorded;
+  };
+  CauseEvents events;
+  for (const auto& [at, cause, is_recorded] : std::vector<Step>{{0s, possible, false},
+                                                                {20s, possible, false},
+                                                                {21s, disk, false},
+                                                                {31s, disk, true},
+                                                                {40s, disk, false},
+                                                                {50s, {}, false},
+                                                                {60s, disk, false},
+                                                                {80s, disk, false},
+                                                                {90s, {}, false},
+                                                                {600s, disk, false},
+                                                                {610s, disk, true}}) {
+    const auto event = events.note("prod", cause, {.steady = SteadyTime{} + at, .wall = {}});
+    ASSERT_EQ(event.has_value(), is_recorded) << at.count();
+    if (!event) continue;
+    EXPECT_EQ(event->subject, "disk");
+    EXPECT_EQ(event->text, "The disk of m1 is slow. One fsync in ten takes 0.4 s on m1.");
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::alert

@@ -1,0 +1,107 @@
+// The network between the members as a cause.
+//
+// etcd's process answers the probes of its peers, and their round trip is smoothed over a minute or
+// two. So it is also high beside a member without CPU, and long after an outage.
+#include <algorithm>
+#include <chrono>
+
+#include <fmt/format.h>
+
+#include "alert/cause/candidates.hpp"
+
+namespace etcdmon::alert {
+
+namespace {
+
+using model::CauseKind;
+
+// Seconds of a round trip: beside faster links, and if there are none.
+constexpr double kSlowLink = 0.03;
+constexpr double kSlowNetwork = 0.1;
+constexpr double kDetourIsFaster = 5;
+
+bool answers_steadily(const Patient& patient, std::size_t i) {
+  const auto& member = patient.judged(i);
+  return member.reach == model::Reach::kReachable &&
+         patient.now() - member.since >= std::chrono::minutes(1);
+}
+
+// The round trip through a third member, if that is much faster.
+std::optional<double> faster_detour(const Patient& patient, std::size_t a, std::size_t b) {
+  for (std::size_t other = 0; other < patient.size(); ++other) {
+    const auto first = patient.round_trip(a, other);
+    const auto second = patient.round_trip(other, b);
+    if (first && second && patient.round_trip(a, b) > kDetourIsFaster * (*first + *second))
+      return *first + *second;
+  }
+  return std::nullopt;
+}
+
+void add_slow_link(const Patient& patient, std::size_t a, std::size_t b, Candidates& candidates) {
+  const auto time = patient.round_trip(a, b);
+  if (!(time >= kSlowLink) || !answers_steadily(patient, a) || !answers_steadily(patient, b))
+    return;
+  if (!patient.reads_slowly(a) && !patient.reads_slowly(b)) return;
+  const auto detour = faster_detour(patient, a, b);
+  if (!detour) return;
+  const auto [from, to] = std::pair(patient.name(a), patient.name(b));
+  auto& found =
+      add_candidate(candidates, CauseKind::kNetwork, from,
+                    fmt::format("The link between {} and {} is slow or loses packets.", from, to));
+  found.cause.peer = to;
+  found.weigh(kLikely,
+              fmt::format("A round trip between them takes {}, and {} through a third member",
+                          seconds_text(*time), seconds_text(*detour)));
+  for (const auto end : {a, b}) {
+    if (const auto answer = patient.slow_answer(end))
+      found.weigh(-kSign, fmt::format("{} also needs {} to answer this monitor", patient.name(end),
+                                      seconds_text(*answer)));
+  }
+}
+
+// resources.cpp decides about a member that also answers the monitor slowly.
+void add_slow_links_of_member(const Patient& patient, Candidates& candidates) {
+  const auto links = patient.highest(kSlowNetwork, [&patient](std::size_t i) {
+    return answers_steadily(patient, i) ? patient.fastest_link(i) : std::nullopt;
+  });
+  if (!links || patient.slow_answer(links->member)) return;
+  bool has_effect = false;
+  for (std::size_t i = 0; i < patient.size(); ++i) has_effect |= patient.reads_slowly(i);
+  if (!has_effect) return;
+  const auto name = patient.name(links->member);
+  auto& found = links->stands_out(kDetourIsFaster)
+                    ? add_candidate(candidates, CauseKind::kNetwork, name,
+                                    fmt::format("The network of {} is slow.", name))
+                    : add_candidate(candidates, CauseKind::kNetwork, {},
+                                    "The network between the members is slow.");
+  found.weigh(kSign, patient.compare("A round trip to the nearest peer", *links));
+  const auto answer = patient.view(links->member).metrics_time_1m;
+  if (answer && patient.reads_slowly(links->member))
+    found.weigh(2, fmt::format("{} answers this monitor in {}, so it has enough CPU", name,
+                               seconds_text(*answer)));
+}
+
+}  // namespace
+
+void add_slow_network(const Patient& patient, Candidates& candidates) {
+  for (std::size_t a = 0; a < patient.size(); ++a) {
+    for (std::size_t b = a + 1; b < patient.size(); ++b) add_slow_link(patient, a, b, candidates);
+  }
+  add_slow_links_of_member(patient, candidates);
+}
+
+void add_cut_links(const Patient& patient, Candidates& candidates) {
+  const auto& partition = patient.assessment().partition;
+  if (!model::is_cut(partition) || partition.suspected) return;
+  for (const auto& [from, to] : partition.cut_links) {
+    const auto [a, b] = std::pair(patient.find(from), patient.find(to));
+    if (!a || !b) continue;
+    if (candidates.empty() || candidates.back().cause.kind != CauseKind::kNetwork)
+      add_candidate(candidates, CauseKind::kNetwork, {},
+                    "The network between members drops packets.");
+    candidates.back().weigh(kLikely, fmt::format("{} runs, but its messages do not reach {}",
+                                                 patient.name(*a), patient.name(*b)));
+  }
+}
+
+}  // namespace etcdmon::alert

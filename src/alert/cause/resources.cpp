@@ -1,0 +1,294 @@
+// Disks and CPU as causes, and the work that keeps them busy.
+#include <chrono>
+
+#include <fmt/format.h>
+
+#include "alert/cause/candidates.hpp"
+#include "base/units.hpp"
+
+namespace etcdmon::alert {
+
+namespace {
+
+using namespace std::chrono_literals;
+using model::CauseKind;
+using model::Certainty;
+using model::Metric;
+
+// Seconds in which nine of ten syncs or commits end, beyond which they are slow.
+constexpr double kSlowSync = 0.05;
+// Only some syncs of a member without CPU are delayed.
+constexpr double kDelayedSync = 0.02;
+// A disk differs from the others if it takes this many times as long.
+constexpr double kDiskStandsOut = 5;
+// On a busy machine, members with enough CPU took up to twice as long as the others.
+constexpr double kAnswerStandsOut = 3;
+// etcd commits at most once after each sync of its log. Only a compaction adds commits: one for
+// each 1000 versions of keys that it removes.
+constexpr double kManyMoreCommits = 50;
+// Bytes per second, and bytes of an average read. etcd reads, copies and encodes an answer at once.
+constexpr double kMuchSent = 1e6;
+constexpr double kLargeRead = 1e5;
+constexpr double kMuchWritten = 5e6;
+constexpr double kManyRequests = 1'000;
+constexpr double kBusyCores = 0.7;
+// The work of clients explains a slow disk or process, and so must outweigh them.
+constexpr int kExplainsOthers = 6;
+
+constexpr auto kStalledSync = 5s;
+// Longer than an election timeout, after which a member without its peers knows no leader.
+constexpr auto kStalledWithoutMessages = 15s;
+
+std::string bytes_text(double bytes) {
+  return human_bytes(static_cast<std::uint64_t>(bytes));
+}
+
+// A single slow sync is no slow disk.
+std::optional<double> sync_time(const Patient& patient, std::size_t i) {
+  const auto& syncs = patient.recent(i).syncs;
+  return syncs && syncs->count >= 3 ? std::optional(syncs->p90) : std::nullopt;
+}
+
+std::optional<Highest> slowest_disk(const Patient& patient) {
+  return patient.highest(kSlowSync, [&patient](std::size_t i) { return sync_time(patient, i); });
+}
+
+// Whether applications notice anything. A cause without an effect is none.
+bool has_effect(const Patient& patient) {
+  for (std::size_t i = 0; i < patient.size(); ++i) {
+    if (patient.reads_slowly(i)) return true;
+  }
+  return slowest_disk(patient).has_value();
+}
+
+bool has_another_synced(const Patient& patient, std::size_t member) {
+  const auto& own = patient.recent(member).since_last_sync;
+  for (std::size_t i = 0; i < patient.size(); ++i) {
+    const auto& other = patient.recent(i);
+    if (i != member && other.syncs && other.since_last_sync.lasted < own.lasted) return true;
+  }
+  return false;
+}
+
+// Raft answers each message of its leader, unless it waits for the disk. Empty: it does not wait.
+std::string sign_of_waiting(const Patient& patient, std::size_t i) {
+  const auto& since = patient.recent(i).since_last_sync;
+  const auto& page = patient.facts(i).metrics;
+  if (since.lasted < kStalledSync || !page || page->has_leader != true ||
+      page->snapshot_apply_inflight == true)
+    return {};
+  if (since.sent_bytes < since.received_bytes && has_another_synced(patient, i))
+    return "It receives raft messages but does not answer them, while other members keep writing";
+  const bool is_alone = patient.assessment().quorum.voters == 1;
+  if (since.received_bytes == 0 &&
+      since.proposals_pending_for >= (is_alone ? kStalledSync : kStalledWithoutMessages))
+    return fmt::format("Writes have been pending there for {}",
+                       human_duration(since.proposals_pending_for));
+  return {};
+}
+
+void add_defragmentation(const Patient& patient, Candidates& candidates) {
+  for (std::size_t i = 0; i < patient.size(); ++i) {
+    if (patient.judged(i).reach != model::Reach::kDefragmenting &&
+        patient.view(i).values.get(Metric::kDefragInflight).value_or(0) == 0)
+      continue;
+    const auto name = patient.name(i);
+    auto& found = add_candidate(
+        candidates, CauseKind::kDefragmentation, name,
+        fmt::format(
+            "{} is defragmenting its database, and answers no requests until it has finished.",
+            name));
+    found.cause.certainty = Certainty::kCertain;
+    found.weigh(2 * kExplainsOthers, fmt::format("{} reports a running defragmentation", name));
+  }
+}
+
+// All members compact at the same time.
+void add_compaction(const Patient& patient, Candidates& candidates) {
+  const auto added = patient.highest(kManyMoreCommits, [&patient](std::size_t i) {
+    const auto& recent = patient.recent(i);
+    const double syncs = recent.syncs ? recent.syncs->count : 0;
+    return recent.commits ? std::optional(recent.commits->count - syncs) : std::nullopt;
+  });
+  const auto commit = patient.highest(kSlowSync, [&patient](std::size_t i) {
+    const auto& commits = patient.recent(i).commits;
+    return commits ? std::optional(commits->p90) : std::nullopt;
+  });
+  if (!added || !commit) return;
+  auto& found = add_candidate(
+      candidates, CauseKind::kCompaction, {},
+      "A compaction is removing many old versions of keys, which keeps the disks busy.");
+  found.weigh(kSign, fmt::format("{} had {} more commits than syncs of its log within a minute",
+                                 patient.name(added->member), human_number(added->value)));
+  found.weigh(kExplainsOthers, patient.compare("One commit in ten", *commit));
+}
+
+void add_large_reads(const Patient& patient, Candidates& candidates) {
+  const auto sent = patient.highest(
+      kMuchSent, [&patient](std::size_t i) { return patient.recent(i).client_sent_bytes; });
+  if (!sent) return;
+  const auto& recent = patient.recent(sent->member);
+  const double reads = recent.read_requests.value_or(0);
+  if (reads <= 0 || sent->value / reads < kLargeRead) return;
+  const auto name = patient.name(sent->member);
+  auto& found = add_candidate(candidates, CauseKind::kLargeReads, name,
+                              fmt::format("Clients are reading large ranges from {}.", name));
+  found.weigh(kSign, fmt::format("{} sends {} per second, {} for an average read", name,
+                                 bytes_text(sent->value), bytes_text(sent->value / reads)));
+  if (patient.reads_slowly(sent->member) || patient.slow_answer(sent->member))
+    found.weigh(kExplainsOthers, fmt::format("Small requests to {} are slow too", name));
+  else
+    found.weigh(-1, fmt::format("small requests to {} are fast", name));
+  // The same counter has the bytes of watches.
+  if (recent.events > 100 * reads)
+    found.weigh(-kExplainsOthers, fmt::format("it also sends {} events per second to watchers",
+                                              human_number(*recent.events)));
+}
+
+void add_load(const Patient& patient, Candidates& candidates) {
+  const auto written = patient.highest(
+      kMuchWritten, [&patient](std::size_t i) { return patient.recent(i).client_received_bytes; });
+  if (const auto disk = written ? slowest_disk(patient) : std::nullopt) {
+    auto& found = add_candidate(candidates, CauseKind::kLoad, patient.name(written->member),
+                                "Clients are writing more than the disks can store in time.");
+    found.weigh(kSign, fmt::format("{} receives {} per second from clients",
+                                   patient.name(written->member), bytes_text(written->value)));
+    // All members store the same data.
+    if (!disk->stands_out(kDiskStandsOut))
+      found.weigh(kExplainsOthers, patient.compare("One fsync in ten", *disk));
+  }
+  const auto busy = patient.highest(kBusyCores, [&patient](std::size_t i) {
+    const auto& recent = patient.recent(i);
+    const bool has_work = recent.requests >= kManyRequests || recent.events >= kManyRequests;
+    return has_work ? recent.cpu_cores : std::nullopt;
+  });
+  if (!busy) return;
+  const auto name = patient.name(busy->member);
+  auto& found = add_candidate(candidates, CauseKind::kLoad, name,
+                              fmt::format("{} receives more requests than it can process.", name));
+  found.weigh(kSign,
+              fmt::format("{} uses {:.1f} cores for {} requests per second", name, busy->value,
+                          human_number(patient.recent(busy->member).requests.value_or(0))));
+  if (const auto answer = patient.slow_answer(busy->member))
+    found.weigh(kExplainsOthers,
+                fmt::format("It needs {} to send its metrics", seconds_text(*answer)));
+}
+
+// What etcd measures within its own process. Empty: nothing shows a delay that is not the disk's.
+std::string own_delay(const Patient& patient, const Highest& answer) {
+  const auto& recent = patient.recent(answer.member);
+  const auto sync = sync_time(patient, answer.member);
+  // A slow disk delays most syncs, and by more than it delays anything else.
+  if (sync && recent.syncs->p50 >= kSlowSync && sync > answer.value) return {};
+  if (recent.failed_heartbeats > 0.1) return "It sends its heartbeats late";
+  if (sync >= kDelayedSync && sync <= 2 * answer.value)
+    return fmt::format("It also measures delays itself: {} for one fsync in ten",
+                       seconds_text(*sync));
+  return {};
+}
+
+// A member whose answers are slow lacks CPU, or the way to it is slow.
+void add_slow_process(const Patient& patient, Candidates& candidates) {
+  const auto answer =
+      patient.highest(0, [&patient](std::size_t i) { return patient.view(i).metrics_time_1m; });
+  if (!answer || !patient.slow_answer(answer->member)) return;
+  const auto i = answer->member;
+  const auto name = patient.name(i);
+  const bool is_one = !answer->next || answer->stands_out(kAnswerStandsOut);
+  const auto whom = is_one ? name : std::string("the members");
+  const auto member = is_one ? name : std::string();
+  const auto cpu_at = candidates.size();
+  add_candidate(candidates, CauseKind::kCpu, member,
+                is_one ? name + " gets too little CPU." : "The members get too little CPU.");
+  const bool is_far_for_peers = patient.fastest_link(i) >= kDelayedSync;
+  auto& path = add_candidate(
+      candidates, CauseKind::kNetwork, member,
+      is_far_for_peers ? fmt::format("The network of {} is slow.", whom)
+                       : fmt::format("The network between this monitor and {} is slow.", whom));
+  auto& cpu = candidates[cpu_at];
+  const auto weigh = [&](int for_cpu, int for_path, const std::string& evidence) {
+    cpu.weigh(for_cpu, evidence);
+    path.weigh(for_path, evidence);
+  };
+  weigh(kSign, kSign, patient.compare("Sending the metrics, which needs no disk,", *answer));
+  if (const auto handshake = patient.handshake(i)) {
+    const auto text =
+        fmt::format("A TCP handshake with the host of {}, which does not need etcd, takes {}", name,
+                    seconds_text(*handshake));
+    const bool is_slow = *handshake >= kDelayedSync && *handshake >= answer->value / 10;
+    weigh(is_slow ? -kSign : 1, is_slow ? kSign : -1, text);
+    if (!is_slow && is_far_for_peers)
+      cpu.weigh(1, fmt::format("All its peers wait for it too, at least {}",
+                               seconds_text(*patient.fastest_link(i))));
+  }
+  if (patient.was_silent(i))
+    weigh(-kSign, kSign,
+          fmt::format("The host of {} has recently not answered a TCP handshake", name));
+  if (const auto delay = own_delay(patient, *answer); !delay.empty()) weigh(2, -2, delay);
+  if (const auto cores = patient.recent(i).cpu_cores)
+    cpu.weigh(0, fmt::format("etcd on {} gets {:.2f} cores", name, *cores));
+  // The monitor itself may be slow.
+  if (!is_one) cpu.cause.certainty = Certainty::kPossible;
+}
+
+void add_slow_disk(const Patient& patient, Candidates& candidates) {
+  const auto sync = slowest_disk(patient);
+  if (!sync) return;
+  const auto name = patient.name(sync->member);
+  const bool stands_out = sync->stands_out(kDiskStandsOut);
+  auto& found = stands_out || !sync->next
+                    ? add_candidate(candidates, CauseKind::kDisk, name,
+                                    fmt::format("The disk of {} is slow.", name))
+                    : add_candidate(candidates, CauseKind::kDisk, {},
+                                    "The disks of several members are slow.");
+  found.weigh(stands_out ? kSign + 1 : kSign, patient.compare("One fsync in ten", *sync));
+  const double median = patient.recent(sync->member).syncs->p50;
+  if (median >= kSlowSync)
+    found.weigh(1, fmt::format("Half of all syncs take at least {}", seconds_text(median)));
+  const auto answer = patient.view(sync->member).metrics_time_1m;
+  if (!answer) return;
+  const auto text =
+      fmt::format("Sending its metrics, which needs no disk, takes {}", seconds_text(*answer));
+  if (sync->value > 2 * *answer)
+    found.weigh(1, text);
+  else if (patient.slow_answer(sync->member) && (median < kSlowSync || sync->value <= *answer))
+    found.weigh(-2, text);
+}
+
+}  // namespace
+
+void add_stalled_disks(const Patient& patient, Candidates& candidates) {
+  std::vector<std::size_t> stalled;
+  for (std::size_t i = 0; i < patient.size(); ++i) {
+    const auto& scrape = patient.facts(i).scrape;
+    // A process that is stopped, or has no CPU, does not sync either.
+    if (scrape && scrape->ok() && scrape->rtt() < 1s && !sign_of_waiting(patient, i).empty())
+      stalled.push_back(i);
+  }
+  if (stalled.empty()) return;
+  const auto name = patient.name(stalled.front());
+  auto& found = stalled.size() == 1
+                    ? add_candidate(candidates, CauseKind::kDisk, name,
+                                    fmt::format("The disk of {} has stalled.", name))
+                    : add_candidate(candidates, CauseKind::kDisk, {},
+                                    "The disks of several members have stalled.");
+  found.cause.blocks = true;
+  for (const auto i : stalled) {
+    found.weigh(kSign, fmt::format("{} sends its metrics, but has completed no fsync for {}",
+                                   patient.name(i),
+                                   human_duration(patient.recent(i).since_last_sync.lasted)));
+    found.weigh(2, sign_of_waiting(patient, i));
+  }
+}
+
+void add_slow_resources(const Patient& patient, Candidates& candidates) {
+  add_defragmentation(patient, candidates);
+  if (!has_effect(patient)) return;
+  add_compaction(patient, candidates);
+  add_large_reads(patient, candidates);
+  add_load(patient, candidates);
+  add_slow_process(patient, candidates);
+  add_slow_disk(patient, candidates);
+}
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,66 @@
+#include "collect/path_check.hpp"
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+#include <utility>
+
+#include "net/endpoint.hpp"
+#include "net/stream.hpp"
+
+namespace etcdmon::collect {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto kSlowAnswer = 100ms;
+constexpr auto kBetweenHandshakes = 10s;
+// A member that is far away is always slow, and etcd logs each connection without a TLS handshake.
+constexpr auto kBetweenHandshakesIfExplained = 10min;
+// The kernel repeats a lost SYN after one second.
+constexpr auto kHandshakeTimeout = 2500ms;
+// A page of metrics needs several round trips.
+constexpr int kRoundTripsOfAnswer = 4;
+
+// Directly after the handshake, the kernel's estimate is the time of that handshake.
+std::optional<Duration> round_trip_of(const net::Stream& stream) {
+  tcp_info info{};
+  socklen_t size = sizeof(info);
+  if (::getsockopt(stream.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0)
+    return std::nullopt;
+  return std::chrono::microseconds(info.tcpi_rtt);
+}
+
+}  // namespace
+
+bool needs_path_check(model::MemberFacts& facts, SteadyTime now) {
+  auto& path = facts.path;
+  Duration slowest{0};
+  for (const auto* const request : {&facts.pulse, &facts.scrape}) {
+    if (*request) slowest = std::max(slowest, (*request)->rtt());
+  }
+  const auto since = now - path.tried_at.value_or(now - kBetweenHandshakesIfExplained);
+  if (slowest < kSlowAnswer) {
+    if (since > 1min) path.round_trip.reset();
+    return false;
+  }
+  const bool is_explained = path.round_trip && kRoundTripsOfAnswer * *path.round_trip >= slowest;
+  return since >= (is_explained ? Duration(kBetweenHandshakesIfExplained) : kBetweenHandshakes);
+}
+
+Task<> check_path(net::Resolver& resolver, model::MemberFacts& facts) {
+  const auto began = std::chrono::steady_clock::now();
+  facts.path.tried_at = began;
+  auto endpoint = net::parse_endpoint(facts.endpoint);
+  if (!endpoint) co_return;
+  endpoint->tls = false;
+  net::ConnectOptions options{.endpoint = *std::move(endpoint)};
+  const auto stream =
+      co_await net::Stream::connect(resolver, std::move(options), began + kHandshakeTimeout);
+  facts.path.round_trip = stream ? round_trip_of(**stream) : std::nullopt;
+  const auto cause = stream ? Cause::kNone : stream.error().cause;
+  if (cause == Cause::kTimeout || cause == Cause::kUnreachable) facts.path.silent_at = began;
+}
+
+}  // namespace etcdmon::collect

@@ -1,0 +1,39 @@
+#include "collect/path_check.hpp"
+
+#include <vector>
+
+#include <gtest/gtest.h>
+
+namespace etcdmon::collect {
+namespace {
+
+using namespace std::chrono_literals;
+
+TEST(PathCheck, IsMadeOnlyWhileAMemberIsSlow) {
+  struct Case {
+    const char* name;
+    Duration answer;
+    std::optional<Duration> since_last;
+    std::optional<Duration> round_trip;
+    bool is_needed;
+  };
+  const SteadyTime now{24h};
+  for (const auto& c : std::vector<Case>{{"fast", 2ms, {}, {}, false},
+                                         {"slow", 400ms, {}, {}, true},
+                                         {"just checked", 400ms, 9s, 1ms, false},
+                                         {"still slow", 400ms, 10s, 1ms, true},
+                                         {"far away", 400ms, 9min, 150ms, false},
+                                         {"far away for long", 400ms, 10min, 150ms, true}}) {
+    model::MemberFacts facts;
+    facts.pulse = {now - c.answer, now, {}};
+    facts.path.round_trip = c.round_trip;
+    if (c.since_last) facts.path.tried_at = now - *c.since_last;
+    EXPECT_EQ(needs_path_check(facts, now), c.is_needed) << c.name;
+    facts.pulse = {now, now + 1ms, {}};
+    EXPECT_FALSE(needs_path_check(facts, now + 2min));
+    EXPECT_FALSE(facts.path.round_trip) << c.name;
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::collect

@@ -1,0 +1,91 @@
+// model/diagnosis.hpp: the cause of a problem, with the evidence for and against it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/clock.hpp"
+
+namespace etcdmon::model {
+
+/// The kinds of cause that the status, incidents and `explain` name.
+enum class CauseKind : std::uint8_t {
+  kUnknown,
+  // What somebody did, or what happened outside the cluster.
+  kBackup,
+  kBenchmark,
+  kCertificate,
+  kChange,
+  kClock,
+  kMonitor,
+  // Work for etcd.
+  kCompaction,
+  kDefragmentation,
+  kLargeReads,
+  kLoad,
+  kWatcher,
+  // Resources.
+  kCpu,
+  kMemory,
+  kNetwork,
+  kData,
+  kDatabase,
+  kDisk,
+  kDiskFull,
+  // Members.
+  kMember,
+  kMemberDown,
+  // Symptoms.
+  kLeader,
+  kAlert,
+  kAnomaly,
+  kErrors,
+  kLatency,
+  kOther,
+};
+std::string_view name_of(CauseKind kind);           ///< "large_reads"; empty for kUnknown
+CauseKind parse_cause_kind(std::string_view name);  ///< kUnknown if there is none with this name
+/// A cause can lead to those of a higher stage: a change (0), work for etcd, a resource, a member
+/// (4), the leader, slow or failed requests (6).
+int stage_of(CauseKind kind);
+/// Whether it only repeats what was observed, and so explains nothing.
+bool is_symptom(CauseKind kind);
+
+enum class Certainty : std::uint8_t { kPossible, kLikely, kCertain };
+std::string_view name_of(Certainty certainty);     ///< "likely"
+Certainty parse_certainty(std::string_view name);  ///< kPossible if there is none with this name
+
+/// A value or an event that speaks for or against a cause.
+struct CauseEvidence {
+  std::string text;                ///< "Free disk space of m3"
+  std::string metric{};            ///< whose chart shows it; empty: `text` has the values
+  std::string member{};            ///< name; empty: the cluster
+  std::optional<double> before{};  ///< the usual value
+  std::optional<double> now{};     ///< the value that shows the problem
+  std::string unit{};              ///< "bytes", "seconds", …; empty: a plain number
+  std::optional<WallTime> at{};    ///< when it changed, or happened
+
+  bool operator==(const CauseEvidence&) const = default;
+};
+
+struct Diagnosis {
+  CauseKind kind = CauseKind::kUnknown;
+  std::string text{};  ///< one or two sentences: "The disk of m2 is slow."
+  Certainty certainty = Certainty::kPossible;
+  std::vector<CauseEvidence> evidence{};
+  // Next steps need the following. They are not saved with an incident.
+  std::string member{};  ///< name; empty: several, or none
+  std::string peer{};    ///< at the other end of a link of `member`; empty: not a single link
+  bool blocks = false;   ///< `member` runs, but completes no request
+  /// A second cause that the evidence does not rule out. `text` names both.
+  CauseKind alternative = CauseKind::kUnknown;
+
+  bool is_known() const { return kind != CauseKind::kUnknown; }
+  bool is_confident() const { return is_known() && certainty != Certainty::kPossible; }
+  bool operator==(const Diagnosis&) const = default;
+};
+
+}  // namespace etcdmon::model
