@@ -1,12 +1,12 @@
 #include "notify/console.hpp"
 
 #include <algorithm>
-#include <ctime>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "alert/rule.hpp"
+#include "alert/runbook_reference.hpp"
 #include "base/printable_text.hpp"
 #include "notify/text.hpp"
 
@@ -16,15 +16,6 @@ namespace {
 
 using model::AlertEvent;
 using model::Severity;
-
-// Local time, because a user at a terminal compares it with a clock.
-std::string clock_text(WallTime at) {
-  const std::time_t seconds = std::chrono::system_clock::to_time_t(
-      std::chrono::time_point_cast<std::chrono::system_clock::duration>(at));
-  std::tm local{};
-  localtime_r(&seconds, &local);
-  return fmt::format("{:02}:{:02}:{:02}", local.tm_hour, local.tm_min, local.tm_sec);
-}
 
 std::string_view word_of(AlertEvent::What what) {
   switch (what) {
@@ -45,6 +36,11 @@ log::Level level_of(const AlertEvent& event) {
   const bool is_harmless =
       event.what == AlertEvent::What::kResolved || event.alert.severity == Severity::kInfo;
   return is_harmless ? log::Level::kInfo : log::Level::kWarn;
+}
+
+log::Level level_of_line(Severity severity, bool recovered) {
+  if (recovered || severity == Severity::kInfo) return log::Level::kInfo;
+  return severity == Severity::kWarning ? log::Level::kWarn : log::Level::kError;
 }
 
 std::string_view colour_of(Severity severity, bool recovered) {
@@ -99,31 +95,36 @@ Console::Console(Options options, Logger logger)
 
 Console::Line Console::line_of(std::string_view word, const model::NotifiedAlert& alert,
                                WallTime at) {
-  const bool has_runbook = !alert.resolved && !alert.runbook.empty();
-  return {
-      .at = at,
-      .severity = alert.severity,
-      .cluster = alert.cluster,
-      .text = fmt::format("{} {}", word, alert.summary),
-      .advice = alert.resolved ? "" : alert.next.text,
-      .reference = has_runbook ? fmt::format("{}, see {}", alert.rule, alert.runbook) : alert.rule,
-      .recovered = alert.resolved};
+  return {.at = at,
+          .severity = alert.severity,
+          .cluster = alert.cluster,
+          .text = fmt::format("{} {}", word, alert.summary),
+          .advice = alert.resolved ? "" : alert.next.text,
+          .rule = alert.rule,
+          .runbook = alert.resolved ? "" : alert::runbook_reference(alert.runbook),
+          .recovered = alert.resolved};
 }
 
 void Console::print(Line line) {
-  auto text = fmt::format("{} {:<8} {}  {}", clock_text(line.at), model::name_of(line.severity),
-                          line.cluster, line.text);
+  if (options_.structured) return;
+  auto text = std::move(line.text);
   auto& last_advice = clusters_[line.cluster].advice;
   if (line.recovered) last_advice.clear();
   if (!line.advice.empty() && line.advice != last_advice) {
     text += " " + line.advice;
     last_advice = std::move(line.advice);
   }
-  if (!line.reference.empty()) text += fmt::format(" ({})", line.reference);
+  std::vector<log::Field> fields;
+  if (!line.cluster.empty()) fields.emplace_back("cluster", line.cluster);
+  fields.emplace_back("severity", model::name_of(line.severity));
+  if (!line.rule.empty()) fields.emplace_back("rule", line.rule);
+  if (!line.runbook.empty()) fields.emplace_back("runbook", line.runbook);
+  text = log::format_line(log::Format::kConsole, to_rfc3339(line.at),
+                          level_of_line(line.severity, line.recovered), printable_line(text),
+                          fields, {});
   const auto colour =
       options_.colours ? colour_of(line.severity, line.recovered) : std::string_view();
-  const auto whole =
-      fmt::format("{}{}{}\n", colour, printable_line(text), colour.empty() ? "" : "\x1b[0m");
+  const auto whole = fmt::format("{}{}{}\n", colour, text, colour.empty() ? "" : "\x1b[0m");
   // Errors are ignored: the monitor must continue when the terminal is closed or the disk is full.
   std::fwrite(whole.data(), 1, whole.size(), options_.out);
   std::fflush(options_.out);
@@ -185,6 +186,7 @@ void Console::write_to_log(const AlertEvent& event) const {
                  {"subject", alert.subject},
                  {"severity", model::name_of(alert.severity)},
                  {"summary", alert.summary},
+                 {"next", alert.next->text},
                  {"runbook", alert.runbook}});
 }
 

@@ -16,10 +16,10 @@
 
 namespace etcdmon::notify {
 
-/// Prints events at once, and of the alerts what a chat channel would receive without its delays:
+/// Prints events at once, and of the alerts what a chat channel would receive without its delays.
+/// The lines have the format of the log:
 ///
-///     15:04:05 warning  shop  s3 is down. Start s3, and restart nothing else.
-///     15:05:05 warning  shop  FIRING s3 of shop is down. … (MemberUnreachable, see docs/…)
+///     2026-03-02T15:04:05Z warn  s3 is down. Start s3. cluster=shop severity=warning
 ///
 /// Routes and silences do not apply. Nothing is queued: a line that cannot be written is lost.
 ///
@@ -29,7 +29,7 @@ class Console {
   struct Options {
     std::FILE* out = stdout;
     bool colours = false;  ///< only on a terminal
-    /// Also write each event and each change of an alert to the log, with its values as fields.
+    /// Instead, write each event and each change of an alert to the log, with its values as fields.
     bool structured = false;
   };
   Console(Options options, Logger logger);
@@ -51,7 +51,8 @@ class Console {
     std::string cluster;
     std::string text;
     std::string advice{};
-    std::string reference{};  ///< in parentheses
+    std::string rule{};
+    std::string runbook{};
     bool recovered = false;
   };
 

@@ -28,8 +28,8 @@ struct Log final : log::Sink {
 };
 
 struct Terminal {
-  explicit Terminal(bool colours = false)
-      : console({.out = file.get(), .colours = colours, .structured = true}, Logger(log)) {}
+  explicit Terminal(bool colours = false, bool structured = false)
+      : console({.out = file.get(), .colours = colours, .structured = structured}, Logger(log)) {}
 
   // What was printed since the last call.
   std::string read() {
@@ -113,10 +113,10 @@ model::AlertEvent quorum_lost() {
 
 TEST(Console, OneLineSaysWhatHappenedAndWhatToDo) {
   const auto line = written(false, quorum_lost());
-  EXPECT_THAT(line,
-              HasSubstr("critical prod-a  FIRING prod-a is down: 1 of 3 members answers. Start "
-                        "infra1. (QuorumLost, see docs/runbooks/QuorumLost.md)\n"));
-  EXPECT_THAT(line, testing::Not(HasSubstr("\x1b")));
+  EXPECT_THAT(line, testing::EndsWith(
+                        "Z error FIRING prod-a is down: 1 of 3 members answers. Start infra1. "
+                        "cluster=prod-a severity=critical rule=QuorumLost "
+                        "runbook=\"etcd-monitor rules show QuorumLost\"\n"));
 }
 
 TEST(Console, NamesCannotForgeLinesOrColours) {
@@ -134,11 +134,23 @@ TEST(Console, UsesColoursOnlyWhenEnabled) {
 TEST(Console, PrintsPendingAlertsOnlyAtDebugLevel) {
   Terminal terminal;
   EXPECT_EQ(terminal.step({transition(What::kPending, "MemberUnreachable", "infra1")}), "");
-  EXPECT_EQ(terminal.log->text, "");
   terminal.log->level = log::Level::kDebug;
   EXPECT_THAT(terminal.step({transition(What::kPending, "MemberHung", "infra2")}),
               HasSubstr("PENDING MemberHung"));
-  EXPECT_THAT(terminal.log->text, HasSubstr(R"("what":"pending","alert_id":"MemberHunginfra2")"));
+}
+
+TEST(Console, WritesOnlyToTheLogIfThatIsStructured) {
+  Terminal terminal(false, true);
+  EXPECT_EQ(terminal.step({transition(What::kPending, "MemberUnreachable", "infra1")}), "");
+  EXPECT_EQ(terminal.log->text, "");
+  terminal.log->level = log::Level::kDebug;
+  EXPECT_EQ(terminal.step({transition(What::kPending, "MemberHung", "infra2"),
+                           transition(What::kFiring, "MemberUnreachable", "infra1"),
+                           transition(What::kFiring, "QuorumAtRisk", "")}),
+            "");
+  for (const auto* const part : {R"("what":"pending","alert_id":"MemberHunginfra2")",
+                                 R"("rule":"QuorumAtRisk")", R"("next":"Start infra1.")"})
+    EXPECT_THAT(terminal.log->text, HasSubstr(part));
 }
 
 TEST(Console, ReportsADeadMemberOnce) {
@@ -147,12 +159,13 @@ TEST(Console, ReportsADeadMemberOnce) {
   view.next = {
       .rule = "MemberUnreachable", .subject = "infra1", .advice = {.text = "Start infra1."}};
   terminal.console.print(event_of(model::EventKind::kMemberDown, "infra1 is down."), &view);
-  EXPECT_THAT(terminal.read(),
-              testing::EndsWith("warning  prod-a  infra1 is down. Start infra1.\n"));
+  EXPECT_THAT(
+      terminal.read(),
+      testing::EndsWith("warn  infra1 is down. Start infra1. cluster=prod-a severity=warning\n"));
   EXPECT_THAT(terminal.step({transition(What::kFiring, "MemberUnreachable", "infra1")}),
-              testing::EndsWith("FIRING MemberUnreachable in prod-a. (MemberUnreachable)\n"));
+              testing::EndsWith("FIRING MemberUnreachable in prod-a. cluster=prod-a "
+                                "severity=warning rule=MemberUnreachable\n"));
   EXPECT_EQ(terminal.step({transition(What::kFiring, "QuorumAtRisk", "")}), "");
-  EXPECT_THAT(terminal.log->text, HasSubstr(R"("rule":"QuorumAtRisk")"));
   const auto end = terminal.step({transition(What::kResolved, "MemberUnreachable", "infra1"),
                                   transition(What::kResolved, "QuorumAtRisk", "")});
   EXPECT_THAT(end, HasSubstr("RESOLVED MemberUnreachable"));

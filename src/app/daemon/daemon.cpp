@@ -20,6 +20,7 @@
 #include "app/daemon/standby.hpp"
 #include "app/notifications.hpp"
 #include "app/state_directory.hpp"
+#include "base/terminal_colours.hpp"
 #include "config/describe.hpp"
 #include "notify/console.hpp"
 #include "store/history/history_recorder.hpp"
@@ -66,7 +67,7 @@ void Daemon::configure_console() {
   } else if (!console_) {
     console_ = std::make_unique<notify::Console>(
         notify::Console::Options{.out = stdout,
-                                 .colours = ::isatty(STDOUT_FILENO) == 1,
+                                 .colours = shows_colours(STDOUT_FILENO),
                                  .structured = settings_.logging.format == log::Format::kJson},
         logger_);
   }
