@@ -126,6 +126,20 @@ Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
           .touches = "nothing"};
 }
 
+// On a monitor with several clusters, these commands would fail or show all of them.
+Advice with_cluster_flag(Advice advice, const std::string& cluster) {
+  constexpr std::array<std::string_view, 4> kOfOneCluster{"explain ", "history ", "repair ",
+                                                          "rules list "};
+  const auto line = advice.command + " ";
+  const auto is_run = [&line](std::string_view command) {
+    return line.starts_with(fmt::format("etcd-monitor {}", command));
+  };
+  if (!cluster.empty() && std::ranges::any_of(kOfOneCluster, is_run) &&
+      line.find(" --cluster=") == std::string::npos)
+    advice.command += " --cluster=" + shell_word(cluster);
+  return advice;
+}
+
 }  // namespace
 
 const AdvisedMember* member_in(const AdviceCase& about) {
@@ -161,7 +175,8 @@ Advice advise(const AdviceCase& about) {
                                .subject = about.subject,
                                .member = about.member,
                                .revision = about.revision};
-  return fit_to_host(next_step_of(*next, with_client), about.facts, access);
+  return fit_to_host(with_cluster_flag(next_step_of(*next, with_client), about.facts.cluster),
+                     about.facts, access);
 }
 
 }  // namespace etcdmon::alert

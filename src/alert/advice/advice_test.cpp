@@ -491,6 +491,8 @@ TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
       {"k3s", "exec ", "AlarmNospace", "", "exec etcd-monitor ctl --endpoints="},
       {"k3s", "exec ", "NotAuthorised", "", "exec etcd-monitor check permissions --cluster=shop"},
       {"k3s", "exec ", "MetricsUnavailable", "", "exec etcd-monitor check --cluster=shop"},
+      {"k3s", "exec ", "RepairFailed", "", "exec etcd-monitor repair list --cluster=shop"},
+      {"", "", "RepairFailed", "mon", "etcd-monitor repair list --cluster=shop"},
   };
   for (const auto& each : table) {
     SCOPED_TRACE(fmt::format("{} on \"{}\"", each.rule, each.distribution));
