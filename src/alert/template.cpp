@@ -199,10 +199,10 @@ class PipelineReader {
     auto operand = named(word);
     if (!operand) operand = constant(word);
     if (!operand) {
-      return bad_template(
-          fmt::format("{} is not supported{}; texts can use $labels, $value, if, with and the "
-                      "functions in docs/rules.md, but no variables, loops or queries",
-                      word, config::lookalike_hint(word)));
+      return bad_template(fmt::format(
+          "{} is not supported{}; texts can use $labels, $value, if, with and the "
+          "functions on the documentation page Rules, but no variables, loops or queries",
+          word, config::lookalike_hint(word)));
     }
     words_ = words_.subspan(1);
     return *std::move(operand);

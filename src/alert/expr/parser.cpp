@@ -454,9 +454,10 @@ class Parser {
       for (const auto& function : functions()) names.emplace_back(function.name);
       for (const auto& aggregator : kAggregators) names.emplace_back(aggregator.text);
       const auto near = config::closest(std::string(name), names);
-      return fail(node->at, fmt::format("unknown function {}(){}", name,
-                                        near.empty() ? "; docs/rules.md lists all functions"
-                                                     : fmt::format("; did you mean {}()?", near)));
+      return fail(node->at,
+                  fmt::format("unknown function {}(){}", name,
+                              near.empty() ? "; the documentation page Rules lists all functions"
+                                           : fmt::format("; did you mean {}()?", near)));
     }
     step();
     if (!arguments(*node)) return nullptr;
