@@ -97,13 +97,13 @@ def main():
                                    *lines, ".SH SEE ALSO", references, ""]), encoding="utf-8")
 
     overview = output(program, "help")
-    commands = dict(re.findall(r"^  (\S+) +(.+)$", overview.split("Commands:\n")[1].split("\n\n")[0], re.M))
+    commands = dict(re.findall(r"^  (\S+) +(.+)$", overview.split("Examples:\n")[0], re.M))
     del commands["help"], commands["version"]
     for command, summary in commands.items():
         lines = ctl_page(program) if command == "ctl" else help_page(output(program, "help", command))
         write(f"etcd-monitor-{command}", 1, summary, lines, [("etcd-monitor", 1), ("etcd-monitor", 5)])
-    # Both texts begin with the same paragraphs; the second one adds the options.
-    text = "\n\n".join(dict.fromkeys((overview.strip() + "\n\n" + output(program, "--help").strip()).split("\n\n")))
+    # The groups of flags of the monitor itself follow its examples.
+    text = overview.strip() + "\n\n" + output(program, "run", "--help").split("Examples:\n")[1].split("\n\n", 1)[1]
     write("etcd-monitor", 1, "monitor for etcd clusters", help_page(text),
           [("etcd-monitor", 5), *((f"etcd-monitor-{command}", 1) for command in commands)])
     write("etcd-monitor", 5, "configuration file of etcd-monitor", configuration_page(output(program, "config", "docs")), [("etcd-monitor", 1)])

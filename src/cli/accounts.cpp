@@ -17,8 +17,9 @@
 #include "auth/password.hpp"
 #include "base/units.hpp"
 #include "cli/command.hpp"
-#include "cli/detail/alerts_subcommands.hpp"
 #include "cli/detail/login_name.hpp"
+#include "cli/detail/output_flag.hpp"
+#include "cli/detail/style.hpp"
 #include "cli/start_up.hpp"
 #include "config/suggest.hpp"
 #include "ctl/terminal/terminal.hpp"
@@ -40,10 +41,7 @@ struct Job {
   std::string name;  // empty if the subcommand takes none
   const StartUp& start;
 
-  bool wants_json() const {
-    const auto* form = start.loaded.flags.last("w");
-    return form != nullptr && *form == "json";
-  }
+  bool wants_json() const { return cli::wants_json(start.loaded.flags); }
   const auth::AuthSettings& settings() const { return start.loaded.settings.api.auth; }
 };
 
@@ -70,7 +68,9 @@ Result<std::unique_ptr<store::StateStore>> open_store(const Job& job) {
 }
 
 // Saves the record with its entry in the audit log, and prints when the change takes effect.
-Result<void> save(const Job& job, store::StateStore& store, store::Change change) {
+// `result`: further members of the JSON output.
+Result<void> save(const Job& job, store::StateStore& store, store::Change change,
+                  json result = json::object()) {
   change.audit.push_back({.at = SystemClock{}.now().wall,
                           .who = login_name(),
                           .how = "shell",
@@ -87,6 +87,8 @@ Result<void> save(const Job& job, store::StateStore& store, store::Change change
     fmt::print(
         stderr,
         "api.auth.enabled is false in this configuration: the API does not authenticate clients\n");
+  result["name"] = job.name;
+  if (job.wants_json()) print_as_json(result);
   return {};
 }
 
@@ -189,7 +191,8 @@ Result<void> create_token(const Job& job) {
   ETCDMON_TRY(const auto store, open_store(job));
   ETCDMON_TRY(const auto known, find(*store, Kind::kApiToken, job.name));
   if (known) return wrong(fmt::format("token {} already exists: revoke it first", job.name));
-  if (auto saved = save(job, *store, {.put = {record_of(token)}}); !saved) return saved;
+  auto saved = save(job, *store, {.put = {record_of(token)}}, {{"token", secret.reveal()}});
+  if (!saved || job.wants_json()) return saved;
   // Printed alone on standard output, for TOKEN=$(...). It is never shown again.
   fmt::print("{}\n", secret.reveal());
   return {};
@@ -256,7 +259,7 @@ Result<void> list_accounts(const Job& job) {
   std::vector<std::vector<std::string>> table = {{"NAME", "ROLES", "EXPIRES", "KEPT IN"}};
   for (const auto& row : rows)
     table.push_back({row.name, fmt::format("{}", fmt::join(row.roles, ", ")),
-                     row.expires.empty() ? "-" : row.expires, row.where});
+                     row.expires.empty() ? "-" : relative_time(row.expires), row.where});
   fmt::print("{}", columns(table));
   return {};
 }
@@ -264,11 +267,18 @@ Result<void> list_accounts(const Job& job) {
 Result<void> hash_only(const Job& job) {
   if (job.noun == "user") {
     ETCDMON_TRY(const auto hash, new_password());
-    fmt::print("{}\n", hash.text());
+    if (job.wants_json())
+      print_as_json({{"hash", hash.text()}});
+    else
+      fmt::print("{}\n", hash.text());
     return {};
   }
   const auto token = auth::make_api_token();
-  fmt::print("token  {}\nhash   {}\n", token.reveal(), auth::hash_api_token(token.reveal()));
+  const auto hash = auth::hash_api_token(token.reveal());
+  if (job.wants_json())
+    print_as_json({{"token", token.reveal()}, {"hash", hash}});
+  else
+    fmt::print("token  {}\nhash   {}\n", token.reveal(), hash);
   return {};
 }
 
@@ -316,25 +326,22 @@ Usage usage_of(std::string_view noun) {
 }
 
 constexpr std::array kAccountFlags = {SubcommandFlag{"expires", "create"},
-                                      SubcommandFlag{"role", "add, create"},
-                                      SubcommandFlag{"w", "list"}};
+                                      SubcommandFlag{"role", "add, create"}};
 
 std::vector<config::Issue> check_account_flags(const config::ParsedFlags& flags) {
   std::vector<config::Issue> issues;
   if (!flags.arguments.empty()) issues = ignored_flags(flags, flags.arguments[0], kAccountFlags);
-  const auto* const format = flags.last("w");
-  if (format != nullptr && *format != "simple" && *format != "json")
-    issues.push_back(
-        {{"-w", 0}, {}, fmt::format("unknown format \"{}\"; use simple or json", *format)});
+  for (auto& issue : check_output_flag(flags)) issues.push_back(std::move(issue));
   return issues;
 }
 
 int run_accounts(std::string_view noun, const std::vector<std::string>& arguments) {
   std::vector<config::FlagSpec> flags = {
-      {"w", "format", "Output format of list: simple or json.", "simple", "", "Accounts"}};
-  flags.push_back({"role", "name",
-                   "Role: viewer, operator, admin, or a custom one. Repeat it for several.", "", "",
-                   "Accounts"});
+      output_flag("Accounts"),
+      {"role", "name",
+       fmt::format("{}: viewer, operator, admin, or a custom role. Repeat it for several.",
+                   noun == "user" ? "add" : "create"),
+       "", "", "Accounts"}};
   if (noun == "token")
     flags.push_back({"expires", "duration",
                      "create: how long the token is valid; by default until it is revoked.", "", "",
@@ -342,10 +349,6 @@ int run_accounts(std::string_view noun, const std::vector<std::string>& argument
   const auto [start, exit] =
       start_up(arguments, usage_of(noun), std::move(flags), true, check_account_flags);
   if (!start) return exit;
-  const auto fail = [noun](const Error& error) {
-    fmt::print(stderr, "etcd-monitor {}: {}\n", noun, error.message);
-    return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
-  };
   const auto& words = start->loaded.flags.arguments;
   const auto* const verb = std::ranges::find_if(kVerbs, [&](const Verb& known) {
     return known.noun == noun && !words.empty() && known.name == words[0];
@@ -358,10 +361,10 @@ int run_accounts(std::string_view noun, const std::vector<std::string>& argument
     return report_subcommand(noun, words, forms);
   }
   if (words.size() != (verb->takes_name ? 2U : 1U))
-    return fail(wrong(
+    return report_failure(wrong(
         fmt::format("{} requires {}", verb->name, verb->takes_name ? "one name" : "no name")));
   const auto done = verb->run({noun, words[0], verb->takes_name ? words[1] : "", *start});
-  return done ? kOk : fail(done.error());
+  return done ? kOk : report_failure(done.error());
 }
 
 }  // namespace

@@ -1,9 +1,11 @@
-// `alerts`: queries and changes alerts of a running monitor, and tests channels.
+// `alerts`, `incident` and `silence`: query and change alerts of a running monitor; test channels.
+#include <algorithm>
 #include <array>
 #include <cstdio>
 #include <span>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "api/alerts/alerting.hpp"
 #include "async/run_on.hpp"
@@ -12,6 +14,7 @@
 #include "cli/detail/alerts_subcommands.hpp"
 #include "cli/detail/monitor_client.hpp"
 #include "cli/start_up.hpp"
+#include "config/list.hpp"
 #include "net/outbound_transport.hpp"
 #include "notify/registry.hpp"
 #include "notify/test_message.hpp"
@@ -21,47 +24,51 @@ namespace etcdmon::cli {
 
 namespace {
 
-// All subcommands; the last one needs no running monitor.
-std::string about() {
-  std::string out = "Lists and changes the alerts of a running monitor:\n\n";
-  const auto line = [&out](std::string_view words, std::string_view arguments,
-                           std::string_view what) {
-    out += fmt::format("  {:<24}{}\n", fmt::format("{} {}", words, arguments), what);
-  };
-  for (const auto& command : alerts_subcommands())
-    line(command.words, command.arguments, command.about);
-  line("test", "CHANNEL", "send a real test message through a channel, and report each step");
-  out +=
-      "\nWhile authentication is off, ack, note, silence add, silence expire, dead retry and dead "
-      "drop "
-      "work only on the monitor's own machine.\ntest reads the configuration itself: it needs no "
-      "running monitor, and sends the message once, without the queue.\n\nExit code 0: done; 1: "
-      "failed; 2: invalid flags or arguments; 3: list --fail-on found an alert.";
-  return out;
+using AlertsSubcommands = std::span<const AlertsSubcommand>;
+
+// A command with subcommands.
+struct AlertsCommand {
+  std::string_view name;
+  AlertsSubcommands subcommands;
+  std::string_view introduction;
+  std::string_view notes;
+  std::string_view examples;
+  std::string_view implied{};  // the subcommand if none is given; empty: one is required
+};
+
+// It needs no running monitor.
+constexpr AlertsSubcommand kChannelTest{
+    "test", "CHANNEL", "send a real test message through a channel, and report each step", nullptr};
+
+std::string form_of(const AlertsSubcommand& subcommand) {
+  return fmt::format("{}{}{}", subcommand.words, subcommand.arguments.empty() ? "" : " ",
+                     subcommand.arguments);
 }
 
-std::vector<std::string> known_paths() {
-  std::vector<std::string> out{"test"};
-  for (const auto& command : alerts_subcommands()) out.emplace_back(command.words);
-  return out;
+Usage alerts_usage_of(const AlertsCommand& command) {
+  Usage usage{.line = fmt::format("etcd-monitor {} COMMAND [flags]", command.name),
+              .about = fmt::format("{}:\n\n", command.introduction),
+              .examples = std::string(command.examples),
+              .settings = {"API server"}};
+  for (const auto& subcommand : command.subcommands) {
+    usage.about += fmt::format("  {:<24}{}\n", form_of(subcommand), subcommand.about);
+    usage.words.emplace_back(subcommand.words);
+  }
+  usage.about += fmt::format(
+      "\nAn id may be abbreviated to four or more characters. While authentication is off, changes "
+      "work only on the\nmonitor's own machine.\n{}",
+      command.notes);
+  return usage;
 }
 
-const Usage& alerts_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor alerts COMMAND [flags]",
-      .about = about(),
-      .examples =
-          "  etcd-monitor alerts list --severity=warning\n"
-          "  etcd-monitor alerts list --fail-on=critical -w json\n"
-          "  etcd-monitor alerts ack 9f3b7a12c04d5e66 --for=1h --comment='new disk is on its way'\n"
-          "  etcd-monitor alerts incident 9f3b7a12c04d5e66-1772420400\n"
-          "  etcd-monitor alerts silence add cluster=prod rule=FsyncSlow --for=2h\n"
-          "  etcd-monitor alerts history --cluster=prod --from=2026-03-02T03:00:00Z\n"
-          "  etcd-monitor alerts dead retry all\n"
-          "  etcd-monitor alerts test slack --config=/etc/etcd-monitor/config.yaml\n",
-      .words = known_paths(),
-      .settings = {"API server"}};
-  return kUsage;
+// "ack, silence add"; empty: none uses the flag.
+std::string subcommands_using(AlertsSubcommands subcommands, std::string_view flag) {
+  std::vector<std::string_view> users;
+  for (const auto& subcommand : subcommands) {
+    const auto flags = config::split_list(subcommand.flags);
+    if (std::ranges::find(flags, flag) != flags.end()) users.push_back(subcommand.words);
+  }
+  return fmt::format("{}", fmt::join(users, ", "));
 }
 
 std::string time_text(std::chrono::microseconds took) {
@@ -127,95 +134,163 @@ int run_test(const std::vector<std::string>& words, const app::Settings& setting
   return kUsage;
 }
 
-constexpr std::array kSubcommandFlags = {SubcommandFlag{"alert", "history, deliveries"},
-                                         SubcommandFlag{"by", "ack, note, silence add"},
-                                         SubcommandFlag{"cluster", "list, history, incidents"},
-                                         SubcommandFlag{"comment", "ack, note, silence add"},
-                                         SubcommandFlag{"fail-on", "list"},
-                                         SubcommandFlag{"for", "ack, silence add"},
-                                         SubcommandFlag{"from", "history, incidents"},
-                                         SubcommandFlag{"limit", "history, incidents, deliveries"},
-                                         SubcommandFlag{"rule", "list"},
-                                         SubcommandFlag{"severity", "list, incidents"},
-                                         SubcommandFlag{"state", "list"},
-                                         SubcommandFlag{"to", "history, incidents"}};
-
-// "silence add" of {"silence", "add", "cluster=prod"}: the subcommand, and the number of its words.
-std::pair<const AlertsSubcommand*, std::size_t> find_alerts_subcommand(
-    const std::vector<std::string>& words) {
-  for (const auto& command : alerts_subcommands()) {
-    const std::size_t count = command.words.find(' ') == std::string_view::npos ? 1 : 2;
-    if (words.size() < count) continue;
-    const auto said = count == 1 ? words[0] : fmt::format("{} {}", words[0], words[1]);
-    if (said == command.words) return {&command, count};
-  }
-  return {nullptr, 0};
+// Null: there is none. "dead retry" comes before "dead" in the table.
+const AlertsSubcommand* find_alerts_subcommand(AlertsSubcommands subcommands,
+                                               const std::vector<std::string>& words) {
+  const auto typed = fmt::format("{} ", fmt::join(words, " "));
+  const auto found = std::ranges::find_if(subcommands, [&typed](const AlertsSubcommand& each) {
+    return typed.starts_with(fmt::format("{} ", each.words));
+  });
+  return found == subcommands.end() ? nullptr : &*found;
 }
 
-int report_alerts_subcommand(const std::vector<std::string>& words) {
-  std::vector<std::string> all{"test CHANNEL"};
-  for (const auto& command : alerts_subcommands()) {
-    all.emplace_back(command.words);
-    if (!command.arguments.empty()) all.back() += fmt::format(" {}", command.arguments);
-  }
+std::vector<std::string> words_of(const AlertsCommand& command, const config::ParsedFlags& flags) {
+  if (flags.arguments.empty() && !command.implied.empty()) return {std::string(command.implied)};
+  return flags.arguments;
+}
+
+int report_alerts_subcommand(const AlertsCommand& command, const std::vector<std::string>& words) {
+  std::vector<std::string> all;
+  for (const auto& subcommand : command.subcommands) all.push_back(form_of(subcommand));
   if (!words.empty()) {
-    // `silence` alone is no subcommand, but has some.
+    // `alerts silence` alone is no subcommand, but has some.
     const auto group = words[0] + " ";
     std::vector<std::string_view> forms;
     for (const std::string_view form : all)
       if (form.starts_with(group)) forms.push_back(form.substr(group.size()));
     if (!forms.empty())
-      return report_subcommand("alerts " + words[0], {words.begin() + 1, words.end()}, forms);
+      return report_subcommand(fmt::format("{} {}", command.name, words[0]),
+                               {words.begin() + 1, words.end()}, forms);
   }
-  return report_subcommand("alerts", words, {all.begin(), all.end()});
+  return report_subcommand(command.name, words, {all.begin(), all.end()});
 }
 
-std::vector<config::Issue> check_alerts_flags(const config::ParsedFlags& flags) {
+std::vector<config::Issue> check_alerts_flags(const AlertsCommand& command,
+                                              const config::ParsedFlags& flags) {
   auto issues = check_alerts_subcommand_flags(flags);
-  const auto* const command = find_alerts_subcommand(flags.arguments).first;
-  const bool tests = !flags.arguments.empty() && flags.arguments[0] == "test";
-  if (command == nullptr && !tests) return issues;
-  const auto subcommand = tests ? "test" : command->words;
-  for (auto& issue : ignored_flags(flags, subcommand, kSubcommandFlags))
-    issues.push_back(std::move(issue));
+  const auto* const subcommand =
+      find_alerts_subcommand(command.subcommands, words_of(command, flags));
+  if (subcommand == nullptr) return issues;
+  for (const auto& flag : alerts_subcommand_flags(command.subcommands)) {
+    const auto users = subcommands_using(command.subcommands, flag.name);
+    if (users.empty()) continue;
+    for (auto& issue :
+         ignored_flags(flags, subcommand->words, std::array{SubcommandFlag{flag.name, users}}))
+      issues.push_back(std::move(issue));
+  }
   for (const auto& flag : monitor_client_flags()) {
-    if (tests && flags.last(flag.name) != nullptr)
+    if (subcommand->run == nullptr && flags.last(flag.name) != nullptr)
       issues.push_back(
           {{"--" + flag.name, 0}, {}, "has no effect on `test`, which needs no running monitor"});
   }
   return issues;
 }
 
-int run_alerts_subcommand(const std::vector<std::string>& words, const StartUp& start) {
-  const auto [command, count] = find_alerts_subcommand(words);
-  if (command == nullptr) return report_alerts_subcommand(words);
-  const auto rest = std::span(words).subspan(count);
-  if (command->arguments.empty() != rest.empty()) {
-    fmt::print(stderr, "etcd-monitor alerts {}: {}\n", command->words,
-               rest.empty() ? fmt::format("needs {}", command->arguments)
-                            : fmt::format("does not take \"{}\"", rest.front()));
+int run_alerts_command(const AlertsCommand& command, const std::vector<std::string>& arguments) {
+  auto known = alerts_subcommand_flags(command.subcommands);
+  for (auto& flag : monitor_client_flags()) known.push_back(std::move(flag));
+  const auto check = [&command](const config::ParsedFlags& flags) {
+    return check_alerts_flags(command, flags);
+  };
+  auto [start, exit] = start_up(arguments, alerts_usage_of(command), std::move(known), true, check);
+  if (!start) return exit;
+  const auto& flags = start->loaded.flags;
+  const auto words = words_of(command, flags);
+  const auto* const subcommand = find_alerts_subcommand(command.subcommands, words);
+  if (subcommand == nullptr) return report_alerts_subcommand(command, words);
+  if (subcommand->run == nullptr) return run_test(words, start->loaded.settings, wants_json(flags));
+  const auto length = static_cast<std::size_t>(std::ranges::count(subcommand->words, ' ')) + 1;
+  const auto rest = std::span(words).subspan(std::min(length, words.size()));
+  // In `silence add`, --cluster is a matcher.
+  const bool is_missing =
+      rest.empty() && !subcommand->arguments.empty() && flags.last("cluster") == nullptr;
+  if (is_missing || (!rest.empty() && subcommand->arguments.empty())) {
+    fmt::print(stderr, "etcd-monitor {} {}: {}\n", command.name, subcommand->words,
+               is_missing ? fmt::format("needs {}", subcommand->arguments)
+                          : fmt::format("does not take \"{}\"", rest.front()));
     return kUsage;
   }
-  const auto monitor = MonitorClient::from(start.loaded, start.request.environment);
-  if (!monitor) {
-    fmt::print(stderr, "etcd-monitor: {}\n", monitor.error().message);
-    return kUsage;
-  }
-  return command->run(*monitor, start.loaded.flags, rest);
+  const auto monitor = MonitorClient::from(start->loaded, start->request.environment);
+  return monitor ? subcommand->run(*monitor, flags, rest) : report_failure(monitor.error());
 }
 
 }  // namespace
 
+std::vector<config::FlagSpec> alerts_subcommand_flags(AlertsSubcommands subcommands) {
+  struct Row {
+    const char* name;
+    const char* value;
+    const char* doc;
+  };
+  constexpr std::array kRows{
+      Row{"cluster", "name", "only this cluster."},
+      Row{"severity", "severity", "minimum severity."},
+      Row{"rule", "name", "only this rule."},
+      Row{"state", "state", "only pending or only firing alerts."},
+      Row{"fail-on", "severity", "exit with 3 if an alert with at least this severity fires."},
+      Row{"alert", "ID", "only the alert with this complete id."},
+      Row{"from", "time", "start, as 2026-03-02T15:00:00Z or how long ago: 24h."},
+      Row{"to", "time", "end, in the same format."},
+      Row{"limit", "count", "maximum number of entries, 1 to 1000."},
+      Row{"by", "name", "your name. Default: the system user."},
+      Row{"comment", "text", "shown to others, for example the reason."},
+      Row{"for", "duration", "how long it lasts, for example 2h."}};
+  std::vector flags{output_flag("Alerts")};
+  for (const auto& [name, value, doc] : kRows) {
+    if (const auto users = subcommands_using(subcommands, name); !users.empty())
+      flags.push_back({name, value, fmt::format("{}: {}", users, doc), "", "", "Alerts"});
+  }
+  return flags;
+}
+
 int run_alerts(const std::vector<std::string>& arguments) {
-  auto flags = alerts_subcommand_flags();
-  for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
-  auto [start, exit] =
-      start_up(arguments, alerts_usage(), std::move(flags), true, check_alerts_flags);
-  if (!start) return exit;
-  const auto& words = start->loaded.flags.arguments;
-  if (!words.empty() && words[0] == "test")
-    return run_test(words, start->loaded.settings, wants_json(start->loaded.flags));
-  return run_alerts_subcommand(words, *start);
+  std::vector subcommands(alerts_subcommands().begin(), alerts_subcommands().end());
+  subcommands.push_back(kChannelTest);
+  return run_alerts_command(
+      {.name = "alerts",
+       .subcommands = subcommands,
+       .introduction = "Lists and changes the alerts of a running monitor",
+       .notes =
+           "test: reads the configuration itself, so it needs no running monitor. It sends the "
+           "message once, without the queue.\n\nExit code 0: done; 1: failed; 2: invalid flags "
+           "or arguments; 3: list --fail-on found an alert.",
+       .examples = "  etcd-monitor alerts list --severity=warning\n"
+                   "  etcd-monitor alerts list --fail-on=critical -o json\n"
+                   "  etcd-monitor alerts ack 9f3b7a --for=1h --comment='new disk is on its way'\n"
+                   "  etcd-monitor alerts history --cluster=prod --from=2026-03-02T03:00:00Z\n"
+                   "  etcd-monitor alerts dead retry all\n"
+                   "  etcd-monitor alerts test slack --config=/etc/etcd-monitor/config.yaml\n"},
+      arguments);
+}
+
+int run_incident(const std::vector<std::string>& arguments) {
+  return run_alerts_command(
+      {.name = "incident",
+       .subcommands = incident_subcommands(),
+       .introduction = "Lists and handles the incidents of a running monitor",
+       .notes = "\nExit code 0: done; 1: failed; 2: invalid flags or arguments.",
+       .examples = "  etcd-monitor incident list --cluster=prod --from=7d\n"
+                   "  etcd-monitor incident show 9f3b7a\n"
+                   "  etcd-monitor incident ack 9f3b7a --comment='on it'\n"
+                   "  etcd-monitor incident note 9f3b7a --comment='the disk of m2 was replaced'\n",
+       .implied = "list"},
+      arguments);
+}
+
+int run_silence(const std::vector<std::string>& arguments) {
+  return run_alerts_command(
+      {.name = "silence",
+       .subcommands = silence_subcommands(),
+       .introduction = "Mutes alerts of a running monitor",
+       .notes =
+           "add: a matcher is LABEL=VALUE, or uses !=, =~ or !~. An alert must match all of "
+           "them, and --cluster.\n\nExit code 0: done; 1: failed; 2: invalid flags or arguments.",
+       .examples = "  etcd-monitor silence add rule=FsyncSlow --cluster=prod --for=2h "
+                   "--comment='new disk'\n"
+                   "  etcd-monitor silence list\n"
+                   "  etcd-monitor silence expire 5c1e09\n",
+       .implied = "list"},
+      arguments);
 }
 
 }  // namespace etcdmon::cli

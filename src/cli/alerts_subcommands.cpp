@@ -13,18 +13,17 @@
 
 #include "alert/label_matcher.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "alert/runbook_reference.hpp"
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/incident_text.hpp"
 #include "cli/detail/login_name.hpp"
 #include "config/suggest.hpp"
-#include "ctl/text/table.hpp"
 
 namespace etcdmon::cli {
 
 namespace {
 
-using config::FlagSpec;
 using config::ParsedFlags;
 using nlohmann::json;
 using Arguments = std::span<const std::string>;
@@ -32,48 +31,27 @@ using Arguments = std::span<const std::string>;
 constexpr std::array<std::string_view, 3> kSeverities = {"info", "warning", "critical"};
 constexpr std::array<std::string_view, 2> kStates = {"pending", "firing"};
 constexpr std::string_view kDeadLetters = "/api/v1/alerts/dead-letters";
-constexpr std::array<std::string_view, 2> kFormats = {"simple", "json"};
 
 std::string text_of(const ParsedFlags& flags, std::string_view name) {
   const auto* value = flags.last(name);
   return value != nullptr ? *value : std::string();
 }
 
-// The text of a member on one line; empty if it is missing or null.
-std::string text_in(const json& object, const char* name) {
-  const auto found = object.find(name);
-  if (found == object.end() || found->is_null()) return {};
-  return printable_line(found->is_string() ? found->get<std::string>() : found->dump());
-}
-
-// Without fractions of seconds: 2026-03-02T03:12:44Z.
-std::string moment(const json& object, const char* name) {
-  constexpr std::size_t kSeconds = std::string_view("2026-03-02T03:12:44").size();
-  auto text = text_in(object, name);
-  const bool is_time = text.size() > kSeconds && text[10] == 'T' && text[kSeconds] == '.';
-  return is_time ? text.substr(0, kSeconds) + "Z" : text;
+std::string moment(const json& object, const char* name, WallTime now = SystemClock{}.now().wall) {
+  return relative_time(json_text_of(object, name), now);
 }
 
 std::ptrdiff_t rank(std::string_view severity) {
   return std::ranges::find(kSeverities, severity) - kSeverities.begin();
 }
 
-int failed(const Error& error) {
-  fmt::print(stderr, "etcd-monitor alerts: {}\n", error.message);
-  return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
-}
-
-void print_json(const json& document) {
-  fmt::print("{}\n", document.dump(2));
-}
-
 bool passes(const ParsedFlags& flags, const json& alert) {
   const auto severity = text_of(flags, "severity");
   const auto rule = text_of(flags, "rule");
   const auto state = text_of(flags, "state");
-  return (severity.empty() || rank(text_in(alert, "severity")) >= rank(severity)) &&
-         (rule.empty() || text_in(alert, "rule") == rule) &&
-         (state.empty() || text_in(alert, "state") == state);
+  return (severity.empty() || rank(json_text_of(alert, "severity")) >= rank(severity)) &&
+         (rule.empty() || json_text_of(alert, "rule") == rule) &&
+         (state.empty() || json_text_of(alert, "state") == state);
 }
 
 Result<json> all_alerts(const MonitorClient& monitor, const ParsedFlags& flags) {
@@ -102,7 +80,7 @@ Result<void> check_rule_name(const MonitorClient& monitor, const std::string& ru
   ETCDMON_TRY(const auto answer, monitor.get("/api/v1/rules"));
   std::vector<std::string> known;
   for (const auto& each : answer.value("rules", json::array()))
-    known.push_back(text_in(each, "name"));
+    known.push_back(json_text_of(each, "name"));
   if (std::ranges::find(known, rule) != known.end()) return {};
   const auto meant = config::closest(rule, known);
   return Error{ErrorCode::kInvalidArgument,
@@ -114,19 +92,20 @@ Result<void> check_rule_name(const MonitorClient& monitor, const std::string& ru
 
 int list(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
   const auto alerts = alerts_with_handling(monitor, flags);
-  if (!alerts) return failed(alerts.error());
+  if (!alerts) return report_failure(alerts.error());
   if (alerts->empty()) {
     if (const auto rule = check_rule_name(monitor, text_of(flags, "rule")); !rule)
-      return failed(rule.error());
+      return report_failure(rule.error());
   }
   if (wants_json(flags)) {
-    print_json({{"alerts", *alerts}});
+    print_as_json({{"alerts", *alerts}});
   } else {
-    fmt::print("{}", alerts_text(*alerts));
+    fmt::print("{}", alerts_text(*alerts, SystemClock{}.now().wall));
   }
   const auto limit = text_of(flags, "fail-on");
   const bool found = !limit.empty() && std::ranges::any_of(*alerts, [&](const json& alert) {
-    return text_in(alert, "state") == "firing" && rank(text_in(alert, "severity")) >= rank(limit);
+    return json_text_of(alert, "state") == "firing" &&
+           rank(json_text_of(alert, "severity")) >= rank(limit);
   });
   return found ? kFound : kOk;
 }
@@ -146,17 +125,18 @@ std::string with_filters(std::string path, std::initializer_list<const char*> na
 int history(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
   const auto answer = monitor.get(
       with_filters("/api/v1/alerts/history", {"cluster", "alert", "from", "to", "limit"}, flags));
-  if (!answer) return failed(answer.error());
+  if (!answer) return report_failure(answer.error());
   if (wants_json(flags)) {
-    print_json(*answer);
+    print_as_json(*answer);
     return kOk;
   }
   std::vector<std::vector<std::string>> rows = {
-      {"AT", "WHAT", "SEVERITY", "CLUSTER", "RULE", "SUMMARY"}};
+      {"WHEN", "WHAT", "SEVERITY", "CLUSTER", "RULE", "SUMMARY"}};
   for (const auto& event : (*answer)["history"]) {
     const auto& alert = event["alert"];
-    rows.push_back({moment(event, "at"), text_in(event, "what"), text_in(alert, "severity"),
-                    text_in(alert, "cluster"), text_in(alert, "rule"), text_in(alert, "summary")});
+    rows.push_back({moment(event, "at"), json_text_of(event, "what"),
+                    json_text_of(alert, "severity"), json_text_of(alert, "cluster"),
+                    json_text_of(alert, "rule"), json_text_of(alert, "summary")});
   }
   fmt::print("{}", rows.size() > 1 ? columns(rows) : "nothing yet\n");
   return kOk;
@@ -174,11 +154,11 @@ int for_each_id(Arguments ids, const std::function<Result<json>(const std::strin
       continue;
     }
     const auto& error = answer.error();
-    const int failure = failed(with_context(error, *id));
+    const int failure = report_failure(with_context(error, *id));
     if (code == kOk) code = failure;
     if (error.cause == Cause::kNone) continue;
     if (id + 1 != ids.end())
-      fmt::print(stderr, "etcd-monitor alerts: not tried: {}\n", fmt::join(id + 1, ids.end(), " "));
+      report_failure({error.code, fmt::format("not tried: {}", fmt::join(id + 1, ids.end(), " "))});
     break;
   }
   return code;
@@ -190,9 +170,9 @@ int show_alert(const MonitorClient& monitor, const ParsedFlags& flags, Arguments
       [&](const std::string& id) { return monitor.get("/api/v1/alerts/" + url_escape(id)); },
       [&](const std::string&, const json& story) {
         if (wants_json(flags)) {
-          print_json(story);
+          print_as_json(story);
         } else {
-          fmt::print("{}", story_text(story));
+          fmt::print("{}", story_text(story, SystemClock{}.now().wall, TimeZone::local()));
         }
       });
 }
@@ -206,9 +186,9 @@ json body_with_reason(const ParsedFlags& flags, const char* who) {
 }
 
 int done(const ParsedFlags& flags, const Result<json>& answer, const std::string& message) {
-  if (!answer) return failed(answer.error());
+  if (!answer) return report_failure(answer.error());
   if (wants_json(flags)) {
-    print_json(*answer);
+    print_as_json(*answer);
   } else {
     fmt::print("{}\n", message);
   }
@@ -223,33 +203,50 @@ int change_each(const ParsedFlags& flags, Arguments ids, std::string_view change
   });
 }
 
-int acknowledge(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
+// `kind`: "alerts" or "incidents".
+int acknowledge_each(const MonitorClient& monitor, const ParsedFlags& flags, Arguments ids,
+                     std::string_view kind) {
   const auto body = body_with_reason(flags, "by");
-  const auto changed = fmt::format("is acknowledged by {}", text_in(body, "by"));
-  return change_each(flags, arguments, changed, [&](const std::string& id) {
-    return monitor.post(fmt::format("/api/v1/alerts/{}/ack", url_escape(id)), body);
+  const auto changed = fmt::format("is acknowledged by {}", json_text_of(body, "by"));
+  return change_each(flags, ids, changed, [&](const std::string& id) {
+    return monitor.post(fmt::format("/api/v1/{}/{}/ack", kind, url_escape(id)), body);
   });
 }
 
+int acknowledge(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
+  return acknowledge_each(monitor, flags, arguments, "alerts");
+}
+
+int acknowledge_incident(const MonitorClient& monitor, const ParsedFlags& flags, Arguments ids) {
+  return acknowledge_each(monitor, flags, ids, "incidents");
+}
+
 // Objects as rows: each column is a heading and the member that it shows.
-using Column = std::pair<const char*, const char*>;
+struct Column {
+  const char* heading;
+  const char* member;
+  bool is_time = false;
+};
+constexpr bool kTime = true;
+
 int show(const ParsedFlags& flags, const Result<json>& answer, const char* list_name,
          std::span<const Column> shown, std::string_view none) {
-  if (!answer) return failed(answer.error());
+  if (!answer) return report_failure(answer.error());
   if (wants_json(flags)) {
-    print_json(*answer);
+    print_as_json(*answer);
     return kOk;
   }
   std::vector<std::vector<std::string>> rows(1);
-  for (const auto& [heading, member] : shown) rows[0].emplace_back(heading);
+  for (const auto& column : shown) rows[0].emplace_back(column.heading);
   for (const auto& object : answer->value(list_name, json::array())) {
     auto& row = rows.emplace_back();
-    for (const auto& [heading, member] : shown) {
+    for (const auto& [heading, member, is_time] : shown) {
       const auto found = object.find(member);
       const bool texts = found != object.end() && found->is_array();
       row.push_back(texts
                         ? fmt::format("{}", fmt::join(found->get<std::vector<std::string>>(), ","))
-                        : moment(object, member));
+                    : is_time ? moment(object, member)
+                              : json_text_of(object, member));
     }
   }
   fmt::print("{}", rows.size() > 1 ? columns(rows) : fmt::format("{}\n", none));
@@ -258,18 +255,20 @@ int show(const ParsedFlags& flags, const Result<json>& answer, const char* list_
 
 int acknowledgements(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
   constexpr std::array kShown = {Column{"ALERT", "alert_id"}, Column{"BY", "by"},
-                                 Column{"AT", "at"}, Column{"UNTIL", "until"},
+                                 Column{"WHEN", "at", kTime}, Column{"ENDS", "until", kTime},
                                  Column{"COMMENT", "comment"}};
   return show(flags, monitor.get("/api/v1/alerts/acks"), "acknowledgements", kShown,
               "no alert is acknowledged");
 }
 
 int channels(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
-  constexpr std::array kShown = {
-      Column{"CHANNEL", "channel"},        Column{"DELIVERED", "delivered"},
-      Column{"FAILED", "failed_attempts"}, Column{"DEAD", "dead_letters"},
-      Column{"LAST", "last_delivered"},    Column{"FAILING SINCE", "failing_since"},
-      Column{"LAST ERROR", "last_error"}};
+  constexpr std::array kShown = {Column{"CHANNEL", "channel"},
+                                 Column{"DELIVERED", "delivered"},
+                                 Column{"FAILED", "failed_attempts"},
+                                 Column{"DEAD", "dead_letters"},
+                                 Column{"LAST", "last_delivered", kTime},
+                                 Column{"FAILING SINCE", "failing_since", kTime},
+                                 Column{"LAST ERROR", "last_error"}};
   const auto answer = monitor.get("/api/v1/alerts/channels");
   const int code = show(flags, answer, "channels", kShown, "no channel is enabled");
   const auto state = answer ? answer->value("state_db", json()) : json();
@@ -278,15 +277,15 @@ int channels(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) 
         "\nstate.db cannot be written since {}: {}. Notifications are sent from memory; changes "
         "are "
         "lost if the monitor restarts.\n",
-        moment(state, "failing_since"), text_in(state, "why"));
+        timeline_time(json_text_of(state, "failing_since")), json_text_of(state, "why"));
   return code;
 }
 
 int deliveries(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
-  constexpr std::array kShown = {Column{"AT", "at"},         Column{"CHANNEL", "channel"},
-                                 Column{"TRY", "attempt"},   Column{"RESULT", "result"},
-                                 Column{"STATUS", "status"}, Column{"MS", "took_ms"},
-                                 Column{"ALERTS", "alerts"}, Column{"WHY", "why"}};
+  constexpr std::array kShown = {Column{"WHEN", "at", kTime}, Column{"CHANNEL", "channel"},
+                                 Column{"TRY", "attempt"},    Column{"RESULT", "result"},
+                                 Column{"STATUS", "status"},  Column{"MS", "took_ms"},
+                                 Column{"ALERTS", "alerts"},  Column{"WHY", "why"}};
   const auto alert = text_of(flags, "alert");
   const auto limit = text_of(flags, "limit");
   const auto path = fmt::format("/api/v1/alerts/deliveries?limit={}{}{}",
@@ -297,8 +296,8 @@ int deliveries(const MonitorClient& monitor, const ParsedFlags& flags, Arguments
 
 int dead_letters(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
   constexpr std::array kShown = {
-      Column{"ID", "id"},         Column{"CHANNEL", "channel"}, Column{"SEVERITY", "severity"},
-      Column{"STATUS", "status"}, Column{"DIED", "died_at"},    Column{"TRIES", "attempts"},
+      Column{"ID", "id"},         Column{"CHANNEL", "channel"},     Column{"SEVERITY", "severity"},
+      Column{"STATUS", "status"}, Column{"DIED", "died_at", kTime}, Column{"TRIES", "attempts"},
       Column{"WHY", "why"}};
   return show(flags, monitor.get(std::string(kDeadLetters) + "?limit=1000"), "dead_letters", kShown,
               "there are no dead letters");
@@ -312,7 +311,7 @@ Result<std::vector<std::string>> letters_named(const MonitorClient& monitor, Arg
   std::string cursor;
   do {
     ETCDMON_TRY(auto answer, monitor.get(fmt::format("{}?limit=1000{}", kDeadLetters, cursor)));
-    for (const auto& letter : answer["dead_letters"]) ids.push_back(text_in(letter, "id"));
+    for (const auto& letter : answer["dead_letters"]) ids.push_back(json_text_of(letter, "id"));
     const auto next = answer.value("next_cursor", json());
     cursor = next.is_string() ? "&cursor=" + next.get<std::string>() : std::string();
   } while (!cursor.empty());
@@ -323,7 +322,7 @@ Result<std::vector<std::string>> letters_named(const MonitorClient& monitor, Arg
 
 int retry_dead(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
   const auto ids = letters_named(monitor, arguments);
-  if (!ids) return failed(ids.error());
+  if (!ids) return report_failure(ids.error());
   return change_each(flags, *ids, "is queued again", [&](const std::string& id) {
     return monitor.post(fmt::format("{}/{}/retry", kDeadLetters, url_escape(id)), json::object());
   });
@@ -331,33 +330,52 @@ int retry_dead(const MonitorClient& monitor, const ParsedFlags& flags, Arguments
 
 int drop_dead(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
   const auto ids = letters_named(monitor, arguments);
-  if (!ids) return failed(ids.error());
+  if (!ids) return report_failure(ids.error());
   return change_each(flags, *ids, "is deleted", [&](const std::string& id) {
     return monitor.remove(fmt::format("{}/{}", kDeadLetters, url_escape(id)));
   });
 }
 
+// Whether the silence can mute alerts of this cluster.
+bool applies_to_cluster(const json& silence, const std::string& cluster) {
+  const auto matchers =
+      alert::parse_matchers(silence.value("matchers", std::vector<std::string>()));
+  return !matchers || std::ranges::all_of(*matchers, [&cluster](const alert::LabelMatcher& each) {
+    return each.name() != "cluster" || each.matches({{"cluster", cluster}});
+  });
+}
+
 int silences(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
   constexpr std::array kShown = {
-      Column{"ID", "id"},         Column{"STATE", "state"},       Column{"ENDS", "ends_at"},
+      Column{"ID", "id"},         Column{"STATE", "state"},       Column{"ENDS", "ends_at", kTime},
       Column{"BY", "created_by"}, Column{"MATCHERS", "matchers"}, Column{"COMMENT", "comment"}};
-  return show(flags, monitor.get("/api/v1/silences"), "silences", kShown, "there are no silences");
+  auto answer = monitor.get("/api/v1/silences");
+  if (const auto* const cluster = flags.last("cluster"); answer && cluster != nullptr) {
+    json kept = json::array();
+    for (auto& silence : (*answer)["silences"])
+      if (applies_to_cluster(silence, *cluster)) kept.push_back(std::move(silence));
+    (*answer)["silences"] = std::move(kept);
+  }
+  return show(flags, answer, "silences", kShown, "there are no silences");
 }
 
 int add_silence(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
   auto body = body_with_reason(flags, "created_by");
   if (!body.contains("for")) {
-    return failed(Error{ErrorCode::kInvalidArgument, "a duration is required, for example --for=2h",
-                        Cause::kLocal});
+    return report_failure(Error{ErrorCode::kInvalidArgument,
+                                "a duration is required, for example --for=2h", Cause::kLocal});
   }
   body["matchers"] = std::vector<std::string>(arguments.begin(), arguments.end());
+  if (const auto* const cluster = flags.last("cluster"))
+    body["matchers"].push_back("cluster=" + *cluster);
   const auto answer = monitor.post("/api/v1/silences", body);
   for (const auto& warning : answer ? answer->value("warnings", json::array()) : json::array())
-    fmt::print(stderr, "warning: {}\n", printable_line(warning.get<std::string>()));
-  return done(flags, answer,
-              answer
-                  ? fmt::format("{} until {}", text_in(*answer, "id"), moment(*answer, "ends_at"))
-                  : std::string());
+    fmt::print(stderr, "warning: {}\n",
+               printable_line(in_command_line_terms(warning.get<std::string>(), flags)));
+  return done(
+      flags, answer,
+      answer ? fmt::format("{} ends {}", json_text_of(*answer, "id"), moment(*answer, "ends_at"))
+             : std::string());
 }
 
 int expire_silence(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
@@ -367,15 +385,16 @@ int expire_silence(const MonitorClient& monitor, const ParsedFlags& flags, Argum
 }
 
 int incidents(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
-  constexpr std::array kShown = {Column{"ID", "id"}, Column{"BEGAN", "began_at"},
-                                 Column{"ENDED", "ended_at"}, Column{"CLUSTER", "cluster"},
+  constexpr std::array kShown = {Column{"ID", "id"}, Column{"BEGAN", "began_at", kTime},
+                                 Column{"ENDED", "ended_at", kTime}, Column{"CLUSTER", "cluster"},
                                  Column{"INCIDENT", "headline"}};
   auto answer = monitor.get(
       with_filters("/api/v1/incidents", {"cluster", "severity", "from", "to", "limit"}, flags));
   if (answer && !wants_json(flags)) {
     for (auto& incident : (*answer)["incidents"]) {
       incident["headline"] = headline_text(incident, SystemClock{}.now().wall);
-      incident.emplace("began_at", text_in(incident, "started_at"));  // for monitors up to 0.3.0
+      incident.emplace("began_at",
+                       json_text_of(incident, "started_at"));  // for monitors up to 0.3.0
     }
   }
   return show(flags, answer, "incidents", kShown, "there were no incidents");
@@ -387,7 +406,7 @@ int show_incident(const MonitorClient& monitor, const ParsedFlags& flags, Argume
       [&](const std::string& id) { return monitor.get("/api/v1/incidents/" + url_escape(id)); },
       [&](const std::string&, const json& story) {
         if (wants_json(flags)) {
-          print_json(story);
+          print_as_json(story);
         } else {
           fmt::print("{}", incident_text(story, SystemClock{}.now().wall, TimeZone::local()));
         }
@@ -396,7 +415,7 @@ int show_incident(const MonitorClient& monitor, const ParsedFlags& flags, Argume
 
 int add_note(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
   if (text_of(flags, "comment").empty())
-    return failed(
+    return report_failure(
         Error{ErrorCode::kInvalidArgument, "a text is required: --comment=TEXT", Cause::kLocal});
   const auto author = text_of(flags, "by");
   const json body = {{"by", author.empty() ? login_name() : author},
@@ -406,28 +425,51 @@ int add_note(const MonitorClient& monitor, const ParsedFlags& flags, Arguments a
   });
 }
 
-constexpr std::array kAlertsSubcommands = {
-    AlertsSubcommand{"list", "", "pending and firing alerts, the most severe first", &list},
-    AlertsSubcommand{"history", "", "state changes of alerts, the newest first", &history},
-    AlertsSubcommand{"show", "ID...", "one alert with its state changes and notifications",
-                     &show_alert},
-    AlertsSubcommand{"incidents", "", "alerts with one cause, open ones first", &incidents},
-    AlertsSubcommand{"incident", "ID...", "one incident: impact, next step, cause and timeline",
+constexpr AlertsSubcommand named(std::string_view words, AlertsSubcommand subcommand) {
+  subcommand.words = words;
+  return subcommand;
+}
+
+constexpr std::string_view kHandlingFlags = "by, comment, for";
+
+constexpr std::array kIncidentSubcommands = {
+    AlertsSubcommand{"list", "", "alerts with one cause, open ones first", &incidents,
+                     "cluster, severity, from, to, limit"},
+    AlertsSubcommand{"show", "ID...", "one incident: impact, next step, cause and timeline",
                      &show_incident},
     AlertsSubcommand{"note", "ID...", "add the text of --comment to the timeline of an incident",
-                     &add_note},
-    AlertsSubcommand{"deliveries", "", "delivery attempts, the newest first", &deliveries},
+                     &add_note, "by, comment"},
+    AlertsSubcommand{"ack", "ID...", "acknowledge all alerts of an incident", &acknowledge_incident,
+                     kHandlingFlags}};
+
+constexpr std::array kSilenceSubcommands = {
+    AlertsSubcommand{"add", "MATCHER...", "mute matching alerts for the duration --for",
+                     &add_silence, "cluster, by, comment, for"},
+    AlertsSubcommand{"list", "", "list silences, also future and recently ended ones", &silences,
+                     "cluster"},
+    AlertsSubcommand{"expire", "ID...", "end silences", &expire_silence}};
+
+constexpr std::array kAlertsSubcommands = {
+    AlertsSubcommand{"list", "", "pending and firing alerts, the most severe first", &list,
+                     "cluster, severity, rule, state, fail-on"},
+    AlertsSubcommand{"history", "", "state changes of alerts, the newest first", &history,
+                     "cluster, alert, from, to, limit"},
+    AlertsSubcommand{"show", "ID...", "one alert with its state changes and notifications",
+                     &show_alert},
+    named("incidents", kIncidentSubcommands[0]),
+    named("incident", kIncidentSubcommands[1]),
+    kIncidentSubcommands[2],
+    AlertsSubcommand{"deliveries", "", "delivery attempts, the newest first", &deliveries,
+                     "alert, limit"},
     AlertsSubcommand{"ack", "ID...", "acknowledge alerts: no reminders, no escalation",
-                     &acknowledge},
+                     &acknowledge, kHandlingFlags},
     AlertsSubcommand{"acks", "", "list acknowledgements", &acknowledgements},
-    AlertsSubcommand{"silence add", "MATCHER...", "mute matching alerts for the duration --for",
-                     &add_silence},
-    AlertsSubcommand{"silence list", "", "list silences, also future and recently ended ones",
-                     &silences},
-    AlertsSubcommand{"silence expire", "ID...", "end silences", &expire_silence},
+    named("silence add", kSilenceSubcommands[0]),
+    named("silence list", kSilenceSubcommands[1]),
+    named("silence expire", kSilenceSubcommands[2]),
     AlertsSubcommand{"dead retry", "ID...|all", "put dead letters back into their queue",
                      &retry_dead},
-    AlertsSubcommand{"dead drop", "ID...|all", "forget them", &drop_dead},
+    AlertsSubcommand{"dead drop", "ID...|all", "delete dead letters", &drop_dead},
     AlertsSubcommand{"dead", "",
                      "list dead letters: notifications that were given up, the newest first",
                      &dead_letters},
@@ -446,38 +488,20 @@ void check_word(const ParsedFlags& flags, const char* name,
 
 }  // namespace
 
-bool wants_json(const ParsedFlags& flags) {
-  return text_of(flags, "w") == "json" || text_of(flags, "write-out") == "json";
-}
-
 std::span<const AlertsSubcommand> alerts_subcommands() {
   return kAlertsSubcommands;
 }
 
-std::vector<FlagSpec> alerts_subcommand_flags() {
-  return {
-      {"w", "format", "Output format: simple or json.", "simple", "", "Alerts"},
-      {"write-out", "format", "Same as -w.", "simple", "", "Alerts"},
-      {"cluster", "name", "Only alerts of this cluster.", "", "", "Alerts"},
-      {"severity", "severity", "list, incidents: minimum severity.", "", "", "Alerts"},
-      {"rule", "name", "list: only this rule.", "", "", "Alerts"},
-      {"state", "state", "list: only pending or only firing alerts.", "", "", "Alerts"},
-      {"fail-on", "severity", "list: exit with 3 if an alert with at least this severity fires.",
-       "", "", "Alerts"},
-      {"alert", "ID", "history, deliveries: only this alert.", "", "", "Alerts"},
-      {"from", "time", "history, incidents: start time, RFC 3339.", "", "", "Alerts"},
-      {"to", "time", "history, incidents: end time, RFC 3339.", "", "", "Alerts"},
-      {"limit", "count", "history, incidents, deliveries: maximum number of entries, 1 to 1000.",
-       "", "", "Alerts"},
-      {"by", "name", "ack, note, silence add: your name. Default: the system user.", "", "",
-       "Alerts"},
-      {"comment", "text", "ack, silence add: the reason. note: its text.", "", "", "Alerts"},
-      {"for", "duration", "ack, silence add: duration, for example 2h.", "", "", "Alerts"}};
+std::span<const AlertsSubcommand> incident_subcommands() {
+  return kIncidentSubcommands;
+}
+
+std::span<const AlertsSubcommand> silence_subcommands() {
+  return kSilenceSubcommands;
 }
 
 std::vector<config::Issue> check_alerts_subcommand_flags(const ParsedFlags& flags) {
-  std::vector<config::Issue> issues;
-  for (const auto* name : {"w", "write-out"}) check_word(flags, name, kFormats, issues);
+  auto issues = check_output_flag(flags);
   for (const auto* name : {"severity", "fail-on"}) check_word(flags, name, kSeverities, issues);
   check_word(flags, "state", kStates, issues);
   return issues;
@@ -486,15 +510,15 @@ std::vector<config::Issue> check_alerts_subcommand_flags(const ParsedFlags& flag
 void add_handling(json& alerts, const json& acknowledged, const json& silences) {
   std::map<std::string, std::string> acknowledged_by;
   for (const auto& each : acknowledged.value("acknowledgements", json::array()))
-    acknowledged_by[text_in(each, "alert_id")] = text_in(each, "by");
+    acknowledged_by[json_text_of(each, "alert_id")] = json_text_of(each, "by");
   std::map<std::string, std::vector<alert::LabelMatcher>> active;
   for (const auto& silence : silences.value("silences", json::array())) {
     auto matchers = alert::parse_matchers(silence.value("matchers", std::vector<std::string>()));
-    if (text_in(silence, "state") == "active" && matchers)
-      active.emplace(text_in(silence, "id"), *std::move(matchers));
+    if (json_text_of(silence, "state") == "active" && matchers)
+      active.emplace(json_text_of(silence, "id"), *std::move(matchers));
   }
   for (auto& one : alerts) {
-    const auto user = acknowledged_by.find(text_in(one, "id"));
+    const auto user = acknowledged_by.find(json_text_of(one, "id"));
     one["acknowledged_by"] = user == acknowledged_by.end() ? json() : json(user->second);
     const auto labels = one.value("labels", alert::Labels());
     const auto silence = std::ranges::find_if(
@@ -503,15 +527,16 @@ void add_handling(json& alerts, const json& acknowledged, const json& silences) 
   }
 }
 
-std::string alerts_text(const json& alerts) {
+std::string alerts_text(const json& alerts, WallTime now) {
   if (alerts.empty()) return "no alert is pending or firing\n";
   std::vector<std::vector<std::string>> rows = {
       {"ID", "SEVERITY", "STATE", "SINCE", "CLUSTER", "RULE"}};
   for (const auto& alert : alerts) {
-    const bool fires = text_in(alert, "state") == "firing";
-    rows.push_back({text_in(alert, "id"), text_in(alert, "severity"), text_in(alert, "state"),
-                    moment(alert, fires ? "firing_since" : "pending_since"),
-                    text_in(alert, "cluster"), text_in(alert, "rule")});
+    const bool fires = json_text_of(alert, "state") == "firing";
+    rows.push_back({json_text_of(alert, "id"), json_text_of(alert, "severity"),
+                    json_text_of(alert, "state"),
+                    moment(alert, fires ? "firing_since" : "pending_since", now),
+                    json_text_of(alert, "cluster"), json_text_of(alert, "rule")});
   }
   const auto lines = columns(rows);
   std::string out;
@@ -522,67 +547,49 @@ std::string alerts_text(const json& alerts) {
     begin = end;
     if (row == 0) continue;
     const auto& alert = alerts[row - 1];
-    out += fmt::format("    {}\n", text_in(alert, "summary"));
-    if (const auto by = text_in(alert, "acknowledged_by"); !by.empty())
+    out += fmt::format("    {}\n", json_text_of(alert, "summary"));
+    if (const auto by = json_text_of(alert, "acknowledged_by"); !by.empty())
       out += fmt::format("    acknowledged by {}\n", by);
-    if (const auto by = text_in(alert, "silenced_by"); !by.empty())
+    if (const auto by = json_text_of(alert, "silenced_by"); !by.empty())
       out += fmt::format("    muted by silence {}\n", by);
   }
   return out;
 }
 
-std::string story_text(const json& story) {
+std::string story_text(const json& story, WallTime now, const TimeZone& zone) {
   const auto& alert = story["alert"];
-  auto out = fmt::format("{}  {} {} on {}\n", text_in(alert, "id"), text_in(alert, "severity"),
-                         text_in(alert, "rule"), text_in(alert, "cluster"));
+  auto out =
+      fmt::format("{}  {} {} on {}\n", json_text_of(alert, "id"), json_text_of(alert, "severity"),
+                  json_text_of(alert, "rule"), json_text_of(alert, "cluster"));
   const auto line = [&out](std::string_view name, const std::string& text) {
     if (!text.empty()) out += fmt::format("{:<10}{}\n", name, text);
   };
-  line("state", text_in(alert, "state"));
-  line("of", text_in(alert, "subject"));
-  line("summary", text_in(alert, "summary"));
-  line("detail", text_in(alert, "detail"));
-  line("runbook", text_in(alert, "runbook"));
-  line("muted by", text_in(story, "muted_by"));
+  line("state", json_text_of(alert, "state"));
+  line("of", json_text_of(alert, "subject"));
+  line("summary", json_text_of(alert, "summary"));
+  line("detail", json_text_of(alert, "detail"));
+  line("runbook", alert::runbook_reference(json_text_of(alert, "runbook")));
+  line("muted by", json_text_of(story, "muted_by"));
   const auto& acknowledged = story["acknowledgement"];
   if (acknowledged.is_object())
-    line("looked at",
-         fmt::format("by {} since {}", text_in(acknowledged, "by"), moment(acknowledged, "at")));
+    line("looked at", fmt::format("by {}, {}", json_text_of(acknowledged, "by"),
+                                  moment(acknowledged, "at", now)));
   std::vector<std::vector<std::string>> rows;
   for (const auto& step : story["transitions"])
-    rows.push_back({text_in(step, "at"), text_in(step, "what"), text_in(step, "severity"),
-                    text_in(step, "summary")});
+    rows.push_back({json_text_of(step, "at"), json_text_of(step, "what"),
+                    json_text_of(step, "severity"), json_text_of(step, "summary")});
   for (const auto& delivery : story["deliveries"]) {
-    const auto why = text_in(delivery, "why");
-    rows.push_back({text_in(delivery, "at"), "-> " + text_in(delivery, "channel"),
-                    text_in(delivery, "result"),
-                    why.empty() ? fmt::format("in {} ms", text_in(delivery, "took_ms")) : why});
+    const auto why = json_text_of(delivery, "why");
+    rows.push_back(
+        {json_text_of(delivery, "at"), "-> " + json_text_of(delivery, "channel"),
+         json_text_of(delivery, "result"),
+         why.empty() ? fmt::format("in {} ms", json_text_of(delivery, "took_ms")) : why});
   }
   // Times in RFC 3339 are in order as texts, but for the Z behind them.
   std::ranges::stable_sort(
       rows, {}, [](const auto& row) { return row.front().substr(0, row.front().find('Z')); });
+  for (auto& row : rows) row.front() = timeline_time(row.front(), zone);
   return out + "\n" + columns(rows);
-}
-
-std::string columns(std::vector<std::vector<std::string>> rows) {
-  for (auto& row : rows) std::ranges::transform(row, row.begin(), printable_line);
-  std::vector<std::size_t> widths;
-  for (const auto& row : rows) {
-    widths.resize(std::max(widths.size(), row.size()));
-    for (std::size_t i = 0; i < row.size(); ++i)
-      widths[i] = std::max(widths[i], ctl::display_width(row[i]));
-  }
-  std::string out;
-  for (const auto& row : rows) {
-    std::string line;
-    for (std::size_t i = 0; i < row.size(); ++i) {
-      line += row[i];
-      line.append(widths[i] - ctl::display_width(row[i]) + 2, ' ');
-    }
-    line.erase(line.find_last_not_of(' ') + 1);
-    out += line + '\n';
-  }
-  return out;
 }
 
 }  // namespace etcdmon::cli

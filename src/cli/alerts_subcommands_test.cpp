@@ -3,11 +3,15 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/rfc3339.hpp"
+
 namespace etcdmon::cli {
 namespace {
 
 using nlohmann::json;
 using testing::HasSubstr;
+
+const WallTime kAlertsNow = *parse_rfc3339("2026-03-02T03:22:47Z");
 
 TEST(Columns, AreAsWideAsTheirWidestCell) {
   EXPECT_EQ(columns({{"ID", "BY"}, {"42", "ānna"}, {"long one", ""}}),
@@ -22,7 +26,7 @@ TEST(StoryText, ListsEventsInOrder) {
                         {"cluster", "prod"},
                         {"state", "firing"},
                         {"summary", "no leader for 3 s"},
-                        {"runbook", nullptr}}},
+                        {"runbook", "docs/runbooks/NoLeader.md"}}},
                       {"muted_by", nullptr},
                       {"acknowledgement", {{"by", "ops"}, {"at", "2026-03-02T03:20:00Z"}}},
                       {"transitions",
@@ -41,15 +45,16 @@ TEST(StoryText, ListsEventsInOrder) {
                          {"result", "retry"},
                          {"why", "HTTP 503"},
                          {"took_ms", 5}}}}};
-  EXPECT_EQ(story_text(story),
+  EXPECT_EQ(story_text(story, kAlertsNow, TimeZone::utc()),
             "0a  critical NoLeader on prod\n"
             "state     firing\n"
             "summary   no leader for 3 s\n"
-            "looked at by ops since 2026-03-02T03:20:00Z\n"
+            "runbook   etcd-monitor rules show NoLeader\n"
+            "looked at by ops, 2 min 47 s ago\n"
             "\n"
-            "2026-03-02T03:12:47Z    firing    critical   no leader for 3 s\n"
-            "2026-03-02T03:12:47.1Z  -> slack  retry      HTTP 503\n"
-            "2026-03-02T03:12:48.5Z  -> slack  delivered  in 31 ms\n");
+            "2026-03-02 03:12:47  firing    critical   no leader for 3 s\n"
+            "2026-03-02 03:12:47  -> slack  retry      HTTP 503\n"
+            "2026-03-02 03:12:48  -> slack  delivered  in 31 ms\n");
 }
 
 TEST(AlertsText, HasALineAndASummaryEach) {
@@ -60,7 +65,7 @@ TEST(AlertsText, HasALineAndASummaryEach) {
                         {"rule", "NoLeader"},
                         {"summary", "no leader for 3 s"},
                         {"pending_since", "2026-03-02T03:12:44.123Z"},
-                        {"firing_since", "2026-03-02T03:12:47.5Z"}},
+                        {"firing_since", "2026-03-02T03:12:47.4Z"}},
                        {{"id", "1"},
                         {"severity", "info"},
                         {"state", "pending"},
@@ -69,13 +74,13 @@ TEST(AlertsText, HasALineAndASummaryEach) {
                         {"summary", "slow"},
                         {"pending_since", "2026-03-02T03:12:44Z"},
                         {"firing_since", nullptr}}};
-  EXPECT_EQ(alerts_text(alerts),
-            "ID                SEVERITY  STATE    SINCE                 CLUSTER  RULE\n"
-            "9f3b7a12c04d5e66  critical  firing   2026-03-02T03:12:47Z  prod     NoLeader\n"
+  EXPECT_EQ(alerts_text(alerts, kAlertsNow),
+            "ID                SEVERITY  STATE    SINCE           CLUSTER  RULE\n"
+            "9f3b7a12c04d5e66  critical  firing   10 min ago      prod     NoLeader\n"
             "    no leader for 3 s\n"
-            "1                 info      pending  2026-03-02T03:12:44Z  prod     FsyncSlow\n"
+            "1                 info      pending  10 min 3 s ago  prod     FsyncSlow\n"
             "    slow\n");
-  EXPECT_EQ(alerts_text(json::array()), "no alert is pending or firing\n");
+  EXPECT_EQ(alerts_text(json::array(), kAlertsNow), "no alert is pending or firing\n");
 }
 
 TEST(NoteCare, NamesTheAcknowledgingUserAndTheSilence) {
@@ -93,7 +98,7 @@ TEST(NoteCare, NamesTheAcknowledgingUserAndTheSilence) {
   EXPECT_EQ(alerts[0]["silenced_by"], nullptr);
   EXPECT_EQ(alerts[1]["acknowledged_by"], nullptr);
   EXPECT_EQ(alerts[1]["silenced_by"], "a");
-  EXPECT_THAT(alerts_text(alerts),
+  EXPECT_THAT(alerts_text(alerts, kAlertsNow),
               testing::AllOf(HasSubstr("acknowledged by ann"), HasSubstr("muted by silence a")));
 }
 
@@ -106,7 +111,7 @@ TEST(AlertsSubcommandFlags, RefusesUnknownWords) {
       {{"--severity=bad"}, "info, warning, critical"},
       {{"--fail-on=error"}, "info, warning, critical"},
       {{"--state=resolved"}, "pending, firing"},
-      {{"-w", "yaml"}, "simple, json"},
+      {{"-w", "yaml"}, "simple or json"},
   };
   for (const auto& row : rows) {
     const auto issues =

@@ -32,7 +32,7 @@ const Usage& anomalies_usage() {
           "range.\nmute: reports no more unusual values of a metric, or of one member. unmute: "
           "reports them again.\ntest: scores how unusual each value of a series is in its own "
           "past, and marks alarms. "
-          "Works without a monitor, etcd\nand configuration. \"-\" reads standard input.\n\nA file "
+          "Works without a monitor, etcd\nand configuration. \"-\" reads standard input.\nA file "
           "is a table with the columns timestamp and value, the oldest row first. One value every "
           "five minutes works best;\nthe detector needs 600 values before its alarms are reliable. "
           "The output has the columns timestamp, value, score and\nalarm, and file if there are "
@@ -53,16 +53,15 @@ const Usage& anomalies_usage() {
 }
 
 std::vector<config::FlagSpec> anomalies_flags() {
-  return {{"w", "format", "Output format: csv (list: simple) or json.", "csv", "", "Anomalies"},
-          {"write-out", "format", "Same as -w.", "csv", "", "Anomalies"},
-          {"format", "format", "Same as -w.", "csv", "", "Anomalies"},
-          {"threshold", "score",
-           "The score of an alarm. 6.2 finds most anomalies; 8 or more has few false alarms.",
-           "6.2", "", "Anomalies"},
-          {"floor", "value",
-           "Ignore smaller deviations, in the unit of the values. Needed for a series that is "
-           "usually 0.",
-           "0", "", "Anomalies"}};
+  return {
+      {"w", "format", "Output format: csv (list: simple) or json.", "csv", "", "Anomalies"},
+      {"threshold", "score",
+       "test: the score of an alarm. 6.2 finds most anomalies; 8 or more has few false alarms.",
+       "6.2", "", "Anomalies"},
+      {"floor", "value",
+       "test: ignore smaller deviations, in the unit of the values. Needed for a series that is "
+       "usually 0.",
+       "0", "", "Anomalies"}};
 }
 
 struct TestOptions {
@@ -72,14 +71,11 @@ struct TestOptions {
 
 TestOptions options_of(const config::ParsedFlags& flags, std::vector<config::Issue>& issues) {
   TestOptions options;
-  for (const auto* name : {"w", "write-out", "format"}) {
-    const auto* value = flags.last(name);
-    if (value == nullptr) continue;
-    options.as_json = *value == "json";
-    if (*value != "json" && *value != "csv")
-      issues.push_back({{fmt::format("--{}", name), 0},
-                        {},
-                        fmt::format("unknown format \"{}\"; use csv or json", *value)});
+  if (const auto* const format = flags.last("w")) {
+    options.as_json = *format == "json";
+    if (*format != "json" && *format != "csv")
+      issues.push_back(
+          {{"-w", 0}, {}, fmt::format("unknown format \"{}\"; use csv or json", *format)});
   }
   const auto read = [&](const char* name, double& out) {
     const auto* text = flags.last(name);
@@ -162,15 +158,13 @@ int run_anomalies_test(std::span<const std::string> arguments) {
   if (issues.empty() && flags.arguments.empty())
     issues.push_back({{"etcd-monitor anomalies test", 0}, {}, "name at least one file"});
   if (issues.empty()) return test_series(flags.arguments, options);
-  fmt::print(stderr, "{}", config::to_string(issues));
-  return kUsage;
+  return report_flag_issues(std::move(issues), arguments);
 }
 
 }  // namespace
 
 int run_anomalies(const std::vector<std::string>& arguments) {
-  const auto asks = [](const std::string& word) { return word == "--help" || word == "-help"; };
-  if (std::ranges::any_of(arguments, asks)) {
+  if (asks_for_help(arguments)) {
     auto flags = anomalies_flags();
     for (auto& flag : monitored_anomalies_flags()) flags.push_back(std::move(flag));
     return start_up(arguments, anomalies_usage(), flags, true).exit;

@@ -8,10 +8,11 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "cli/detail/anomalies.hpp"
 #include "cli/detail/monitor_client.hpp"
+#include "cli/detail/output_flag.hpp"
+#include "cli/detail/style.hpp"
 #include "cli/start_up.hpp"
 
 namespace etcdmon::cli {
@@ -21,35 +22,6 @@ namespace {
 using nlohmann::json;
 
 constexpr std::string_view kAnomaliesPath = "/api/v1/anomalies";
-
-std::vector<config::Issue> check_monitored_flags(const config::ParsedFlags& flags) {
-  std::vector<config::Issue> issues;
-  for (const auto* name : {"w", "write-out", "format"}) {
-    const auto* value = flags.last(name);
-    if (value != nullptr && *value != "json" && *value != "simple")
-      issues.push_back({{fmt::format("--{}", name), 0},
-                        {},
-                        fmt::format("unknown format \"{}\"; use simple or json", *value)});
-  }
-  return issues;
-}
-
-bool asks_json(const config::ParsedFlags& flags) {
-  return std::ranges::any_of(std::vector{"w", "write-out", "format"}, [&](const char* name) {
-    const auto* value = flags.last(name);
-    return value != nullptr && *value == "json";
-  });
-}
-
-std::string anomaly_text(const json& object, const char* name) {
-  const auto text = object.value(name, json());
-  return text.is_string() ? printable_line(text.get<std::string>()) : std::string();
-}
-
-int anomalies_failed(const Error& error) {
-  fmt::print(stderr, "etcd-monitor anomalies: {}\n", error.message);
-  return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
-}
 
 std::string anomalies_query(const config::ParsedFlags& flags, bool with_time) {
   std::string query;
@@ -70,10 +42,10 @@ void print_series(const json& page) {
   std::uint64_t missing = 0;
   for (const auto& one : series) {
     muted += one.value("muted", false) ? 1 : 0;
-    learning += anomaly_text(one, "state") == "learning" ? 1 : 0;
+    learning += json_text_of(one, "state") == "learning" ? 1 : 0;
     missing = std::max(missing, one.value("missing_values", std::uint64_t{0}));
   }
-  fmt::print("{}: {} series", anomaly_text(page, "cluster"), series.size());
+  fmt::print("{}: {} series", json_text_of(page, "cluster"), series.size());
   if (muted > 0) fmt::print("; {} muted", muted);
   if (learning > 0)
     fmt::print("; {} still learning what is usual (ready in {})", learning,
@@ -89,18 +61,18 @@ void print_findings(const json& page) {
   else if (findings.empty())
     fmt::print("No unusual values were reported.\n");
   for (const auto& finding : findings) {
-    const auto end = anomaly_text(finding, "ended_at");
-    fmt::print("\n{} {}  {}\n", anomaly_text(finding, "began_at"),
-               end.empty() ? "until now" : "to " + end, anomaly_text(finding, "headline"));
+    const auto end = timeline_time(json_text_of(finding, "ended_at"));
+    fmt::print("\n{} {}  {}\n", timeline_time(json_text_of(finding, "began_at")),
+               end.empty() ? "until now" : "to " + end, json_text_of(finding, "headline"));
     for (const auto& series : finding.value("series", json::array()))
-      fmt::print("  {}: {}\n", anomaly_text(series, "text"), anomaly_text(series, "why"));
+      fmt::print("  {}: {}\n", json_text_of(series, "text"), json_text_of(series, "why"));
   }
 }
 
 int list_anomalies(const MonitorClient& monitor, const config::ParsedFlags& flags) {
   const auto page = monitor.get(fmt::format("{}{}", kAnomaliesPath, anomalies_query(flags, true)));
-  if (!page) return anomalies_failed(page.error());
-  if (asks_json(flags))
+  if (!page) return report_failure(page.error());
+  if (wants_json(flags))
     fmt::print("{}\n", page->dump(2));
   else
     print_findings(*page);
@@ -115,8 +87,8 @@ int change_mute(const MonitorClient& monitor, const config::ParsedFlags& flags) 
   if (duration != nullptr && words[0] == "mute") body["duration"] = *duration;
   const auto page = monitor.post(
       fmt::format("{}/{}{}", kAnomaliesPath, words[0], anomalies_query(flags, false)), body);
-  if (!page) return anomalies_failed(page.error());
-  if (asks_json(flags))
+  if (!page) return report_failure(page.error());
+  if (wants_json(flags))
     fmt::print("{}\n", page->dump(2));
   else
     print_series(*page);
@@ -127,7 +99,8 @@ int change_mute(const MonitorClient& monitor, const config::ParsedFlags& flags) 
 
 std::vector<config::FlagSpec> monitored_anomalies_flags() {
   std::vector<config::FlagSpec> flags{
-      {"cluster", "name", "Name of the cluster. Default: the only one.", "", "", "Anomalies"},
+      {"cluster", "name", "list, mute, unmute: the cluster. Default: the only one.", "", "",
+       "Anomalies"},
       {"from", "time", "list: only later ones: 2026-12-20T03:00Z, or how long ago: 24h.", "", "",
        "Anomalies"},
       {"member", "name", "mute, unmute: only the series of this member.", "", "", "Anomalies"},
@@ -139,9 +112,8 @@ std::vector<config::FlagSpec> monitored_anomalies_flags() {
 
 int run_monitored_anomalies(const std::vector<std::string>& arguments, const Usage& usage) {
   auto specs = monitored_anomalies_flags();
-  for (const auto* name : {"w", "write-out", "format"})
-    specs.push_back({name, "format", "Output format: simple or json.", "simple", "", "Anomalies"});
-  auto [start, exit] = start_up(arguments, usage, specs, true, check_monitored_flags);
+  specs.push_back(output_flag("Anomalies"));
+  auto [start, exit] = start_up(arguments, usage, specs, true, &check_output_flag);
   if (!start) return exit;
   const auto& flags = start->loaded.flags;
   const auto& words = flags.arguments;
@@ -153,7 +125,7 @@ int run_monitored_anomalies(const std::vector<std::string>& arguments, const Usa
     return kUsage;
   }
   const auto monitor = MonitorClient::from(start->loaded, start->request.environment);
-  if (!monitor) return anomalies_failed(monitor.error());
+  if (!monitor) return report_failure(monitor.error());
   return lists ? list_anomalies(*monitor, flags) : change_mute(*monitor, flags);
 }
 

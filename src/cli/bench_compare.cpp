@@ -5,6 +5,7 @@
 
 #include "cli/bench_output.hpp"
 #include "cli/command.hpp"
+#include "cli/start_up.hpp"
 
 namespace etcdmon::cli {
 
@@ -16,23 +17,20 @@ constexpr int kUnclear = 3;
 
 std::vector<config::FlagSpec> compare_flags() {
   return {{"w", "format", "Output format: simple or json.", "simple", "", "Compare"},
-          {"write-out", "format", "Same as -w.", "simple", "", "Compare"},
-          {"format", "format", "Same as -w.", "simple", "", "Compare"},
-          {"margin", "share", "Ignore differences below this share.", "0.05", "", "Compare"},
-          {"help", "", "Print this help and exit.", "", "", "Compare"}};
+          {"margin", "share", "Ignore differences below this share.", "0.05", "", "Compare"}};
 }
 
-void print_help(const std::vector<config::FlagSpec>& flags) {
-  fmt::print(
-      "Usage: etcd-monitor bench compare BEFORE.json AFTER.json [flags]\n\n"
-      "Compares two results and says whether the second one is better or worse. The noise is "
-      "estimated from the\nvariation between seconds, and between runs if you give several files "
-      "for a side, separated by commas.\n\n"
-      "Exit code 0: better or no difference; 1: worse; 2: invalid flags or files; 3: unclear.\n\n"
-      "Examples:\n"
-      "  etcd-monitor bench compare before.json after.json\n"
-      "  etcd-monitor bench compare a1.json,a2.json,a3.json b1.json,b2.json,b3.json -w json\n\n{}",
-      config::flag_help(flags));
+Usage compare_usage() {
+  return {
+      .line = "etcd-monitor bench compare BEFORE.json AFTER.json [flags]",
+      .about =
+          "Compares two results and says whether the second one is better or worse. The noise is "
+          "estimated from the\nvariation between seconds, and between runs if you give several "
+          "files for a side, separated by commas.\n\n"
+          "Exit code 0: better or no difference; 1: worse; 2: invalid flags or files; 3: unclear.",
+      .examples =
+          "  etcd-monitor bench compare before.json after.json\n"
+          "  etcd-monitor bench compare a1.json,a2.json,a3.json b1.json,b2.json,b3.json -o json\n"};
 }
 
 Result<report::Comparison> comparison_of(const std::string& before, const std::string& after,
@@ -45,24 +43,19 @@ Result<report::Comparison> comparison_of(const std::string& before, const std::s
 }  // namespace
 
 int run_bench_compare(const std::vector<std::string>& arguments) {
-  const auto known = compare_flags();
-  const auto flags = config::parse_flags(known, arguments);
-  if (flags.is_on("help")) {
-    print_help(known);
-    return kOk;
-  }
+  const auto [given, exit] =
+      start_without_settings(arguments, compare_usage(), compare_flags(), true);
+  if (!given) return exit;
+  const auto& flags = *given;
   OutputOptions options;
-  auto issues = flags.issues;
+  std::vector<config::Issue> issues;
   parse_format(flags, options.format, issues);
   parse_margin(flags, options.margin, issues);
   if (options.format != ReportFormat::kSimple && options.format != ReportFormat::kJson)
     issues.push_back({{"-w", 0}, {}, "a comparison supports only simple and json"});
   if (flags.arguments.size() != 2)
     issues.push_back({{"bench compare", 0}, {}, "needs two arguments: BEFORE.json AFTER.json"});
-  if (!issues.empty()) {
-    fmt::print(stderr, "{}", config::to_string(issues));
-    return kUsage;
-  }
+  if (!issues.empty()) return report_flag_issues(std::move(issues), arguments);
   const auto comparison = comparison_of(flags.arguments[0], flags.arguments[1], options.margin);
   if (!comparison) {
     fmt::print(stderr, "etcd-monitor bench compare: {}\n", comparison.error().message);

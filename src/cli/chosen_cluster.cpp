@@ -1,26 +1,19 @@
 #include "cli/detail/chosen_cluster.hpp"
 
 #include <cstdio>
-#include <vector>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "app/cluster_options.hpp"
+#include "cli/detail/target.hpp"
 
 namespace etcdmon::cli {
 
 const app::ClusterSettings* find_cluster(const app::Settings& settings, const std::string* name,
                                          std::string_view command) {
-  std::vector<std::string> names;
-  for (const auto& cluster : settings.clusters) {
-    if (name != nullptr ? cluster.name == *name : settings.clusters.size() == 1) return &cluster;
-    names.push_back(cluster.name);
-  }
-  fmt::print(
-      stderr, "etcd-monitor {}: {}; configured clusters: {}\n", command,
-      name != nullptr ? fmt::format("unknown cluster \"{}\"", *name) : "choose one with --cluster",
-      fmt::join(names, ", "));
+  const auto index = select_cluster(settings, name);
+  if (index) return &settings.clusters[*index];
+  fmt::print(stderr, "etcd-monitor {}: {}\n", command, index.error().message);
   return nullptr;
 }
 

@@ -14,6 +14,9 @@
 #include <fmt/ranges.h>
 
 #include "base/descriptor_limit.hpp"
+#include "base/terminal_colours.hpp"
+#include "cli/detail/help.hpp"
+#include "cli/detail/style.hpp"
 #include "cli/output.hpp"
 #include "config/suggest.hpp"
 
@@ -21,9 +24,10 @@ namespace etcdmon::cli {
 
 namespace {
 
+// help.cpp assigns each listed command to a group.
 constexpr std::array kCommands = {
-    Command{"", "monitor clusters and serve the API (the default)", &run_daemon},
-    Command{"alerts", "list and change alerts and silences; test a channel", &run_alerts},
+    Command{"", "", &run_daemon},
+    Command{"alerts", "list and acknowledge alerts; test a channel", &run_alerts},
     Command{"anomalies", "mark unusual values in CSV files", &run_anomalies},
     Command{"backup", "make, verify and list backups; plan a restore", &run_backup},
     Command{"bench", "benchmark a cluster; compare two results", &run_bench},
@@ -38,12 +42,20 @@ constexpr std::array kCommands = {
     Command{"fleet", "print which monitor is active, and which ones can take over", &run_fleet},
     Command{"health", "ask a running monitor whether it works, for container probes", &run_health},
     Command{"history", "print events and metrics over time from a running monitor", &run_history},
+    Command{"incident", "list, show and acknowledge incidents; add notes", &run_incident},
+    Command{"incidents", "", &run_incident},
+    Command{"login", "remember a monitor, its certificate authority and a token", &run_login},
+    Command{"logout", "forget the monitor of `login`", &run_logout},
     Command{"maintenance", "plan work on members without false alerts; wait until one may stop",
             &run_maintenance},
-    Command{"member", "add, remove or replace a member, one safe step at a time", &run_member},
+    Command{"member", "list members; add, remove or replace one, step by step", &run_member},
     Command{"repair", "list, approve and reject repairs of the clusters", &run_repair},
     Command{"report", "print a report on objectives, incidents and capacity", &run_report},
     Command{"rules", "list rules, print runbooks, test your own rules", &run_rules},
+    Command{"run", "monitor clusters and serve the API (the default)", &run_daemon},
+    Command{"silence", "mute alerts for some time; list and end silences", &run_silence},
+    Command{"silences", "", &run_silence},
+    Command{"status", "print the state, its cause and the next step", &run_status},
     Command{"token", "manage the API tokens of programs", &run_token},
     Command{"top", "show a live status screen in the terminal", &run_top},
     Command{"user", "manage the API's users and passwords", &run_user},
@@ -51,6 +63,8 @@ constexpr std::array kCommands = {
     Command{"version", "print the version", &run_version},
     Command{"help", "print this help", &run_help},
 };
+
+std::string_view running_command;
 
 int exit_code_of(const std::exception& error) {
   // fmt::print() throws if it cannot write.
@@ -107,6 +121,12 @@ int report_subcommand(std::string_view command, const std::vector<std::string>& 
   return kUsage;
 }
 
+int report_failure(const Error& error) {
+  fmt::print(stderr, "etcd-monitor{}{}: {}\n", running_command.empty() ? "" : " ", running_command,
+             error.message);
+  return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
+}
+
 // Otherwise the first socket or file takes the place of a standard stream that the caller closed.
 void open_standard_streams() {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
@@ -126,9 +146,15 @@ int run(int argc, char** argv) {
     arguments.erase(arguments.begin());
   }
   const auto* const command = std::ranges::find(kCommands, name, &Command::name);
+  enable_colours(shows_colours(STDOUT_FILENO));
   try {
-    return finish_output(command == kCommands.end() ? report_unknown_command(name)
-                                                    : command->run(arguments));
+    if (command == kCommands.end()) return finish_output(report_unknown_command(name));
+    running_command = command->name;
+    if (name.empty() && arguments.size() == 1 && asks_for_help(arguments)) {
+      fmt::print("{}", program_overview());
+      return finish_output(kOk);
+    }
+    return finish_output(command->run(arguments));
   } catch (const std::exception& error) {
     return exit_code_of(error);
   }

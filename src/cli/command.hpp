@@ -6,9 +6,11 @@
 #include <string_view>
 #include <vector>
 
+#include "base/error.hpp"
+
 namespace etcdmon::cli {
 
-/// Exit codes of all commands.
+/// Exit codes of all commands; docs/cli.md has the table.
 inline constexpr int kOk = 0;
 inline constexpr int kUnhealthy =
     1;                            ///< check: the cluster is unhealthy; others: the command failed
@@ -30,6 +32,10 @@ int report_unknown_command(std::string_view name);
 int report_subcommand(std::string_view command, const std::vector<std::string>& words,
                       const std::vector<std::string_view>& forms);
 
+/// Prints the error with the name of the running command. Returns kUsage for kInvalidArgument, else
+/// kUnhealthy.
+int report_failure(const Error& error);
+
 /// Runs the command. Never throws.
 int run(int argc, char** argv);
 
@@ -49,11 +55,17 @@ int run_explain_log(const std::vector<std::string>& arguments);
 int run_health(const std::vector<std::string>& arguments);
 int run_fleet(const std::vector<std::string>& arguments);
 int run_history(const std::vector<std::string>& arguments);
+int run_incident(const std::vector<std::string>& arguments);
+int run_login(const std::vector<std::string>& arguments);
+int run_logout(const std::vector<std::string>& arguments);
 int run_maintenance(const std::vector<std::string>& arguments);
 int run_member(const std::vector<std::string>& arguments);
+int run_member_list(const std::vector<std::string>& arguments);
 int run_repair(const std::vector<std::string>& arguments);
 int run_report(const std::vector<std::string>& arguments);
 int run_rules(const std::vector<std::string>& arguments);
+int run_silence(const std::vector<std::string>& arguments);
+int run_status(const std::vector<std::string>& arguments);
 int run_token(const std::vector<std::string>& arguments);
 int run_top(const std::vector<std::string>& arguments);
 int run_user(const std::vector<std::string>& arguments);

@@ -10,6 +10,7 @@
 
 #include "cli/command.hpp"
 #include "cli/start_up.hpp"
+#include "config/flag_aliases.hpp"
 #include "ctl/shell/completer.hpp"
 #include "ctl/shell/completion_script.hpp"
 #include "ctl/text/words.hpp"
@@ -44,6 +45,11 @@ void add_words_of(std::set<std::string>& out, const Command& command,
   if (word.starts_with('-')) {
     for (const auto& flag : known.flags)
       out.insert(fmt::format("--{}{}", flag.name, flag.value.empty() ? "" : "="));
+    for (const auto& [alias, flag] : config::kFlagAliases) {
+      const bool is_common = alias == "output" || alias == "comment";
+      if (is_common && out.contains(fmt::format("--{}=", flag)))
+        out.insert(fmt::format("--{}=", alias));
+    }
     return;
   }
   std::string typed;
@@ -91,7 +97,7 @@ int run_completion(const std::vector<std::string>& arguments) {
     fmt::print("{}", *script);
     return kOk;
   }
-  const bool helps = arguments.size() == 1 && arguments.front().ends_with("-help");
+  const bool helps = asks_for_help(arguments);
   fmt::print(helps ? stdout : stderr,
              "Usage: etcd-monitor completion bash|zsh|fish\n\nPrints a script that completes the "
              "command line of this program:\n\n"

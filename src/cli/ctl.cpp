@@ -7,12 +7,19 @@
 #include <fmt/format.h>
 
 #include "cli/command.hpp"
+#include "cli/detail/ctl_cluster.hpp"
 #include "cli/detail/default_endpoint.hpp"
 #include "config/loader.hpp"
 
 namespace etcdmon::cli {
 
 namespace {
+
+constexpr std::string_view kCtlClusterHelp =
+    "\nTo use a cluster of etcd-monitor's configuration, with its endpoints, TLS files and "
+    "login:\n\n"
+    "      --config file        the configuration file (ETCD_MONITOR_CONFIG, or ./config.yaml)\n"
+    "      --cluster-name text  the cluster, if the file has several\n";
 
 // A pipe may be the input of the command.
 Result<std::string> read_regular_file(const std::string& path) {
@@ -25,7 +32,10 @@ Result<std::string> read_regular_file(const std::string& path) {
 }  // namespace
 
 int run_ctl(const std::vector<std::string>& arguments) {
-  const auto environment = config::process_environment();
+  const auto call =
+      with_configured_cluster({arguments, config::process_environment()}, config::read_file);
+  if (!call) return report_failure(call.error());
+  const auto& environment = call->environment;
   const std::vector<std::pair<std::string, std::string>> variables(environment.begin(),
                                                                    environment.end());
   ctl::Session session(ctl::Session::Use::kOneCommand);
@@ -33,7 +43,9 @@ int run_ctl(const std::vector<std::string>& arguments) {
     const auto warning = warning_about_configuration(environment, read_regular_file);
     if (!warning.empty()) fmt::print(stderr, "Warning: {}\n", warning);
   };
-  return ctl::run_command_line(arguments, variables, session, warn);
+  const int code = ctl::run_command_line(call->arguments, variables, session, warn);
+  if (arguments == std::vector<std::string>{"options"}) fmt::print("{}", kCtlClusterHelp);
+  return code;
 }
 
 }  // namespace etcdmon::cli

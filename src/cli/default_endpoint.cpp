@@ -8,8 +8,11 @@
 
 #include "app/load_settings.hpp"
 #include "base/printable_text.hpp"
+#include "base/shell_word.hpp"
+#include "cli/detail/saved_login.hpp"
 #include "config/list.hpp"
 #include "net/endpoint.hpp"
+#include "net/http_client.hpp"
 
 namespace etcdmon::cli {
 
@@ -29,11 +32,13 @@ std::string variable_in(const config::Environment& environment, const std::strin
   return found == environment.end() ? std::string() : found->second;
 }
 
+// `flag`: how to select the cluster; empty: by its endpoints or domain.
 std::string ignored_cluster(std::string_view source, const std::vector<std::string>& endpoints,
-                            const std::string& domain) {
+                            const std::string& domain, std::string flag = {}) {
   if (includes_default_endpoint(endpoints) || (endpoints.empty() && domain.empty())) return {};
-  const auto flag = endpoints.empty() ? "--discovery-srv=" + domain
-                                      : fmt::format("--endpoints={}", fmt::join(endpoints, ","));
+  if (flag.empty())
+    flag = endpoints.empty() ? "--discovery-srv=" + domain
+                             : fmt::format("--endpoints={}", fmt::join(endpoints, ","));
   return printable_line(fmt::format(
       "using the default endpoint {}, because this command does not read {}. To use the cluster "
       "that is named there, pass {}",
@@ -53,6 +58,16 @@ std::string warning_about_etcdctl_variables(const config::Environment& environme
   return ignored_variables(environment, "ETCDCTL_");
 }
 
+std::string warning_about_login(const config::Environment& environment,
+                                const config::ReadFile& read_file) {
+  const auto login = read_saved_login(environment, read_file);
+  if (!login || !*login) return {};
+  return printable_line(fmt::format(
+      "using the default endpoint {}, because this command connects to etcd and not to the monitor "
+      "{}. To use another cluster, pass --endpoints or --config",
+      app::kDefaultEndpoint, net::redacted_url(Secret((*login)->url))));
+}
+
 std::string warning_about_configuration(const config::Environment& environment,
                                         const config::ReadFile& read_file) {
   auto warning = ignored_variables(environment, std::string(config::kEnvironmentPrefix));
@@ -62,8 +77,12 @@ std::string warning_about_configuration(const config::Environment& environment,
   // Errors in the file do not matter here: it may be that of another program.
   const auto loaded =
       app::load_settings({.arguments = {}, .environment = environment, .read_file = read_file});
-  for (const auto& cluster : loaded.settings.clusters)
-    if (warning.empty()) warning = ignored_cluster(file, cluster.endpoints, cluster.discovery_srv);
+  for (const auto& cluster : loaded.settings.clusters) {
+    if (!warning.empty()) break;
+    warning = ignored_cluster(
+        file, cluster.endpoints, cluster.discovery_srv,
+        fmt::format("--config={} --cluster-name={}", shell_word(file), shell_word(cluster.name)));
+  }
   return warning;
 }
 

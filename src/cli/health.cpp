@@ -8,6 +8,7 @@
 
 #include "cli/command.hpp"
 #include "cli/detail/monitor_client.hpp"
+#include "cli/detail/output_flag.hpp"
 #include "cli/start_up.hpp"
 
 namespace etcdmon::cli {
@@ -21,7 +22,8 @@ const Usage& health_usage() {
       .line = "etcd-monitor health [flags]",
       .about =
           "Asks a running monitor whether it works, for probes of containers. The health of etcd "
-          "does not matter here: see `etcd-monitor check`.\n\nExit code 0: the monitor answers; 1: "
+          "does not matter here: see `etcd-monitor status`.\n\nExit code 0: the monitor answers; "
+          "1: "
           "it does not; 2: invalid flags.",
       .examples =
           "  etcd-monitor health\n"
@@ -36,7 +38,8 @@ std::vector<config::FlagSpec> health_flags() {
        "Health"},
       {"pid", "number",
        "Process id of the monitor, whose flags say where it listens. It is 1 in a container.", "",
-       "", "Health"}};
+       "", "Health"},
+      output_flag("Health")};
   for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
   return flags;
 }
@@ -44,13 +47,13 @@ std::vector<config::FlagSpec> health_flags() {
 std::vector<config::Issue> check_health_flags(const config::ParsedFlags& flags) {
   const auto* const pid = flags.last("pid");
   if (pid == nullptr || (!pid->empty() && pid->find_first_not_of("0123456789") == pid->npos))
-    return {};
+    return check_output_flag(flags);
   return {{{"--pid", 0}, {}, fmt::format("\"{}\" is not a process id", *pid)}};
 }
 
 // A monitor continues to run when its configuration file becomes invalid, so errors in the file do
 // not matter: the settings that can be read say where it listens.
-Result<api::ApiSettings> api_of_monitor(const std::vector<std::string>& own, const StartUp& start) {
+Result<app::Loaded> settings_of_monitor(const std::vector<std::string>& own, const StartUp& start) {
   std::vector<std::string> arguments;
   if (const auto* const pid = start.loaded.flags.last("pid")) {
     ETCDMON_TRY(const auto line, config::read_file(fmt::format("/proc/{}/cmdline", *pid)));
@@ -59,15 +62,19 @@ Result<api::ApiSettings> api_of_monitor(const std::vector<std::string>& own, con
   arguments.insert(arguments.end(), own.begin(), own.end());
   return app::load_settings({.arguments = std::move(arguments),
                              .environment = start.request.environment,
-                             .extra_flags = health_flags()})
-      .settings.api;
+                             .extra_flags = health_flags()});
 }
 
-int report_health(const json& health, bool must_be_ready) {
+int report_health(const json& health, const config::ParsedFlags& flags) {
+  const bool passes = !flags.is_on("ready") || health.value("ready", false);
+  if (wants_json(flags)) {
+    print_as_json(health);
+    return passes ? kOk : kUnhealthy;
+  }
   fmt::print("{}\n", health.value("status", "unknown"));
   for (const auto& problem : health.value("problems", json::array()))
     fmt::print("{}\n", problem.get<std::string>());
-  if (!must_be_ready || health.value("ready", false)) return kOk;
+  if (passes) return kOk;
   fmt::print("not ready: the first health check of a cluster has not finished\n");
   return kUnhealthy;
 }
@@ -93,18 +100,16 @@ int run_health(const std::vector<std::string>& arguments) {
   auto [start, exit] =
       start_up(flags_only, health_usage(), health_flags(), false, check_health_flags);
   if (!start) return exit;
-  const auto failed = [](const Error& error) {
-    fmt::print(stderr, "etcd-monitor health: {}\n", error.message);
-    return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
-  };
-  auto api = api_of_monitor(arguments, *start);
-  if (!api) return failed(api.error());
-  start->loaded.settings.api = *std::move(api);
-  const auto monitor = MonitorClient::from(start->loaded, start->request.environment);
-  if (!monitor) return failed(monitor.error());
+  auto loaded = settings_of_monitor(arguments, *start);
+  if (!loaded) return report_failure(loaded.error());
+  // The TLS flags of the process are those for etcd. The --config of `flags_only` also keeps a
+  // saved login from replacing its address.
+  if (start->loaded.flags.last("pid") != nullptr) loaded->flags = start->loaded.flags;
+  const auto monitor = MonitorClient::from(*loaded, start->request.environment);
+  if (!monitor) return report_failure(monitor.error());
   const auto health = monitor->get("/health");
-  if (!health) return failed(health.error());
-  return report_health(*health, start->loaded.flags.is_on("ready"));
+  if (!health) return report_failure(health.error());
+  return report_health(*health, start->loaded.flags);
 }
 
 }  // namespace etcdmon::cli

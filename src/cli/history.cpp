@@ -12,9 +12,9 @@
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
 #include "cli/command.hpp"
-#include "cli/detail/alerts_subcommands.hpp"
 #include "cli/detail/history_prefixes.hpp"
 #include "cli/detail/monitor_client.hpp"
+#include "cli/detail/style.hpp"
 #include "cli/start_up.hpp"
 
 namespace etcdmon::cli {
@@ -47,26 +47,28 @@ const Usage& history_usage() {
 
 std::vector<config::FlagSpec> history_flags() {
   std::vector<config::FlagSpec> flags = {
-      {"from", "time", "Start: 2026-03-02T15:00:00Z, or how long ago: 24h. prefixes: default 7d.",
+      {"from", "time",
+       "events, export, prefixes: start, as 2026-03-02T15:00:00Z or how long ago: 24h. For "
+       "prefixes, the default is 7d.",
        "1h", "", "History"},
-      {"to", "time", "End, in the same format. Default: now.", "", "", "History"},
-      {"cluster", "name", "Name of the cluster; export requires it if there are several.", "", "",
-       "History"},
+      {"to", "time", "events, export: end, in the same format. Default: now.", "", "", "History"},
+      {"cluster", "name",
+       "events, export, prefixes: the cluster. export and prefixes require it if there are "
+       "several.",
+       "", "", "History"},
       {"type", "types", "events: only these types, separated by commas.", "", "", "History"},
       {"step", "duration", "export: interval between points. Default: about 300 points.", "", "",
        "History"},
       {"member", "name",
        "export: only this member; \"cluster\" for the values of the cluster itself.", "", "",
        "History"},
-      {"w", "format", "Output format: simple, csv or json.", "simple", "", "History"},
-      {"write-out", "format", "Same as -w.", "simple", "", "History"}};
+      {"w", "format", "Output format: simple, csv or json.", "simple", "", "History"}};
   for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
   return flags;
 }
 
 std::string format_of(const config::ParsedFlags& flags) {
   const auto* format = flags.last("w");
-  if (format == nullptr) format = flags.last("write-out");
   return format == nullptr ? "simple" : *format;
 }
 
@@ -103,11 +105,6 @@ std::string question(const config::ParsedFlags& flags, std::initializer_list<con
   return out;
 }
 
-int fail(const Error& error) {
-  fmt::print(stderr, "etcd-monitor history: {}\n", error.message);
-  return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
-}
-
 std::string text_of(const json& object, const char* name, const char* without) {
   const auto text = object.value(name, json());
   if (!text.is_string()) return without;
@@ -124,9 +121,11 @@ void print_event(const json& event, const std::string& format) {
       line += (line.empty() ? "" : ",") + api::csv_field(text_of(event, name, ""));
     fmt::print("{}\r\n", line);
   } else {
-    fmt::print("{}  {:<8}  {:<12}  {:<22}  {}\n", text_of(event, "at", "-"),
-               text_of(event, "severity", "-"), text_of(event, "cluster", "-"),
-               text_of(event, "type", "-"), text_of(event, "text", "-"));
+    const auto severity = text_of(event, "severity", "-");
+    fmt::print("{}  {}  {:<12}  {:<22}  {}\n", timeline_time(text_of(event, "at", "-")),
+               coloured(fmt::format("{:<8}", severity), model::parse_tone(severity)),
+               text_of(event, "cluster", "-"), text_of(event, "type", "-"),
+               text_of(event, "text", "-"));
   }
 }
 
@@ -140,12 +139,13 @@ int print_events(const MonitorClient& monitor, const config::ParsedFlags& flags)
   std::string cursor;
   while (true) {
     const auto page = monitor.get(asked + cursor);
-    if (!page) return fail(page.error());
+    if (!page) return report_failure(page.error());
     for (const auto& event : page->value("events", json::array())) print_event(event, format);
     // Says so on standard error, since an empty output could mean a failure.
     const auto missing = text_of(*page, "missing", "");
     if (!missing.empty())
-      return fail({ErrorCode::kUnavailable, "only the last events are available: " + missing});
+      return report_failure(
+          {ErrorCode::kUnavailable, "only the last events are available: " + missing});
     const auto next = page->value("next_cursor", json());
     if (!next.is_string()) return kOk;
     cursor = "&cursor=" + next.get<std::string>();
@@ -190,7 +190,7 @@ Result<std::vector<std::string>> pieces(const config::ParsedFlags& flags) {
 int export_metrics(const MonitorClient& monitor, const config::ParsedFlags& flags) {
   const bool as_json = format_of(flags) == "json";
   const auto parts = pieces(flags);
-  if (!parts) return fail(parts.error());
+  if (!parts) return report_failure(parts.error());
   const std::string more = question(flags, {"cluster", "member"});
   bool first = true;
   for (std::size_t i = 1; i < flags.arguments.size(); ++i) {
@@ -199,7 +199,7 @@ int export_metrics(const MonitorClient& monitor, const config::ParsedFlags& flag
       const auto path = fmt::format("/api/v1/metrics/history?metric={}{}{}&format={}",
                                     url_escape(metric), more, part, as_json ? "json" : "csv");
       const auto answer = monitor.text(path);
-      if (!answer) return fail(answer.error());
+      if (!answer) return report_failure(answer.error());
       if (as_json) {
         fmt::print("{}", *answer);
         continue;
@@ -223,7 +223,7 @@ int print_prefixes(const MonitorClient& monitor, const config::ParsedFlags& flag
                           url_escape(from == nullptr ? "7d" : *from), question(flags, {"cluster"}));
   if (flags.arguments.size() > 1) path += "&under=" + url_escape(flags.arguments[1]);
   const auto page = monitor.get(path);
-  if (!page) return fail(page.error());
+  if (!page) return report_failure(page.error());
   const auto format = format_of(flags);
   fmt::print("{}", format == "json" ? page->dump(2) + "\n" : prefixes_text(*page, format));
   return kOk;
@@ -231,14 +231,15 @@ int print_prefixes(const MonitorClient& monitor, const config::ParsedFlags& flag
 
 int print_status(const MonitorClient& monitor, const config::ParsedFlags& flags) {
   const auto status = monitor.get("/api/v1/history");
-  if (!status) return fail(status.error());
+  if (!status) return report_failure(status.error());
   if (format_of(flags) == "json") {
     fmt::print("{}\n", status->dump(2));
     return kOk;
   }
   std::vector<std::vector<std::string>> rows;
   for (const auto& [name, value] : status->items())
-    rows.push_back({name, value.is_string() ? value.get<std::string>() : value.dump()});
+    rows.push_back(
+        {name, value.is_string() ? relative_time(value.get<std::string>()) : value.dump()});
   fmt::print("{}", columns(rows));
   return kOk;
 }
@@ -251,7 +252,7 @@ int run_history(const std::vector<std::string>& arguments) {
   if (!start) return exit;
   const auto& flags = start->loaded.flags;
   const auto monitor = MonitorClient::from(start->loaded, start->request.environment);
-  if (!monitor) return fail(monitor.error());
+  if (!monitor) return report_failure(monitor.error());
   const std::string what = flags.arguments.empty() ? "" : flags.arguments[0];
   if (what == "events" && flags.arguments.size() == 1) return print_events(*monitor, flags);
   if (what == "status" && flags.arguments.size() == 1) return print_status(*monitor, flags);

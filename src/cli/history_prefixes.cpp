@@ -12,7 +12,7 @@
 #include "base/key_prefix.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
-#include "cli/detail/alerts_subcommands.hpp"
+#include "cli/detail/style.hpp"
 
 namespace etcdmon::cli {
 
@@ -70,13 +70,14 @@ std::string csv_of(const std::vector<json>& rows) {
   return out;
 }
 
-// "The keys are counted since 2026-03-02T00:00:00Z: 420000 of 1000000 so far."
+// "The keys are counted since 2026-03-02 00:00:00: 420000 of 1000000 so far."
 std::string progress_text(const json& progress, const std::string& problem) {
-  auto text = fmt::format("The keys are counted since {}: {}{} so far.\n",
-                          progress["begun_at"].get<std::string>(), progress["keys"].dump(),
-                          progress["expected_keys"].is_number()
-                              ? fmt::format(" of {}", progress["expected_keys"].dump())
-                              : "");
+  auto text =
+      fmt::format("The keys are counted since {}: {}{} so far.\n",
+                  timeline_time(progress["begun_at"].get<std::string>()), progress["keys"].dump(),
+                  progress["expected_keys"].is_number()
+                      ? fmt::format(" of {}", progress["expected_keys"].dump())
+                      : "");
   if (!problem.empty()) text += fmt::format("The count pauses: {}.\n", problem);
   return text;
 }
@@ -93,7 +94,7 @@ std::string state_text(const json& page) {
         was_measured ? "There is no newer count" : "The keys have not been counted yet", problem);
   if (was_measured) return {};
   return fmt::format("The keys have not been counted yet: the first count begins at {}.\n",
-                     page["next_at"].get<std::string>());
+                     timeline_time(page["next_at"].get<std::string>()));
 }
 
 }  // namespace
@@ -107,11 +108,12 @@ std::string prefixes_text(const json& page, const std::string& format) {
   const auto& measured = page["measured_at"];
   auto state = state_text(page);
   if (!measured.is_string()) return state;
-  auto out = fmt::format("Counted at {}{}.\n{}", measured.get<std::string>(),
-                         page["from"].is_string()
-                             ? fmt::format("; growth since {}", page["from"].get<std::string>())
-                             : "; the growth is known after the next count",
-                         state);
+  auto out = fmt::format(
+      "Counted at {}{}.\n{}", timeline_time(measured.get<std::string>()),
+      page["from"].is_string()
+          ? fmt::format("; growth since {}", timeline_time(page["from"].get<std::string>()))
+          : "; the growth is known after the next count",
+      state);
   std::vector<std::vector<std::string>> table{
       {"PREFIX OR RESOURCE", "KEYS", "SIZE", "GROWTH", "A DAY", "WRITES/S"}};
   for (std::size_t i = 0; i < std::min(rows.size(), kShownPrefixes); ++i)

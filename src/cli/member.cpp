@@ -13,6 +13,8 @@
 #include "cli/command.hpp"
 #include "cli/detail/chosen_cluster.hpp"
 #include "cli/detail/member_output.hpp"
+#include "cli/detail/monitor_or_cluster.hpp"
+#include "cli/detail/output_flag.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/output.hpp"
 #include "cli/start_up.hpp"
@@ -33,11 +35,12 @@ using membership::Step;
 
 const Usage& member_usage() {
   static const Usage kUsage{
-      .line = "etcd-monitor member add|remove|replace NAME [flags]",
+      .line = "etcd-monitor member list|add NAME|remove NAME|replace NAME [flags]",
       .about =
-          "Changes the members of a cluster one safe step at a time: prints the plan with the "
-          "quorum after each step and the\nflags for the new member, makes the changes in etcd, "
-          "waits until the new member has caught up, and gives it a vote.\n\nadd: NAME is the new "
+          "list: prints the members with their role and state.\n\nadd, remove and replace change "
+          "the members of a cluster one safe step at a time: they print the plan with the "
+          "quorum after each step and the\nflags for the new member, make the changes in etcd, "
+          "wait until the new member has caught up, and give it a vote.\n\nadd: NAME is the new "
           "member.\nremove, replace: NAME is the name or the id of a member. One that is down is "
           "removed before its replacement is added;\none that is up is removed last. The other "
           "members must confirm that it is down.\n\nRefuses what could cost the quorum. After an "
@@ -45,6 +48,7 @@ const Usage& member_usage() {
           "authentication, the user\nneeds the root role.\n\nExit code 0: done; 1: refused or "
           "failed; 2: invalid flags or not confirmed; 130: interrupted.",
       .examples =
+          "  etcd-monitor member list\n"
           "  etcd-monitor member replace m2 --endpoints=etcd1:2379 --dry-run\n"
           "  etcd-monitor member replace m2 --endpoints=etcd1:2379              (m2 is down; same "
           "address)\n"
@@ -52,7 +56,7 @@ const Usage& member_usage() {
           "--peer-urls=http://10.0.0.4:2380\n"
           "  etcd-monitor member add m4 --endpoints=etcd1:2379 --peer-urls=http://10.0.0.4:2380\n"
           "  etcd-monitor member remove m4 --endpoints=etcd1:2379 --yes\n",
-      .words = {"add", "remove", "replace"},
+      .words = {"list", "add", "remove", "replace"},
       .settings = {"Connection"}};
   return kUsage;
 }
@@ -83,8 +87,7 @@ std::vector<config::FlagSpec> member_flags() {
        "still works, the cluster loses a healthy voter, and stops if one more fails: use it "
        "only if its machine is lost for good.",
        "", "", "Member"},
-      {"w", "format", "Output format: simple or json.", "simple", "", "Member"},
-      {"write-out", "format", "Same as -w.", "simple", "", "Member"}};
+      output_flag("Member")};
 }
 
 config::Issue member_issue(std::string where, std::string message) {
@@ -151,7 +154,7 @@ std::vector<config::Issue> parse_member_request(const config::ParsedFlags& flags
   const auto kind = std::ranges::find_if(
       kKinds, [&words](const auto& each) { return !words.empty() && words[0] == each.first; });
   if (kind == kKinds.end() || words.size() != 2)
-    return {member_issue("member", "use add NAME, remove NAME or replace NAME")};
+    return {member_issue("member", "use list, add NAME, remove NAME or replace NAME")};
   auto issues = ignored_flags(flags, words[0], kOnlySome);
   request.change.kind = kind->second;
   request.change.member = words[1];
@@ -165,15 +168,8 @@ std::vector<config::Issue> parse_member_request(const config::ParsedFlags& flags
     if (!parsed) issues.push_back(member_issue("--wait", parsed.error().message));
     request.wait = parsed.value_or(request.wait);
   }
-  for (const auto* const flag : {"w", "write-out"}) {
-    const auto* const format = flags.last(flag);
-    if (format == nullptr) continue;
-    request.json = *format == "json";
-    if (!request.json && *format != "simple")
-      issues.push_back(
-          member_issue(fmt::format("--{}", flag),
-                       fmt::format("unknown format \"{}\"; use simple or json", *format)));
-  }
+  for (auto& issue : check_output_flag(flags)) issues.push_back(std::move(issue));
+  request.json = wants_json(flags);
   request.no_wait = flags.is_on("no-wait");
   request.dry_run = flags.is_on("dry-run");
   request.yes = flags.is_on("yes");
@@ -436,6 +432,8 @@ int change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
 }  // namespace
 
 int run_member(const std::vector<std::string>& arguments) {
+  const auto words = parse_target_flags(arguments).arguments;
+  if (!words.empty() && words.front() == "list") return run_member_list(arguments);
   MemberRequest request;
   const auto parse = [&request](const config::ParsedFlags& flags) {
     return parse_member_request(flags, request);

@@ -1,19 +1,37 @@
 #include "cli/output.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
+#include <optional>
 #include <poll.h>
+#include <string>
 #include <unistd.h>
 
 #include <fmt/format.h>
 
+#include "base/clock.hpp"
 #include "cli/command.hpp"
 
 namespace etcdmon::cli {
 
 namespace {
+
+std::optional<log::Format> notice_format;
+
+std::string as_log_lines(std::string_view text, log::Format format) {
+  const auto now = to_rfc3339(SystemClock{}.now().wall);
+  std::string lines;
+  while (!text.empty()) {
+    const auto end = std::min(text.find('\n'), text.size());
+    if (end > 0)
+      lines += log::format_line(format, now, log::Level::kInfo, text.substr(0, end), {}, {}) + "\n";
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return lines;
+}
 
 bool is_closed_by_reader(int descriptor) {
   pollfd output{descriptor, POLLOUT, 0};
@@ -39,9 +57,14 @@ int finish_output(int code) {
 }
 
 void print_notice(std::string_view text) {
-  std::fwrite(text.data(), 1, text.size(), stdout);
+  const auto lines = notice_format ? as_log_lines(text, *notice_format) : std::string(text);
+  std::fwrite(lines.data(), 1, lines.size(), stdout);
   std::fflush(stdout);
   std::clearerr(stdout);
+}
+
+void print_notices_as_log(log::Format format) {
+  notice_format = format;
 }
 
 }  // namespace etcdmon::cli

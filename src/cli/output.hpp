@@ -3,6 +3,8 @@
 
 #include <string_view>
 
+#include "base/log.hpp"
+
 namespace etcdmon::cli {
 
 /// Flushes standard output. Returns `code`, or another one if some output was lost: 141 if the
@@ -14,5 +16,7 @@ int output_failed(std::string_view reason);
 
 /// Prints a text of a command that continues even if nothing can read its output.
 void print_notice(std::string_view text);
+/// From now on, each line of print_notice() has the format of the log.
+void print_notices_as_log(log::Format format);
 
 }  // namespace etcdmon::cli

@@ -47,11 +47,8 @@ std::vector<config::FlagSpec> report_flags() {
        "Report"},
       {"to", "time", "End, in the same format. Default: now.", "", "", "Report"},
       {"cluster", "name", "Only this cluster.", "", "", "Report"},
-      {"format", "format",
-       "html, markdown or json. Default: by the ending of --output, else markdown.", "", "",
-       "Report"},
-      {"w", "format", "Same as --format.", "", "", "Report"},
-      {"write-out", "format", "Same as --format.", "", "", "Report"},
+      {"w", "format", "html, markdown or json. Default: by the ending of --output, else markdown.",
+       "", "", "Report"},
       {"output", "file", "Write the report to this file. Default: standard output.", "", "",
        "Report"}};
   for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
@@ -59,9 +56,7 @@ std::vector<config::FlagSpec> report_flags() {
 }
 
 std::string report_format(const config::ParsedFlags& flags) {
-  for (const auto* name : {"format", "w", "write-out"}) {
-    if (const auto* given = flags.last(name)) return *given;
-  }
+  if (const auto* const given = flags.last("w")) return *given;
   const auto* const file = flags.last("output");
   for (const auto& [ending, format] : kReportFileTypes) {
     if (file != nullptr && file->ends_with(ending)) return std::string(format);
@@ -74,14 +69,8 @@ std::vector<config::Issue> check_report_flags(const config::ParsedFlags& flags) 
   if (std::ranges::find(kReportFileTypes, format, &ReportFileType::format) !=
       kReportFileTypes.end())
     return {};
-  return {{{"--format", 0},
-           {},
-           fmt::format("unknown format \"{}\"; use html, markdown or json", format)}};
-}
-
-int report_failed(const Error& error) {
-  fmt::print(stderr, "etcd-monitor report: {}\n", error.message);
-  return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
+  return {
+      {{"-w", 0}, {}, fmt::format("unknown format \"{}\"; use html, markdown or json", format)}};
 }
 
 int write_report(const std::string& report, const std::string* path) {
@@ -94,7 +83,7 @@ int write_report(const std::string& report, const std::string* path) {
   file << report;
   file.close();
   if (!file) {
-    return report_failed(
+    return report_failure(
         {ErrorCode::kUnavailable, fmt::format("cannot write {}: {}", *path, std::strerror(errno))});
   }
   fmt::print("The report is in {}.\n", *path);
@@ -109,14 +98,14 @@ int run_report(const std::vector<std::string>& arguments) {
   if (!start) return exit;
   const auto& flags = start->loaded.flags;
   const auto monitor = MonitorClient::from(start->loaded, start->request.environment);
-  if (!monitor) return report_failed(monitor.error());
+  if (!monitor) return report_failure(monitor.error());
   auto path = fmt::format("/api/v1/report?format={}", report_format(flags));
   for (const auto* name : {"from", "to", "cluster"}) {
     if (const auto* value = flags.last(name))
       path += fmt::format("&{}={}", name, url_escape(*value));
   }
   const auto report = monitor->text(path);
-  if (!report) return report_failed(report.error());
+  if (!report) return report_failure(report.error());
   return write_report(*report, flags.last("output"));
 }
 

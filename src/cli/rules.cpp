@@ -9,11 +9,11 @@
 #include "alert/rule.hpp"
 #include "alert/rule_tables.hpp"
 #include "alert/runbooks.hpp"
-#include "base/printable_text.hpp"
 #include "cli/command.hpp"
-#include "cli/detail/alerts_subcommands.hpp"
 #include "cli/detail/monitor_client.hpp"
+#include "cli/detail/output_flag.hpp"
 #include "cli/detail/rules_test_command.hpp"
+#include "cli/detail/style.hpp"
 #include "cli/start_up.hpp"
 #include "config/suggest.hpp"
 
@@ -46,32 +46,15 @@ const Usage& rules_usage() {
   return kUsage;
 }
 
-std::vector<config::FlagSpec> rules_flags() {
-  return {{"w", "format", "Output format: simple or json.", "simple", "", "Rules"},
-          {"write-out", "format", "Same as -w.", "simple", "", "Rules"}};
-}
-
-std::vector<config::Issue> check_rules_flags(const config::ParsedFlags& flags) {
-  std::vector<config::Issue> issues;
-  for (const auto* name : {"w", "write-out"}) {
-    const auto* value = flags.last(name);
-    if (value == nullptr || *value == "json" || *value == "simple") continue;
-    issues.push_back({{fmt::format("--{}", name), 0},
-                      {},
-                      fmt::format("unknown format \"{}\"; use simple or json", *value)});
-  }
-  return issues;
-}
-
-std::string rule_text(const json& object, const char* name) {
-  const auto text = object.value(name, json());
-  return text.is_string() ? printable_line(text.get<std::string>()) : std::string();
+config::FlagSpec distribution_flag() {
+  return {"distribution", "name", "show: how etcd is run, for the commands in the runbook.", "", "",
+          "Rules"};
 }
 
 std::string number_in(const json& rule, const char* name) {
   const auto value = rule.value(name, json());
   if (!value.is_number()) return "-";
-  const auto unit = rule_text(rule, "unit");
+  const auto unit = json_text_of(rule, "unit");
   return alert::to_text(unit == "seconds"      ? alert::Unit::kSeconds
                         : unit == "percent"    ? alert::Unit::kPercent
                         : unit == "per_second" ? alert::Unit::kPerSecond
@@ -80,29 +63,25 @@ std::string number_in(const json& rule, const char* name) {
 }
 
 std::string data_of(const json& rule) {
-  if (rule_text(rule, "state") == "off") return "-";
+  if (json_text_of(rule, "state") == "off") return "-";
   std::string missing;
   for (const auto& metric : rule.value("missing", json::array())) {
     missing += missing.empty() ? "no " : ", ";
     missing += metric.get<std::string>();
   }
   if (!missing.empty()) return missing;
-  auto because = rule_text(rule, "no_data_because");
+  auto because = json_text_of(rule, "no_data_because");
   if (!because.empty()) return because;
   return rule.value("has_data", true) ? "yes" : "none";
 }
 
 int list(const StartUp& start) {
-  const auto fail = [](const Error& error) {
-    fmt::print(stderr, "etcd-monitor rules: {}\n", error.message);
-    return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
-  };
   const auto monitor = MonitorClient::from(start.loaded, start.request.environment);
-  if (!monitor) return fail(monitor.error());
+  if (!monitor) return report_failure(monitor.error());
   const auto* cluster = start.loaded.flags.last("cluster");
   const auto answer = monitor->get(
       cluster != nullptr ? "/api/v1/rules?cluster=" + url_escape(*cluster) : "/api/v1/rules");
-  if (!answer) return fail(answer.error());
+  if (!answer) return report_failure(answer.error());
   if (wants_json(start.loaded.flags)) {
     fmt::print("{}\n", answer->dump(2));
     return kOk;
@@ -111,11 +90,12 @@ int list(const StartUp& start) {
       {"CLUSTER", "RULE", "STATE", "VALUE", "THRESHOLD", "OF", "DATA"}};
   std::string faults;
   for (const auto& rule : answer->value("rules", json::array())) {
-    const auto name = rule_text(rule, "name") + (rule_text(rule, "kind") == "own" ? " (own)" : "");
-    rows.push_back({rule_text(rule, "cluster"), name, rule_text(rule, "state"),
+    const auto name =
+        json_text_of(rule, "name") + (json_text_of(rule, "kind") == "own" ? " (own)" : "");
+    rows.push_back({json_text_of(rule, "cluster"), name, json_text_of(rule, "state"),
                     number_in(rule, "value"), number_in(rule, "threshold"),
-                    rule_text(rule, "subject"), data_of(rule)});
-    if (const auto fault = rule_text(rule, "fault"); !fault.empty())
+                    json_text_of(rule, "subject"), data_of(rule)});
+    if (const auto fault = json_text_of(rule, "fault"); !fault.empty())
       faults += fmt::format("{}: {}\n", name, fault);
   }
   fmt::print("{}{}", columns(rows), faults.empty() ? "" : "\n" + faults);
@@ -123,15 +103,13 @@ int list(const StartUp& start) {
 }
 
 // Without settings, so that a test does not depend on a configuration file.
-int run_test(std::span<const std::string> arguments) {
-  const auto flags = config::parse_flags(rules_flags(), arguments);
-  auto issues = flags.issues;
-  for (auto& issue : check_rules_flags(flags)) issues.push_back(std::move(issue));
-  if (issues.empty() && flags.arguments.empty())
-    issues.push_back({{"etcd-monitor rules test", 0}, {}, "name at least one file"});
-  if (issues.empty()) return test_rules(flags.arguments, wants_json(flags));
-  fmt::print(stderr, "{}", config::to_string(issues));
-  return kUsage;
+int run_test(const std::vector<std::string>& arguments) {
+  const auto [flags, exit] = start_without_settings(
+      arguments, rules_usage(), {output_flag("Rules")}, true, &check_output_flag);
+  if (!flags) return exit;
+  if (flags->arguments.empty())
+    return report_flag_issues({{{"etcd-monitor rules test", 0}, {}, "name at least one file"}}, {});
+  return test_rules(flags->arguments, wants_json(*flags));
 }
 
 // The runbook of this name, or those of all rules that the name stands for.
@@ -144,11 +122,14 @@ std::vector<const alert::Runbook*> pages_of(std::string_view name) {
   return pages;
 }
 
-int show(std::span<const std::string> arguments) {
-  const std::vector<config::FlagSpec> own{{"distribution", "name", "", "", "", ""}};
-  const auto flags = config::parse_flags(own, arguments);
+int show(const std::vector<std::string>& arguments) {
+  const auto [given, exit] =
+      start_without_settings(arguments, rules_usage(), {distribution_flag(), output_flag("Rules")},
+                             true, &check_output_flag);
+  if (!given) return exit;
+  const auto& flags = *given;
   const auto& names = flags.arguments;
-  auto wrong = config::to_string(flags.issues);
+  std::string wrong;
   const auto* const wanted = flags.last("distribution");
   const auto& run_by = distribution::find(wanted == nullptr ? "" : *wanted);
   if (wanted != nullptr && run_by.name.empty())
@@ -160,38 +141,44 @@ int show(std::span<const std::string> arguments) {
   for (const auto& name : names) {
     if (!pages_of(name).empty()) continue;
     const auto meant = config::closest(name, known);
-    wrong += fmt::format(
-        "unknown runbook \"{}\"; {}", name,
-        meant.empty() ? "README lists all of them" : fmt::format("did you mean {}?", meant));
+    wrong += fmt::format("unknown runbook \"{}\"; {}\n", name,
+                         meant.empty() ? "`etcd-monitor rules docs` lists all rules"
+                                       : fmt::format("did you mean {}?", meant));
   }
   if (!wrong.empty()) {
     fmt::print(stderr, "{}", wrong);
     return kUsage;
   }
+  json all = json::array();
   for (const auto& name : names) {
-    for (const auto* page : pages_of(name)) fmt::print("{}\n", alert::runbook_for(*page, run_by));
+    for (const auto* page : pages_of(name)) {
+      const auto text = alert::runbook_for(*page, run_by);
+      all.push_back({{"rule", page->name}, {"markdown", text}});
+      if (!wants_json(flags)) fmt::print("{}\n", text);
+    }
   }
+  if (wants_json(flags)) print_as_json({{"runbooks", all}});
   return kOk;
 }
 
 }  // namespace
 
 int run_rules(const std::vector<std::string>& arguments) {
-  const auto asks = [](const std::string& word) { return word == "--help" || word == "-help"; };
-  const bool helps = std::ranges::any_of(arguments, asks);
+  const bool helps = asks_for_help(arguments);
   if (!helps && !arguments.empty() && arguments[0] == "test")
-    return run_test(std::span(arguments).subspan(1));
+    return run_test({arguments.begin() + 1, arguments.end()});
   if (!helps && !arguments.empty() && arguments[0] == "show")
-    return show(std::span(arguments).subspan(1));
+    return show({arguments.begin() + 1, arguments.end()});
   if (!helps && arguments == std::vector<std::string>{"docs"}) {
     fmt::print("{}\n{}", alert::rule_table(), alert::precedence_table());
     return kOk;
   }
-  auto known = rules_flags();
+  std::vector known{output_flag("Rules")};
+  if (helps) known.push_back(distribution_flag());
   known.push_back({"cluster", "name", "list: only this cluster.", "", "", "Rules"});
   for (auto& flag : monitor_client_flags()) known.push_back(std::move(flag));
   auto [start, exit] =
-      start_up(arguments, rules_usage(), std::move(known), true, check_rules_flags);
+      start_up(arguments, rules_usage(), std::move(known), true, &check_output_flag);
   if (!start) return exit;
   if (start->loaded.flags.arguments == std::vector<std::string>{"list"}) return list(*start);
   return report_subcommand("rules", start->loaded.flags.arguments,

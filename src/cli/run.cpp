@@ -15,22 +15,12 @@ namespace etcdmon::cli {
 
 namespace {
 
-std::string list_commands() {
-  std::string text = "Commands:\n";
-  for (const auto& command : commands()) {
-    if (!command.name.empty() && !command.summary.empty())
-      text += fmt::format("  {:<10} {}\n", command.name, command.summary);
-  }
-  return text;
-}
-
 const Usage& usage() {
   static const Usage kUsage{
-      .line = "etcd-monitor [flags] | etcd-monitor COMMAND [flags]",
+      .line = "etcd-monitor run [flags] | etcd-monitor [flags]",
       .about =
           "Watches etcd clusters from outside: finds all members from any endpoint, reports "
-          "problems with their cause\nwithin seconds, and serves the results over HTTP.\n\n" +
-          list_commands(),
+          "problems with their cause\nwithin seconds, and serves the results over HTTP.",
       .examples =
           "  etcd-monitor --endpoints=localhost:2379\n"
           "  etcd-monitor --endpoints=https://10.0.0.1:2379 --cacert=ca.pem --cert=client.pem "
@@ -77,6 +67,7 @@ int run_daemon(const std::vector<std::string>& arguments) {
   const auto check = [](const config::ParsedFlags&) { return app::environment_issues(); };
   auto [start, exit] = start_up(arguments, usage(), {}, false, check);
   if (!start) return exit;
+  print_notices_as_log(start->loaded.settings.logging.format);
   for (auto& error : service_errors(start->loaded.settings))
     start->loaded.warnings.push_back(std::move(error));
   const auto logger = make_logger(start->loaded.settings.logging);
@@ -87,34 +78,6 @@ int run_daemon(const std::vector<std::string>& arguments) {
                               .on_started = print_addresses,
                               .on_stopped = {}};
   return run_process(loop, std::move(options), logger);
-}
-
-int run_version(const std::vector<std::string>& arguments) {
-  if (!arguments.empty() && !arguments.front().ends_with("-help")) {
-    fmt::print(stderr, "etcd-monitor version: unexpected argument \"{}\"\n", arguments.front());
-    return kUsage;
-  }
-  fmt::print("etcd-monitor {}\n", version());
-  fmt::print("compiler: {}\n", compiler());
-  return kOk;
-}
-
-int run_help(const std::vector<std::string>& arguments) {
-  for (const auto& command : commands()) {
-    if (arguments.empty() || command.name != arguments.front() || command.run == &run_help)
-      continue;
-    std::vector<std::string> words(arguments.begin() + 1, arguments.end());
-    words.emplace_back("--help");
-    return command.run(words);
-  }
-  const bool is_command = !arguments.empty() && !arguments.front().starts_with('-');
-  if (is_command && arguments.front() != "help") return report_unknown_command(arguments.front());
-  fmt::print("Usage: {}\n\n{}\n", usage().line, usage().about);
-  fmt::print(
-      "Examples:\n{}\nFlags of a command: etcd-monitor help COMMAND; of the monitor itself: "
-      "etcd-monitor --help\n",
-      usage().examples);
-  return kOk;
 }
 
 }  // namespace etcdmon::cli

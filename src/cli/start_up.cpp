@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <iterator>
 #include <string_view>
 #include <utility>
 
@@ -11,6 +12,9 @@
 #include "app/state_directory.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/default_endpoint.hpp"
+#include "cli/detail/help.hpp"
+#include "cli/detail/target.hpp"
+#include "config/flag_aliases.hpp"
 #include "config/flags.hpp"
 #include "config/list.hpp"
 
@@ -45,10 +49,10 @@ std::vector<config::FlagSpec> flags_of(const Usage& usage,
   return flags;
 }
 
-// "etcd-monitor check"; of the monitor itself "etcd-monitor".
+// "etcd-monitor check".
 std::string command_of(const Usage& usage) {
   const auto name = usage.line.find(' ') + 1;
-  return usage.line.substr(0, usage.line[name] == '[' ? name - 1 : usage.line.find(' ', name));
+  return usage.line.substr(0, usage.line.find(' ', name));
 }
 
 std::vector<config::Issue> unused_settings(const Usage& usage,
@@ -63,22 +67,43 @@ std::vector<config::Issue> unused_settings(const Usage& usage,
   return issues;
 }
 
+// A command with --token asks a monitor, and takes --endpoints only to switch to etcd.
+bool connects_to_etcd(const Usage& usage, const std::vector<config::FlagSpec>& own) {
+  return !usage.settings.empty() && has_flag(flags_of(usage, {}), "endpoints") &&
+         !has_flag(own, "token");
+}
+
 // The monitor logs its warnings in its own format, and `config check` prints them.
 void warn_about_default_endpoint(const Usage& usage, StartUp& start) {
   if (!start.loaded.has_default_endpoint) return;
   auto warning = warning_about_etcdctl_variables(start.request.environment);
-  if (warning.empty()) return;
   if (usage.settings.empty()) {
-    start.loaded.warnings.push_back(std::move(warning));
-  } else if (has_flag(flags_of(usage, {}), "endpoints")) {
-    fmt::print(stderr, "{}: {}\n", command_of(usage), warning);
+    if (!warning.empty()) start.loaded.warnings.push_back(std::move(warning));
+  } else if (connects_to_etcd(usage, start.request.extra_flags)) {
+    if (warning.empty())
+      warning = warning_about_login(start.request.environment, config::read_file);
+    if (!warning.empty()) fmt::print(stderr, "{}: {}\n", command_of(usage), warning);
   }
 }
 
-void print_help(const Usage& usage, const std::vector<config::FlagSpec>& own) {
-  fmt::print("Usage: {}\n\n{}\n\n", usage.line, usage.about);
-  if (!usage.examples.empty()) fmt::print("Examples:\n{}\n", usage.examples);
-  fmt::print("{}", config::flag_help(flags_of(usage, own)));
+// "-o" for the issue's "--w", if the user has written that alias.
+std::string flag_as_typed(const std::string& source, std::span<const std::string> arguments) {
+  const auto name_in = [](std::string_view word) {
+    word.remove_prefix(std::min(word.find_first_not_of('-'), word.size()));
+    return word;
+  };
+  if (!source.starts_with('-')) return source;
+  const auto flag = name_in(source);
+  for (const auto& argument : arguments) {
+    auto typed = argument.substr(0, argument.find('='));
+    const auto is_alias = [&](const config::FlagAlias& each) {
+      return each.alias == name_in(typed) && each.flag == flag;
+    };
+    const bool is_short = flag.size() == 1 && name_in(typed) == flag;
+    if (typed.starts_with('-') && (is_short || std::ranges::any_of(config::kFlagAliases, is_alias)))
+      return typed;
+  }
+  return source;
 }
 
 }  // namespace
@@ -104,20 +129,59 @@ StartUpResult start_up(const std::vector<std::string>& arguments, const Usage& u
   };
   out.loaded = load_settings(out.request);
   if (out.loaded.wants_help) {
-    print_help(usage, out.request.extra_flags);
+    fmt::print("{}", command_help_text(usage, flags_of(usage, out.request.extra_flags),
+                                       out.loaded.flags.arguments));
     return {std::nullopt, kOk};
   }
   if (out.loaded.wants_version) return {std::nullopt, run_version({})};
   if (!out.loaded.issues.empty()) {
-    fmt::print(stderr, "{}", config::to_string(out.loaded.issues));
+    report_flag_issues(out.loaded.issues, arguments);
     fmt::print(stderr, "etcd-monitor: nothing was started; see {} --help\n", command_of(usage));
     return {std::nullopt, kUsage};
   }
   warn_about_default_endpoint(usage, out);
+  const auto* const cluster = out.loaded.flags.last("cluster");
+  if (cluster != nullptr && connects_to_etcd(usage, out.request.extra_flags)) {
+    if (const auto index = select_cluster(out.loaded.settings, cluster); !index)
+      return {std::nullopt, report_failure(index.error())};
+  }
   // The monitor itself reads them when it has opened its state.
   if (!usage.settings.empty() && has_flag(flags_of(usage, {}), "endpoints"))
     app::recall_members(out.loaded.settings);
   return {std::move(out), kOk};
+}
+
+OwnFlagsResult start_without_settings(const std::vector<std::string>& arguments, const Usage& usage,
+                                      std::vector<config::FlagSpec> flags, bool takes_arguments,
+                                      const CheckFlags& check_flags) {
+  flags.push_back({"help", "", "Print this help and exit.", "", "", "General"});
+  if (recorded != nullptr) {
+    *recorded = {usage.words, std::move(flags)};
+    return {std::nullopt, kOk};
+  }
+  auto given = config::parse_flags(flags, arguments);
+  if (given.is_on("help")) {
+    fmt::print("{}", command_help_text(usage, std::move(flags), given.arguments));
+    return {std::nullopt, kOk};
+  }
+  auto issues = given.issues;
+  if (!takes_arguments && !given.arguments.empty())
+    issues.push_back({{given.arguments.front(), 0}, {}, "unexpected argument"});
+  if (check_flags) std::ranges::move(check_flags(given), std::back_inserter(issues));
+  if (!issues.empty()) return {std::nullopt, report_flag_issues(std::move(issues), arguments)};
+  return {std::move(given), kOk};
+}
+
+bool asks_for_help(const std::vector<std::string>& arguments) {
+  return std::ranges::any_of(arguments, [](const std::string& word) {
+    return word == "--help" || word == "-help" || word == "-h";
+  });
+}
+
+int report_flag_issues(std::vector<config::Issue> issues, std::span<const std::string> arguments) {
+  for (auto& issue : issues) issue.origin.source = flag_as_typed(issue.origin.source, arguments);
+  fmt::print(stderr, "{}", config::to_string(issues));
+  return kUsage;
 }
 
 std::vector<config::Issue> ignored_flags(const config::ParsedFlags& flags,
@@ -138,7 +202,7 @@ std::vector<config::Issue> ignored_flags(const config::ParsedFlags& flags,
 KnownWords known_words(const Command& command) {
   KnownWords words;
   // These commands print at once, whatever their arguments.
-  constexpr std::array<std::string_view, 3> kPrint{"complete", "help", "version"};
+  constexpr std::array<std::string_view, 2> kPrint{"complete", "help"};
   if (std::ranges::find(kPrint, command.name) != kPrint.end()) return words;
   recorded = &words;
   command.run({"--help"});

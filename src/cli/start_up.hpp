@@ -44,6 +44,21 @@ StartUpResult start_up(const std::vector<std::string>& arguments, const Usage& u
                        std::vector<config::FlagSpec> extra_flags = {}, bool takes_arguments = false,
                        CheckFlags check_flags = {});
 
+/// As start_up(), for a command that must work whatever the configuration is.
+struct OwnFlagsResult {
+  std::optional<config::ParsedFlags> flags;
+  int exit = 0;
+};
+OwnFlagsResult start_without_settings(const std::vector<std::string>& arguments, const Usage& usage,
+                                      std::vector<config::FlagSpec> flags,
+                                      bool takes_arguments = false,
+                                      const CheckFlags& check_flags = {});
+
+bool asks_for_help(const std::vector<std::string>& arguments);
+
+/// Prints the issues, with flags named as in `arguments`. Returns kUsage.
+int report_flag_issues(std::vector<config::Issue> issues, std::span<const std::string> arguments);
+
 /// A flag of a command that only some of its subcommands use.
 struct SubcommandFlag {
   std::string_view flag;

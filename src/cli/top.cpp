@@ -10,6 +10,8 @@
 
 #include "cli/command.hpp"
 #include "cli/detail/monitor_client.hpp"
+#include "cli/detail/monitor_or_cluster.hpp"
+#include "cli/detail/target.hpp"
 #include "cli/output.hpp"
 #include "cli/start_up.hpp"
 #include "top/frame.hpp"
@@ -39,7 +41,8 @@ Usage top_usage(std::vector<std::string> settings) {
               "alerts and events in the\nterminal. The data comes from a running monitor, or with "
               "--endpoints directly from the members: then the flags\nfor connections are those of "
               "`check`. Press ? for the keys; none of them changes anything.\nPrints one frame if "
-              "the output is not a terminal.\n\nExit code 0: done; 1: the monitor does not answer; "
+              "the output is not a terminal; for JSON, use `status -o json`.\n\nExit code 0: done; "
+              "1: the monitor does not answer; "
               "2: invalid flags.",
           .examples = kTopExamples,
           .settings = std::move(settings)};
@@ -48,12 +51,6 @@ Usage top_usage(std::vector<std::string> settings) {
 config::FlagSpec cluster_flag() {
   return {"cluster", "name", "Name of the cluster. Default: the only one, or a list of all.",
           "",        "",     "Top"};
-}
-
-bool names_endpoints(const std::vector<std::string>& arguments) {
-  return std::ranges::any_of(arguments, [](const std::string& argument) {
-    return argument == "--endpoints" || argument.starts_with("--endpoints=");
-  });
 }
 
 std::vector<config::Issue> refuse_server(const config::ParsedFlags& flags) {
@@ -69,7 +66,8 @@ StartUpResult start_top(const std::vector<std::string>& arguments, bool local) {
   }
   auto flags = monitor_client_flags();
   flags.insert(flags.begin(), cluster_flag());
-  return start_up(arguments, top_usage({"API server", "endpoints"}), std::move(flags));
+  return start_up(arguments, top_usage({"API server", "endpoints", "discovery-srv"}),
+                  std::move(flags));
 }
 
 Result<top::FetchPage> fetch_from_monitor(const StartUp& start) {
@@ -119,15 +117,15 @@ int show_top(top::Poller& poller, const top::State& state) {
 }  // namespace
 
 int run_top(const std::vector<std::string>& arguments) {
-  const bool local = names_endpoints(arguments);
+  const bool local = names_members(parse_target_flags(arguments));
   auto [start, exit] = start_top(arguments, local);
   if (!start) return exit;
   // Log lines would destroy the screen; it shows what is wrong itself.
   auto fetch =
       local ? top::monitor_endpoints(start->loaded.settings, Logger()) : fetch_from_monitor(*start);
   if (!fetch) {
-    fmt::print(stderr, "etcd-monitor top: {}\n", fetch.error().message);
-    return kUsage;
+    const int code = report_failure(fetch.error());
+    return local ? kUsage : code;
   }
   // Not destroyed, since its thread may wait for an answer when the process ends.
   auto& poller = *new top::Poller(std::move(*fetch), local ? kLocalInterval : kRemoteInterval);

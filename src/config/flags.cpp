@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "config/flag_aliases.hpp"
 #include "config/suggest.hpp"
 
 namespace etcdmon::config {
@@ -119,7 +120,10 @@ class CommandLine {
   }
 
   const FlagSpec* find(std::string_view name) const {
-    const auto it = std::ranges::find(known_, name, &FlagSpec::name);
+    auto it = std::ranges::find(known_, name, &FlagSpec::name);
+    const auto* const alias = std::ranges::find(kFlagAliases, name, &FlagAlias::alias);
+    if (it == known_.end() && alias != kFlagAliases.end())
+      it = std::ranges::find(known_, alias->flag, &FlagSpec::name);
     return it == known_.end() ? nullptr : &*it;
   }
 
@@ -128,7 +132,8 @@ class CommandLine {
   }
 
   void parse_flag(const std::string& word) {
-    std::string_view rest = word;
+    // Users of kubectl write it without a space.
+    std::string_view rest = word == "-ojson" ? "-o=json" : std::string_view(word);
     rest.remove_prefix(rest.starts_with("--") ? 2 : 1);
     const auto equals = rest.find('=');
     std::string name(rest.substr(0, equals));
@@ -142,7 +147,7 @@ class CommandLine {
     } else if (spec->value.empty()) {
       parse_switch(name, value.value_or("true"));
     } else {
-      parse_value(name, std::move(value));
+      parse_value(*spec, name, std::move(value));
     }
   }
 
@@ -171,7 +176,8 @@ class CommandLine {
     }
   }
 
-  void parse_value(const std::string& name, std::optional<std::string> value) {
+  void parse_value(const FlagSpec& spec, const std::string& name,
+                   std::optional<std::string> value) {
     if (!value) {
       if (next_ >= words_.size() || is_known_flag(words_[next_])) {
         add_issue("--" + name, fmt::format("needs a value; write --{}=…", name));
@@ -179,7 +185,7 @@ class CommandLine {
       }
       value = words_[next_++];
     }
-    parsed_.values.push_back(FlagValue{name, *std::move(value)});
+    parsed_.values.push_back(FlagValue{spec.name, *std::move(value)});
   }
 
   bool is_known_flag(std::string_view word) const {

@@ -114,7 +114,7 @@ TEST_F(AlertsCommand, ExplainsErrors) {
       {{"list", "now"}, 2, "does not take \"now\""},
       {{"ack"}, 2, "needs ID"},
       {{"list", "--severity=worst"}, 2, "is not one of info"},
-      {{"list", "--cluster=nowhere"}, 1, "no cluster \"nowhere\""},
+      {{"list", "--cluster=nowhere"}, 2, "unknown cluster \"nowhere\""},
   };
   for (const auto& row : rows) {
     const auto answer = alerts(row.words);

@@ -56,9 +56,9 @@ TEST(Binary, PrintsItsVersionAndFlags) {
     EXPECT_EQ(version.status.code, 0);
     EXPECT_THAT(version.out, testing::StartsWith("etcd-monitor 0."));
   }
-  const auto help = run_monitor({"--help"});
+  const auto help = run_monitor({"run", "--help"});
   EXPECT_EQ(help.status.code, 0);
-  EXPECT_EQ(run_monitor({"-h"}).out, help.out);
+  EXPECT_EQ(run_monitor({"-h"}).out, run_monitor({"--help"}).out);
   EXPECT_EQ(run_monitor({"help", "check"}).out, run_monitor({"check", "--help"}).out);
   for (const char* flag : {"--endpoints",
                            "--dial-timeout",

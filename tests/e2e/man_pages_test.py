@@ -22,7 +22,7 @@ class ManPages(unittest.TestCase):
             cls.pages = {path.name: path.read_text(encoding="utf-8").replace(r"\-", "-") for path in Path(folder).glob("man*/*")}
 
     def test_have_every_command_with_its_flags(self):
-        commands = re.findall(r"^  (\S+) ", output("help").split("Commands:\n")[1].split("\n\n")[0], re.M)
+        commands = re.findall(r"^  (\S+) ", output("help").split("Examples:\n")[0], re.M)
         self.assertIn("check", commands)
         for command in set(commands) - {"help", "version", "ctl"}:
             flags = re.findall(r"^  (--\S+)", output("help", command), re.M)
@@ -30,7 +30,7 @@ class ManPages(unittest.TestCase):
                 self.assertIn(rf"\fB{flag}\fR", self.pages[f"etcd-monitor-{command}.1"])
 
     def test_have_the_flags_of_the_monitor(self):
-        flags = re.findall(r"^  (--\S+)", output("--help"), re.M)
+        flags = re.findall(r"^  (--\S+)", output("run", "--help"), re.M)
         self.assertIn("--endpoints", flags)
         for flag in flags:
             self.assertIn(rf"\fB{flag}\fR", self.pages["etcd-monitor.1"])

@@ -56,7 +56,7 @@ class Repairs(RepairCase):
         for arguments in (["resume"], ["move-leader", self.cluster.names[0]]):
             refused = self.command("repair", *arguments)
             self.assertEqual(refused.returncode, 2, refused.stdout)
-            self.assertIn("--cluster=NAME); clusters: prod, also-prod", refused.stderr)
+            self.assertIn("with --cluster; known clusters: prod, also-prod", refused.stderr)
         self.wait("the refusal", lambda: "the same cluster as prod" in (self.repairs()["clusters"][-1]["waiting_for"] or ""))
         self.wait("a repair", lambda: self.newest()["state"] == "done")
         self.assertEqual({each["cluster"] for each in self.repairs()["repairs"] if each["steps"]}, {"prod"})

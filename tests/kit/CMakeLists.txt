@@ -16,7 +16,8 @@ target_link_options(etcdmon_real_timers PRIVATE -fno-sanitize=all)
 add_dependencies(etcdmon_kit etcdmon_real_timers)
 
 configure_file(forget_cases.cmake forget_cases.cmake COPYONLY)
-set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/forget_cases.cmake)
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/forget_cases.cmake
+             ${CMAKE_CURRENT_SOURCE_DIR}/no_saved_login.cmake)
 
 etcdmon_test(kit_test SOURCES kit_test.cpp LIBS etcdmon_kit LABEL integration)
 

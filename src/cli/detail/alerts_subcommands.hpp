@@ -1,4 +1,4 @@
-// cli/detail/alerts_subcommands.hpp: the subcommands of `alerts` that ask a running monitor.
+// cli/detail/alerts_subcommands.hpp: the subcommands of `alerts`, `incident` and `silence`.
 #pragma once
 
 #include <span>
@@ -9,6 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/detail/monitor_client.hpp"
+#include "cli/detail/output_flag.hpp"
+#include "cli/detail/style.hpp"
 #include "config/flags.hpp"
 
 namespace etcdmon::cli {
@@ -23,13 +25,17 @@ struct AlertsSubcommand {
   std::string_view about;  ///< one line for the help
   int (*run)(const MonitorClient& monitor, const config::ParsedFlags& flags,
              std::span<const std::string> arguments);
+  std::string_view flags{};  ///< those that it uses: "cluster, limit"
 };
 
 std::span<const AlertsSubcommand> alerts_subcommands();
-std::vector<config::FlagSpec> alerts_subcommand_flags();
+std::span<const AlertsSubcommand> incident_subcommands();
+std::span<const AlertsSubcommand> silence_subcommands();
+
+/// The flags that these subcommands use, and -o.
+std::vector<config::FlagSpec> alerts_subcommand_flags(
+    std::span<const AlertsSubcommand> subcommands = alerts_subcommands());
 std::vector<config::Issue> check_alerts_subcommand_flags(const config::ParsedFlags& flags);
-/// -w json, or --write-out.
-bool wants_json(const config::ParsedFlags& flags);
 
 /// Adds `acknowledged_by` and `silenced_by` to each alert; null if there is no acknowledgement or
 /// silence.
@@ -38,13 +44,9 @@ void add_handling(nlohmann::json& alerts, const nlohmann::json& acknowledged,
 
 /// The output of `alerts list`: one line for each alert, followed by its summary and
 /// acknowledgement, the most severe first.
-std::string alerts_text(const nlohmann::json& alerts);
+std::string alerts_text(const nlohmann::json& alerts, WallTime now);
 
 /// The output of `alerts show`: the current state, then the events, the oldest first.
-std::string story_text(const nlohmann::json& story);
-
-/// Columns are as wide as their widest cell, separated by two spaces, without trailing spaces. Each
-/// cell is on one line, without control characters.
-std::string columns(std::vector<std::vector<std::string>> rows);
+std::string story_text(const nlohmann::json& story, WallTime now, const TimeZone& zone);
 
 }  // namespace etcdmon::cli

@@ -14,8 +14,12 @@ namespace etcdmon::cli {
 /// For the commands that ignore ETCDCTL_*. Empty: these variables name no other cluster.
 std::string warning_about_etcdctl_variables(const config::Environment& environment);
 
-/// For `ctl`, which ignores ETCD_MONITOR_* and the configuration file. Empty: they name no other
-/// cluster.
+/// For the commands that connect to etcd. Empty: there is no saved login.
+std::string warning_about_login(const config::Environment& environment,
+                                const config::ReadFile& read_file);
+
+/// For `ctl`, which ignores ETCD_MONITOR_* and the configuration file unless a flag asks for them.
+/// Empty: they name no other cluster.
 std::string warning_about_configuration(const config::Environment& environment,
                                         const config::ReadFile& read_file);
 

@@ -1,6 +1,7 @@
 // cli/detail/monitor_client.hpp: sends requests to a running monitor.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,7 +10,7 @@
 
 #include "app/load_settings.hpp"
 #include "base/result.hpp"
-#include "base/secret.hpp"
+#include "cli/detail/saved_login.hpp"
 #include "config/flags.hpp"
 #include "net/http_client.hpp"
 
@@ -19,14 +20,19 @@ namespace etcdmon::cli {
 std::vector<config::FlagSpec> monitor_client_flags();
 
 /// The REST API of a running monitor. All calls block.
+///
+/// The id of an alert, incident, silence or repair in a path may be abbreviated.
 class MonitorClient {
  public:
-  /// The address comes from the flags, else from ETCD_MONITOR_SERVER, else from the settings.
-  /// Errors: kInvalidArgument.
+  /// For the monitor of resolve_target(). If --cluster is given, asks whether the monitor has it.
+  /// Errors: kInvalidArgument: a flag is invalid; those of get().
   static Result<MonitorClient> from(const app::Loaded& loaded,
                                     const config::Environment& environment);
+  /// Sends no request. Errors: kInvalidArgument.
+  static Result<MonitorClient> at(MonitorAddress address, config::ParsedFlags flags);
 
-  /// Errors: those of the API with its message, and no cause; with a cause if no monitor answers.
+  /// Errors: those of the API, in terms of flags and commands, and without a cause; with a cause if
+  /// no monitor answers.
   Result<nlohmann::json> get(std::string_view path) const { return ask("GET", path, {}); }
   Result<nlohmann::json> post(std::string_view path, const nlohmann::json& body) const {
     return ask("POST", path, body.dump());
@@ -42,29 +48,34 @@ class MonitorClient {
   /// The names of its clusters.
   Result<std::vector<std::string>> clusters() const;
 
+  /// Scheme, host and port, for messages.
+  std::string shown_url() const;
+
  private:
-  /// The monitor's address and credentials.
-  struct Server {
-    std::string url;  ///< "http://127.0.0.1:8080"
-    net::TlsOptions tls;
-  };
-  static Result<Server> server_of(const app::Loaded& loaded,
-                                  const config::Environment& environment);
-  /// The address from the settings, as seen from the same machine.
-  static Result<Server> here(const api::ApiSettings& api);
+  MonitorClient(MonitorAddress address, config::ParsedFlags flags, std::chrono::nanoseconds timeout)
+      : address_(std::move(address)), flags_(std::move(flags)), timeout_(timeout) {}
 
-  MonitorClient(Server server, Secret token, std::chrono::nanoseconds timeout)
-      : server_(std::move(server)), token_(std::move(token)), timeout_(timeout) {}
-
-  Result<nlohmann::json> ask(std::string method, std::string_view path, std::string body) const;
+  Result<nlohmann::json> ask(const std::string& method, std::string_view path,
+                             const std::string& body) const;
   Result<net::HttpReply> exchange(std::string method, std::string_view path,
                                   std::string body) const;
-  Error refusal(int status, std::string detail) const;
+  /// `path` with the whole id; empty if its id is not an abbreviation. Errors: it is ambiguous.
+  Result<std::string> with_whole_id(std::string_view path) const;
+  Error refusal(std::string_view path, const net::HttpReply& reply) const;
+  Error other_program(int status) const;
 
-  Server server_;
-  Secret token_;  ///< empty: authentication is off
+  MonitorAddress address_;
+  config::ParsedFlags flags_;  ///< of the command
   std::chrono::nanoseconds timeout_;
 };
+
+/// A message of the API, with the command's flags instead of parameters, and commands instead of
+/// routes.
+std::string in_command_line_terms(std::string message, const config::ParsedFlags& flags);
+
+/// The only one of `ids` that begins with `prefix`; empty: none does, or `prefix` has fewer than
+/// four characters. Errors: kInvalidArgument: several do.
+Result<std::string> find_abbreviated_id(std::vector<std::string> ids, std::string_view prefix);
 
 /// Encodes a text for a path or a query.
 std::string url_escape(std::string_view text);

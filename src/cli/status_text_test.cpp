@@ -1,0 +1,38 @@
+#include "cli/detail/status_text.hpp"
+
+#include <gtest/gtest.h>
+
+#include "base/rfc3339.hpp"
+#include "cli/detail/style.hpp"
+
+namespace etcdmon::cli {
+namespace {
+
+TEST(StatusText, HasTheTextsOfTheApi) {
+  const auto status = nlohmann::json::parse(R"({
+    "cluster": "prod", "state": "healthy", "voters": 3, "available": 3, "failures_tolerated": 1,
+    "leader": "m1\u001b[2J", "distribution": null,
+    "headline": {"text": "Writes are slow.", "impact": "They work.", "tone": "warning"},
+    "verdicts": [{"severity": "warning", "check": "FsyncSlow", "summary": "Slow.", "detail": ""}],
+    "cause": {"certainty": "likely", "text": "The disk of m2 is slow.", "evidence": ["80 ms"]},
+    "next": {"text": "Look at it.", "host": "h2", "command": "iostat\ndf", "touches": "nothing"}})");
+  EXPECT_EQ(cluster_status_text(status, {}),
+            "prod: Writes are slow. They work.\n"
+            "  healthy, 3 of 3 voting members available, 1 more may fail, leader m1 [2J\n"
+            "  warning  FsyncSlow: Slow.\n\n"
+            "  Cause (likely): The disk of m2 is slow.\n    80 ms\n\n"
+            "  Next: Look at it.\n  On h2 (changes nothing):\n    iostat\n    df\n");
+}
+
+TEST(RelativeTime, IsAnAgeOrTheTimeThatRemains) {
+  const auto now = *parse_rfc3339("2026-03-02T03:00:00Z");
+  const std::pair<const char*, const char*> table[] = {{"2026-03-02T02:56:20Z", "3 min 40 s ago"},
+                                                       {"2026-03-02T04:59:59.9Z", "in 2 h"},
+                                                       {"2026-03-02T03:00:00.2Z", "just now"},
+                                                       {"", ""},
+                                                       {"sqlite", "sqlite"}};
+  for (const auto& [time, expected] : table) EXPECT_EQ(relative_time(time, now), expected);
+}
+
+}  // namespace
+}  // namespace etcdmon::cli
