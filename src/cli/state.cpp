@@ -39,55 +39,61 @@ int state_failed(const Error& error) {
   return kUnhealthy;
 }
 
-bool print_tables(const std::vector<store::StateTable>& tables) {
+// What a subcommand has done.
+struct StateOutcome {
+  std::string text;
+  std::vector<store::StateTable> tables{};
+};
+
+int print_outcome(const Result<StateOutcome>& outcome, bool as_json) {
+  if (!outcome) return state_failed(outcome.error());
   std::vector<std::vector<std::string>> rows = {{"TABLE", "ROWS", ""}};
+  auto tables = nlohmann::json::array();
   bool complete = true;
-  for (const auto& table : tables) {
+  for (const auto& table : outcome->tables) {
     rows.push_back(
         {table.name, fmt::to_string(table.rows), table.complete ? "" : "some could not be read"});
+    tables.push_back({{"name", table.name}, {"rows", table.rows}, {"complete", table.complete}});
     complete = complete && table.complete;
   }
-  fmt::print("{}", columns(rows));
-  return complete;
+  if (as_json)
+    print_as_json({{"text", outcome->text}, {"tables", tables}});
+  else
+    fmt::print("{}\n{}", outcome->text, tables.empty() ? "" : "\n" + columns(rows));
+  return complete ? kOk : kUnhealthy;
 }
 
-int check(const std::string& path) {
-  const auto tables = store::check_state(path);
-  if (!tables) return state_failed(tables.error());
-  fmt::print("{} is valid\n\n", path);
-  print_tables(*tables);
-  return kOk;
+Result<StateOutcome> check(const std::string& path) {
+  ETCDMON_TRY(auto tables, store::check_state(path));
+  return StateOutcome{fmt::format("{} is valid", path), std::move(tables)};
 }
 
-int backup(const std::string& path, const std::string& to) {
-  if (const auto copied = store::copy_state(path, to); !copied) return state_failed(copied.error());
-  fmt::print("{} was copied to {}\n", path, to);
-  return kOk;
+Result<StateOutcome> backup(const std::string& path, const std::string& to) {
+  if (const auto copied = store::copy_state(path, to); !copied) return copied.error();
+  return StateOutcome{fmt::format("{} was copied to {}", path, to)};
 }
 
-int repair(const std::string& path) {
-  const auto saved = store::repair_state(path, SystemClock{}.now().wall);
-  if (!saved) return state_failed(saved.error());
-  if (saved->aside.empty()) {
-    fmt::print("{} is valid: nothing was changed\n", path);
-    return kOk;
-  }
-  fmt::print("{} was created again; the damaged file is {}\n\n", path, saved->aside);
-  return print_tables(saved->tables) ? kOk : kUnhealthy;
+Result<StateOutcome> repair(const std::string& path) {
+  ETCDMON_TRY(auto saved, store::repair_state(path, SystemClock{}.now().wall));
+  if (saved.aside.empty())
+    return StateOutcome{fmt::format("{} is valid: nothing was changed", path)};
+  return StateOutcome{
+      fmt::format("{} was created again; the damaged file is {}", path, saved.aside),
+      std::move(saved.tables)};
 }
 
-int restore(const std::string& path, const std::string& from) {
-  const auto restored = store::restore_state(path, from, SystemClock{}.now().wall);
-  if (!restored) return state_failed(restored.error());
-  fmt::print("{} was restored from {}{}\n\n", path, from,
-             restored->aside.empty() ? "" : fmt::format("; the old file is {}", restored->aside));
-  return print_tables(restored->tables) ? kOk : kUnhealthy;
+Result<StateOutcome> restore(const std::string& path, const std::string& from) {
+  ETCDMON_TRY(auto restored, store::restore_state(path, from, SystemClock{}.now().wall));
+  const auto aside = restored.aside.empty() ? "" : "; the old file is " + restored.aside;
+  return StateOutcome{fmt::format("{} was restored from {}{}", path, from, aside),
+                      std::move(restored.tables)};
 }
 
 }  // namespace
 
 int run_state(const std::vector<std::string>& arguments) {
-  auto [start, exit] = start_up(arguments, state_usage(), {}, true);
+  auto [start, exit] =
+      start_up(arguments, state_usage(), {output_flag("State")}, true, &check_output_flag);
   if (!start) return exit;
   const auto& words = start->loaded.flags.arguments;
   const auto path = state_path(start->loaded.settings);
@@ -98,11 +104,15 @@ int run_state(const std::vector<std::string>& arguments) {
         "etcd-monitor state: no directory is configured: use --storage-directory or --config\n");
     return kUsage;
   }
-  if (words == std::vector<std::string>{"check"}) return check(*path);
-  if (words == std::vector<std::string>{"repair"}) return repair(*path);
-  if (words == std::vector<std::string>{"restore"}) return restore(*path, *path + ".backup");
-  if (words.size() == 2 && words[0] == "backup") return backup(*path, words[1]);
-  if (words.size() == 2 && words[0] == "restore") return restore(*path, words[1]);
+  const bool as_json = wants_json(start->loaded.flags);
+  if (words == std::vector<std::string>{"check"}) return print_outcome(check(*path), as_json);
+  if (words == std::vector<std::string>{"repair"}) return print_outcome(repair(*path), as_json);
+  if (words == std::vector<std::string>{"restore"})
+    return print_outcome(restore(*path, *path + ".backup"), as_json);
+  if (words.size() == 2 && words[0] == "backup")
+    return print_outcome(backup(*path, words[1]), as_json);
+  if (words.size() == 2 && words[0] == "restore")
+    return print_outcome(restore(*path, words[1]), as_json);
   return report_subcommand("state", words, {"check", "backup FILE", "repair", "restore [FILE]"});
 }
 
