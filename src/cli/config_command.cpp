@@ -8,6 +8,7 @@
 
 #include "app/settings_check.hpp"
 #include "cli/command.hpp"
+#include "cli/detail/output_flag.hpp"
 #include "cli/start_up.hpp"
 #include "config/describe.hpp"
 
@@ -30,12 +31,22 @@ const Usage& config_usage() {
   return kUsage;
 }
 
+config::FlagSpec config_output_flag() {
+  auto flag = output_flag("Output");
+  flag.doc = "check, show: simple or json.";
+  return flag;
+}
+
 // Also reads the files that the settings refer to, as the monitor does at start and later.
 int check_settings(const app::Loaded& loaded) {
   auto warnings = loaded.warnings;
   auto errors = start_errors(loaded.settings, warnings);
   std::ranges::move(service_errors(loaded.settings), std::back_inserter(errors));
   std::ranges::move(backup_errors(loaded.settings), std::back_inserter(errors));
+  if (wants_json(loaded.flags)) {
+    print_as_json({{"valid", errors.empty()}, {"errors", errors}, {"warnings", warnings}});
+    return errors.empty() ? kOk : kUsage;
+  }
   for (const auto& warning : warnings) fmt::print("warning: {}\n", warning);
   for (const auto& error : errors) fmt::print(stderr, "{}\n", error);
   if (!errors.empty()) return kUsage;
@@ -70,13 +81,16 @@ int run_config(const std::vector<std::string>& arguments) {
   const bool describes = !arguments.empty() && (arguments[0] == "docs" || arguments[0] == "schema");
   if (describes && std::ranges::none_of(arguments, asks))
     return describe(arguments[0], std::span(arguments).subspan(1));
-  auto [start, exit] = start_up(arguments, config_usage(), {}, true);
+  auto [start, exit] =
+      start_up(arguments, config_usage(), {config_output_flag()}, true, &check_output_flag);
   if (!start) return exit;
   const auto& words = start->loaded.flags.arguments;
   const std::string what = words.size() == 1 ? words[0] : "";
   if (what == "check") return check_settings(start->loaded);
   if (what == "show") {
-    fmt::print("{}", config::to_yaml(config::dump(start->loaded.settings)));
+    const auto all = config::dump(start->loaded.settings);
+    fmt::print(
+        "{}", wants_json(start->loaded.flags) ? config::to_json(all) + "\n" : config::to_yaml(all));
     return kOk;
   }
   if (what == "docs" || what == "schema") return describe(what, {});
