@@ -17,6 +17,7 @@
 #include "cli/detail/alerts_subcommands.hpp"
 #include "cli/detail/login_name.hpp"
 #include "cli/detail/monitor_client.hpp"
+#include "cli/detail/target.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/start_up.hpp"
 #include "model/headline.hpp"
@@ -253,9 +254,8 @@ int print_result(const config::ParsedFlags& flags, const json& answer,
 Result<std::string> chosen_name(const MonitorClient& monitor, const config::ParsedFlags& flags) {
   if (const auto* const name = flags.last("cluster")) return *name;
   ETCDMON_TRY(const auto names, monitor.clusters());
-  if (names.size() == 1) return names.front();
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("choose one with --cluster; clusters: {}", fmt::join(names, ", "))};
+  ETCDMON_TRY(const auto only, select_cluster(names, nullptr));
+  return names[only];
 }
 
 // The one that has not ended, or else the last one; null: there was none.

@@ -106,7 +106,7 @@ int repair_failed(const Error& error) {
 
 void print_repair(const json& repair) {
   fmt::print("{}  {}  {}  {}\n", repair_text(repair, "id"), repair_text(repair, "cluster"),
-             repair_text(repair, "state"), repair_text(repair, "created_at"));
+             repair_text(repair, "state"), relative_time(repair_text(repair, "created_at")));
   fmt::print("  {}\n", repair_text(repair, "reason"));
   const bool is_requested = repair.value("requested", false);
   if (const auto by = repair_text(repair, "approved_by"); !by.empty() && !is_requested) {
@@ -140,12 +140,12 @@ void print_pauses(const json& cluster) {
   const auto pauses = cluster.value("pauses", json::array());
   for (const auto& pause : pauses)
     fmt::print("  paused: {} until {}: {}\n", repair_text(pause, "kind"),
-               repair_text(pause, "until"), repair_text(pause, "reason"));
+               timeline_time(repair_text(pause, "until")), repair_text(pause, "reason"));
   if (!pauses.empty())
     fmt::print("  to end the pause: etcd-monitor repair resume --cluster={}\n",
                repair_text(cluster, "cluster"));
   if (const auto resumed = cluster.value("resumed", json()); resumed.is_object())
-    fmt::print("  last pause ended at {} by {}\n", repair_text(resumed, "at"),
+    fmt::print("  last pause ended {} by {}\n", relative_time(repair_text(resumed, "at")),
                decision_text(resumed));
 }
 
@@ -155,7 +155,7 @@ void print_stop(const json& answer) {
     fmt::print(
         "All repairs are stopped since {} by {}\nTo allow them again: etcd-monitor repair "
         "start-all\n",
-        repair_text(stopped, "at"), decision_text(stopped));
+        timeline_time(repair_text(stopped, "at")), decision_text(stopped));
 }
 
 void print_cluster(const json& cluster) {
