@@ -20,6 +20,7 @@
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/chosen_cluster.hpp"
+#include "cli/detail/style.hpp"
 #include "cli/output.hpp"
 #include "cli/start_up.hpp"
 #include "config/list.hpp"
@@ -181,8 +182,9 @@ void print(const model::ClusterView& view, const std::vector<SilentServer>& sile
   const auto& assessment = view.assessment;
   const auto headline = headline_of(view, started);
   const auto sentences = fmt::format("{} {}", headline.text, headline.impact);
-  fmt::print("{}: {}\n", view.cluster,
-             printable_line(with_times(sentences, headline, assessment.at.wall)));
+  fmt::print(
+      "{}: {}\n", view.cluster,
+      coloured(printable_line(with_times(sentences, headline, assessment.at.wall)), headline.tone));
   const auto state = !assessment.healthy   ? "unknown"
                      : *assessment.healthy ? "healthy"
                                            : "UNHEALTHY";
@@ -409,7 +411,7 @@ std::optional<CheckOptions> parse_check_options(const config::ParsedFlags& flags
   CheckOptions options;
   const auto* format = flags.last("w") != nullptr ? flags.last("w") : flags.last("write-out");
   if (format != nullptr && *format != "simple" && *format != "json") {
-    fmt::print(stderr, "etcd-monitor check: -w: unknown format \"{}\"; use simple or json\n",
+    fmt::print(stderr, "etcd-monitor check: -o: unknown format \"{}\"; use simple or json\n",
                *format);
     return std::nullopt;
   }

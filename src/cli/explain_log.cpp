@@ -206,7 +206,7 @@ int explain_arguments(std::vector<std::string> arguments, const ExplainLogOption
 
 int run_explain_log(const std::vector<std::string>& arguments) {
   const auto asks = [](const std::string& word) {
-    return word == "--help" || word == "-help" || word == "--version";
+    return word == "--help" || word == "-help" || word == "-h" || word == "--version";
   };
   if (std::ranges::any_of(arguments, asks))
     return start_up(arguments, explain_log_usage(), explain_log_flags(), true).exit;
@@ -214,10 +214,7 @@ int run_explain_log(const std::vector<std::string>& arguments) {
   const auto flags = config::parse_flags(explain_log_flags(), arguments);
   auto issues = flags.issues;
   const auto options = log_options_of(flags, issues);
-  if (!issues.empty()) {
-    fmt::print(stderr, "{}", config::to_string(issues));
-    return kUsage;
-  }
+  if (!issues.empty()) return report_flag_issues(std::move(issues), arguments);
   if (!options.list) return explain_arguments(flags.arguments, options);
   print_known_messages(options.as_json, *options.run_by);
   return kOk;
