@@ -37,6 +37,9 @@ add_test(NAME Report COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rep
 # It waits for two minutes, so it starts first: the other tests run meanwhile.
 set_tests_properties(Report PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2 COST 200)
 
+add_test(NAME CommandLine COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/command_line_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(CommandLine PROPERTIES LABELS e2e TIMEOUT 240 PROCESSORS 2)
+
 add_test(NAME ManPages COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/man_pages_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(ManPages PROPERTIES LABELS e2e TIMEOUT 240)
 

@@ -1,0 +1,326 @@
+#!/usr/bin/env python3
+"""command_line_test.py ETCD_MONITOR: every command and subcommand follows the conventions of docs/cli.md."""
+
+import contextlib
+import json
+import os
+import pty
+import re
+import shlex
+import subprocess
+import sys
+import tempfile
+import unittest
+import urllib.request
+from pathlib import Path
+from typing import Dict, List, NamedTuple
+
+sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
+from driver import etcds  # noqa: E402
+from driver.machine import Http, Program, free_port, wait_for  # noqa: E402
+
+MONITOR = sys.argv.pop(1)
+ISO_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d"
+INTERNALS = r"/api/v1|\?\w+=|docs/\S+\.md"
+
+
+class Row(NamedTuple):
+    arguments: str = ""    # {alert}, {incident}, {silence} and {folder} are replaced
+    cluster: bool = False  # it has --cluster
+    runs: bool = True      # false: it would take long or change something, so only its flags are tested
+    no_json: str = ""      # why it has no -o json
+
+
+# "demo *" stands for the command and all of its subcommands that have no row.
+TABLE: Dict[str, Row] = {
+    "alerts ack": Row("{alert}"),
+    "alerts acks": Row(),
+    "alerts channels": Row(),
+    "alerts dead": Row(),
+    "alerts dead drop": Row("1", runs=False),
+    "alerts dead retry": Row("1", runs=False),
+    "alerts deliveries": Row(),
+    "alerts history": Row(cluster=True),
+    "alerts incident": Row("{incident}"),
+    "alerts incidents": Row(cluster=True),
+    "alerts list": Row(cluster=True),
+    "alerts note": Row("{incident} --comment=seen"),
+    "alerts show": Row("{alert}"),
+    "alerts silence add": Row("rule=FsyncSlow --for=1h", cluster=True),
+    "alerts silence expire": Row("{silence}", runs=False),
+    "alerts silence list": Row(cluster=True),
+    "alerts test": Row("slack", runs=False),
+    "anomalies list": Row(cluster=True),
+    "anomalies mute": Row("db_size_bytes", cluster=True, runs=False),
+    "anomalies test": Row("values.csv", runs=False),
+    "anomalies unmute": Row("db_size_bytes", cluster=True, runs=False),
+    "backup *": Row(cluster=True, runs=False),
+    "backup list": Row(cluster=True),
+    "bench *": Row(cluster=True, runs=False),
+    "bench compare": Row("a.json b.json", runs=False),
+    "check": Row(cluster=True),
+    "check *": Row(cluster=True, runs=False),
+    "completion *": Row(no_json="prints a shell script"),
+    "config check": Row(),
+    "config docs": Row(no_json="prints Markdown"),
+    "config schema": Row(no_json="always prints JSON"),
+    "config show": Row(),
+    "demo *": Row(no_json="is interactive"),
+    "explain": Row(cluster=True),
+    "explain-log": Row("'mvcc: database space exceeded'"),
+    "fleet *": Row(runs=False),
+    "health": Row(),
+    "help": Row(no_json="prints help"),
+    "history events": Row(cluster=True),
+    "history export": Row("db_size_bytes", cluster=True),
+    "history prefixes": Row(cluster=True, runs=False),
+    "history status": Row(),
+    "incident ack": Row("{incident} --comment=mine"),
+    "incident list": Row(cluster=True),
+    "incident note": Row("{incident} --reason=seen"),
+    "incident show": Row("{incident}"),
+    "login": Row("localhost", runs=False),
+    "logout": Row(),
+    "maintenance *": Row(cluster=True, runs=False),
+    "maintenance start": Row("--dry-run --comment=upgrade", cluster=True),
+    "member *": Row("m9", cluster=True, runs=False),
+    "member list": Row(cluster=True),
+    "repair approve": Row("5f3b9a10 --comment=now", runs=False),
+    "repair list": Row(cluster=True),
+    "repair move-leader": Row("m1", cluster=True, runs=False),
+    "repair plan": Row(cluster=True),
+    "repair reject": Row("5f3b9a10 --comment=later", runs=False),
+    "repair resume": Row("--comment=solved", cluster=True, runs=False),
+    "repair start-all": Row("--comment=done"),
+    "repair stop-all": Row(runs=False),
+    "report": Row("--from=1h", cluster=True),
+    "rules docs": Row(no_json="prints Markdown"),
+    "rules list": Row(cluster=True),
+    "rules show": Row("QuorumLost"),
+    "rules test": Row("rules.yml", runs=False),
+    "run": Row(no_json="has --log-format"),
+    "silence add": Row("--for=1h --comment=work", cluster=True),
+    "silence expire": Row("{silence}"),
+    "silence list": Row(cluster=True),
+    "state *": Row(runs=False),
+    "state check": Row(),
+    "status": Row(cluster=True),
+    "token *": Row("ci", runs=False),
+    "token hash": Row(),
+    "token list": Row(),
+    "top": Row(cluster=True, no_json="is a screen; `status` has JSON"),
+    "user *": Row("ann", runs=False),
+    "user list": Row(),
+    "version": Row(),
+}
+
+
+def row_of(path: str) -> Row:
+    return TABLE.get(path) or TABLE[path.split()[0] + " *"]
+
+
+class Case(unittest.TestCase):
+    """Two clusters: prod is healthy, and the database of full is full. Commands have a home directory of their own."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        stack = contextlib.ExitStack()
+        cls.addClassCleanup(stack.close)
+        cls.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
+        cls.urls = {}
+        for name in ("prod", "full"):
+            (cls.folder / name).mkdir()
+            cluster = stack.enter_context(etcds.Cluster(etcds.versions()[-1], cls.folder / name, members=1))
+            cls.urls[name] = cluster.urls
+        alarm = {"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": str(int(cluster.member_id("m1"), 16))}
+        urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+            cls.urls["full"] + "/v3/maintenance/alarm", json.dumps(alarm).encode()).close()
+        cls.config, port = cls.write_config("monitor", backup={"directory": str(cls.folder), "interval": "0s"})
+        stack.enter_context(Program([MONITOR, "run", f"--config={cls.config}"], cls.folder / "monitor.log"))
+        cls.api = Http("127.0.0.1", port)
+        stack.callback(cls.api.close)
+        wait_for(lambda: cls.api.get("/health?ready")[0] == 200 and cls.api.json("/api/v1/incidents")["incidents"], 60, "an incident")
+
+    @classmethod
+    def write_config(cls, name: str, api=None, **more):
+        port, path = free_port(), cls.folder / f"{name}.yaml"
+        path.write_text(json.dumps({
+            "clusters": [{"name": each, "endpoints": [url]} for each, url in cls.urls.items()],
+            "api": {"host": "127.0.0.1", "port": port, **(api or {})}, "storage": {"directory": str(cls.folder / name)}, **more}))
+        return path, port
+
+    def environment(self, **more: str) -> Dict[str, str]:
+        return {"PATH": os.environ["PATH"], "HOME": str(self.folder), "ETCD_MONITOR_CONFIG": str(self.config), **more}
+
+    def run_line(self, line: str, stdin: str = "", **variables: str) -> subprocess.CompletedProcess:
+        return subprocess.run([MONITOR, *shlex.split(line)], input=stdin, capture_output=True, text=True, timeout=60,
+                              cwd=self.folder, env=self.environment(**variables))
+
+    def output(self, line: str, code: int = 0, **options: str) -> str:
+        done = self.run_line(line, **options)
+        self.assertEqual(done.returncode, code, f"{line}\n{done.stdout}{done.stderr}")
+        return done.stdout
+
+    def error(self, line: str, code: int = 2, **options: str) -> str:
+        done = self.run_line(line, **options)
+        self.assertEqual(done.returncode, code, f"{line}\n{done.stdout}{done.stderr}")
+        return done.stderr
+
+    def commands(self) -> List[str]:
+        return self.output("complete 'etcd-monitor '").split()
+
+    def paths(self) -> List[str]:
+        """Everything that can be run, from the completion. `ctl` has etcdctl's conventions."""
+        def below(path: str) -> List[str]:
+            found = [each for word in self.output(f"complete 'etcd-monitor {path} '").split() for each in below(f"{path} {word}")]
+            return found + [path] if not found or path in TABLE else found
+        return [path for command in self.commands() if command != "ctl" for path in below(command)]
+
+    def lines(self):
+        """Each path with its row, and its command line with abbreviated ids."""
+        incident = self.api.json("/api/v1/incidents")["incidents"][0]
+        silence = self.output("silence add rule=NoLeader --for=1h").split()[0]
+        values = {"alert": incident["cause"][:6], "incident": incident["id"][:6], "silence": silence[:6]}
+        return [(path, row_of(path), f"{path} {row_of(path).arguments.format(**values)}") for path in self.paths()]
+
+    def test_the_table_has_every_command(self):
+        paths = self.paths()
+        self.assertEqual([path for path in paths if path not in TABLE and path.split()[0] + " *" not in TABLE], [], "add a row")
+        self.assertEqual([path for path in TABLE if not path.endswith("*") and path not in paths], [])
+
+    def test_the_overview_fits_on_a_screen_and_has_every_command(self):
+        overview = self.output("--help")
+        self.assertLessEqual(len(overview.splitlines()), 24)
+        self.assertLessEqual(max(map(len, overview.splitlines())), 80)
+        grouped = [name for names in re.findall(r"^  [A-Z][a-z ]+?  +(.+)$", overview, re.M) for name in names.split(", ")]
+        self.assertCountEqual(grouped, self.commands(), "see kCommandGroups")
+        for command in self.commands():
+            self.assertEqual(self.output(f"{command} -h"), self.output(f"{command} --help"))
+        self.assertCountEqual(re.findall(r"^  ([a-z-]+)  +\S", self.output("help").split("Examples:")[0], re.M), self.commands())
+
+    def test_every_subcommand_has_its_own_help(self):
+        documented = re.findall(r"^\| (\d+) \|", (Path(__file__).parents[2] / "docs/cli.md").read_text(), re.M)
+        for path in self.paths():
+            if path == "help" or path.startswith("completion"):
+                continue
+            with self.subTest(path):
+                text = self.output(f"{path} --help")
+                self.assertTrue(text.startswith(f"Usage: etcd-monitor {path} "), text)
+                self.assertEqual(self.output(f"help {path}"), text)
+                self.assertNotRegex(re.sub(r"curl .*", "", text), INTERNALS)
+                self.assertNotRegex(text, r"(?m)^  --(w|write-out|reason) ")
+                for codes in re.findall(r"Exit code (.*?)\n\n", text, re.S):
+                    self.assertLessEqual(set(re.findall(r"(?:^|;\s)(\d+)\b", codes)), set(documented))
+
+    def test_every_command_prints_json_and_readable_text(self):
+        for path, row, line in self.lines():
+            if row.no_json:
+                continue
+            with self.subTest(path):
+                self.assertRegex(self.output(f"{path} --help"), r"--(output|format), -o")
+                self.assertRegex(self.error(f"{line} -o nonsense"), r"(?<![\w-])-o: .*nonsense")
+                if not row.runs:
+                    continue
+                line += " --cluster=prod" if row.cluster else ""
+                text = self.output(f"{line} -o json")
+                for document in text.splitlines() if path == "history events" else [text]:
+                    json.loads(document)
+                if path not in ("history export", "rules show", "config show", "silence expire"):
+                    self.assertNotRegex(self.output(line), f"{ISO_TIME}|{INTERNALS}|\x1b")
+
+    def test_an_unknown_cluster_has_one_message(self):
+        for path, row, line in self.lines():
+            with self.subTest(path):
+                if row.cluster:
+                    self.assertEqual(self.error(f"{line} --cluster=nope"),
+                                     f'etcd-monitor {path.split()[0]}: unknown cluster "nope"; known clusters: prod, full\n')
+        self.assertIn('unknown cluster "nope"; known clusters: prod, full', self.error("ctl --cluster-name=nope get a"))
+
+    def test_errors_name_flags_and_commands(self):
+        choose = "choose a cluster with --cluster; known clusters: prod, full"
+        for line, code, message in [
+                *((line, 2, choose) for line in ("explain", "history export up", "anomalies list", "repair resume",
+                                                 "maintenance status", "member remove m9", "bench")),
+                ("incident list --limit=0", 2, "--limit: "), ("history events --from=soon", 2, "--from: "),
+                ("report --from=1h --to=2h", 2, "--from: must be before --to"), ("silence add a=b --for=long", 2, "--for: "),
+                ("repair approve 5f3b", 1, "`etcd-monitor repair list`"), ("incident show ffffff", 1, "no incident"),
+                ("status now", 2, "unexpected argument"), ("status --server=a --endpoints=b", 2, "either")]:
+            with self.subTest(line):
+                self.assertIn(message, error := self.error(line, code))
+                self.assertNotRegex(error, INTERNALS)
+
+    def test_status_is_that_of_the_api(self):
+        printed = json.loads(self.output("status --cluster=full -o json", 1))
+        served = self.api.json("/api/v1/cluster/status?cluster=full")
+        for field in ("cluster", "state", "headline", "cause", "next"):
+            self.assertEqual(printed[field], served[field])
+        text = self.output("status", 1)
+        for part in ("prod: Healthy", "full: " + served["headline"]["text"], served["next"]["text"], "alerts list --cluster=full"):
+            self.assertIn(part, text)
+
+    def test_status_and_member_list_ask_etcd_if_no_monitor_runs(self):
+        config, port = self.write_config("absent")
+        checked = self.run_line(f"status --config={config} --cluster=prod -ojson")
+        self.assertEqual((checked.returncode, json.loads(checked.stdout)["healthy"]), (0, True))
+        self.assertIn(f"No monitor answers at http://127.0.0.1:{port}", checked.stderr)
+        self.assertRegex(self.output(f"member list --config={config}"), r"prod +m1 +\w+ +leader +reachable .*\nfull +m1")
+        self.assertIn("default: Healthy", self.output(f"status --endpoints={self.urls['prod']}", ETCD_MONITOR_CONFIG=""))
+        self.assertIn("no monitor answers", self.error(f"status --server=127.0.0.1:{port}"), "a named monitor is not replaced")
+
+    def test_ctl_uses_a_configured_cluster(self):
+        self.output(f"ctl --config {self.config} --cluster-name prod put k v", ETCDCTL_ENDPOINTS=self.urls["full"])
+        self.assertEqual(self.output(f"ctl --endpoints={self.urls['prod']} get k"), "k\nv\n")
+        self.assertIn(self.urls["full"], self.output("ctl --cluster-name=full endpoint status --cluster"))
+
+    def test_colours_need_a_terminal(self):
+        for line in ("status", "alerts list", "check --cluster=full"):
+            for variables, has_colours in (({}, True), ({"NO_COLOR": "1"}, False)):
+                ours, theirs = pty.openpty()
+                with subprocess.Popen([MONITOR, *line.split()], stdout=theirs, env=self.environment(**variables)):
+                    os.close(theirs)
+                    text = b""
+                    with contextlib.suppress(OSError):  # the terminal is closed
+                        while chunk := os.read(ours, 65536):
+                            text += chunk
+                os.close(ours)
+                self.assertEqual(b"\x1b[31;1m" in text, has_colours, text)
+
+    def test_the_monitor_writes_one_format(self):
+        lines = (self.folder / "monitor.log").read_text().splitlines()
+        self.assertTrue(any("FIRING" in line for line in lines) and any("API on" in line for line in lines), lines)
+        for line in lines:
+            self.assertRegex(line, rf"^{ISO_TIME}\S+ (debug|info |warn |error) ")
+        log = self.folder / "json.log"
+        with Program([MONITOR, f"--config={self.write_config('json')[0]}", "--log-format=json"], log):
+            wait_for(lambda: '"what":"firing"' in log.read_text(), 60, "an alert")
+        for line in log.read_text().splitlines():
+            self.assertLessEqual({"time", "level", "message"}, set(json.loads(line)))
+
+    def test_login_remembers_the_monitor_its_authority_and_the_token(self):
+        subprocess.run(shlex.split("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=monitor "
+                                   "-addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem"),
+                       cwd=self.folder, check=True, capture_output=True)
+        config, port = self.write_config("secured", {
+            "auth": {"enabled": True}, "tls": {"cert_file": str(self.folder / "ca.pem"), "key_file": str(self.folder / "key.pem")}})
+        token = json.loads(self.output(f"token create laptop --role=viewer --config={config} -o json"))["token"]
+        laptop = {"ETCD_MONITOR_CONFIG": ""}
+        login, saved = f"login https://127.0.0.1:{port}/ --cacert=ca.pem", self.folder / ".config/etcd-monitor/login.json"
+        with Program([MONITOR, f"--config={config}"], self.folder / "secured.log"):
+            wait_for(lambda: self.run_line(f"health --ready --config={config}").returncode == 0, 60, "the monitor")
+            self.assertIn("etcd-monitor login", self.error(f"status --config={config}"))
+            self.assertIn("--cacert", self.error(f"login https://127.0.0.1:{port}", 1, **laptop))
+            self.assertIn("requires a token", self.error(login, **laptop))
+            self.assertIn("token", self.error(login, 1, stdin="etcdmon_wrong\n", **laptop))
+            self.assertFalse(saved.exists())
+            self.assertIn("as laptop (viewer)", self.output(login, stdin=token + "\n", **laptop))
+            self.assertEqual(saved.stat().st_mode & 0o777, 0o600)
+            self.assertIn(f"Monitor: https://127.0.0.1:{port}", self.output("status --cluster=prod", **laptop))
+            self.assertIn("Monitor: http://", self.output("status --cluster=prod"), "the configuration comes first")
+            self.output(f"incidents --config={config}")
+        self.assertIn("no monitor answers", self.error("status", **laptop))
+        self.output("logout")
+        self.assertFalse(saved.exists())
+
+
+if __name__ == "__main__":
+    unittest.main()
