@@ -126,6 +126,20 @@ Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
           .touches = "nothing"};
 }
 
+// On a monitor with several clusters, these commands would fail or show all of them.
+Advice with_cluster_flag(Advice advice, const std::string& cluster) {
+  constexpr std::array<std::string_view, 4> kOfOneCluster{"explain ", "history ", "repair ",
+                                                          "rules list "};
+  const auto line = advice.command + " ";
+  const auto is_run = [&line](std::string_view command) {
+    return line.starts_with(fmt::format("etcd-monitor {}", command));
+  };
+  if (!cluster.empty() && std::ranges::any_of(kOfOneCluster, is_run) &&
+      line.find(" --cluster=") == std::string::npos)
+    advice.command += " --cluster=" + shell_word(cluster);
+  return advice;
+}
+
 }  // namespace
 
 const AdvisedMember* member_in(const AdviceCase& about) {
@@ -162,8 +176,8 @@ Advice advise(const AdviceCase& about) {
                                .member = about.member,
                                .revision = about.revision};
   auto step = end_cause(with_client);
-  return fit_to_host(step ? *std::move(step) : next_step_of(*next, with_client), about.facts,
-                     access);
+  if (!step) step = next_step_of(*next, with_client);
+  return fit_to_host(with_cluster_flag(*std::move(step), about.facts.cluster), about.facts, access);
 }
 
 }  // namespace etcdmon::alert
