@@ -14,5 +14,5 @@ target_include_directories(etcdmon_wire SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR
 target_link_libraries(etcdmon_wire PUBLIC protobuf::libprotobuf-lite)
 target_compile_options(etcdmon_wire PRIVATE -w)
 
-etcdmon_module(etcd
+etcdmon_module(etcd FUZZED
   LIBS etcdmon_wire nlohmann_json::nlohmann_json)

@@ -88,25 +88,53 @@ struct Element {
   std::string_view value{};
   bool is_bucket = false;
   std::uint64_t child = 0;
+  const char* header = nullptr;
 };
 
 class TreeWalk {
  public:
-  TreeWalk(std::string_view bytes, std::uint64_t page_size, std::uint64_t pages,
-           const BoltFile::Visitor& visitor)
-      : bytes_(bytes), page_size_(page_size), seen_(pages), visitor_(visitor) {}
+  using Visit = std::function<Result<void>(const Element&)>;
 
-  Result<void> buckets(std::uint64_t root) {
-    return tree(root, 0, [this](const Element& element) -> Result<void> {
+  TreeWalk(std::string_view bytes, std::uint64_t page_size, std::uint64_t pages)
+      : bytes_(bytes), page_size_(page_size), seen_(pages) {}
+
+  Result<void> buckets(std::uint64_t root, const Visit& on_bucket) {
+    return tree(root, 0, [&on_bucket](const Element& element) -> Result<void> {
       if (!element.is_bucket) return damaged("a key outside of all buckets");
-      if (const auto done = visitor_.on_bucket(element.key); !done) return done;
-      return keys(element.key, element.value);
+      return on_bucket(element);
     });
   }
 
- private:
-  using Visit = std::function<Result<void>(const Element&)>;
+  // The keys of a large bucket are in a separate tree, those of a small one are in its value.
+  // NOLINTNEXTLINE(misc-no-recursion)
+  Result<void> keys(const Element& bucket, const Visit& on_key) {
+    const auto value = bucket.value;
+    if (value.size() < kBucketHeader) return damaged("a bucket without its header");
+    const Visit visit = [&on_key](const Element& element) -> Result<void> {
+      if (element.is_bucket) return damaged("a bucket in a bucket");
+      return on_key(element);
+    };
+    const auto outer = std::exchange(last_, {});
+    has_last_ = false;
+    const auto root = number_at<std::uint64_t>(value, 0);
+    Result<void> done;
+    if (root != 0) {
+      done = tree(root, 0, visit);
+    } else if (value.size() < kBucketHeader + kPageHeader) {
+      done = damaged("a bucket without its page");
+    } else {
+      const auto bytes = value.substr(kBucketHeader);
+      done = elements(Page{.flags = number_at<std::uint16_t>(bytes, 8),
+                           .count = number_at<std::uint16_t>(bytes, 10),
+                           .bytes = bytes},
+                      0, visit);
+    }
+    last_ = outer;
+    has_last_ = true;
+    return done;
+  }
 
+ private:
   Result<Page> load(std::uint64_t id) {
     if (id < 2 || id >= seen_.size()) return damaged(fmt::format("there is no page {}", id));
     const auto offset = id * page_size_;
@@ -138,7 +166,7 @@ class TreeWalk {
     if (at + kElement > page.bytes.size()) {
       return damaged(fmt::format("page {} has too many elements", page.id));
     }
-    Element element;
+    Element element{.header = page.bytes.data() + at};
     std::size_t offset = 0;
     std::size_t key_size = 0;
     std::size_t value_size = 0;
@@ -190,38 +218,9 @@ class TreeWalk {
     return elements(*page, depth, visit);
   }
 
-  // The keys of a large bucket are in a separate tree, those of a small one are in its value.
-  // NOLINTNEXTLINE(misc-no-recursion)
-  Result<void> keys(std::string_view bucket, std::string_view value) {
-    if (value.size() < kBucketHeader) return damaged("a bucket without its header");
-    const Visit visit = [this, bucket](const Element& element) -> Result<void> {
-      if (element.is_bucket) return damaged("a bucket in a bucket");
-      return visitor_.on_key(bucket, element.key, element.value);
-    };
-    const auto outer = std::exchange(last_, {});
-    has_last_ = false;
-    const auto root = number_at<std::uint64_t>(value, 0);
-    Result<void> done;
-    if (root != 0) {
-      done = tree(root, 0, visit);
-    } else if (value.size() < kBucketHeader + kPageHeader) {
-      done = damaged("a bucket without its page");
-    } else {
-      const auto bytes = value.substr(kBucketHeader);
-      done = elements(Page{.flags = number_at<std::uint16_t>(bytes, 8),
-                           .count = number_at<std::uint16_t>(bytes, 10),
-                           .bytes = bytes},
-                      0, visit);
-    }
-    last_ = outer;
-    has_last_ = true;
-    return done;
-  }
-
   std::string_view bytes_;
   std::uint64_t page_size_;
   std::vector<bool> seen_;
-  const BoltFile::Visitor& visitor_;
   std::string_view last_{};  ///< the last key of the current bucket
   bool has_last_ = false;
 };
@@ -277,14 +276,45 @@ Result<BoltFile> BoltFile::read(std::string_view bytes) {
   const bool sane = std::has_single_bit(best->page_size) && best->page_size >= 1024 &&
                     best->pages >= 3 && best->pages <= bytes.size() / best->page_size;
   if (!sane) {
-    return damaged(fmt::format("{} pages of {} bytes do not fit in the file's {}", best->pages,
-                               best->page_size, bytes.size()));
+    return damaged(fmt::format("truncated: {} pages of {} bytes do not fit in the file's {} bytes",
+                               best->pages, best->page_size, bytes.size()));
   }
   return BoltFile(bytes, best->page_size, best->pages, best->root);
 }
 
 Result<void> BoltFile::visit(const Visitor& visitor) const {
-  return TreeWalk(bytes_, page_size_, pages_, visitor).buckets(root_);
+  TreeWalk walk(bytes_, page_size_, pages_);
+  return walk.buckets(root_, [&](const Element& bucket) -> Result<void> {
+    if (const auto done = visitor.on_bucket(bucket.key); !done) return done;
+    return walk.keys(bucket, [&](const Element& element) {
+      return visitor.on_key(bucket.key, element.key, element.value);
+    });
+  });
+}
+
+Result<void> BoltFile::visit_bucket(std::string_view name,
+                                    const std::function<Result<void>(const Item&)>& visit) const {
+  TreeWalk walk(bytes_, page_size_, pages_);
+  bool found = false;
+  auto done = walk.buckets(root_, [&](const Element& bucket) -> Result<void> {
+    if (bucket.key != name) return {};
+    found = true;
+    return walk.keys(bucket, [&](const Element& element) {
+      return visit(
+          {element.key, element.value, static_cast<std::uint64_t>(element.header - bytes_.data())});
+    });
+  });
+  if (!done || found) return done;
+  return Error{ErrorCode::kNotFound, fmt::format("it has no bucket \"{}\"", name)};
+}
+
+BoltFile::Item BoltFile::at(std::uint64_t position) const {
+  const std::uint64_t key = position + number_at<std::uint32_t>(bytes_, position + 4);
+  const std::uint64_t value = key + number_at<std::uint32_t>(bytes_, position + 8);
+  const std::uint64_t end = value + number_at<std::uint32_t>(bytes_, position + 12);
+  // Another program may have written to the file since it was visited.
+  if (end > bytes_.size()) return {};
+  return {bytes_.substr(key, value - key), bytes_.substr(value, end - value), position};
 }
 
 }  // namespace etcdmon::etcd

@@ -51,6 +51,17 @@ class BoltFile {
   };
   Result<void> visit(const Visitor& visitor) const;
 
+  struct Item {
+    std::string_view key{};
+    std::string_view value{};
+    std::uint64_t position = 0;  ///< for at(); less than size()
+  };
+  /// Calls `visit` for the keys of one bucket, in order. Errors: also kNotFound: no such bucket.
+  Result<void> visit_bucket(std::string_view name,
+                            const std::function<Result<void>(const Item&)>& visit) const;
+  /// An item that was visited before, so that callers need only remember 8 bytes of it.
+  Item at(std::uint64_t position) const;
+
  private:
   BoltFile(std::string_view bytes, std::uint64_t page_size, std::uint64_t pages, std::uint64_t root)
       : bytes_(bytes), page_size_(page_size), pages_(pages), root_(root) {}

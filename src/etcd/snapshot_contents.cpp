@@ -10,6 +10,7 @@
 #include "base/key_prefix.hpp"
 #include "etcd/bolt_file.hpp"
 #include "etcd/detail/checksummed_file.hpp"
+#include "etcd/detail/stored_entry.hpp"
 
 namespace etcdmon::etcd {
 
@@ -59,80 +60,26 @@ class Castagnoli {
   std::uint32_t sum_ = 0;
 };
 
-constexpr std::string_view kKeyBucket = "key";
-// Main revision, '_', sub revision. Keys of deletions ('tombstones') have a 't' after that.
-constexpr std::size_t kRevisionKey = 17;
-
-Error damaged_entry(std::string_view message) {
-  return {ErrorCode::kDataLoss, "damaged: " + std::string(message)};
-}
-
-// Removes a protobuf varint from the begin of `rest`; nullopt: damaged.
-std::optional<std::uint64_t> take_varint(std::string_view& rest) {
-  std::uint64_t value = 0;
-  for (unsigned shift = 0; shift < 64; shift += 7) {
-    if (rest.empty()) return std::nullopt;
-    const auto byte = static_cast<std::uint8_t>(rest.front());
-    rest.remove_prefix(1);
-    value |= std::uint64_t{byte & 0x7FU} << shift;
-    if ((byte & 0x80U) == 0) return value;
-  }
-  return std::nullopt;
-}
-
-// The fields of a serialized KeyValue that are read here: number and wire type.
-constexpr std::uint64_t kKeyField = 1U << 3U | 2U;
-constexpr std::uint64_t kValueField = 5U << 3U | 2U;
-
-// Empty if the message lacks the field; nullopt: damaged.
-std::optional<std::string_view> field_of(std::string_view message, std::uint64_t wanted) {
-  while (!message.empty()) {
-    const auto field = take_varint(message);
-    const auto number = take_varint(message);  // the value itself, or the length of the bytes
-    if (!field || !number) return std::nullopt;
-    if ((*field & 7U) == 0) continue;
-    if ((*field & 7U) != 2 || *number > message.size()) return std::nullopt;
-    if (*field == wanted) return message.substr(0, *number);
-    message.remove_prefix(*number);
-  }
-  return std::string_view();
-}
-
-std::optional<std::string_view> key_of(std::string_view message) {
-  return field_of(message, kKeyField);
-}
-
 // API servers may store their objects below any prefix (--etcd-prefix), but they mark each value.
-bool is_of_kubernetes(std::string_view message) {
+bool is_of_kubernetes(const KeyEntry& entry) {
   constexpr std::string_view kBinary{"k8s\0", 4};
   constexpr std::string_view kEncrypted = "k8s:enc:";
-  if (!kubernetes_prefix(key_of(message).value_or(std::string_view())).empty()) return true;
-  const auto value = field_of(message, kValueField).value_or(std::string_view());
-  return value.starts_with(kBinary) || value.starts_with(kEncrypted);
-}
-
-std::int64_t main_revision(std::string_view key) {
-  std::uint64_t value = 0;
-  for (const char c : key.substr(0, 8)) value = value << 8U | static_cast<std::uint8_t>(c);
-  return static_cast<std::int64_t>(value);
+  return !kubernetes_prefix(entry.key).empty() || entry.value.starts_with(kBinary) ||
+         entry.value.starts_with(kEncrypted);
 }
 
 // The newest entry of each existing key.
 class NewestEntries {
  public:
-  Result<void> add(std::string_view revision, std::string_view value) {
-    if (revision.size() < kRevisionKey) return damaged_entry("no revision");
-    const auto key = key_of(value);
-    if (!key) return damaged_entry("no key in a revision");
-    if (revision.size() == kRevisionKey) {
-      entries_[*key] = revision;
+  void add(const KeyEntry& entry, std::string_view revision) {
+    if (entry.is_deletion) {
+      entries_.erase(entry.key);
     } else {
-      entries_.erase(*key);
+      entries_[entry.key] = revision;
     }
-    return {};
   }
-  bool contains(std::string_view revision, std::string_view value) const {
-    const auto found = entries_.find(key_of(value).value_or(std::string_view()));
+  bool contains(const KeyEntry& entry, std::string_view revision) const {
+    const auto found = entries_.find(entry.key);
     return found != entries_.end() && found->second == revision;
   }
   std::size_t size() const { return entries_.size(); }
@@ -159,7 +106,7 @@ std::vector<std::string> texts_of(const nlohmann::json& object, const char* fiel
 Result<model::MemberEntry> parse_member(std::string_view text) {
   const auto json = nlohmann::json::parse(text, nullptr, false);
   if (!json.is_object() || !json.contains("id") || !json["id"].is_number_unsigned())
-    return damaged_entry("an unreadable member");
+    return Error{ErrorCode::kDataLoss, "damaged: an unreadable member"};
   model::MemberEntry member{.id = MemberId{json["id"].get<std::uint64_t>()}};
   if (json.contains("name") && json["name"].is_string()) member.name = json["name"];
   if (json.contains("isLearner") && json["isLearner"].is_boolean())
@@ -178,13 +125,13 @@ class ContentsReader {
     crc_.add(value);
     ++contents_.entries;
     if (bucket == kKeyBucket) {
-      if (auto added = newest_.add(key, value); !added) return added;
-      contents_.newest_entry = main_revision(key);
-      contents_.has_kubernetes_keys = contents_.has_kubernetes_keys || is_of_kubernetes(value);
+      ETCDMON_TRY(const auto parsed, parse_key_entry(key, value));
+      newest_.add(parsed, key);
+      contents_.newest_entry = parsed.revision;
+      contents_.has_kubernetes_keys = contents_.has_kubernetes_keys || is_of_kubernetes(parsed);
     } else if (bucket == "meta") {
       if (key == "storageVersion") contents_.storage_version = value;
-      if (key == "finishedCompactRev" || key == "scheduledCompactRev")
-        contents_.compact_revision = std::max(contents_.compact_revision, main_revision(value));
+      contents_.compact_revision = std::max(contents_.compact_revision, compaction_in(key, value));
     } else if (bucket == "cluster" && key == "clusterVersion") {
       contents_.cluster_version = value;
     } else if (bucket == "members") {
@@ -220,7 +167,9 @@ Result<void> visit_entries(const BoltFile& file, std::int64_t revision, const Vi
       {[](std::string_view) -> Result<void> { return {}; },
        [&](std::string_view bucket, std::string_view key, std::string_view value) -> Result<void> {
          if (bucket != kKeyBucket || main_revision(key) > revision) return {};
-         return visit(key, value);
+         ETCDMON_TRY(const auto entry, parse_key_entry(key, value));
+         visit(entry, key, value);
+         return {};
        }});
 }
 
@@ -260,20 +209,19 @@ Result<std::uint32_t> kv_hash(std::string_view bytes, std::int64_t revision,
   ETCDMON_TRY(const auto file, BoltFile::read(bytes));
   NewestEntries newest;
   const auto found = visit_entries(
-      file, revision, [&newest](std::string_view key, std::string_view value) -> Result<void> {
-        return newest.add(key, value);
+      file, revision, [&newest](const KeyEntry& entry, std::string_view key, std::string_view) {
+        newest.add(entry, key);
       });
   if (!found) return found.error();
   Castagnoli crc;
   crc.add(kKeyBucket);
   const auto added = visit_entries(
-      file, revision, [&](std::string_view key, std::string_view value) -> Result<void> {
-        const bool counts = main_revision(key) > compact_revision || newest.size() == 0 ||
-                            newest.contains(key, value);
-        if (!counts) return {};
+      file, revision, [&](const KeyEntry& entry, std::string_view key, std::string_view value) {
+        const bool counts =
+            entry.revision > compact_revision || newest.size() == 0 || newest.contains(entry, key);
+        if (!counts) return;
         crc.add(key);
         crc.add(value);
-        return {};
       });
   if (!added) return added.error();
   return crc.sum();

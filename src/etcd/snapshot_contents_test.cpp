@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "etcd/bolt_file.hpp"
+#include "etcd/key_log.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::etcd {
@@ -232,6 +233,63 @@ TEST(SnapshotContents, UsesTheNewestValidMetaPage) {
   EXPECT_EQ(read_snapshot(bytes).error().message, "not a bbolt file: no valid meta page");
 }
 
+std::string with_entries(const std::vector<Entry>& entries, std::uint64_t compacted = 0) {
+  const auto meta_bucket = header(0) + leaf(0, {{"finishedCompactRev", revision(compacted)}});
+  return file_of(
+      {leaf(3, {{"key", header(4), true}, {"meta", meta_bucket, true}}), leaf(4, entries)});
+}
+
+TEST(KeyLog, FindsTheKeysOfARevision) {
+  auto second_change = revision(4);
+  second_change.back() = 1;
+  const auto bytes = with_entries({{revision(2), pair("a", "1")},
+                                   {revision(3), pair("b", "2")},
+                                   {revision(4), pair("a", "3")},
+                                   {second_change, pair("a", "4")},
+                                   {revision(5, true), pair("b", "")},
+                                   {revision(6), pair("c", "5")},
+                                   {revision(7), ""}},
+                                  3);
+  const auto log = KeyLog::read(bytes);
+  ASSERT_TRUE(log) << log.error().message;
+  const struct {
+    KeyRange range;
+    std::int64_t revision;
+    std::vector<std::string> keys;
+    int old;
+  } table[] = {{KeyRange::all(), 0, {"a=4", "c=5"}, 4}, {KeyRange::all(), 3, {"a=1", "b=2"}, 0},
+               {KeyRange::all(), 4, {"a=4", "b=2"}, 2}, {KeyRange::one("b"), 0, {}, 2},
+               {KeyRange::from("b"), 0, {"c=5"}, 2},    {KeyRange{"a", "c"}, 0, {"a=4"}, 4}};
+  for (const auto& row : table) {
+    int old = 0;
+    const auto found = log->keys_at(row.range, row.revision, [&old](const KeyEntry&) { ++old; });
+    ASSERT_TRUE(found) << found.error().message;
+    std::vector<std::string> keys;
+    for (const auto key : *found)
+      keys.push_back(fmt::format("{}={}", log->at(key).key, log->at(key).value));
+    EXPECT_THAT(keys, testing::UnorderedElementsAreArray(row.keys)) << row.revision;
+    EXPECT_EQ(old, row.old) << row.revision;
+  }
+  EXPECT_EQ(log->keys_at(KeyRange::all(), 2).error().message,
+            "revision 2 has been compacted: the file has revisions 3 to 7");
+  EXPECT_THAT(log->keys_at(KeyRange::all(), 8).error().message, HasSubstr("future"));
+}
+
+TEST(KeyLog, NoticesAGapAfterTheCompaction) {
+  const std::vector<Entry> entries{{revision(2), pair("a")}, {revision(5), pair("b")}};
+  for (const auto& [compacted, missing] : {std::pair{0U, 3}, {3U, 4}, {4U, 0}, {9U, 0}}) {
+    const auto bytes = with_entries(entries, compacted);
+    EXPECT_EQ(KeyLog::read(bytes)->missing_revision(), missing) << compacted;
+  }
+}
+
+TEST(KeyLog, RefusesOtherDatabasesAndUnreadableEntries) {
+  EXPECT_THAT(KeyLog::read(file_of({leaf(3, {})})).error().message,
+              StartsWith("not a database of etcd"));
+  EXPECT_EQ(KeyLog::read(with_entries({{revision(2), pair("a") + "\x2a\x7f"}})).error().message,
+            "damaged: unreadable entry at revision 2");
+}
+
 struct Damage {
   const char* name;
   std::function<void(std::string&)> harm;
@@ -247,6 +305,9 @@ TEST_P(DamagedSnapshot, IsRejected) {
   const auto contents = read_snapshot(bytes);
   ASSERT_FALSE(contents);
   EXPECT_THAT(contents.error().message, HasSubstr(GetParam().message));
+  const auto log = KeyLog::read(bytes);
+  ASSERT_FALSE(log);
+  EXPECT_THAT(log.error().message, HasSubstr(GetParam().message));
 }
 
 INSTANTIATE_TEST_SUITE_P(
