@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -16,6 +17,7 @@
 namespace etcdmon::ctl {
 
 class CommandContext;
+struct DatabaseFile;
 
 /// etcdctl's exit codes.
 enum class ExitCode : std::uint8_t {
@@ -48,8 +50,11 @@ Exit printed(const Printer& printer);
 struct Request {
   FlagValues flags;  ///< of the command, and the global ones
   std::vector<std::string> arguments;
-  std::optional<std::size_t> separator;  ///< the number of arguments before "--"
+  std::optional<std::size_t> separator;        ///< the number of arguments before "--"
+  std::shared_ptr<const DatabaseFile> file{};  ///< of --file; null: not given
 };
+/// Whether the command reads --file instead of a cluster.
+bool reads_only_file(std::string_view command, const Request& request);
 
 /// A command that connects to a cluster. `run` is a coroutine that Ctrl-C cancels: it then removes
 /// incomplete files, revokes its lease, and ends.

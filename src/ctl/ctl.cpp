@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "ctl/command.hpp"
+#include "ctl/files/database_file.hpp"
 #include "ctl/terminal/interruptible_write.hpp"
 
 namespace etcdmon::ctl {
@@ -35,6 +36,18 @@ tl::expected<OutputOptions, Exit> read_output_flags(std::string_view command,
       .value_only = flags.find("print-value-only") != nullptr && flags.on("print-value-only"),
       // Programs need the stored bytes: a Secret that is saved must be fit to be written back.
       .show_secrets = flags.on("show-secrets") || isatty(STDOUT_FILENO) == 0};
+}
+
+Result<void> open_file_flag(Request& request) {
+  if (!request.flags.is_set("file")) return {};
+  ETCDMON_TRY(request.file, open_database(request.flags.text("file")));
+  if (!request.file->has_checksum) {
+    fmt::print(stderr,
+               "Warning: {} is the database of a member, not a snapshot. It may lack the last "
+               "writes, and has no checksum that would reveal damaged values.\n",
+               request.file->name);
+  }
+  return {};
 }
 
 int run_local(const LocalCommand& command, const Request& request, Printer& printer) {
@@ -70,7 +83,13 @@ int run_command_line(const std::vector<std::string>& words, Environment environm
   Request request{std::move(line->flags), std::move(line->arguments), line->separator};
   const auto path = line->command->path;
   const auto local = std::ranges::find(local_commands(), path, &LocalCommand::path);
-  const bool connects = local == local_commands().end() || path == "shell";
+  if (const auto opened = open_file_flag(request); !opened) {
+    // For `diff`, exit code 1 means a difference.
+    return print_error(
+        {path == "diff" ? ExitCode::kBadConnection : ExitCode::kError, opened.error().message});
+  }
+  const bool connects =
+      (local == local_commands().end() && !reads_only_file(path, request)) || path == "shell";
   const bool has_target =
       request.flags.is_set("endpoints") || request.flags.is_set("discovery-srv");
   if (connects && !has_target && on_default_endpoint) on_default_endpoint();

@@ -52,13 +52,15 @@ struct Run {
 };
 
 Task<Exit> run_command(Run& run) {
-  auto opened = co_await run.context.open();
+  Result<void> opened;
+  if (!reads_only_file(run.command.path, run.request)) opened = co_await run.context.open();
   if (!opened) {
     auto exit = failed(opened.error());
     if (opened.error().code == ErrorCode::kInvalidArgument) exit.code = ExitCode::kBadArguments;
     co_return exit;
   }
-  if (run.request.flags.find("namespace") != nullptr) {
+  // `undelete` looks names up in a snapshot that it saves first.
+  if (run.request.flags.find("namespace") != nullptr && run.command.path != "undelete") {
     auto wrong = co_await replace_object_names(run.context, run.command.path, run.request);
     if (wrong) co_return *std::move(wrong);
   }

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -16,13 +17,14 @@ class KeyValue;
 
 namespace etcdmon::ctl {
 
-/// Counts only keys that exist now.
+/// Except for `old_bytes`, counts only keys that exist now.
 struct PrefixUsage {
   std::string prefix{};
   std::int64_t keys = 0;
-  std::int64_t bytes = 0;    ///< of keys and values
-  std::int64_t largest = 0;  ///< size of the largest key with its value
-  std::int64_t writes = 0;   ///< since each key was created
+  std::int64_t bytes = 0;      ///< of keys and values
+  std::int64_t largest = 0;    ///< size of the largest key with its value
+  std::int64_t writes = 0;     ///< since each key was created
+  std::int64_t old_bytes = 0;  ///< of replaced and deleted versions, which a compaction frees
 };
 
 struct KeySize {
@@ -36,11 +38,14 @@ class UsageReport {
   explicit UsageReport(Grouping grouping) : groups_(std::move(grouping)) {}
 
   void add(const wire::KeyValue& kv);
+  void add(std::string_view key, std::size_t value_bytes, std::int64_t version);
+  /// Only a file has old revisions to count.
+  void show_old_revisions() { shows_old_revisions_ = true; }
+  bool shows_old_revisions() const { return shows_old_revisions_; }
+  void add_old(std::string_view key, std::size_t value_bytes);
 
   /// The `top` largest prefixes; 0: all.
-  std::vector<PrefixUsage> rows(std::size_t top) const {
-    return groups_.rows(&PrefixUsage::bytes, top);
-  }
+  std::vector<PrefixUsage> rows(std::size_t top) const;
   /// The `top` largest keys, at most kMaxKeys; 0: that many.
   std::vector<KeySize> keys(std::size_t top) const;
   const PrefixUsage& total() const { return total_; }
@@ -51,6 +56,7 @@ class UsageReport {
   PrefixGroups<PrefixUsage> groups_;
   std::vector<KeySize> largest_{};  ///< a heap with the smallest on top
   PrefixUsage total_{};
+  bool shows_old_revisions_ = false;
 };
 
 /// A table or JSON.

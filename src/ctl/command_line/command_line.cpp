@@ -56,6 +56,10 @@ Result<std::string> choose(std::string_view group, const std::string& word) {
   for (const auto& name : names) {
     if (name.starts_with(word)) possible.push_back(name);
   }
+  // `h` and `u` mean `help` and `user`, as in etcdctl.
+  if (possible.size() > 1)
+    std::erase_if(possible,
+                  [](const auto& name) { return name == "history" || name == "undelete"; });
   if (possible.size() == 1) return possible.front();
   return unknown(group, word, names);
 }

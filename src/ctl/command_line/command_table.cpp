@@ -32,6 +32,9 @@ constexpr Flag kAllNamespaces = {"all-namespaces", kSwitch, "false",
                                  'A'};
 constexpr Flag kNamespace = {"namespace", kText, "",
                              "Kubernetes objects of this namespace: pods -n default", 'n'};
+// For commands that can read a file.
+constexpr Flag kFileFlag =
+    text("file", "", "read this snapshot, backup of the monitor, or member/snap/db");
 
 constexpr std::array kGlobal = {
     text("auth-jwt-token", "", "authenticate with this token instead of --user"),
@@ -74,6 +77,7 @@ constexpr std::array kCompaction = {
 constexpr std::array kDecode = {
     kAllNamespaces,
     text("consistency", "l", "l: linearizable; s: serializable, without the quorum"),
+    kFileFlag,
     kFromKey,
     number("limit", "0", "maximum number of keys; 0: all"),
     kNamespace,
@@ -99,11 +103,17 @@ constexpr std::array kDiff = {
     text("dest-password", "", "password of --dest-user"),
     text("dest-prefix", "", "prefix in the other cluster, if it differs from --prefix"),
     text("dest-user", "", "name[:password] in the other cluster"),
+    kFileFlag,
     text("prefix", "", "compare only keys with this prefix"),
-    number("rate", "20000", "maximum number of keys to read per second; 0: no limit")};
+    number("rate", "20000", "maximum number of keys to read per second; 0: no limit"),
+    number("rev", "0", "revision to read in --file; 0: the latest")};
 constexpr std::array kDu = {
-    kAllNamespaces, number("depth", "2", "number of path segments to distinguish below the prefix"),
-    kNamespace, number("rate", "20000", "maximum number of keys to read per second; 0: no limit"),
+    kAllNamespaces,
+    number("depth", "2", "number of path segments to distinguish below the prefix"),
+    kFileFlag,
+    kNamespace,
+    number("rate", "20000", "maximum number of keys to read per second; 0: no limit"),
+    number("rev", "0", "revision to read; 0: the latest"),
     number("top", "20", "number of rows to print; 0: all")};
 constexpr std::array kElect = {
     Flag{"listen", kSwitch, "false", "only print the leader, do not take part", 'l'}};
@@ -114,6 +124,7 @@ constexpr std::array kGet = {
     kAllNamespaces,
     text("consistency", "l", "l: linearizable; s: serializable, without the quorum"),
     toggle("count-only", "print only the number of keys (with -w fields)"),
+    kFileFlag,
     kFromKey,
     toggle("keys-only", "print no values"),
     number("limit", "0", "maximum number of keys; 0: all"),
@@ -128,6 +139,7 @@ constexpr std::array kGet = {
     number("rev", "0", "revision to read; 0: the latest"),
     text("sort-by", "", "CREATE, KEY, MODIFY, VALUE or VERSION"),
     toggle("stream", "accepted for etcdctl's sake: keys are always printed as they arrive")};
+constexpr std::array kHistoryFlags = {kAllNamespaces, kFileFlag, kNamespace};
 constexpr std::array kKeepAlive = {toggle("once", "renew it once, not until interrupted")};
 constexpr std::array kTimeToLive = {toggle("keys", "print the attached keys too")};
 constexpr std::array kLock = {
@@ -174,6 +186,15 @@ constexpr std::array kTopKeys = {
     Flag{"duration", kDuration, "10s", "how long to watch; at most 10m"}, kNamespace,
     number("top", "20", "number of rows to print; 0: all")};
 constexpr std::array kTxn = {Flag{"interactive", kSwitch, "false", "prompt for each part", 'i'}};
+constexpr std::array kUndelete = {
+    kAllNamespaces,
+    kDryRun,
+    kFileFlag,
+    kNamespace,
+    toggle("prefix", "the argument is a prefix, even if it is also a key"),
+    number("rev", "0", "take the keys that existed at this revision"),
+    text("snapshot-dir", "", "folder for the snapshot; default: ~/.local/state/etcd-monitor"),
+    kYes};
 constexpr std::array kUserAdd = {
     Flag{"interactive", kSwitch, "true",
          "ask for the password; false: read it from standard input"},
@@ -212,19 +233,37 @@ constexpr std::string_view kDiffDetails =
     "Compares two clusters by their keys and values. Compares the members of one cluster by the\n"
     "hash of their data at one revision and, if the hashes differ, by their keys. Reads in pages\n"
     "and without the quorum. Prints no values: - exists only in the first, + only in the second,\n"
-    "~ is different. Exit code 0: no difference; 1: different; 2: the comparison failed.\n\n"
+    "~ is different. Exit code 0: no difference; 1: different; 2: the comparison failed.\n"
+    "With --file, the file is the first and the cluster the second: a restore would lose + and "
+    "~.\n\n"
+    "  diff --file backup.db\n"
     "  diff --cluster\n  diff --prefix /registry/ https://standby:2379 --dest-cacert ca.pem";
 constexpr std::string_view kDuDetails =
     "Reads every key with the prefix once, in pages, without the quorum, and from a follower if\n"
-    "--endpoints has one. Counts only keys that exist now, not their history. Without --depth, "
-    "keys\n"
-    "of Kubernetes are grouped by resource. `etcd-monitor history prefixes` prints what has "
-    "grown.\n\n"
+    "--endpoints has one. Counts the keys that exist and, with --file, old revisions too.\n"
+    "Without --depth, keys of Kubernetes are grouped by resource. `etcd-monitor history prefixes`\n"
+    "prints what has grown.\n\n"
+    "  du --file backup.db\n"
     "  du\n  du pods\n  du pods -n default\n  du widgets.example.com\n  du /app/ --depth 1";
 constexpr std::string_view kGetDetails =
     "With range_end: all keys from <key> up to, but not including, range_end.\n\n"
     "  get foo\n  get --prefix /app/ --keys-only --limit 10\n  get --rev 100 foo\n"
-    "  get pods -n default --keys-only";
+    "  get pods -n default --keys-only\n  get --file backup.db --prefix /app/";
+constexpr std::string_view kHistoryDetails =
+    "Lists the changes since the last compaction, oldest first. `get --rev` and `decode --rev` "
+    "print\n"
+    "a whole version, and so does -w json, in base64. Without --file, a member scans its history.\n"
+    "Exit code 1: the key has no stored versions.\n\n"
+    "  history /app/config\n  history deployment/web -n shop --file backup.db";
+constexpr std::string_view kUndeleteDetails =
+    "Prints what it will write and what it cannot bring back, and asks. Never overwrites a key.\n"
+    "Without --file, saves a snapshot and takes the last value of each deleted key in its "
+    "history.\n"
+    "With --file, takes the keys that exist in the file. Leaves out keys with a lease, and pods\n"
+    "with an owner. After an interruption, run it again. Exit code 1: no keys were found, or some\n"
+    "could not be restored.\n\n"
+    "  undelete /app/ --dry-run\n  undelete namespace/shop\n"
+    "  undelete deployment/web -n shop --file backup.db";
 constexpr std::string_view kPutDetails =
     "Without <value>, reads it from standard input. Write -- before a value that begins with a\n"
     "dash. Does not write the text that a terminal shows instead of a Kubernetes Secret.\n\n"
@@ -268,7 +307,7 @@ constexpr std::array kCommandSpecs = {
                 kDecodeDetails, kDecode},
     CommandSpec{"defrag", "", "release free space of the database to the file system", {}, kDefrag},
     CommandSpec{"del", "<key> [range_end]", "delete keys", kDelDetails, kDel},
-    CommandSpec{"diff", "[endpoints of another cluster]", "compare two clusters, or the members",
+    CommandSpec{"diff", "[endpoints of another cluster]", "compare clusters, members or a backup",
                 kDiffDetails, kDiff},
     CommandSpec{"downgrade cancel", "", "cancel a downgrade"},
     CommandSpec{"downgrade enable", "<version>", "start a downgrade"},
@@ -282,6 +321,8 @@ constexpr std::array kCommandSpecs = {
     CommandSpec{"endpoint status", "", "print the status of members", {}, kEndpoint},
     CommandSpec{"get", "<key> [range_end]", "print keys", kGetDetails, kGet},
     CommandSpec{"help", "[command]", "print help"},
+    CommandSpec{"history", "<key>", "print every stored version and deletion of a key",
+                kHistoryDetails, kHistoryFlags},
     CommandSpec{"lease grant", "<ttl>", "create a lease"},
     CommandSpec{"lease keep-alive", "<lease>", "renew a lease until interrupted", {}, kKeepAlive},
     CommandSpec{"lease list", "", "list leases"},
@@ -325,6 +366,8 @@ constexpr std::array kCommandSpecs = {
     CommandSpec{"top-keys", "[prefix or resource]", "print which keys are written most often",
                 kTopKeysDetails, kTopKeys},
     CommandSpec{"txn", "", "run several requests in one transaction", kTxnDetails, kTxn},
+    CommandSpec{"undelete", "<key, prefix or namespace/NAME>", "bring deleted keys back",
+                kUndeleteDetails, kUndelete},
     CommandSpec{"user add", "<name[:password]>", "add a user", {}, kUserAdd},
     CommandSpec{"user delete", "<name>", "delete a user"},
     CommandSpec{"user get", "<name>", "print the roles of a user", {}, kUserGet},

@@ -28,6 +28,7 @@ constexpr std::array kCommands = {
     CtlCommand{"endpoint health", &run_endpoint_health},
     CtlCommand{"endpoint status", &run_endpoint_status},
     CtlCommand{"get", &run_get},
+    CtlCommand{"history", &run_history},
     CtlCommand{"lease grant", &run_lease_grant},
     CtlCommand{"lease keep-alive", &run_lease_keep_alive},
     CtlCommand{"lease list", &run_lease_list},
@@ -51,6 +52,7 @@ constexpr std::array kCommands = {
     CtlCommand{"snapshot save", &run_snapshot_save},
     CtlCommand{"top-keys", &run_top_keys, true},
     CtlCommand{"txn", &run_txn},
+    CtlCommand{"undelete", &run_undelete},
     CtlCommand{"user add", &run_user_add},
     CtlCommand{"user delete", &run_user_delete},
     CtlCommand{"user get", &run_user_get},
@@ -70,6 +72,10 @@ constexpr std::array kLocalCommands = {
 };
 
 }  // namespace
+
+bool reads_only_file(std::string_view command, const Request& request) {
+  return request.file && command != "diff" && command != "undelete";
+}
 
 std::span<const CtlCommand> commands() {
   return kCommands;

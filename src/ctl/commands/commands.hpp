@@ -27,6 +27,7 @@ Task<Exit> run_endpoint_hashkv(CommandContext& context, const Request& request, 
 Task<Exit> run_endpoint_health(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_endpoint_status(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_get(CommandContext& context, const Request& request, Printer& printer);
+Task<Exit> run_history(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_lease_grant(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_lease_keep_alive(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_lease_list(CommandContext& context, const Request& request, Printer& printer);
@@ -52,6 +53,7 @@ Task<Exit> run_role_revoke_permission(CommandContext& context, const Request& re
 Task<Exit> run_snapshot_save(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_top_keys(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_txn(CommandContext& context, const Request& request, Printer& printer);
+Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_user_add(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_user_delete(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_user_get(CommandContext& context, const Request& request, Printer& printer);

@@ -10,9 +10,9 @@
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
+#include "ctl/files/key_pages.hpp"
 #include "ctl/text/go_json_writer.hpp"
 #include "etcd/kubernetes.hpp"
-#include "etcd/range_pages.hpp"
 #include "etcd/redact.hpp"
 #include "wire/rpc.pb.h"
 
@@ -125,15 +125,16 @@ Task<Exit> run_decode(CommandContext& context, const Request& request, Printer& 
   const auto consistency = parse_consistency(flags);
   if (!consistency) co_return consistency.error();
   const bool is_one_key = range->end.empty();
-  etcd::RangePages pages(context.cluster(),
-                         {.range = *std::move(range),
-                          .limit = flags.number("limit"),
-                          .revision = std::max<std::int64_t>(0, flags.number("rev")),
-                          .consistency = *consistency});
+  const etcd::GetOptions options{.range = *std::move(range),
+                                 .limit = flags.number("limit"),
+                                 .revision = std::max<std::int64_t>(0, flags.number("rev")),
+                                 .consistency = *consistency};
+  auto pages =
+      request.file ? KeyPages(*request.file, options) : KeyPages(context.cluster(), options);
   while (!pages.done()) {
     const auto page = co_await pages.next(context.deadline());
     if (!page) co_return failed(page.error());
-    for (const auto& kv : (*page)->kvs()) decoder.print(kv);
+    for (const auto& kv : page->kvs()) decoder.print(kv);
     if (!printer.flush()) co_return output_closed();
   }
   if (is_one_key && decoder.is_empty())

@@ -1,4 +1,5 @@
-// `ctl diff`: compares the keys of two clusters, or of the members of one cluster.
+// `ctl diff`: compares the keys of two clusters, of a file and a cluster, or of the members of one
+// cluster.
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -11,9 +12,10 @@
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
+#include "ctl/files/database_file.hpp"
+#include "ctl/files/key_pages.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/maintenance.hpp"
-#include "etcd/range_pages.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -28,7 +30,7 @@ Exit diff_failed(const Error& error) {
   return {kDiffFailed, error.message};
 }
 
-/// Iterates over the keys of one cluster or member, with one page in memory.
+/// Iterates over the keys of one cluster, member or file, with one page in memory.
 class KeyCursor {
  public:
   KeyCursor(std::string name, etcd::ClusterConnection& connection, etcd::GetOptions options)
@@ -36,6 +38,12 @@ class KeyCursor {
         prefix_(options.range.is_all() ? 0 : options.range.key.size()),
         revision_(options.revision),
         pages_(connection, std::move(options), kSmallPageBytes) {}
+  KeyCursor(const DatabaseFile& file, etcd::GetOptions options)
+      : name_(file.name),
+        prefix_(options.range.is_all() ? 0 : options.range.key.size()),
+        revision_(options.revision),
+        is_file_(true),
+        pages_(file, std::move(options)) {}
 
   const std::string& name() const { return name_; }
   std::int64_t revision() const { return revision_; }
@@ -51,10 +59,10 @@ class KeyCursor {
   Task<Result<void>> load_page(Deadline deadline, ReadRateLimit& limit) {
     auto page = co_await pages_.next(deadline);
     if (!page) co_return with_context(std::move(page).error(), name_);
-    if (*page) page_ = **std::move(page);
+    page_ = *std::move(page);
     at_ = 0;
     if (revision_ == 0) revision_ = page_.header().revision();
-    co_await limit.count(page_.kvs_size());
+    if (!is_file_) co_await limit.count(page_.kvs_size());
     co_return Result<void>{};
   }
 
@@ -62,7 +70,8 @@ class KeyCursor {
   std::string name_;
   std::size_t prefix_;
   std::int64_t revision_;  ///< 0 until the first page is loaded
-  etcd::RangePages pages_;
+  bool is_file_ = false;
+  KeyPages pages_;
   wire::RangeResponse page_{};
   int at_ = 0;
 };
@@ -70,6 +79,8 @@ class KeyCursor {
 struct DiffCounts {
   std::int64_t keys = 0;
   std::int64_t different = 0;
+  std::int64_t only_first = 0;
+  std::int64_t only_second = 0;
 };
 
 /// Merges two cursors and prints the differences.
@@ -114,6 +125,8 @@ class KeyComparison {
     if (!line.empty()) printer_.line(line);
     ++counts_.keys;
     counts_.different += line.empty() ? 0 : 1;
+    counts_.only_first += order < 0 ? 1 : 0;
+    counts_.only_second += order > 0 ? 1 : 0;
     if (order <= 0) first_.advance();
     if (order >= 0) second_.advance();
   }
@@ -149,6 +162,27 @@ Task<Exit> diff_clusters(CommandContext& context, const Request& request, Format
   if (!counts) co_return diff_failed(counts.error());
   note_counts(first, second, *counts);
   co_return Exit{counts->different == 0 ? ExitCode::kOk : kDifferent};
+}
+
+Task<Exit> diff_file(CommandContext& context, const Request& request, Format format,
+                     Printer& printer) {
+  const auto& flags = request.flags;
+  const auto range = etcd::KeyRange::prefix(flags.text("prefix"));
+  const auto member = co_await connect_to_follower(context);
+  KeyCursor file(*request.file,
+                 {.range = range, .revision = std::max<std::int64_t>(0, flags.number("rev"))});
+  KeyCursor cluster(member.name, *member.connection, {.range = range});
+  ReadRateLimit limit(flags.number("rate"));
+  KeyComparison comparison(file, cluster, CompareMode::kValue, format, printer);
+  const auto counts = co_await comparison.run(context, limit);
+  if (!counts) co_return diff_failed(counts.error());
+  note_counts(file, cluster, *counts);
+  if (counts->different == 0) co_return Exit{};
+  Terminal::note(fmt::format(
+      "A restore would lose {} new (+) and {} changed (~) keys, and bring back {} deleted (-).",
+      counts->only_second, counts->different - counts->only_first - counts->only_second,
+      counts->only_first));
+  co_return Exit{kDifferent};
 }
 
 /// A member and the hash of its keys up to a revision.
@@ -198,7 +232,7 @@ Task<Exit> diff_members(CommandContext& context, const FlagValues& flags, Format
   if (members.size() < 2)
     co_return bad_arguments(
         "diff needs another cluster as its argument, or several members: --cluster, or more "
-        "--endpoints");
+        "--endpoints. --file compares a backup with the cluster");
   // The newest revision that all members have.
   const auto revision = std::ranges::min_element(members, {}, &HashedMember::revision)->revision;
   const auto range = etcd::KeyRange::prefix(flags.text("prefix"));
@@ -230,6 +264,10 @@ Task<Exit> diff_members(CommandContext& context, const FlagValues& flags, Format
 // A flag that the comparison would ignore.
 std::optional<Exit> check_diff_flags(const Request& request) {
   const bool two_clusters = !request.arguments.empty();
+  if (request.file && (two_clusters || request.flags.is_set("cluster")))
+    return bad_arguments(
+        "--file is compared with --endpoints: omit --cluster and the other cluster");
+  if (!request.file && request.flags.is_set("rev")) return bad_arguments("--rev needs --file");
   for (const auto& flag : request.flags.flags()) {
     if (!request.flags.is_set(flag.name)) continue;
     if (two_clusters && flag.name == "cluster")
@@ -249,6 +287,7 @@ Task<Exit> run_diff(CommandContext& context, const Request& request, Printer& pr
   const auto format = parse_format(request.flags.text("write-out"));
   if (!format || (*format != Format::kSimple && *format != Format::kJson))
     co_return Exit{ExitCode::kBadFeature, "diff supports the output formats simple and json"};
+  if (request.file) co_return co_await diff_file(context, request, *format, printer);
   if (request.arguments.size() == 1)
     co_return co_await diff_clusters(context, request, *format, printer);
   co_return co_await diff_members(context, request.flags, *format, printer);

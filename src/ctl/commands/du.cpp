@@ -1,4 +1,5 @@
 // `ctl du`: reads all keys and reports their number and size by prefix.
+#include <algorithm>
 #include <unistd.h>
 #include <utility>
 
@@ -7,6 +8,7 @@
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
+#include "ctl/files/database_file.hpp"
 #include "ctl/terminal/transfer_progress.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/range_pages.hpp"
@@ -14,16 +16,40 @@
 
 namespace etcdmon::ctl {
 
+namespace {
+
+Result<void> measure_file(const etcd::KeyLog& log, const etcd::GetOptions& options,
+                          UsageReport& report) {
+  report.show_old_revisions();
+  const auto add_old = [&report](const etcd::KeyEntry& entry) {
+    report.add_old(entry.key, entry.value.size());
+  };
+  ETCDMON_TRY(const auto keys, log.keys_at(options.range, options.revision, add_old));
+  for (const auto key : keys) {
+    const auto entry = log.at(key);
+    report.add(entry.key, entry.value.size(), entry.version);
+  }
+  return {};
+}
+
+}  // namespace
+
 Task<Exit> run_du(CommandContext& context, const Request& request, Printer& printer) {
   if (request.arguments.size() > 1) co_return bad_arguments("du command takes at most one prefix");
   const auto options = parse_report(request);
   if (!options) co_return options.error();
   UsageReport report(options->grouping);
+  const etcd::GetOptions keys{.range = etcd::KeyRange::prefix(options->grouping.prefix),
+                              .revision = std::max<std::int64_t>(0, request.flags.number("rev")),
+                              .consistency = etcd::Consistency::kSerializable};
+  if (request.file) {
+    const auto measured = measure_file(request.file->log, keys, report);
+    if (!measured) co_return failed(measured.error());
+    printer.line(to_text(report, options->top, options->format));
+    co_return Exit{};
+  }
   const auto member = co_await connect_to_follower(context);
-  etcd::RangePages pages(*member.connection,
-                         {.range = etcd::KeyRange::prefix(options->grouping.prefix),
-                          .consistency = etcd::Consistency::kSerializable},
-                         kSmallPageBytes);
+  etcd::RangePages pages(*member.connection, keys, kSmallPageBytes);
   ReadRateLimit limit(request.flags.number("rate"));
   TransferProgress progress;
   const bool is_terminal = isatty(STDERR_FILENO) == 1;

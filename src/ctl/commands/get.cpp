@@ -9,6 +9,7 @@
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
+#include "ctl/files/key_pages.hpp"
 #include "ctl/text/words.hpp"
 #include "etcd/maintenance.hpp"
 #include "etcd/range_pages.hpp"
@@ -132,12 +133,24 @@ Task<Exit> print_parts(CommandContext& context, etcd::GetOptions options, Printe
   co_return printed(printer);
 }
 
+Task<Exit> print_from_file(const DatabaseFile& file, etcd::GetOptions options, Printer& printer) {
+  KeyPages pages(file, std::move(options));
+  for (bool first = true; !pages.done() && printer.error().empty(); first = false) {
+    const auto page = co_await pages.next(Deadline::max());
+    if (!page) co_return failed(page.error());
+    printer.get(*page, {.first = first, .last = pages.done()});
+    if (!printer.flush()) co_return output_closed();
+  }
+  co_return printed(printer);
+}
+
 }  // namespace
 
 Task<Exit> run_get(CommandContext& context, const Request& request, Printer& printer) {
   auto options = parse_get(request);
   if (!options) co_return std::move(options).error();
   if (auto error = check_format(request.flags)) co_return *std::move(error);
+  if (request.file) co_return co_await print_from_file(*request.file, *std::move(options), printer);
   if (etcd::RangePages::can_page(*options))
     co_return co_await print_parts(context, *std::move(options), printer);
   etcd::Kv kv(context.cluster());

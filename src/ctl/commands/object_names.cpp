@@ -9,7 +9,9 @@
 
 #include "base/key_prefix.hpp"
 #include "ctl/context/command_context.hpp"
+#include "ctl/files/database_file.hpp"
 #include "ctl/text/go_text.hpp"
+#include "ctl/undelete/selection.hpp"
 #include "etcd/kv.hpp"
 #include "wire/rpc.pb.h"
 
@@ -25,7 +27,7 @@ struct ObjectNames {
 };
 
 bool needs_one_object(std::string_view command) {
-  return command == "del" || command == "put";
+  return command == "del" || command == "history" || command == "put";
 }
 
 bool reports_prefixes(std::string_view command) {
@@ -69,7 +71,13 @@ std::optional<Exit> check_names(std::string_view command, const FlagValues& flag
 }
 
 // Without the permission to read them, there are none for this user.
-Task<Result<bool>> begins_a_key(CommandContext& context, std::string prefix) {
+Task<Result<bool>> begins_a_key(CommandContext& context, const Request& request,
+                                std::string prefix) {
+  if (request.file) {
+    const auto keys = request.file->log.keys_at(etcd::KeyRange::prefix(prefix), 0);
+    if (!keys) co_return keys.error();
+    co_return !keys->empty();
+  }
   etcd::Kv kv(context.cluster());
   etcd::GetOptions options{.range = etcd::KeyRange::prefix(prefix),
                            .limit = 1,
@@ -82,9 +90,11 @@ Task<Result<bool>> begins_a_key(CommandContext& context, std::string prefix) {
 }
 
 // Empty: there are no objects of this resource.
-Task<Result<std::string>> find_objects(CommandContext& context, std::string resource) {
+Task<Result<std::string>> find_objects(CommandContext& context, const Request& request,
+                                       std::string resource) {
+  if (request.file) co_return resource_prefix_in(request.file->log, resource);
   for (auto& prefix : resource_prefixes(resource)) {
-    const auto found = co_await begins_a_key(context, prefix);
+    const auto found = co_await begins_a_key(context, request, prefix);
     if (!found) co_return found.error();
     if (*found) co_return std::move(prefix);
   }
@@ -108,11 +118,11 @@ Task<std::optional<Exit>> replace_object_names(CommandContext& context, std::str
     const bool may_be_resource =
         reports_prefixes(command) && words.size() == 1 && !resource_prefixes(words[0]).empty();
     if (!may_be_resource) co_return std::nullopt;
-    const auto is_prefix = co_await begins_a_key(context, words[0]);
+    const auto is_prefix = co_await begins_a_key(context, request, words[0]);
     if (!is_prefix) co_return failed(is_prefix.error());
     if (*is_prefix) co_return std::nullopt;
   }
-  const auto objects = co_await find_objects(context, names.resource);
+  const auto objects = co_await find_objects(context, request, names.resource);
   if (!objects) co_return failed(objects.error());
   if (objects->empty()) {
     auto text = fmt::format(

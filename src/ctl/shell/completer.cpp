@@ -15,8 +15,8 @@ namespace etcdmon::ctl {
 namespace {
 
 // Commands whose arguments are keys.
-constexpr std::array<std::string_view, 7> kTakeKeys = {"decode", "del",      "du",   "get",
-                                                       "put",    "top-keys", "watch"};
+constexpr std::array<std::string_view, 8> kTakeKeys = {"decode",  "del", "du",       "get",
+                                                       "history", "put", "top-keys", "watch"};
 
 // The command or group at the beginning of `words`.
 std::string path_of(const std::vector<std::string>& words) {

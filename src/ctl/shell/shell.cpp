@@ -20,6 +20,7 @@
 
 #include "ctl/command.hpp"
 #include "ctl/commands/commands.hpp"
+#include "ctl/context/state_folder.hpp"
 #include "ctl/ctl.hpp"
 #include "ctl/shell/completer.hpp"
 #include "ctl/shell/shell_line.hpp"
@@ -131,12 +132,8 @@ char** complete(const char* word, int start, int /*end*/) {
 }
 
 std::string history_file() {
-  const char* const state = std::getenv("XDG_STATE_HOME");
-  const char* const home = std::getenv("HOME");
-  if (state == nullptr && home == nullptr) return {};
-  const auto folder = (state != nullptr ? std::filesystem::path(state)
-                                        : std::filesystem::path(home) / ".local" / "state") /
-                      "etcd-monitor";
+  const auto folder = state_folder();
+  if (folder.empty()) return {};
   std::error_code error;
   std::filesystem::create_directories(folder, error);
   return error ? "" : (folder / "ctl_history").string();

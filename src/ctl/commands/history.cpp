@@ -1,0 +1,187 @@
+// `ctl history`: prints every stored version and deletion of a key.
+#include <chrono>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "async/timeout.hpp"
+#include "base/units.hpp"
+#include "ctl/commands/commands.hpp"
+#include "ctl/context/command_context.hpp"
+#include "ctl/files/database_file.hpp"
+#include "ctl/files/key_pages.hpp"
+#include "ctl/text/go_json_writer.hpp"
+#include "ctl/undelete/stored_object.hpp"
+#include "etcd/kubernetes.hpp"
+#include "etcd/redact.hpp"
+#include "etcd/watch.hpp"
+#include "wire/rpc.pb.h"
+#include "wire/watch.pb.h"
+
+namespace etcdmon::ctl {
+
+namespace {
+
+constexpr std::size_t kShownValueBytes = 60;
+// Before 3.4.25 and 3.5.8, etcd reports progress at once, even if past events are still to come. It
+// sends those every 100 ms.
+constexpr std::chrono::seconds kProgressInterval{1};
+
+std::string summary_of_value(const wire::KeyValue& kv) {
+  const auto& value = kv.value();
+  if (const auto encryption = encryption_of(value); !encryption.empty())
+    return "encrypted with " + go_quoted(encryption);
+  if (const auto object = read_object(value)) {
+    const auto writer = etcd::writer_of(value);
+    return fmt::format("{}{}{}", go_quoted(object->kind),
+                       object->is_terminating ? ", terminating" : "",
+                       writer.empty() ? "" : ", last managed by " + go_quoted(writer));
+  }
+  return go_quoted(std::string_view(value).substr(0, kShownValueBytes)) +
+         (value.size() > kShownValueBytes ? "..." : "");
+}
+
+/// Prints one line for each change.
+class HistoryLines {
+ public:
+  HistoryLines(Printer& printer, bool as_json) : printer_(printer), as_json_(as_json) {}
+
+  /// The revision of the last line; 0: there is none.
+  std::int64_t revision() const { return revision_; }
+  /// Whether the key exists after the last line.
+  bool exists() const { return exists_; }
+
+  void print(wire::KeyValue kv, bool is_deletion) {
+    if (!as_json_ && revision_ == 0) row("REVISION", "CHANGE", "VERSION", "SIZE", "VALUE");
+    revision_ = kv.mod_revision();
+    exists_ = !is_deletion;
+    const std::string_view change = is_deletion         ? "deleted"
+                                    : kv.version() == 1 ? "created"
+                                                        : "updated";
+    const auto size = kv.value().size();
+    if (!printer_.shows_secrets()) etcd::redact(kv);
+    if (as_json_) return print_json(kv, change, size);
+    if (is_deletion) return printer_.line(fmt::format("{:>10}  {}", revision_, change));
+    const auto lease = static_cast<std::uint64_t>(kv.lease());
+    row(fmt::to_string(revision_), change, fmt::to_string(kv.version()), human_bytes(size),
+        summary_of_value(kv) + (lease == 0 ? "" : fmt::format(", lease {:x}", lease)));
+  }
+
+ private:
+  void row(std::string_view revision, std::string_view change, std::string_view version,
+           std::string_view size, std::string_view value) {
+    printer_.line(
+        fmt::format("{:>10}  {:<7}  {:>7}  {:>9}  {}", revision, change, version, size, value));
+  }
+
+  void print_json(const wire::KeyValue& kv, std::string_view change, std::size_t size) {
+    std::string line;
+    GoJsonWriter json(line);
+    json.open('{').field("revision", revision_).field("change", change);
+    if (exists_) {
+      json.field("version", kv.version()).field("size_bytes", size).some("lease", kv.lease());
+      json.key("value").bytes(kv.value());
+    }
+    json.close('}');
+    printer_.line(line);
+  }
+
+  Printer& printer_;
+  bool as_json_;
+  std::int64_t revision_ = 0;
+  bool exists_ = false;
+};
+
+// These return the compacted revision.
+
+Result<std::int64_t> print_file_history(const etcd::KeyLog& log, const std::string& key,
+                                        HistoryLines& lines) {
+  const auto done = log.visit(etcd::KeyRange::one(key), [&lines](const etcd::KeyEntry& entry) {
+    lines.print(to_key_value(entry), entry.is_deletion);
+  });
+  if (!done) return done.error();
+  return log.compact_revision();
+}
+
+Task<> keep_requesting_progress(std::weak_ptr<etcd::Watch> weak) {
+  for (;;) {
+    co_await async::sleep_for(kProgressInterval);
+    const auto watch = weak.lock();
+    if (!watch) co_return;
+    co_await watch->request_progress();
+  }
+}
+
+// A watch does not say when it has sent all past events. They are complete at the key's current
+// version; if the key does not exist, at a progress notification after its deletion.
+Task<Result<void>> print_past_events(CommandContext& context, etcd::Watch& watch,
+                                     const wire::RangeResponse& now, HistoryLines& lines) {
+  const bool exists = !now.kvs().empty();
+  while (!exists || lines.revision() < now.kvs(0).mod_revision()) {
+    const auto deadline =
+        std::max(context.deadline(), std::chrono::steady_clock::now() + 3 * kProgressInterval);
+    auto response = co_await async::with_deadline(watch.next(), deadline);
+    if (!response) {
+      co_return Error{ErrorCode::kDeadlineExceeded,
+                      "the history is incomplete: etcd did not send it within --command-timeout"};
+    }
+    if (!*response) co_return response->error();
+    auto& message = **response;
+    for (auto& event : *message.mutable_events())
+      lines.print(std::move(*event.mutable_kv()), event.type() == wire::Event::DELETE);
+    const bool is_progress = message.events().empty() && !message.created();
+    if (lines.revision() >= now.header().revision() || (is_progress && !exists && !lines.exists()))
+      break;
+  }
+  co_return Result<void>{};
+}
+
+Task<Result<std::int64_t>> print_live_history(CommandContext& context, std::string key,
+                                              HistoryLines& lines) {
+  etcd::Kv kv(context.cluster());
+  etcd::GetOptions options{.range = etcd::KeyRange::one(std::move(key))};
+  const auto now = co_await kv.get(options, context.deadline());
+  if (!now) co_return now.error();
+  std::int64_t compacted = 0;
+  // Only a watch reveals the compacted revision: it is cancelled if it begins before that.
+  for (std::int64_t start = 1; start <= now->header().revision(); start = compacted + 1) {
+    const auto watch = std::make_shared<etcd::Watch>(
+        context.cluster(), etcd::WatchOptions{.range = options.range, .start_revision = start});
+    context.side_tasks().spawn("history progress", keep_requesting_progress(watch));
+    const auto done = co_await print_past_events(context, *watch, *now, lines);
+    if (done) break;
+    if (watch->compact_revision() < start || lines.revision() != 0) co_return done.error();
+    options.revision = compacted = watch->compact_revision();
+    const auto oldest = co_await kv.get(options, context.deadline());
+    if (!oldest) co_return oldest.error();
+    if (!oldest->kvs().empty()) lines.print(oldest->kvs(0), false);
+  }
+  co_return compacted;
+}
+
+}  // namespace
+
+Task<Exit> run_history(CommandContext& context, const Request& request, Printer& printer) {
+  if (request.arguments.size() != 1 || request.arguments[0].empty())
+    co_return bad_arguments("history command needs one key");
+  const auto format = request.flags.text("write-out");
+  if (format != "simple" && format != "json")
+    co_return Exit{ExitCode::kBadFeature, "history supports the output formats simple and json"};
+  const auto& key = request.arguments[0];
+  HistoryLines lines(printer, format == "json");
+  Result<std::int64_t> compacted;
+  if (request.file) {
+    compacted = print_file_history(request.file->log, key, lines);
+  } else {
+    compacted = co_await print_live_history(context, key, lines);
+  }
+  if (!printer.flush()) co_return output_closed();
+  if (!compacted) co_return failed(compacted.error());
+  if (*compacted > 0)
+    Terminal::note(fmt::format("The history before revision {} has been compacted.", *compacted));
+  if (lines.revision() != 0) co_return Exit{};
+  co_return Exit{ExitCode::kError, fmt::format("{} has no stored versions", go_quoted(key))};
+}
+
+}  // namespace etcdmon::ctl

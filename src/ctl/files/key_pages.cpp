@@ -1,0 +1,110 @@
+#include "ctl/files/key_pages.hpp"
+
+#include <algorithm>
+#include <compare>
+#include <utility>
+
+#include "ctl/files/database_file.hpp"
+#include "wire/rpc.pb.h"
+
+namespace etcdmon::ctl {
+
+namespace {
+
+constexpr std::size_t kFilePageBytes = 256U << 10U;
+
+bool passes_revision_filters(const etcd::KeyEntry& entry, const etcd::GetOptions& options) {
+  const auto is_between = [](std::int64_t revision, std::int64_t min, std::int64_t max) {
+    return revision >= min && (max == 0 || revision <= max);
+  };
+  return is_between(entry.revision, options.min_mod_revision, options.max_mod_revision) &&
+         is_between(entry.create_revision, options.min_create_revision,
+                    options.max_create_revision);
+}
+
+std::strong_ordering compare_entries(const etcd::KeyEntry& a, const etcd::KeyEntry& b,
+                                     etcd::SortBy field) {
+  switch (field) {
+    case etcd::SortBy::kVersion:
+      return a.version <=> b.version;
+    case etcd::SortBy::kCreate:
+      return a.create_revision <=> b.create_revision;
+    case etcd::SortBy::kModify:
+      return a.revision <=> b.revision;
+    case etcd::SortBy::kValue:
+      return a.value <=> b.value;
+    case etcd::SortBy::kKey:
+      break;
+  }
+  return a.key <=> b.key;
+}
+
+}  // namespace
+
+wire::KeyValue to_key_value(const etcd::KeyEntry& entry) {
+  wire::KeyValue kv;
+  kv.set_key(std::string(entry.key));
+  kv.set_value(std::string(entry.value));
+  kv.set_mod_revision(entry.revision);
+  kv.set_create_revision(entry.create_revision);
+  kv.set_version(entry.version);
+  kv.set_lease(entry.lease);
+  return kv;
+}
+
+KeyPages::KeyPages(etcd::ClusterConnection& connection, etcd::GetOptions options,
+                   std::size_t page_bytes)
+    : cluster_(std::in_place, connection, std::move(options), page_bytes) {}
+
+KeyPages::KeyPages(const DatabaseFile& file, etcd::GetOptions options)
+    : file_(&file), options_(std::move(options)) {}
+
+Task<Result<wire::RangeResponse>> KeyPages::next(Deadline deadline) {
+  if (!cluster_) co_return next_in_file();
+  auto page = co_await cluster_->next(deadline);
+  if (!page) co_return std::move(page).error();
+  co_return std::move(*page).value_or(wire::RangeResponse());
+}
+
+Result<void> KeyPages::find_in_file() {
+  const auto& log = file_->log;
+  ETCDMON_TRY(auto keys, log.keys_at(options_.range, options_.revision));
+  count_ = std::ssize(keys);
+  std::erase_if(keys, [&](etcd::KeyLog::Position key) {
+    return options_.count_only || !passes_revision_filters(log.at(key), options_);
+  });
+  const auto is_before = [&](etcd::KeyLog::Position first, etcd::KeyLog::Position second) {
+    const auto a = log.at(first);
+    const auto b = log.at(second);
+    const auto order = compare_entries(a, b, options_.sort_by);
+    if (std::is_eq(order)) return a.key < b.key;
+    return std::is_lt(order) != (options_.order == etcd::Order::kDescending);
+  };
+  more_ = options_.limit > 0 && std::ssize(keys) > options_.limit;
+  if (more_) {
+    std::nth_element(keys.begin(), keys.begin() + options_.limit, keys.end(), is_before);
+    keys.resize(static_cast<std::size_t>(options_.limit));
+  }
+  std::sort(keys.begin(), keys.end(), is_before);
+  keys_ = std::move(keys);
+  return {};
+}
+
+Result<wire::RangeResponse> KeyPages::next_in_file() {
+  if (!keys_) {
+    if (auto found = find_in_file(); !found) return std::move(found).error();
+  }
+  wire::RangeResponse page;
+  page.mutable_header()->set_revision(file_->log.revision());
+  page.set_count(count_);
+  for (std::size_t bytes = 0; bytes < kFilePageBytes && !done();) {
+    auto entry = file_->log.at((*keys_)[returned_++]);
+    if (options_.keys_only) entry.value = {};
+    *page.add_kvs() = to_key_value(entry);
+    bytes += entry.key.size() + entry.value.size();
+  }
+  page.set_more(more_ || !done());
+  return page;
+}
+
+}  // namespace etcdmon::ctl

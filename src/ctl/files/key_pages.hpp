@@ -1,0 +1,50 @@
+// ctl/files/key_pages.hpp: reads a range of keys in pages, from a cluster or from a file.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "async/task.hpp"
+#include "etcd/key_log.hpp"
+#include "etcd/range_pages.hpp"
+
+namespace etcdmon::wire {
+class KeyValue;
+}  // namespace etcdmon::wire
+
+namespace etcdmon::ctl {
+
+struct DatabaseFile;
+
+/// A file answers as a member with the same data would, with all options of a request.
+///
+/// Lifetime: the connection or the file must outlive it.
+/// Errors:   those of RangePages and KeyLog.
+class KeyPages {
+ public:
+  KeyPages(etcd::ClusterConnection& connection, etcd::GetOptions options,
+           std::size_t page_bytes = etcd::RangePages::kPageBytes);
+  KeyPages(const DatabaseFile& file, etcd::GetOptions options);
+
+  /// Call it until done(). There is at least one page.
+  Task<Result<wire::RangeResponse>> next(Deadline deadline);
+  bool done() const { return cluster_ ? cluster_->done() : keys_ && returned_ == keys_->size(); }
+
+ private:
+  Result<void> find_in_file();
+  Result<wire::RangeResponse> next_in_file();
+
+  std::optional<etcd::RangePages> cluster_;
+  const DatabaseFile* file_ = nullptr;
+  etcd::GetOptions options_;
+  std::optional<std::vector<etcd::KeyLog::Position>> keys_;  ///< to return, in order
+  std::size_t returned_ = 0;
+  std::int64_t count_ = 0;  ///< of the range, without limit and filters
+  bool more_ = false;
+};
+
+/// Copies key and value.
+wire::KeyValue to_key_value(const etcd::KeyEntry& entry);
+
+}  // namespace etcdmon::ctl

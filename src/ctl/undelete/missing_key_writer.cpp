@@ -1,0 +1,105 @@
+#include "ctl/undelete/missing_key_writer.hpp"
+
+#include <deque>
+#include <unistd.h>
+#include <utility>
+
+#include "ctl/terminal/transfer_progress.hpp"
+#include "wire/rpc.pb.h"
+
+namespace etcdmon::ctl {
+
+namespace {
+
+using PendingEntries = std::deque<const etcd::KeyEntry*>;
+
+// The defaults of etcd's --max-txn-ops and --max-request-bytes, the latter with room for the login.
+constexpr std::size_t kUndeleteOperations = 128;
+constexpr std::size_t kUndeleteBytes = (1536U - 4U) << 10U;
+constexpr std::size_t kEncodingPerKey = 64;
+
+// Not a nested transaction for each key: etcd does not check those against its quota.
+wire::TxnRequest put_if_all_missing(const PendingEntries& pending, std::size_t max_keys) {
+  wire::TxnRequest request;
+  std::size_t bytes = 0;
+  for (const auto* const entry : pending) {
+    bytes += 3 * entry->key.size() + entry->value.size() + kEncodingPerKey;
+    const auto keys = static_cast<std::size_t>(request.compare_size());
+    if (keys == max_keys || (keys > 0 && bytes > kUndeleteBytes)) break;
+    const std::string key(entry->key);
+    auto& compare = *request.add_compare();
+    compare.set_key(key);
+    compare.set_target(wire::Compare::CREATE);
+    compare.set_result(wire::Compare::EQUAL);
+    compare.set_create_revision(0);
+    *request.add_success() =
+        etcd::operation(etcd::PutOptions{.key = key, .value = std::string(entry->value)});
+    *request.add_failure() = etcd::operation(etcd::GetOptions{.range = etcd::KeyRange::one(key)});
+  }
+  return request;
+}
+
+bool exceeds_request_limit(const Error& error) {
+  const auto says = [&error](const char* text) {
+    return error.message.find(text) != std::string::npos;
+  };
+  return says("too many operations") || says("request is too large") || says("larger than max");
+}
+
+// Removes the keys that exist now. A key with the planned value counts as written, since a
+// transaction is sent again if its response is lost.
+void settle_entries(const wire::TxnResponse& reply, PendingEntries& pending, WrittenKeys& result) {
+  PendingEntries missing;
+  for (const auto& response : reply.responses()) {
+    if (pending.empty()) break;
+    const auto* const entry = pending.front();
+    pending.pop_front();
+    const auto& found = response.response_range().kvs();
+    if (reply.succeeded() || (!found.empty() && found[0].value() == entry->value)) {
+      result.written.push_back(entry->key);
+    } else if (found.empty()) {
+      missing.push_back(entry);
+    } else {
+      result.existing.push_back(entry->key);
+    }
+  }
+  pending.insert(pending.begin(), missing.begin(), missing.end());
+  result.revision = reply.header().revision();
+}
+
+}  // namespace
+
+Task<Result<void>> write_missing_keys(CommandContext& context, std::span<const PlannedWrite> writes,
+                                      WrittenKeys& result) {
+  etcd::Kv kv(context.cluster());
+  PendingEntries pending;
+  for (const auto& write : writes) pending.push_back(&write.entry);
+  TransferProgress progress;
+  auto max_keys = kUndeleteOperations;
+  Result<void> outcome;
+  while (outcome && !pending.empty()) {
+    auto request = put_if_all_missing(pending, max_keys);
+    const auto keys = static_cast<std::size_t>(request.compare_size());
+    const auto reply = co_await kv.idempotent_txn(std::move(request), context.deadline());
+    if (reply) {
+      const auto before = pending.size();
+      settle_entries(*reply, pending, result);
+      if (pending.size() == before)
+        outcome = Error{ErrorCode::kInternal, "a transaction failed although its keys are missing"};
+    } else if (!exceeds_request_limit(reply.error())) {
+      outcome = reply.error();
+    } else if (keys > 1) {
+      max_keys = keys / 2;
+    } else {
+      result.too_large.push_back(pending.front()->key);
+      pending.pop_front();
+      max_keys = kUndeleteOperations;
+    }
+    if (isatty(STDERR_FILENO) == 1)
+      progress.show_keys(std::ssize(writes) - std::ssize(pending), std::ssize(writes));
+  }
+  progress.clear();
+  co_return outcome;
+}
+
+}  // namespace etcdmon::ctl

@@ -1,0 +1,174 @@
+#include "ctl/undelete/undelete_plan.hpp"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/key_prefix.hpp"
+#include "base/units.hpp"
+#include "ctl/text/go_text.hpp"
+
+namespace etcdmon::ctl {
+
+namespace {
+
+// Also ends a cycle of owners.
+constexpr int kMaxOwnerDepth = 32;
+
+// Writes are sorted by level. A dependent is at least one level after its owners, or the garbage
+// collector would delete it.
+constexpr int kNamespaceLevel = 0;
+constexpr int kDefinitionLevel = 1;
+constexpr int kDataLevel = 2;
+// After claims, or a StatefulSet would create empty ones.
+constexpr int kWorkloadLevel = 3;
+// An encrypted object may be the dependent of any other, and the owner that is not found.
+constexpr int kEncryptedLevel = kWorkloadLevel + kMaxOwnerDepth + 1;
+constexpr int kUnknownOwnerLevel = kEncryptedLevel + 1;
+
+int level_of_kind(const PlannedWrite& write) {
+  const bool is_encrypted = !encryption_of(write.entry.value).empty();
+  const auto resource = kubernetes_resource(kubernetes_prefix(write.entry.key));
+  const auto kind = write.object ? write.object->kind : std::string();
+  if (kind == "Namespace" || resource == "namespaces") return kNamespaceLevel;
+  if (kind == "CustomResourceDefinition" || resource == "customresourcedefinitions")
+    return kDefinitionLevel;
+  if (is_encrypted) return kEncryptedLevel;
+  return write.object && write.object->runs_pods ? kWorkloadLevel : kDataLevel;
+}
+
+std::vector<int> levels_of(const std::vector<PlannedWrite>& writes) {
+  std::vector<int> levels;
+  std::map<std::string_view, std::size_t> by_uid;
+  for (const auto& write : writes) {
+    if (write.object) by_uid.emplace(write.object->uid, levels.size());
+    levels.push_back(level_of_kind(write));
+  }
+  bool changed = !by_uid.empty();
+  for (int depth = 0; changed && depth < kMaxOwnerDepth; ++depth) {
+    const auto before = levels;
+    for (std::size_t i = 0; i < writes.size(); ++i) {
+      const auto& object = writes[i].object;
+      if (!object || levels[i] < kDataLevel) continue;
+      for (const auto& uid : object->owners) {
+        const auto owner = by_uid.find(uid);
+        levels[i] = std::max(
+            levels[i], owner == by_uid.end() ? kUnknownOwnerLevel : before[owner->second] + 1);
+      }
+    }
+    changed = levels != before;
+  }
+  return levels;
+}
+
+void append_limited(std::vector<std::string>& lines, std::size_t count, std::size_t max_keys,
+                    const std::function<std::string(std::size_t)>& line) {
+  for (std::size_t i = 0; i < std::min(count, max_keys); ++i) lines.push_back("  " + line(i));
+  if (count > max_keys)
+    lines.push_back(fmt::format("  and {} more; --dry-run lists all", count - max_keys));
+}
+
+}  // namespace
+
+void UndeletePlan::add(const Candidate& candidate) {
+  using Kind = LeftOutKey::Kind;
+  const auto leave_out = [&](Kind kind, const char* reason) {
+    left_out.push_back({candidate.key, kind, reason});
+  };
+  const auto& versions = candidate.versions;
+  if (versions.empty())
+    return leave_out(Kind::kLost, "The value was compacted; name an earlier backup with --file");
+  if (versions.back().lease != 0)
+    return leave_out(Kind::kIntended, "The key had a lease, and would never expire without it");
+  auto version = versions.rbegin();
+  auto object = read_object(version->value);
+  if (object && object->kind == "Pod" && !object->owners.empty())
+    return leave_out(Kind::kIntended, "The pod has an owner, which creates a new one");
+  if (object && object->is_terminating && candidate.deleted_at == 0)
+    return leave_out(Kind::kIntended, "The object was already being deleted at that revision");
+  while (object && object->is_terminating) {
+    if (++version == versions.rend()) {
+      return leave_out(Kind::kLost,
+                       "The versions from before the deletion were compacted; name an earlier "
+                       "backup with --file");
+    }
+    object = read_object(version->value);
+  }
+  writes.push_back({*version, std::move(object)});
+}
+
+void UndeletePlan::block(const std::function<std::string(const PlannedWrite&)>& obstacle) {
+  std::erase_if(writes, [&](const PlannedWrite& write) {
+    auto reason = obstacle(write);
+    if (reason.empty()) return false;
+    left_out.push_back({write.entry.key, LeftOutKey::Kind::kBlocked, std::move(reason)});
+    return true;
+  });
+}
+
+void UndeletePlan::finish() {
+  const auto levels = levels_of(writes);
+  std::vector<std::size_t> order(writes.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::ranges::stable_sort(order, {}, [&levels](std::size_t i) { return levels[i]; });
+  std::vector<PlannedWrite> ordered;
+  ordered.reserve(writes.size());
+  for (const auto i : order) ordered.push_back(std::move(writes[i]));
+  writes = std::move(ordered);
+
+  if (const auto orphans = std::ranges::count(levels, kUnknownOwnerLevel); orphans > 0) {
+    notes.push_back(
+        fmt::format("Objects whose owner is not written with them: {}. If the owner no longer "
+                    "exists, Kubernetes deletes them again.",
+                    orphans));
+  }
+  if (const auto encrypted = std::ranges::count(levels, kEncryptedLevel); encrypted > 0) {
+    notes.push_back(fmt::format(
+        "Encrypted objects: {}. Their owners and deletion timestamps cannot be checked.",
+        encrypted));
+  }
+  if (!has_kubernetes_objects()) return;
+  notes.emplace_back(
+      "These stay lost: the data of volumes with the reclaim policy Delete, and anything outside "
+      "the cluster, such as load balancers.");
+}
+
+std::size_t UndeletePlan::count(LeftOutKey::Kind kind) const {
+  return static_cast<std::size_t>(std::ranges::count(left_out, kind, &LeftOutKey::kind));
+}
+
+bool UndeletePlan::has_kubernetes_objects() const {
+  return std::ranges::any_of(writes, &PlannedWrite::is_kubernetes);
+}
+
+std::string key_count(std::size_t keys) {
+  return fmt::format("{} key{}", keys, keys == 1 ? "" : "s");
+}
+
+std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys) {
+  std::vector<std::string> lines;
+  if (!plan.writes.empty())
+    lines.push_back(fmt::format("Will write {}:", key_count(plan.writes.size())));
+  append_limited(lines, plan.writes.size(), max_keys, [&plan](std::size_t i) {
+    const auto& entry = plan.writes[i].entry;
+    return fmt::format("{}  {}, from revision {}", go_quoted(entry.key),
+                       human_bytes(entry.value.size()), entry.revision);
+  });
+  std::map<std::string_view, std::vector<std::string_view>> by_reason;
+  for (const auto& each : plan.left_out) by_reason[each.reason].push_back(each.key);
+  for (const auto& group : by_reason) {
+    const auto& keys = group.second;
+    lines.push_back(fmt::format("Will not write {}. {}:", key_count(keys.size()), group.first));
+    append_limited(lines, keys.size(), max_keys,
+                   [&keys](std::size_t i) { return go_quoted(keys[i]); });
+  }
+  if (plan.existing > 0)
+    lines.push_back(fmt::format("Will not overwrite {} in the cluster.", key_count(plan.existing)));
+  lines.insert(lines.end(), plan.notes.begin(), plan.notes.end());
+  return lines;
+}
+
+}  // namespace etcdmon::ctl

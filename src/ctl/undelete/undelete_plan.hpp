@@ -1,0 +1,61 @@
+// ctl/undelete/undelete_plan.hpp: which values `undelete` writes, in which order, and what it
+// leaves out. Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ctl/undelete/selection.hpp"
+#include "ctl/undelete/stored_object.hpp"
+
+namespace etcdmon::ctl {
+
+struct PlannedWrite {
+  etcd::KeyEntry entry{};
+  std::optional<StoredObject> object{};
+
+  bool is_kubernetes() const { return object || !encryption_of(entry.value).empty(); }
+};
+
+struct LeftOutKey {
+  enum class Kind : std::uint8_t {
+    kIntended,  ///< the key must not come back
+    kLost,      ///< the file has no usable value
+    kBlocked,   ///< the user can remove the obstacle, and run the command again
+  };
+
+  std::string_view key{};
+  Kind kind = Kind::kIntended;
+  std::string reason{};
+};
+
+/// Lifetime: has views of the file's bytes.
+struct UndeletePlan {
+  std::vector<PlannedWrite> writes{};
+  std::vector<LeftOutKey> left_out{};
+  std::size_t existing = 0;  ///< keys that the cluster has
+  std::vector<std::string> notes{};
+
+  /// Plans a key that the cluster does not have.
+  void add(const Candidate& candidate);
+  /// Leaves out the writes for which `obstacle` returns a reason.
+  void block(const std::function<std::string(const PlannedWrite&)>& obstacle);
+  /// Orders the writes so that Kubernetes can act on each part before the next one is written, and
+  /// notes what it may do then.
+  void finish();
+
+  std::size_t count(LeftOutKey::Kind kind) const;
+  bool has_kubernetes_objects() const;
+};
+
+/// "1 key", "2 keys".
+std::string key_count(std::size_t keys);
+
+/// For people. Each list has at most `max_keys` keys.
+std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys);
+
+}  // namespace etcdmon::ctl
