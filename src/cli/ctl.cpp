@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "cli/command.hpp"
+#include "cli/detail/ctl_backups.hpp"
 #include "cli/detail/default_endpoint.hpp"
 #include "config/loader.hpp"
 
@@ -28,6 +29,7 @@ int run_ctl(const std::vector<std::string>& arguments) {
   const auto environment = config::process_environment();
   const std::vector<std::pair<std::string, std::string>> variables(environment.begin(),
                                                                    environment.end());
+  let_ctl_read_backups(arguments);
   ctl::Session session(ctl::Session::Use::kOneCommand);
   const auto warn = [&environment] {
     const auto warning = warning_about_configuration(environment, read_regular_file);
