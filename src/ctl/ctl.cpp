@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <cstdio>
 #include <unistd.h>
 #include <utility>
@@ -84,6 +85,7 @@ int run_command_line(const std::vector<std::string>& words, Environment environm
   const auto path = line->command->path;
   const auto local = std::ranges::find(local_commands(), path, &LocalCommand::path);
   if (const auto opened = open_file_flag(request); !opened) {
+    if (opened.error().code == ErrorCode::kCancelled) return kEndedBySignal + SIGINT;
     // For `diff`, exit code 1 means a difference.
     return print_error(
         {path == "diff" ? ExitCode::kBadConnection : ExitCode::kError, opened.error().message});

@@ -101,6 +101,21 @@ Task<Result<std::string>> find_objects(CommandContext& context, const Request& r
   co_return std::string();
 }
 
+// For a resource whose objects may all be deleted: its plural, below the root that has keys.
+Task<Result<std::string>> guess_objects(CommandContext& context, const Request& request,
+                                        std::string resource) {
+  for (auto& prefix : resource_prefixes(resource)) {
+    const auto stored = kubernetes_resource(prefix);
+    const auto name = std::string_view(stored).substr(0, stored.find('.'));
+    if (!name.ends_with('s') || name.ends_with("ss")) continue;
+    const auto found =
+        co_await begins_a_key(context, request, std::string(path_prefix(prefix, {}, 1)));
+    if (!found) co_return found.error();
+    if (*found) co_return std::move(prefix);
+  }
+  co_return std::string();
+}
+
 }  // namespace
 
 bool has_object_names(const FlagValues& flags) {
@@ -122,7 +137,9 @@ Task<std::optional<Exit>> replace_object_names(CommandContext& context, std::str
     if (!is_prefix) co_return failed(is_prefix.error());
     if (*is_prefix) co_return std::nullopt;
   }
-  const auto objects = co_await find_objects(context, request, names.resource);
+  auto objects = co_await find_objects(context, request, names.resource);
+  if (objects && objects->empty() && command == "history")
+    objects = co_await guess_objects(context, request, names.resource);
   if (!objects) co_return failed(objects.error());
   if (objects->empty()) {
     auto text = fmt::format(
