@@ -1,0 +1,463 @@
+#!/usr/bin/env python3
+"""ctl_files_test.py ETCD_MONITOR [--all-versions] [TEST...]: `ctl --file`, `ctl history` and `ctl undelete` on real etcd."""
+
+import base64
+import json
+import os
+import select
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+import urllib.request
+from pathlib import Path
+from typing import Any, Callable, Dict, List, Optional, Sequence
+
+sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
+from driver import certificates, etcds  # noqa: E402
+from s3_service import REGION, S3Service  # noqa: E402
+
+MONITOR = os.path.abspath(sys.argv.pop(1))
+NAMESPACE = "/registry/namespaces/shop"
+DEFINITION = "/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com"
+WIDGET = "/registry/example.com/widgets/shop/blue"
+SECRET = "/registry/secrets/shop/login"
+HTTP2_PREFACE_BYTES, HTTP2_HEADERS = 24, 1
+
+
+def encoded(text: str) -> str:
+    return base64.b64encode(text.encode()).decode()
+
+
+def stored(kind: str, uid: str, owner: str = "", terminating: bool = False, **spec: Any) -> str:
+    """An object as an API server stores it with --storage-media-type=application/json."""
+    metadata: Dict[str, Any] = {"uid": uid}
+    if owner:
+        metadata["ownerReferences"] = [{"uid": owner}]
+    if terminating:
+        metadata["deletionTimestamp"] = "2026-01-01T00:00:00Z"
+    return json.dumps({"kind": kind, "apiVersion": "v1", "metadata": metadata, "spec": spec})
+
+
+# In the order in which they must be written.
+SHOP = {NAMESPACE: stored("Namespace", "ns"),
+        DEFINITION: stored("CustomResourceDefinition", "crd"),
+        WIDGET: stored("Widget", "widget"),
+        "/registry/persistentvolumeclaims/shop/data": stored("PersistentVolumeClaim", "claim", volumeName="disk"),
+        "/registry/deployments/shop/web": stored("Deployment", "web", template={}),
+        "/registry/replicasets/shop/web-1": stored("ReplicaSet", "web-1", owner="web", template={}),
+        "/registry/controllerrevisions/shop/r": stored("ControllerRevision", "r", owner="web-1"),
+        SECRET: "k8s:enc:aescbc:v1:key1:login",
+        "/registry/configmaps/shop/of-secret": stored("ConfigMap", "map", owner="the secret")}
+OTHERS = {"/registry/namespaces/default": stored("Namespace", "default"),
+          "/registry/secrets/default/token": "k8s:enc:aescbc:v1:key1:token",
+          "/registry/persistentvolumes/disk": stored("PersistentVolume", "disk", claimRef={"uid": "claim"})}
+
+
+class CtlCase(unittest.TestCase):
+    version = etcds.versions()[-1]
+    flags: Sequence[str] = ()
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
+        cls.addClassCleanup(scratch.cleanup)
+        cls.top = Path(scratch.name)
+        cls.cluster = etcds.Cluster(cls.version, cls.top, members=1, flags=["--heartbeat-interval=20", "--election-timeout=200", *cls.flags])
+        cls.addClassCleanup(cls.cluster.__exit__)
+        cls.cluster.__enter__()
+
+    def setUp(self) -> None:
+        self.folder = Path(tempfile.mkdtemp(dir=self.top))
+        self.snapshots = self.folder / "etcd-monitor"
+        self.environment = {"PATH": os.environ["PATH"], "XDG_STATE_HOME": str(self.folder), "TMPDIR": str(self.folder)}
+        self.clear()
+
+    def call(self, path: str, **body: Any) -> Dict[str, Any]:
+        with urllib.request.urlopen(f"{self.cluster.urls}/v3/{path}", json.dumps(body).encode(), timeout=20) as response:
+            return json.load(response)
+
+    def put(self, values: Dict[str, str], **more: Any) -> int:
+        return [int(self.call("kv/put", key=encoded(key), value=encoded(value), **more)["header"]["revision"]) for key, value in values.items()][-1]
+
+    def delete(self, *keys: str) -> int:
+        return [int(self.call("kv/deleterange", key=encoded(key))["header"]["revision"]) for key in keys][-1]
+
+    def contents(self) -> Dict[str, str]:
+        """In the order in which they were written, as far as revisions tell."""
+        found = self.call("kv/range", key=encoded("/"), range_end=encoded("0"), sort_target="MOD", sort_order="ASCEND").get("kvs", [])
+        return {base64.b64decode(kv["key"]).decode(): base64.b64decode(kv.get("value", "")).decode() for kv in found}
+
+    def compact(self) -> int:
+        revision = self.put({"tick": ""})
+        self.call("kv/compaction", revision=revision, physical=True)
+        return revision
+
+    def clear(self) -> None:
+        self.call("kv/deleterange", key=encoded("/"), range_end=encoded("0"))
+        self.compact()
+
+    def command(self, *words: str, endpoint: str = "") -> List[str]:
+        return [MONITOR, "ctl", f"--endpoints={endpoint or self.cluster.urls}", *words]
+
+    def ctl(self, *words: str, code: int = 0, says: str = "", endpoint: str = "") -> str:
+        done = subprocess.run(self.command(*words, endpoint=endpoint), env=self.environment, stdin=subprocess.DEVNULL, capture_output=True,
+                              text=True, timeout=60, cwd=self.folder)
+        self.assertEqual(done.returncode, code, f"{words}: {done.stdout}{done.stderr}")
+        self.assertIn(says, done.stdout + done.stderr)
+        return done.stdout
+
+    def save(self, name: str = "saved.db") -> str:
+        self.ctl("snapshot", "save", name)
+        return f"--file={name}"
+
+    def delete_shop(self, finish: bool = True) -> None:
+        """As the namespace controller does it."""
+        self.put({NAMESPACE: stored("Namespace", "ns", terminating=True)})
+        self.put({WIDGET: stored("Widget", "widget", terminating=True)})
+        self.delete(*(key for key in self.contents() if "/shop/" in key), DEFINITION, *([NAMESPACE] if finish else []))
+
+
+class Files(CtlCase):
+    def test_a_file_answers_like_the_cluster(self) -> None:
+        self.put({"/a/1": "z", "/a/2": "yy", "/b": "xxx", "/big/1": "1" * 300_000, "/big/2": "2" * 300_001, **SHOP})
+        old = self.put({"/a/1": "new"})
+        self.delete("/a/2")
+        file = self.save()
+        for line in ("get /b", "get /none", "get /a /c", "get /a --from-key --keys-only", "get / --prefix -w json", "get /a --prefix --limit=1 -w json",
+                     f"get /a --prefix --rev={old} --limit=1 -w json", "get / --prefix --sort-by=MODIFY --order=DESCEND --limit=3 -w json",
+                     "get /a /bb --sort-by=VALUE", f"get / --prefix --min-mod-rev={old} -w json", "get /b --print-value-only",
+                     "get deploy -n shop", "decode deployment/web -n shop -w yaml", "decode widgets.example.com -A -w json",
+                     "history /a/1", "history /a/2 -w json", "history widget.example.com/blue -n shop"):
+            with self.subTest(line):
+                live, read = self.ctl(*line.split()), self.ctl(*line.split(), file, endpoint="127.0.0.1:1")
+                if line.startswith("get") and line.endswith("json"):
+                    live, read = (json.loads(text) | {"header": json.loads(text)["header"]["revision"]} for text in (live, read))
+                self.assertEqual(read, live)
+        self.ctl("get", "/", "--prefix", "--count-only", "-w=fields", file, says=f'"Count" : {len(self.contents())}')
+        self.ctl("get", "/b", "--rev=1", file, code=1, says="has been compacted")
+        live, read = (json.loads(self.ctl("du", "/a/", "-w=json", *more)) for more in ([], [file]))
+        self.assertEqual(read.pop("old_revisions_bytes"), len("/a/1z" "/a/2yy" "/a/2"))
+        self.assertEqual(read | {"prefixes": []}, live | {"prefixes": []})
+
+    def test_history(self) -> None:
+        self.put({"/k": "compacted"})
+        kept = self.put({"/k": "kept"})
+        self.compact()
+        expected = [(kept, "updated"), (self.delete("/k"), "deleted"), (self.put({"/k": "again"}), "created")]
+        for more in ([], [self.save()]):
+            lines = map(json.loads, self.ctl("history", "/k", "-w=json", *more, says="has been compacted").splitlines())
+            self.assertEqual([(line["revision"], line["change"]) for line in lines], expected)
+            self.ctl("history", "/never", *more, code=1, says="no stored versions")
+
+    def test_diff_tells_what_a_restore_would_lose(self) -> None:
+        self.put({"/same": "1", "/changed": "1", "/deleted": "1"})
+        file = self.save()
+        self.ctl("diff", file, says="0 of")
+        self.put({"/changed": "2", "/new/1": "", "/new/2": ""})
+        self.delete("/deleted")
+        lines = self.ctl("diff", file, code=1, says="lose 2 new (+) and 1 changed (~) keys, and bring back 1 deleted").splitlines()
+        self.assertEqual([line.split()[:2] for line in lines], [["~", '"/changed"'], ["-", '"/deleted"'], ["+", '"/new/1"'], ["+", '"/new/2"']])
+        self.ctl("diff", "--file=./none.db", code=2)
+        self.ctl("diff", file, "--cluster", code=128)
+
+    def test_damaged_files_print_nothing(self) -> None:
+        self.put({"/k": "a value to damage"})
+        self.save()
+        whole = (self.folder / "saved.db").read_bytes()
+        for content, says in ((b"", "empty"), (b"text" * 5000, "not a bbolt file"), (whole[:8192], "truncated"), (whole[:-32], "truncated"),
+                              (whole[:-1], "truncated"), (whole.replace(b"to damage", b"is broken"), "damaged")):
+            (self.folder / "bad.db").write_bytes(content)
+            for words in (["get", "/k"], ["undelete", "/k"]):
+                self.assertEqual(self.ctl(*words, "--file=bad.db", code=1, says=says), "")
+        self.ctl("du", "--file=.", code=1, says="member/snap/db")
+        self.ctl("du", "--file=", code=1, says="needs a path")
+        self.ctl("du", "--file=none.db", code=1, says="no backups are configured")
+
+    def test_database_of_a_member(self) -> None:
+        self.put({"/k": "value"})
+        self.save()  # commits the database
+        file = f"--file={self.top}/m1/member/snap/db"
+        self.ctl("get", "/k", file, code=1, says="in use by a running member")
+        self.cluster.kill("m1")
+        self.addCleanup(self.cluster.await_healthy, "m1")
+        self.addCleanup(self.cluster.start, "m1")
+        self.assertEqual(self.ctl("get", "/k", file, says="may lack the last writes"), "/k\nvalue\n")
+
+    def test_backups_by_name_and_path(self) -> None:
+        service = S3Service()
+        self.addCleanup(service.server.server_close)
+        self.addCleanup(service.server.shutdown)
+        key, config = self.folder / "age.key", self.folder / "monitor.yaml"
+        subprocess.run(["age-keygen", "-o", key], check=True, capture_output=True)
+        encrypted = {"encryption": {"enabled": True, "recipients": [subprocess.check_output(["age-keygen", "-y", key], text=True).strip()]}}
+        directory = {"directory": str(self.folder / "backups")}
+        bucket = {"s3": {"bucket": "backups", "endpoint": service.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"}}
+        self.environment["ETCD_MONITOR_CONFIG"] = str(config)
+        for number, backup in enumerate((directory, bucket, directory | encrypted, bucket | encrypted)):
+            with self.subTest(backup):
+                self.put({"/k": str(number)})
+                config.write_text(json.dumps({"clusters": [{"name": "prod", "endpoints": [self.cluster.urls]}],
+                                              "backup": backup | {"verify": {"enabled": False}}}))
+                made = subprocess.run([MONITOR, "backup", "now", "-w=json"], env=self.environment, capture_output=True, text=True)
+                self.assertEqual(made.returncode, 0, made.stderr)
+                name = json.loads(made.stdout)["name"]
+                files = [path for path in self.folder.glob(f"backups/prod/{name}*") if path.suffix != ".json"]
+                self.environment.pop("AGE_KEY_FILE", None)
+                if "encryption" in backup:
+                    self.ctl("get", "/k", f"--file={name}", code=1, says="set AGE_KEY_FILE")
+                    self.environment["AGE_KEY_FILE"] = str(key)
+                for file in (name, *files):
+                    self.assertEqual(self.ctl("get", "/k", f"--file={file}"), f"/k\n{number}\n")
+                self.assertEqual(list(self.folder.glob("etcdmon-*")), [], "decrypted data stays on the disk")
+        self.ctl("get", "/k", "--file=prod-none.db", code=1, says="backup list")
+
+
+class Undelete(CtlCase):
+    def test_selects_keys(self) -> None:
+        for words, wanted in (("/app/", "/app/1 /app/2"), ("/ap", "/app /app/1 /app/2"), ("/app", "/app"), ("/app --prefix", "/app /app/1 /app/2"),
+                              ("/app/ --rev={before_last}", "/app/2"), ("/app/ --dry-run", "")):
+            with self.subTest(words):
+                self.clear()
+                self.put({"/app/1": "old"})
+                self.put({key: key for key in ("/app", "/app/1", "/app/2", "/app/again", "/other")})
+                self.put({"/app/leased": ""}, lease=self.call("lease/grant", TTL=600)["ID"])
+                before_last = self.delete("/app", "/app/1", "/app/again", "/app/leased", "/other")
+                self.delete("/app/2")
+                self.put({"/app/again": "new"})
+                self.ctl("undelete", *words.format(before_last=before_last).split())
+                self.assertEqual(self.contents(), {"/app/again": "new"} | {key: key for key in wanted.split()})
+                self.assertEqual(len(list(self.snapshots.iterdir())), int("--dry-run" in words))
+
+    def test_from_a_backup(self) -> None:
+        self.put({"/app/1": "1", "/app/2": "2", "/app/unwanted": ""})
+        self.delete("/app/unwanted")
+        file = self.save()
+        self.delete("/app/1")
+        self.put({"/app/2": "newer"})
+        self.compact()
+        self.ctl("undelete", "/app/", code=1, says="name an earlier backup with --file")
+        result = json.loads(self.ctl("undelete", "/app/", file, "-w=json"))
+        self.assertEqual((result["keys"], result["existing"]), (["/app/1"], 1))
+        self.ctl("undelete", "/app/", file, says="Nothing was written")
+        self.assertEqual(self.contents(), {"/app/1": "1", "/app/2": "newer"})
+
+    def test_a_new_deletion_does_not_use_an_old_snapshot(self) -> None:
+        self.put({"/k": "old"})
+        self.delete("/k")
+        self.ctl("undelete", "/k", "--dry-run")
+        self.put({"/k": "new"})
+        self.compact()
+        self.delete("/k")
+        self.ctl("undelete", "/k", says="an earlier deletion")
+        self.assertEqual(self.contents(), {"/k": "new"})
+
+    def test_splits_by_size(self) -> None:
+        values = {f"/big/{number}": str(number) * 700_000 for number in range(3)}
+        self.put(values)
+        self.delete(*values)
+        self.ctl("undelete", "/big/")
+        self.assertTrue(self.contents() == values)
+
+    def test_namespace(self) -> None:
+        self.put(OTHERS | SHOP | {"/registry/pods/shop/web-1-x": stored("Pod", "pod", owner="web-1"),
+                                  "/registry/configmaps/shop/leaving": stored("ConfigMap", "leaving", terminating=True),
+                                  "/registry/configmaps/shop/gone": stored("ConfigMap", "gone"),
+                                  "/registry/configmaps/shop2/other": stored("ConfigMap", "other")})
+        self.delete("/registry/configmaps/shop/gone")
+        self.delete_shop(finish=False)
+        self.delete("/registry/configmaps/shop2/other")
+        self.ctl("undelete", "namespace/shop", "--yes", code=1, says="still terminating")
+        self.ctl("undelete", "deploy/web", "-n", "shop", "--yes", code=1, says="is terminating")
+        self.compact()
+        self.delete(NAMESPACE)
+        self.ctl("undelete", "deploy/web", "-n", "shop", "--yes", code=1, says="does not exist: undelete it first")
+        self.ctl("undelete", "ns/shop", "--yes", code=1, says="has been compacted")
+        self.ctl("undelete", "namespace/shop", code=1, says="bypasses the admission control")
+        self.assertEqual(self.contents(), OTHERS)
+        self.assertEqual(json.loads(self.ctl("undelete", "namespace/shop", "--dry-run", "-w=json"))["keys"], list(SHOP))
+        self.ctl("undelete", "namespace/shop", "--yes", says="an unfinished run")
+        self.assertEqual(self.contents(), OTHERS | SHOP)
+
+    def test_one_object_with_its_definition(self) -> None:
+        self.put(OTHERS | SHOP)
+        self.put({WIDGET: stored("Widget", "widget", terminating=True)})
+        self.delete(WIDGET, DEFINITION)
+        self.ctl("history", "widget.example.com/blue", "-n", "shop", says='"Widget", terminating')
+        self.ctl("undelete", "widget.example.com/blue", "-n", "shop", "--yes")
+        self.assertEqual(self.contents(), OTHERS | SHOP)
+
+    def test_values_that_the_api_server_may_not_read(self) -> None:
+        token = "/registry/secrets/default/token"
+        for secret, other, says in ((SHOP[SECRET], "k8s:enc:aescbc:v1:key2:token", "aescbc:v1:key1"),
+                                    (SHOP[SECRET], "k8s:enc:aesgcm:v1:key1:token", "aescbc:v1:key1"),
+                                    (stored("Secret", "plain"), OTHERS[token], "is not encrypted")):
+            with self.subTest(other):
+                self.clear()
+                self.put(OTHERS | {NAMESPACE: SHOP[NAMESPACE], SECRET: secret, token: other})
+                self.delete(SECRET)
+                self.ctl("undelete", "secret/login", "-n", "shop", "--yes", code=1, says=says)
+                self.assertNotIn(SECRET, self.contents())
+
+    def test_names_lost_volumes(self) -> None:
+        self.put(OTHERS | SHOP)
+        self.delete_shop()
+        self.assertNotIn("will be Lost", self.ctl("undelete", "namespace/shop", "--dry-run"))
+        self.delete("/registry/persistentvolumes/disk")
+        self.ctl("undelete", "namespace/shop", "--dry-run", says='will be Lost: its volume "disk" was deleted')
+
+    def test_asks_and_never_overwrites(self) -> None:
+        self.put({"/app/1": "old", "/app/2": "old"})
+        self.delete("/app/1", "/app/2")
+        for answer, code, expected in ((b"n\n", 1, {"/app/1": "new"}), (b"y\n", 0, {"/app/1": "new", "/app/2": "old"})):
+            self.delete("/app/1")
+            user, terminal = os.openpty()
+            with subprocess.Popen(self.command("undelete", "/app/"), env=self.environment, stdin=terminal, stdout=terminal, stderr=terminal) as run:
+                os.close(terminal)
+                screen = b""
+                while b"Write 2 keys?" not in screen:
+                    screen += os.read(user, 4096)
+                self.put({"/app/1": "new"})
+                os.write(user, answer)
+                self.assertEqual(run.wait(20), code)
+            os.close(user)
+            self.assertEqual(self.contents(), expected)
+
+    def test_with_tls_and_login(self) -> None:
+        tls = certificates.make(self.folder)
+        with etcds.Cluster(self.version, self.folder, members=1, tls=tls) as cluster:
+            def ctl(line: str, user: str = "root:secret", **expected: Any) -> str:
+                return self.ctl(*line.split(), f"--cacert={tls['ca']}", f"--user={user}", endpoint=cluster.urls, **expected)
+            for line in ("user add root:secret", "user grant-role root root", "user add ann:secret", "role add app", "user grant-role ann app",
+                         "role grant-permission app readwrite /app/ --prefix", "put /app/1 one", "snapshot save saved.db", "del /app/1", "auth enable"):
+                ctl(line)
+            ctl("history /app/1", "ann:secret", says="deleted")
+            ctl("undelete /app/", "ann:secret", code=1, says="needs the root role")
+            ctl("undelete /app/ --file=saved.db", "ann:secret", says="Restored 1 key")
+            ctl("del /app/1")
+            ctl("undelete /app/", says="Restored 1 key")
+
+
+class Tripwire:
+    """A proxy that calls `trip` at the `step`-th request: before the member receives it, or in place of the member's answer."""
+
+    def __init__(self, port: int, step: int, after: bool, trip: Callable[[], None]) -> None:
+        self.port, self.steps_left, self.after, self.trip = port, step, after, trip
+        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.address = f"127.0.0.1:{self.listener.getsockname()[1]}"
+        self.thread = threading.Thread(target=self.serve)
+        self.thread.start()
+
+    def serve(self) -> None:
+        while True:
+            try:
+                client, _ = self.listener.accept()
+            except OSError:
+                return
+            with client, socket.create_connection(("127.0.0.1", self.port)) as member:
+                try:
+                    self.forward(client, member)
+                except ConnectionError:
+                    pass
+
+    def forward(self, client: socket.socket, member: socket.socket) -> None:
+        for each in (client, member):
+            each.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        member.sendall(client.recv(HTTP2_PREFACE_BYTES, socket.MSG_WAITALL))
+        stream = None  # of the request whose answer trips the wire
+        while True:
+            source = select.select([client, member], [], [])[0][0]
+            if len(header := source.recv(9, socket.MSG_WAITALL)) < 9:
+                return
+            length, is_headers = int.from_bytes(header[:3], "big"), header[3] == HTTP2_HEADERS
+            frame = header + (source.recv(length, socket.MSG_WAITALL) if length else b"")
+            if is_headers and source is client:
+                self.steps_left -= 1
+                stream = header[5:] if self.steps_left == 0 else stream
+            if is_headers and header[5:] == stream and (source is member) == self.after:
+                return self.trip()
+            (member if source is client else client).sendall(frame)
+
+    def close(self) -> None:
+        self.listener.shutdown(socket.SHUT_RDWR)
+        self.thread.join()
+        self.listener.close()
+
+
+class InterruptionCase(CtlCase):
+    flags = ["--max-txn-ops=2"]
+
+    def interrupt_each_step(self, after: bool, how: Optional[int]) -> None:
+        """`how`: a signal, or None for a connection that breaks."""
+        states = set()
+        for step in range(1, 500):
+            self.clear()
+            self.put(OTHERS | SHOP)
+            self.delete_shop()
+            runs: List[subprocess.Popen] = []
+            started = threading.Event()
+            proxy = Tripwire(self.cluster.ports["m1"], step, after, lambda: started.wait() and how and runs[0].send_signal(how))
+            runs.append(subprocess.Popen(self.command("undelete", "namespace/shop", "--yes", endpoint=proxy.address), env=self.environment,
+                                         stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
+            started.set()
+            code = runs[0].wait(30)
+            proxy.close()
+            written = [key for key in SHOP if key in self.contents()]
+            self.assertEqual(written, list(SHOP)[:len(written)], f"step {step}: an object came before one that it needs")
+            self.assertTrue(code != 0 or written == list(SHOP), f"step {step}: an unfinished run succeeded")
+            states.add(len(written))
+            if code != 0 and (written or any(".part." not in file.name for file in self.snapshots.glob("*"))):
+                self.compact()
+            if NAMESPACE in written:  # controllers work on what is back
+                self.put({"/registry/events/shop/e": ""})
+                self.delete("/registry/events/shop/e")
+            self.ctl("undelete", "namespace/shop", "--yes")
+            self.assertEqual(self.contents(), OTHERS | SHOP, f"step {step}")
+            self.assertEqual(list(self.snapshots.iterdir()), [], f"step {step}")
+            if proxy.steps_left > 0:
+                break
+        if how:
+            self.assertEqual(states, {0, 2, 4, 6, 8, 9}, "the run was not interrupted at each transaction")
+
+
+class Interruptions(InterruptionCase):
+    def test_killed_after_each_request(self) -> None:
+        self.interrupt_each_step(True, signal.SIGKILL)
+
+    def test_finishes_before_it_turns_to_a_later_deletion(self) -> None:
+        values = {f"/app/{number}": "" for number in range(6)}
+        self.put(values | {"/app/later": ""})
+        self.delete(*values)
+        for step in range(1, 100):
+            proxy = Tripwire(self.cluster.ports["m1"], step, True, lambda: run.kill())
+            with subprocess.Popen(self.command("undelete", "/app/", endpoint=proxy.address), env=self.environment, stdin=subprocess.DEVNULL,
+                                  stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as run:
+                run.wait(30)
+            proxy.close()
+            if "/app/0" in self.contents():
+                break
+        self.compact()
+        self.delete("/app/later")
+        self.ctl("undelete", "/app/", says="More keys were deleted since then")
+        self.assertEqual(self.contents(), values)
+        self.ctl("undelete", "/app/")
+        self.assertIn("/app/later", self.contents())
+
+
+class InterruptionsNightly(InterruptionCase):
+    def test_other_interruptions(self) -> None:
+        for after, how in ((False, signal.SIGKILL), (True, signal.SIGINT), (False, None), (True, None)):
+            with self.subTest(after=after, how=how):
+                self.interrupt_each_step(after, how)
+
+
+if __name__ == "__main__":
+    all_versions = "--all-versions" in sys.argv
+    passed = True
+    for CtlCase.version in etcds.versions()[0 if all_versions else -1:]:
+        print(f"etcd {CtlCase.version.name}", file=sys.stderr)
+        passed &= unittest.main(argv=[word for word in sys.argv if word != "--all-versions"], exit=False, warnings="ignore").result.wasSuccessful()
+    sys.exit(not passed)
