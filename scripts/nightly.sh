@@ -19,6 +19,7 @@ downgrade     earlier releases read what today's program has stored
 repairs       every repair of real clusters, on etcd 3.4 to 3.7
 faults        repairs during random faults
 explain       the diagnosis of real incidents
+undelete      `ctl undelete` of a namespace on real Kubernetes
 simulation    the simulations, with many more seeds
 etcd-3.6      the tests that use real etcd, on 3.6
 etcd-3.7      the same on 3.7
@@ -121,6 +122,11 @@ run_part() {
       build_program
       /usr/bin/python3 -B tests/e2e/explain_test.py "$program"
       ;;
+    undelete)
+      scripts/get-etcd-3.5.sh
+      build_program
+      /usr/bin/python3 -B tests/matrix/undelete_test.py "$program"
+      ;;
     simulation)
       TARGETS="unit_tests week_tests" ETCDMON_SEEDS=${ETCDMON_SEEDS:-200} scripts/test.sh release -L unit
       ETCDMON_SEQUENCES=${ETCDMON_SEQUENCES:-30000} build/release/bin/week_test --gtest_filter='RandomFaults*'
@@ -163,7 +169,7 @@ run_part() {
     fuzz-*) fuzz_half "${1#fuzz-}" ;;
     perf-monitor) measure detection alerting rules scraping cost_to_etcd parse status_api ;;
     perf-scale) measure fleet largest dashboards growth history ;;
-    perf-clients) measure calls ctl bench bench_tls check_perf honesty ;;
+    perf-clients) measure calls ctl files bench bench_tls check_perf honesty ;;
     perf-control) CONTROL_MINUTES=${CONTROL_MINUTES:-45} measure control ;;
   esac
 }

@@ -9,7 +9,7 @@ import argparse
 import sys
 import time
 
-from driver import alerting, bench, calls, check_perf, control, ctl, dashboards, detection, fleet, growth, history, honesty, largest, parse, report, rules, scraping, status_api
+from driver import alerting, bench, calls, check_perf, control, ctl, dashboards, detection, files, fleet, growth, history, honesty, largest, parse, report, rules, scraping, status_api
 from driver.machine import Missing
 
 NUMBERS = {
@@ -27,6 +27,7 @@ NUMBERS = {
     "parse": (parse.measure, "reading a page, hot"),
     "calls": (calls.measure, "unary gRPC calls, against h2load"),
     "ctl": (ctl.measure, "`ctl` against etcdctl: one key, a million keys, a snapshot"),
+    "files": (files.measure, "`ctl get --file` and `du --file` on 2 GB and a tenth of it, against etcdutl"),
     "status_api": (status_api.measure, "CPU of a status request, against nginx"),
     "bench": (bench.measure, "the benchmark's load generator, against h2load"),
     "bench_tls": (bench.measure_tls, "the same over TLS"),

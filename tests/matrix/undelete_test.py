@@ -1,0 +1,151 @@
+#!/usr/bin/python3
+"""undelete_test.py ETCD_MONITOR: a deleted namespace returns on a real Kubernetes, with its controllers and a kubelet. Needs root."""
+
+import base64
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+import yaml
+
+from cells import Cell
+from deployments.kubeadm import Kubeadm
+from rig import versions
+from rig.host import run
+from rig.kubernetes import control_plane, images
+from rig.kubernetes.control_plane import MANIFESTS, PKI
+from rig.kubernetes.image_store import ImageStore
+from rig.kubernetes.node import Node
+from rig.network import PREFIX, Network
+from rig.waiting import require
+
+# The story only selects the images: one version of etcd.
+CELL = Cell("kubeadm/follower-dies", max(versions.installed()), Path(sys.argv[1]).resolve())
+IN_NAMESPACES = "UNDELETE_TEST_IN_NAMESPACES"
+CTL = (f"etcd-monitor ctl --endpoints=https://127.0.0.1:2379 --cacert={PKI}/etcd/ca.crt --cert={PKI}/etcd/healthcheck-client.crt "
+       f"--key={PKI}/etcd/healthcheck-client.key")
+ENCRYPTION = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration", "resources": [
+    {"resources": ["secrets"], "providers": [{"aescbc": {"keys": [{"name": "key1", "secret": base64.b64encode(os.urandom(32)).decode()}]}}]}]}
+OF_CLUSTER = """
+{apiVersion: v1, kind: Namespace, metadata: {name: shop}}
+---
+{apiVersion: v1, kind: Secret, metadata: {name: other, namespace: default}, stringData: {a: b}}
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: disk}
+spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], persistentVolumeReclaimPolicy: Retain, hostPath: {path: /var/lib/disk}}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: widgets.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {plural: widgets, kind: Widget}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+"""
+# The pod runs only if it can read the Secret and the volume.
+OF_SHOP = f"""
+{{apiVersion: example.com/v1, kind: Widget, metadata: {{name: blue}}}}
+---
+{{apiVersion: v1, kind: Secret, metadata: {{name: login}}, stringData: {{password: open-sesame}}}}
+---
+{{apiVersion: v1, kind: Service, metadata: {{name: web}}, spec: {{selector: {{app: web}}, ports: [{{port: 80}}]}}}}
+---
+{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: data}}, spec: {{accessModes: [ReadWriteOnce], resources: {{requests: {{storage: 1Gi}}}}}}}}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{name: web}}
+spec:
+  selector: {{matchLabels: {{app: web}}}}
+  template:
+    metadata: {{labels: {{app: web}}}}
+    spec:
+      terminationGracePeriodSeconds: 1
+      tolerations: [{{operator: Exists}}]
+      volumes: [{{name: data, persistentVolumeClaim: {{claimName: data}}}}]
+      containers:
+      - name: web
+        image: {images.REGISTRY}/pause:1
+        command: [busybox, sh, -c, 'echo $PASSWORD >>/data/starts; exec busybox sleep 100000']
+        env: [{{name: PASSWORD, valueFrom: {{secretKeyRef: {{name: login, key: password}}}}}}]
+        volumeMounts: [{{name: data, mountPath: /data}}]
+"""
+
+
+def add_flag(node, component, flag):
+    file = node.file(f"{MANIFESTS}/{component}.yaml")
+    pod = yaml.safe_load(file.read_text())
+    command = pod["spec"]["containers"][0]["command"]
+    command[:] = [word for word in command if word.partition("=")[0] != flag.partition("=")[0]] + [flag]
+    file.write_text(yaml.safe_dump(pod))
+
+
+def start_kubernetes(folder):
+    network = Network(folder)
+    node = Node(network, "node", f"{PREFIX}.11")
+    node.file("/usr/local/bin/etcd-monitor").symlink_to(CELL.program)
+    node.write(f"{PKI}/encryption.json", json.dumps(ENCRYPTION))
+    node.file("/var/lib/disk").mkdir()
+    control_plane.make_certificates([node])
+    control_plane.run_phases(node, "etcd local", "control-plane all", etcd={"imageTag": images.etcd_tag(CELL.etcd)})
+    add_flag(node, "kube-apiserver", f"--encryption-provider-config={PKI}/encryption.json")
+    add_flag(node, "kube-controller-manager", "--controllers=*")
+    node.start_containerd(ImageStore(CELL))
+    node.run("systemctl start kubelet")
+    control_plane.finish([node])
+    return node
+
+
+class Undelete(unittest.TestCase):
+    def objects(self):
+        listed = self.node.run("kubectl -n shop get -o json deployments,replicasets,services,secrets,widgets,pvc; kubectl get -o json ns/shop")
+        first, end = json.JSONDecoder().raw_decode(listed)
+        return {(each["kind"], each["metadata"]["name"]): (each["metadata"]["uid"], each.get("spec"), each.get("data"))
+                for each in (*first["items"], json.loads(listed[end:]))}
+
+    def wait_for_start(self, count):
+        starts = self.node.file("/var/lib/disk/starts")
+        require(lambda: starts.exists() and starts.read_text() == "open-sesame\n" * count, 300, f"start {count} of the pod")
+        self.node.run("kubectl -n shop wait --for=condition=Ready pod -l app=web --timeout=100s\n"
+                      "kubectl wait --for=jsonpath={.status.phase}=Bound -n shop pv/disk pvc/data --timeout=100s", timeout=220)
+
+    def test_namespace_returns(self):
+        folder = Path(tempfile.mkdtemp())
+        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        self.node = node = start_kubernetes(folder)
+        node.run("kubectl apply -f -; kubectl wait --for=condition=Established crd/widgets.example.com --timeout=100s", stdin=OF_CLUSTER)
+        node.run("kubectl -n shop apply -f -", stdin=OF_SHOP)
+        self.wait_for_start(1)
+        before = self.objects()
+        self.assertIn("aescbc:v1:key1", node.run(f"{CTL} history secret/login -n shop"))
+        node.run(f"{CTL} snapshot save /var/tmp/backup.db")
+
+        for starts, source in enumerate(("", "--file=/var/tmp/backup.db"), 2):
+            node.run("kubectl delete namespace shop --wait=false")
+            self.assertIn("still terminating", node.run(f"! {CTL} undelete namespace/shop {source} --yes 2>&1"))
+            node.run("kubectl wait --for=delete namespace/shop --timeout=200s\n"
+                     "kubectl wait --for=jsonpath={.status.phase}=Released pv/disk --timeout=60s", timeout=300)
+            # Only the snapshot of the refused run, or the backup, has the objects now.
+            revision = json.loads(node.run(f"{CTL} get / -w json"))["header"]["revision"]
+            node.run(f"{CTL} compaction {revision} --physical")
+            print(node.run(f"{CTL} undelete namespace/shop {source} --yes 2>&1"), flush=True)
+            self.wait_for_start(starts)
+            self.assertEqual(self.objects(), before)
+            node.run("kubectl get secrets --all-namespaces")
+
+
+if __name__ == "__main__":
+    if IN_NAMESPACES in os.environ:
+        unittest.main(argv=sys.argv[:1], warnings="ignore")
+    Kubeadm.prepare([CELL])
+    with tempfile.TemporaryDirectory(dir=versions.SOURCE / "build") as scratch:
+        environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
+        sys.exit(subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
+                                 sys.executable, "-B", *sys.argv], env=environment | {IN_NAMESPACES: "1", "TMPDIR": scratch}).returncode)
