@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "cli/command.hpp"
+#include "cli/detail/ctl_backups.hpp"
 #include "cli/detail/ctl_cluster.hpp"
 #include "cli/detail/default_endpoint.hpp"
 #include "config/loader.hpp"
@@ -38,6 +39,7 @@ int run_ctl(const std::vector<std::string>& arguments) {
   const auto& environment = call->environment;
   const std::vector<std::pair<std::string, std::string>> variables(environment.begin(),
                                                                    environment.end());
+  let_ctl_read_backups(arguments);
   ctl::Session session(ctl::Session::Use::kOneCommand);
   const auto warn = [&environment] {
     const auto warning = warning_about_configuration(environment, read_regular_file);
