@@ -70,8 +70,6 @@ std::string value_of_placeholder(std::string_view name, const AdviceCase& about)
   }
   if (name == "etcdctl") return etcdctl_for_all(about);
   if (name == "etcdctl_member") return etcdctl(about.access, urls);
-  if (name == "check_permissions")
-    return etcd_monitor(about.access, "check permissions", answering_urls(about.facts));
   if (name == "data_dir") return shell_word(about.access.data_dir);
   if (member == nullptr) return {};
   if (name == "client_port") return port_or(member->url, "2379");

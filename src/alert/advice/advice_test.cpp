@@ -391,6 +391,15 @@ const std::vector<StepCase> kSteps = {
      "-subject -dates -ext subjectAltName\n"
      "(nothing)",
      "https://10.0.0.1:2379"},
+    {"EndpointUnusable", "",
+     [](AdvisedCluster& cluster) {
+       tls_fails(cluster);
+       cluster.facts.endpoint_fixes = {{"https://10.0.0.1:2379", "Set `--cacert`."}};
+     },
+     "Set `--cacert`.\n$ \n()", "https://10.0.0.1:2379"},
+    {"NotAuthorised", "",
+     [](AdvisedCluster& cluster) { cluster.facts.login_fix = "Set `--user`."; },
+     "Set `--user`.\n$ \n()"},
     {"CertificateExpiry", "s2", uses_certificates_and_login,
      "Renew the client certificate of this monitor. It reads the new file without a restart.\n"
      "mon$ openssl x509 -noout -subject -dates -in '/etc/monitor/it'\\''s.pem'\n"

@@ -6,6 +6,7 @@
 
 #include "alert/advice/command.hpp"
 #include "alert/rule.hpp"
+#include "base/connection_fix.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::alert {
@@ -136,9 +137,12 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
   }
   for (const auto& endpoint : seen.endpoints) {
     facts.endpoints.push_back(endpoint.url);
-    if (endpoint.last_error && endpoint.last_error->cause == Cause::kTls)
-      facts.tls_faults.push_back(endpoint.url);
+    if (!endpoint.last_error) continue;
+    if (const auto fix = connection_fix(endpoint.last_error->message); !fix.empty())
+      facts.endpoint_fixes.emplace_back(endpoint.url, fix);
+    if (endpoint.last_error->cause == Cause::kTls) facts.tls_faults.push_back(endpoint.url);
   }
+  if (seen.login_error) facts.login_fix = connection_fix(seen.login_error->message);
   facts.run_by = &distribution::find(seen.distribution);
   facts.never_compacted = was_never_compacted(seen);
   facts.voters = assessment.quorum.voters;

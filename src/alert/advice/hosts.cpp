@@ -5,6 +5,7 @@
 
 #include "alert/advice/steps.hpp"
 #include "alert/rule.hpp"
+#include "base/connection_fix.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::alert {
@@ -119,6 +120,9 @@ Advice test_endpoint(const AdviceCase& about) {
         .command = "ps -ww -o args -C etcd | grep grpc-proxy",
         .touches = "nothing"};
   }
+  for (const auto& [endpoint, fix] : about.facts.endpoint_fixes) {
+    if (endpoint == about.subject) return {.text = fix};
+  }
   const auto& faults = about.facts.tls_faults;
   if (std::ranges::find(faults, about.subject) != faults.end()) {
     const auto& own = about.access.cert_file;
@@ -134,11 +138,24 @@ Advice test_endpoint(const AdviceCase& about) {
   }
   return {
       .text =
-          "Correct this endpoint in the monitor's configuration, or start etcd there. If it runs, "
-          "read in its log why it does not answer.",
+          "Correct this endpoint in `--endpoints` or the monitor's configuration, or start etcd "
+          "there. If it runs, read in its log why it does not answer.",
       .host = etcdctl_host(about.access),
       .command = etcdctl(about.access, {std::string(about.subject)}) + " endpoint status -w table",
       .touches = "nothing"};
+}
+
+Advice correct_login(const AdviceCase& about) {
+  if (!about.facts.login_fix.empty()) return {.text = about.facts.login_fix};
+  const auto& user = about.access.user;
+  return {.text = user.empty()
+                      ? fmt::format("{} This command shows how to create the user.", kLoginRequired)
+                      : fmt::format("Grant {} the missing permissions, or set `--user` to another "
+                                    "user. This command lists them, and how to grant them.",
+                                    printable_line(user)),
+          .host = about.access.monitor_host,
+          .command = etcd_monitor(about.access, "check permissions", answering_urls(about.facts)),
+          .touches = "nothing"};
 }
 
 }  // namespace etcdmon::alert

@@ -36,9 +36,7 @@ std::vector<Rule> access_rules() {
        .ended = {Condition::kAnyMemberAnswers,
                  "This monitor has its permissions on {cluster} again. It lacked some for "
                  "{duration}."},
-       .next = on_monitor("Grant the monitor's user what it lacks. This command lists it, and how "
-                          "to grant it.",
-                          "{check_permissions}"),
+       .next = {&correct_login},
        .relations = {.explains = {{.rules = {"NotAuthorised", "MetricsUnavailable", "ReadFailing",
                                              "DeadRule"}}}}},
       {.name = "TokenKeysDiffer",

@@ -1,0 +1,51 @@
+#include "base/connection_fix.hpp"
+
+#include <array>
+
+namespace etcdmon {
+
+namespace {
+
+struct ConnectionFix {
+  std::string_view symptom;  ///< part of a message of net, rpc or etcd
+  std::string_view fix;
+};
+
+constexpr std::string_view kUsePlainHttp =
+    "The endpoint does not seem to use TLS: write `http://` in `--endpoints`.";
+
+// The first match applies.
+constexpr auto kConnectionFixes = std::to_array<ConnectionFix>({
+    {"is it a TLS port?",
+     "The endpoint seems to require TLS: write `https://` in `--endpoints`, and set `--cacert`."},
+    {"the peer does not speak TLS", kUsePlainHttp},
+    {"does it speak TLS?", kUsePlainHttp},
+    {"is signed by an unknown authority",
+     "Set `--cacert` (`tls.ca_file` in the configuration) to the CA that signed etcd's "
+     "certificate."},
+    {") is not for ",
+     "In `--endpoints`, use a host name or address that etcd's certificate is for, or set "
+     "`tls.server_name` in the configuration."},
+    {"wants a client certificate",
+     "etcd requires a client certificate: set `--cert` and `--key` (`tls.cert_file` and "
+     "`tls.key_file` in the configuration)."},
+    {"expired", ""},
+    {"rejected our client certificate",
+     "Set `--cert` and `--key` (`tls.cert_file` and `tls.key_file` in the configuration) to a "
+     "client certificate from the CA in etcd's `--trusted-ca-file`."},
+    {"user name is empty", kLoginRequired},
+    {"invalid user ID or password",
+     "etcd rejects the login: correct `--user` or `--password-file` (`user` or `password_file` in "
+     "the configuration)."},
+});
+
+}  // namespace
+
+std::string_view connection_fix(std::string_view error) {
+  for (const auto& [symptom, fix] : kConnectionFixes) {
+    if (error.find(symptom) != std::string_view::npos) return fix;
+  }
+  return {};
+}
+
+}  // namespace etcdmon

@@ -1,0 +1,17 @@
+// base/connection_fix.hpp: the flag that fixes a failed connection to etcd.
+#pragma once
+
+#include <string_view>
+
+namespace etcdmon {
+
+/// The fix if etcd refuses a call that has no login, whatever its message.
+inline constexpr std::string_view kLoginRequired =
+    "etcd requires a login: set `--user` and `--password-file` (`user` and `password_file` in the "
+    "configuration).";
+
+/// For an error message about the scheme, a certificate or the login: a sentence that names the
+/// flag to correct. Empty: no flag helps, as with a certificate that has expired.
+std::string_view connection_fix(std::string_view error);
+
+}  // namespace etcdmon
