@@ -15,6 +15,7 @@
 #include <fmt/format.h>
 
 #include "async/run_on.hpp"
+#include "base/connection_fix.hpp"
 #include "base/duplicate_signals.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/command_context.hpp"
@@ -116,6 +117,10 @@ int exit_code(Run& run) {
   if (!flushed && run.exit.code == ExitCode::kOk) run.exit = output_closed();
   if (!run.exit.message.empty()) fmt::print(stderr, "Error: {}\n", run.exit.message);
   if (const auto limit = limit_to_raise(run.exit.message); !limit.empty()) Terminal::note(limit);
+  // Errors of a login are those of etcdctl, whose flags for it differ from the monitor's.
+  if (const auto fix = connection_fix(run.exit.message);
+      !fix.empty() && run.exit.message.find("TLS") != std::string::npos)
+    Terminal::note(fix);
   return static_cast<int>(run.exit.code);
 }
 
