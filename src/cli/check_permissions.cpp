@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "app/cluster_options.hpp"
+#include "base/connection_fix.hpp"
 #include "cli/check.hpp"
 #include "cli/command.hpp"
 #include "etcd/endpoint_connection.hpp"
@@ -35,7 +36,8 @@ struct LoginPermissions {
 struct MemberPermissions {
   std::string endpoint;
   std::vector<LoginPermissions>
-      logins;  ///< the ordinary login, then the privileged one if there is one
+      logins;               ///< the ordinary login, then the privileged one if there is one
+  bool wants_hash = false;  ///< the hash check is on, and uses the ordinary login
 };
 
 bool any_member_answered(const std::vector<Permission>& permissions) {
@@ -59,7 +61,7 @@ Task<> ask_first_that_answers(net::Resolver& resolver, const collect::CollectOpt
     auto endpoint = net::parse_endpoint(url);
     if (!endpoint) continue;
     if (!endpoint->scheme_given) endpoint->tls = !options.plain_by_default;
-    out = {endpoint->url(), {}};
+    out = {endpoint->url(), {}, hash_check && !two_logins};
     etcd::EndpointConnection link(
         executor, resolver, {std::move(*endpoint), options.tls, options.dial_timeout, nullptr},
         Logger{});
@@ -69,7 +71,8 @@ Task<> ask_first_that_answers(net::Resolver& resolver, const collect::CollectOpt
                                                       : etcd::make_token_source(credentials)};
     };
     auto ordinary = login_of(options.credentials);
-    ordinary.needs_hash = hash_check && !two_logins;
+    // The hash check is optional, and not worth the root role for the ordinary login.
+    ordinary.needs_hash = false;
     auto first =
         co_await ask(link, std::move(ordinary), std::chrono::steady_clock::now() + timeout);
     const bool answered = any_member_answered(first);
@@ -134,12 +137,38 @@ void print_row(const MemberPermissions& result, std::size_t row) {
   }
 }
 
+// Empty: no flag helps.
+std::string_view fix_for(const MemberPermissions& result) {
+  const auto& login = result.logins.front();
+  for (const auto& permission : login.permissions) {
+    if (!permission.needed) continue;
+    if (permission.verdict == Verdict::kDenied && login.user.empty()) return kLoginRequired;
+    if (const auto fix = connection_fix(permission.message); !fix.empty()) return fix;
+  }
+  return {};
+}
+
+void print_unanswered(const MemberPermissions& result) {
+  const auto fix = fix_for(result);
+  fmt::print("  unknown: {}\n\n  Next: {}\n", result.logins.front().permissions.front().message,
+             fix.empty() ? "Check `--endpoints`, and whether etcd works there." : fix);
+}
+
+void print_optional_hash_check(const MemberPermissions& result) {
+  const auto& hash = result.logins.front().permissions.back();
+  if (!result.wants_hash || hash.verdict != Verdict::kDenied || exit_code_of(result) != kOk) return;
+  fmt::print(
+      "  This login is enough for monitoring. Hash checks, backups and repairs need a second one "
+      "with the root role\n  (`privileged` in the configuration).\n");
+}
+
 void print_text(const std::string& cluster, const MemberPermissions& result) {
   if (result.logins.empty()) {
     fmt::print("{}: no endpoint; set --endpoints\n", cluster);
     return;
   }
   fmt::print("{} ({})\n", cluster, result.endpoint);
+  if (!any_member_answered(result.logins.front().permissions)) return print_unanswered(result);
   if (result.logins.size() > 1) {
     fmt::print("  {:<{}} ", "", kRpcWidth);
     for (const auto& login : result.logins) fmt::print("{:<{}}", login.title(), login.width());
@@ -147,6 +176,8 @@ void print_text(const std::string& cluster, const MemberPermissions& result) {
   }
   for (std::size_t row = 0; row < result.logins.front().permissions.size(); ++row)
     print_row(result, row);
+  print_optional_hash_check(result);
+  if (const auto fix = fix_for(result); !fix.empty()) fmt::print("\n  Next: {}\n", fix);
 }
 
 json to_json(const std::string& cluster, const MemberPermissions& result) {

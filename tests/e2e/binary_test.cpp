@@ -205,11 +205,12 @@ TEST(Binary, CheckPermissionsTestsBothUsers) {
                                                               cluster.endpoint(0), more));
   };
   const auto one = run_monitor({"check", "permissions", config_of("")});
-  EXPECT_EQ(one.status.code, 1) << one.out << one.err;
-  EXPECT_THAT(one.out, AllOf(ContainsRegex("HashKV +DENIED"), HasSubstr("`privileged`")));
+  EXPECT_EQ(one.status.code, 0) << "the hash check is optional\n" << one.out << one.err;
+  EXPECT_THAT(one.out, AllOf(ContainsRegex("HashKV +denied"), HasSubstr("`privileged`")));
   const auto none =
       run_monitor({"check", "permissions", config_of("monitoring:\n  hash_check_interval: 0s\n")});
   EXPECT_EQ(none.status.code, 0) << none.out << none.err;
+  EXPECT_THAT(none.out, Not(HasSubstr("`privileged`")));
 
   const auto privileged = config_of("  privileged: {user: root, password: root-password}\n");
   const auto both = run_monitor({"check", "permissions", privileged});
@@ -517,6 +518,7 @@ TEST_F(Daemon, AReloadAppliesAllChangesOrNone) {
       << "the old configuration remains";
 
   write("info", "monitoring:\n  pulse_interval: 2s\n");
+  ASSERT_TRUE(program.await_text("found default: ", 10s)) << program.out();
   const auto output_before = program.out();
   program.signal(SIGHUP);
   ASSERT_TRUE(program.await_text("pulse_interval: 1s -> 2s", 5s)) << program.err();
