@@ -137,6 +137,24 @@ std::vector<std::string> service_errors(const Settings& settings) {
   return errors.take();
 }
 
+std::vector<std::string> disabled_channel_warnings(const Settings& settings) {
+  const auto given = config::dump(settings.alerts);
+  const auto defaults = config::dump(AlertSettings{});
+  std::vector<std::string> warnings;
+  for (const auto& row : notify::registry()) {
+    const bool sends_reports =
+        row.name == "email" && settings.reports.schedule != ReportSchedule::kOff;
+    if (row.common(settings.alerts).enabled || sends_reports ||
+        *given.find(row.name) == *defaults.find(row.name))
+      continue;
+    warnings.push_back(
+        fmt::format("alerts.{0} is configured but not enabled, so it receives no alerts: set "
+                    "`alerts.{0}.enabled: true`",
+                    row.name));
+  }
+  return warnings;
+}
+
 std::vector<std::string> backup_errors(const Settings& settings) {
   ErrorList errors;
   for (std::size_t i = 0; i < settings.clusters.size(); ++i)

@@ -26,4 +26,7 @@ std::vector<std::string> service_errors(const Settings& settings);
 /// network disk may be mounted later.
 std::vector<std::string> backup_errors(const Settings& settings);
 
+/// A warning for each channel that has settings, but is not enabled.
+std::vector<std::string> disabled_channel_warnings(const Settings& settings);
+
 }  // namespace etcdmon::app

@@ -1,4 +1,4 @@
-// `config`: checks, prints and documents the configuration.
+// `config`: creates, checks, prints and documents the configuration.
 #include <algorithm>
 #include <cstdio>
 #include <iterator>
@@ -8,6 +8,7 @@
 
 #include "app/settings_check.hpp"
 #include "cli/command.hpp"
+#include "cli/detail/config_init.hpp"
 #include "cli/start_up.hpp"
 #include "config/describe.hpp"
 
@@ -17,22 +18,27 @@ namespace {
 
 const Usage& config_usage() {
   static const Usage kUsage{
-      .line = "etcd-monitor config check|show|docs|schema [flags]",
+      .line = "etcd-monitor config init|check|show|docs|schema [flags]",
       .about =
-          "check: lists all errors in the configuration; exit code 2 if there is one.\nshow: "
+          "init: tests the connection flags, and writes a short configuration with a channel; see "
+          "`config init --help`.\ncheck: lists all errors in the configuration; exit code 2 if "
+          "there is one.\nshow: "
           "prints the effective configuration from defaults, file, environment and flags, without "
           "secrets.\ndocs: prints the reference in Markdown. schema: prints a JSON Schema for "
           "editors.",
       .examples =
+          "  etcd-monitor config init --endpoints=etcd1:2379 "
+          "--slack=https://hooks.slack.com/services/...\n"
           "  etcd-monitor config check --config=/etc/etcd-monitor/config.yaml\n"
           "  etcd-monitor config show --endpoints=localhost:2379\n",
-      .words = {"check", "show", "docs", "schema"}};
+      .words = {"init", "check", "show", "docs", "schema"}};
   return kUsage;
 }
 
 // Also reads the files that the settings refer to, as the monitor does at start and later.
 int check_settings(const app::Loaded& loaded) {
   auto warnings = loaded.warnings;
+  std::ranges::move(disabled_channel_warnings(loaded.settings), std::back_inserter(warnings));
   auto errors = start_errors(loaded.settings, warnings);
   std::ranges::move(service_errors(loaded.settings), std::back_inserter(errors));
   std::ranges::move(backup_errors(loaded.settings), std::back_inserter(errors));
@@ -66,6 +72,7 @@ int describe(const std::string& what, std::span<const std::string> arguments) {
 }  // namespace
 
 int run_config(const std::vector<std::string>& arguments) {
+  if (!arguments.empty() && arguments[0] == "init") return run_config_init(arguments);
   const auto asks = [](const std::string& word) { return word == "--help" || word == "-help"; };
   const bool describes = !arguments.empty() && (arguments[0] == "docs" || arguments[0] == "schema");
   if (describes && std::ranges::none_of(arguments, asks))
@@ -74,13 +81,14 @@ int run_config(const std::vector<std::string>& arguments) {
   if (!start) return exit;
   const auto& words = start->loaded.flags.arguments;
   const std::string what = words.size() == 1 ? words[0] : "";
+  if (what == "init") return run_config_init(arguments);
   if (what == "check") return check_settings(start->loaded);
   if (what == "show") {
     fmt::print("{}", config::to_yaml(config::dump(start->loaded.settings)));
     return kOk;
   }
   if (what == "docs" || what == "schema") return describe(what, {});
-  return report_subcommand("config", words, {"check", "show", "docs", "schema"});
+  return report_subcommand("config", words, {"init", "check", "show", "docs", "schema"});
 }
 
 }  // namespace etcdmon::cli
