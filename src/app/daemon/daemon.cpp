@@ -321,6 +321,10 @@ std::string Daemon::api_address() const {
   return api_->address();
 }
 
+model::ClusterViewPtr Daemon::view(std::string_view cluster) const {
+  return clusters_->view(cluster);
+}
+
 std::string Daemon::api_url() const {
   return api_->local_url();
 }

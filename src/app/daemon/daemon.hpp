@@ -4,6 +4,7 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "api/fleet/standby_clients.hpp"
@@ -71,6 +72,8 @@ class Daemon final : private EventPublisher {
   std::string api_address() const;
   /// The API's URL on this machine: "http://localhost:8080".
   std::string api_url() const;
+  /// Null: there is no such cluster. Call it after start().
+  model::ClusterViewPtr view(std::string_view cluster) const;
 
  private:
   /// Those that work on the clusters.
