@@ -1,10 +1,14 @@
 // The default command: the monitor itself.
 #include <cstdio>
+#include <map>
+#include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/daemon/process.hpp"
 #include "app/settings_check.hpp"
+#include "base/printable_text.hpp"
 #include "base/version.hpp"
 #include "cli/command.hpp"
 #include "cli/output.hpp"
@@ -69,6 +73,61 @@ void print_addresses(const app::Daemon& daemon) {
   print_notice(text);
 }
 
+// Empty: not all members have answered or failed yet.
+std::string describe_found_cluster(const model::ClusterView& view) {
+  const auto& assessment = view.assessment;
+  const auto& members = view.observation.members;
+  if (!assessment.healthy || !assessment.leader.leader || !view.observation.last_health_check ||
+      view.observation.membership.members.empty())
+    return {};
+  std::set<std::string> names;
+  std::set<std::string> versions;
+  for (const auto& member : view.observation.membership.members)
+    names.insert(member.name.empty() ? to_hex(member.id) : member.name);
+  for (const auto& member : members) {
+    if (member.status) versions.insert(member.status->version);
+  }
+  const auto count = view.observation.membership.members.size();
+  return printable_line(fmt::format(
+      "found {}: {} member{} ({}), leader {}, etcd {}, {}", view.cluster, count,
+      count == 1 ? "" : "s", fmt::join(names, ", "), assessment.leader.name,
+      versions.empty() ? "of an unknown version" : fmt::format("{}", fmt::join(versions, " and ")),
+      *assessment.healthy ? "healthy" : "not healthy"));
+}
+
+// The alerts for these findings fire only after a minute, too late for a mistyped flag.
+std::string describe_failed_access(const model::ClusterView& view) {
+  if (!view.next) return {};
+  for (const auto& verdict : view.assessment.verdicts) {
+    const bool is_access = verdict.check == model::Check::kEndpointUnusable ||
+                           verdict.check == model::Check::kNotAuthorised;
+    if (!is_access || model::name_of(verdict.check) != view.next->rule) continue;
+    const auto& advice = view.next->advice;
+    return fmt::format("{}\n  Next: {}{}{}", printable_line(verdict.summary), advice.text,
+                       advice.command.empty() ? "" : "\n    ", advice.command);
+  }
+  return {};
+}
+
+// Prints once for each cluster what the monitor has found, and why it cannot connect or log in.
+Task<> report_first_contact(const app::Daemon& daemon) {
+  std::map<std::string, bool> failure_printed;
+  for (const auto& cluster : daemon.settings().clusters) failure_printed[cluster.name] = false;
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  while (!failure_printed.empty() && std::chrono::steady_clock::now() < end) {
+    co_await async::sleep_for(std::chrono::milliseconds(250));
+    for (auto each = failure_printed.begin(); each != failure_printed.end();) {
+      const auto view = daemon.view(each->first);
+      const auto failure = view && !each->second ? describe_failed_access(*view) : std::string();
+      const auto found = view ? describe_found_cluster(*view) : std::string();
+      if (!found.empty()) print_notice(found + "\n");
+      if (!failure.empty()) print_notice(failure + "\n");
+      each->second = each->second || !failure.empty();
+      each = found.empty() ? std::next(each) : failure_printed.erase(each);
+    }
+  }
+}
+
 }  // namespace
 
 int run_daemon(const std::vector<std::string>& arguments) {
@@ -79,13 +138,20 @@ int run_daemon(const std::vector<std::string>& arguments) {
   if (!start) return exit;
   for (auto& error : service_errors(start->loaded.settings))
     start->loaded.warnings.push_back(std::move(error));
+  for (auto& warning : disabled_channel_warnings(start->loaded.settings))
+    start->loaded.warnings.push_back(std::move(warning));
   const auto logger = make_logger(start->loaded.settings.logging);
   logger.info("etcd-monitor starts", {{"version", version()}});
   Loop loop(1);
+  async::TaskScope first_contact(loop.get_executor(), logger);
+  const auto on_started = [&first_contact](const app::Daemon& daemon) {
+    print_addresses(daemon);
+    first_contact.spawn("first contact", report_first_contact(daemon));
+  };
   app::ProcessOptions options{.request = std::move(start->request),
                               .loaded = std::move(start->loaded),
-                              .on_started = print_addresses,
-                              .on_stopped = {}};
+                              .on_started = on_started,
+                              .on_stopped = [&first_contact] { return first_contact.close(); }};
   return run_process(loop, std::move(options), logger);
 }
 

@@ -72,6 +72,7 @@ class Control : public testing::TestWithParam<kit::EtcdVersion> {
     Monitor monitor({.flags = {joined(cluster), "--health-check-interval=5s"}});
     monitor.until(is_healthy, 10s, "healthy before");
     auto& program = monitor.program();
+    ASSERT_TRUE(program.await_text("found default: ", 10s)) << program.out();
     const auto output_before = program.out().size();
     program.signal(SIGSTOP);
     std::this_thread::sleep_for(time);
@@ -269,6 +270,7 @@ TEST(ControlRuns, AClockStepIsNotReportedAsAFault) {
                                    {"FAKETIME_DONT_FAKE_MONOTONIC", "1"}}});
   monitor.until(is_healthy, 10s, "healthy before");
   auto& program = monitor.program();
+  ASSERT_TRUE(program.await_text("found default: ", 10s)) << program.out();
   const auto output_before = program.out().size();
   for (const auto* offset : {"+2h", "-3d"}) {
     SCOPED_TRACE(offset);
