@@ -64,7 +64,8 @@ LOOK = $(if $(wildcard $(BINARY)),release,quick)
 demo: have-build  ## Install what is missing, build, and start three local etcd members with the monitor on them
 	@command -v etcd >/dev/null || scripts/install-deps.sh --demo
 	JOBS=$(JOBS) scripts/build.sh $(LOOK) etcd-monitor
-	build/$(LOOK)/bin/etcd-monitor demo $(ARGS)
+	@mkdir -p bin && ln -sfn ../build/$(LOOK)/bin/etcd-monitor bin/etcd-monitor
+	bin/etcd-monitor demo $(ARGS)
 
 benchmark: build  ## The product's benchmark on three local etcd members, with ARGS="write --clients=100"
 	@command -v etcd >/dev/null || scripts/install-deps.sh --demo
