@@ -27,6 +27,7 @@ constexpr std::array kCommands = {
     Command{"anomalies", "mark unusual values in CSV files", &run_anomalies},
     Command{"backup", "make, verify and list backups; plan a restore", &run_backup},
     Command{"bench", "benchmark a cluster; compare two results", &run_bench},
+    Command{"bundle", "write an archive for a maintainer, without secrets or keys", &run_bundle},
     Command{"check", "check once; exit code 0 healthy, 1 unhealthy, 2 unknown", &run_check},
     Command{"complete", "", &run_complete},
     Command{"completion", "print the completion script for bash, zsh or fish", &run_completion},

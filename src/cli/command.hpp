@@ -38,6 +38,7 @@ int run_alerts(const std::vector<std::string>& arguments);
 int run_anomalies(const std::vector<std::string>& arguments);
 int run_backup(const std::vector<std::string>& arguments);
 int run_bench(const std::vector<std::string>& arguments);
+int run_bundle(const std::vector<std::string>& arguments);
 int run_check(const std::vector<std::string>& arguments);
 int run_complete(const std::vector<std::string>& arguments);
 int run_completion(const std::vector<std::string>& arguments);
