@@ -51,6 +51,12 @@ foreach(part Pages Blocks Summary)
 endforeach()
 set_tests_properties(Guides.Summary PROPERTIES LABELS nightly TIMEOUT 600)
 
+# The README and the quick start, typed line by line; the first errors; the bundle.
+foreach(part Demo Secured)
+  add_test(NAME FirstHour.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/first_hour_test.py $<TARGET_FILE:etcd-monitor> ${part})
+  set_tests_properties(FirstHour.${part} PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2 COST 60)
+endforeach()
+
 # Every backup is restored, also on clusters whose members are all lost.
 foreach(part Restore Failures Encryption BadDays)
   add_test(NAME Backups.${part} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/backup_test.py $<TARGET_FILE:etcd-monitor> ${part})

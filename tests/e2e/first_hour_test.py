@@ -1,0 +1,293 @@
+#!/usr/bin/env python3
+"""first_hour_test.py ETCD_MONITOR [TEST...]: types the README and the quick start, line by line, as a new user does.
+
+Blocks that begin with ```bash demo are typed beside the demo, those with ```bash cluster beside a cluster with mutual TLS and a login.
+A line must exit with 0 unless its comment says "exit code N", and must print what its comment has in quotes."""
+
+import http.server
+import json
+import os
+import re
+import shlex
+import subprocess
+import sys
+import tarfile
+import tempfile
+import threading
+import time
+import unittest
+import urllib.request
+from pathlib import Path
+from typing import Any, Dict, List
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "tests/perf"), str(ROOT / "tests/matrix")]
+from driver import etcds  # noqa: E402
+from driver.machine import free_port, wait_for  # noqa: E402
+from rig.certificates import Authority  # noqa: E402
+
+MONITOR = Path(sys.argv.pop(1)).resolve()
+PATIENCE = 40
+# A reader takes some seconds between two lines. These commands change nothing, so the test repeats them instead.
+ONLY_READS = re.compile(r"etcd-monitor (check|explain|history|status|\w+ list)\b")
+
+
+def lines_of(page: str, kind: str) -> List[str]:
+    blocks = re.findall(rf"^```bash {kind}\n(.*?)^```$", (ROOT / page).read_text(encoding="utf-8"), re.MULTILINE | re.DOTALL)
+    assert blocks, f"{page} has no block for {kind}"
+    return "".join(blocks).replace("\\\n", "").splitlines()
+
+
+class Terminal(unittest.TestCase):
+    """A shell in an empty folder, which is also its TMPDIR."""
+
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+        (self.folder / "bin").mkdir()
+        (self.folder / "bin/etcd-monitor").symlink_to(MONITOR)
+        self.version = etcds.versions()[-1]
+        self.port = free_port()
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("ETCD")}
+        self.environment |= {"HOME": folder.name, "TMPDIR": folder.name, "PATH": f"{Path(self.version.etcd).parent}:{os.environ['PATH']}",
+                             "ETCD_MONITOR_API_HOST": "127.0.0.1", "ETCD_MONITOR_API_PORT": str(self.port)}
+
+    def shell(self, command: str, stdin: str = "") -> "subprocess.CompletedProcess[str]":
+        saved = self.folder / "environment"
+        script = f"trap 'env -0 >{shlex.quote(str(saved))}' EXIT\n{command}"
+        done = subprocess.run(["bash", "-eo", "pipefail", "-c", script], cwd=self.folder, env=self.environment, input=stdin, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=120)
+        self.environment = dict(entry.split("=", 1) for entry in saved.read_text().split("\0") if entry)
+        return done
+
+    def type(self, line: str, stdin: str = "") -> str:
+        command, _, comment = line.partition("  # ")
+        code = re.search(r"exit code (\d)", comment)
+        texts = re.findall(r'"([^"]+)"', comment)
+        deadline = time.monotonic() + (PATIENCE if ONLY_READS.match(command) else 0)
+        while True:
+            done = self.shell(command, stdin)
+            if done.returncode == (int(code[1]) if code else 0) and all(text in done.stdout for text in texts):
+                return done.stdout
+            self.assertLess(time.monotonic(), deadline, f"{line}\nexit code {done.returncode}:\n{done.stdout}")
+            time.sleep(0.5)
+
+    def start(self, command: str, ready: str) -> "subprocess.Popen[bytes]":
+        """In a terminal of its own."""
+        log = Path(tempfile.mkstemp(dir=self.folder)[1])
+        with log.open("w") as out:
+            process = subprocess.Popen(["bash", "-c", f"exec {command}"], cwd=self.folder, env=self.environment, stdout=out, stderr=out)
+        self.addCleanup(process.wait, 20)
+        self.addCleanup(process.terminate)
+        deadline = time.monotonic() + PATIENCE
+        while ready not in log.read_text():
+            self.assertTrue(process.poll() is None and time.monotonic() < deadline, f"{command}:\n{log.read_text()}")
+            time.sleep(0.1)
+        return process
+
+    def api(self, path: str) -> Any:
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.port}/api/v1/{path}", timeout=10) as answer:
+            return json.load(answer)
+
+
+class Demo(Terminal):
+    def setUp(self) -> None:
+        super().setUp()
+        # `make demo` builds, links bin/etcd-monitor and runs this; `make test` is what runs this test.
+        self.assertEqual([line.split("  # ")[0].strip() for line in lines_of("README.md", "make")], ["make demo", "make test"])
+        self.assertIn("\n\tbin/etcd-monitor demo $(ARGS)\n", (ROOT / "Makefile").read_text())
+        self.start("bin/etcd-monitor demo", ready="Ctrl-C")
+
+    def next_step(self, part: str) -> str:
+        def command() -> str:
+            return (self.api("cluster/status")["next"] or {}).get("command") or ""
+        wait_for(lambda: part in command(), PATIENCE, f"a next step with {part}", pause=0.2)
+        return command()
+
+    def test_quick_start(self) -> None:
+        pages = {"kv?prefix=/shop/orders/": "/shop/orders/000", "kv/prefixes": "/shop/", "backups": '"restored"', "events": "backup_made",
+                 "metrics/history?metric=puts_per_second": '"points": [[', "performance/benchmark": '"finished"', "repairs": '"approve"'}
+        for path, text in pages.items():
+            wait_for(lambda: text in json.dumps(self.api(path)), 60, f"{text} on {path}", pause=0.2)
+        for line in lines_of("docs/QUICKSTART.md", "demo"):
+            self.type(line)
+        # The guide ends with a full database, and leaves the reader to follow the next step.
+        self.type(self.next_step("alarm disarm"))
+        self.type("etcd-monitor check")
+        self.type("etcd-monitor demo ctl put /shop/config/currency USD")
+
+    def test_next_steps_work_when_typed(self) -> None:
+        self.type('eval "$(bin/etcd-monitor demo env)"')
+        wait_for(lambda: self.api("cluster/status")["healthy"], PATIENCE, "a healthy demo")
+        self.type("etcd-monitor demo kill m1; etcd-monitor demo kill m2")
+        wait_for(lambda: "start m1" in self.next_step("start m2"), PATIENCE, "a next step for both members")
+        self.type(self.next_step("start m2"))
+        wait_for(lambda: self.api("cluster/status")["healthy"], PATIENCE, "a healthy demo")
+        self.type("etcd-monitor demo hang m3")
+        advice = self.type(self.next_step("m3"))
+        if resume := re.search(r"To resume it: (.*)", advice):
+            self.type(resume[1])
+        self.type("etcd-monitor check")
+        for line in ('etcd-monitor demo kill m9  # exit code 2: "the members are m1, m2, m3"',
+                     'etcd-monitor demo kill  # exit code 2: "write kill MEMBER"',
+                     'etcd-monitor demo log m1 --lines=0  # exit code 2: "from 1 to 10000"',
+                     'etcd-monitor demo fill --members=5  # exit code 2: "--members: has no effect"',
+                     'etcd-monitor demo kill m1 --api-port=1  # exit code 1: "no demo is running"'):
+            self.type(line)
+        self.start("etcd-monitor demo --members=1 --idle --api-host=127.0.0.1 --api-port=0", ready="Ctrl-C")
+        self.type(f'etcd-monitor demo kill m1  # exit code 2: "several demos are running" "--api-port={self.port}"')
+        self.type(f"etcd-monitor demo log m3 --api-port={self.port}")
+
+
+class Slack(http.server.BaseHTTPRequestHandler):
+    def do_POST(self) -> None:
+        self.server.messages.append(self.rfile.read(int(self.headers["Content-Length"])).decode())  # type: ignore[attr-defined]
+        self.send_response(200)
+        self.send_header("Content-Length", "2")
+        self.end_headers()
+        self.wfile.write(b"ok")
+
+    def log_message(self, *_: Any) -> None:
+        pass
+
+
+class Secured(Terminal):
+    """As the deployment `secured` of the matrix. The user is created by the commands of docs/permissions.md."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.environment["PATH"] = f"{self.folder}/bin:{self.environment['PATH']}"
+        authority = Authority.create(self.folder)
+        for stem in ("server", "client"):
+            authority.issue(self.folder / stem)
+        tls = {"server_cert": f"{self.folder}/server.crt", "server_key": f"{self.folder}/server.key"}
+        flags = ["--client-cert-auth", f"--trusted-ca-file={authority.certificate}", "--bcrypt-cost=4", f"--quota-backend-bytes={4 << 20}"]
+        self.cluster = etcds.Cluster(self.version, self.folder, tls=tls, flags=flags)
+        self.addCleanup(self.cluster.__exit__)
+        self.cluster.__enter__()
+        self.address = f"127.0.0.1:{self.cluster.ports['m1']}"
+        self.tls = "--cacert=ca.crt --cert=client.crt --key=client.key"
+        etcdctl = f"etcdctl --endpoints=https://{self.address} {self.tls}"
+        self.type(f"{etcdctl} user add root:planted-root; {etcdctl} user grant-role root root; {etcdctl} auth enable")
+        self.root = f"{etcdctl} --user=root:planted-root"
+        (self.folder / "password").write_text("planted-password\n")
+        for line in lines_of("docs/permissions.md", "role"):
+            line = line.replace("etcdctl --endpoints=$ONE --user=root", self.root).replace("user add", "user add --interactive=false")
+            self.type(line, stdin="planted-password\n")
+        self.slack = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Slack)
+        self.messages: List[str] = []
+        self.slack.messages = self.messages  # type: ignore[attr-defined]
+        threading.Thread(target=self.slack.serve_forever, daemon=True).start()
+        self.addCleanup(self.slack.server_close)
+        self.addCleanup(self.slack.shutdown)
+        self.webhook = f"http://127.0.0.1:{self.slack.server_port}/planted-webhook"
+
+    def follow(self, page: str) -> None:
+        """Replaces what the reader would: the addresses of etcd and Slack."""
+        for line in lines_of(page, "cluster"):
+            line = re.sub(r"https://hooks\.slack\.com\S*", self.webhook, line.replace("etcd1:2379", self.address))
+            command, _, comment = line.partition("  # ")
+            if command.strip() == "etcd-monitor":
+                self.monitor = self.start(command, ready=re.findall(r'"([^"]+)"', comment)[0].rstrip("."))
+            else:
+                self.type(line)
+
+    def test_readme_and_quick_start(self) -> None:
+        self.follow("README.md")
+        self.assertEqual(len(self.messages), 1)
+        self.monitor.terminate()
+        self.monitor.wait(20)
+        configuration = self.folder / "config.yaml"
+        self.assertEqual(configuration.stat().st_mode & 0o777, 0o600)
+        self.assertNotIn("planted-password", configuration.read_text())
+        self.assertLess(len(configuration.read_text().splitlines()), 20)
+        self.type(f'etcd-monitor config init --endpoints={self.address}  # exit code 1: "config.yaml exists; use --force"')
+        configuration.write_text(configuration.read_text().replace("enabled: true", "enabled: false"))
+        self.type('etcd-monitor config check  # "warning: alerts.slack is configured but not enabled"')
+        configuration.unlink()
+        self.follow("docs/QUICKSTART.md")
+        self.assertEqual(len(self.messages), 2)
+
+    def test_errors_name_the_flag(self) -> None:
+        other = self.folder / "other"
+        other.mkdir()
+        Authority.create(other).issue(other / "client")
+        plain = self.cluster.programs["m1"].argv[-1]  # its metrics listener
+        https = f"--endpoints=https://{self.address}"
+        mistakes = {
+            f"--endpoints={self.address}": "`https://` in `--endpoints`",
+            f"--endpoints={plain.replace('http:', 'https:')}": "`http://` in `--endpoints`",
+            https: "Set `--cacert`",
+            f"{https} --cacert=other/ca.crt": "Set `--cacert`",
+            f"{https.replace('127.0.0.1', 'localhost')} {self.tls}": "`tls.server_name`",
+            f"{https} --cacert=ca.crt": "set `--cert` and `--key`",
+            f"{https} --cacert=ca.crt --cert=other/client.crt --key=other/client.key": "Set `--cert` and `--key`",
+            f"{https} {self.tls}": "`--user` and `--password-file`",
+            f"{https} {self.tls} --user=etcd-monitor:wrong": "correct `--user` or `--password-file`",
+            f"{https} {self.tls} --user=guest:guest": "grant",
+        }
+        self.type(f"{self.root} user add guest:guest")
+
+        def start(command: str, flags: str) -> "subprocess.Popen[str]":
+            return subprocess.Popen(shlex.split(f"etcd-monitor {command} {flags}"), cwd=self.folder, env=self.environment, text=True,
+                                    stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+        # `check` waits some seconds for a member, so they run side by side.
+        runs = [(start(command, flags), fix) for flags, fix in mistakes.items() for command in ("check --timeout=8s", "config init")]
+        for process, fix in runs:
+            with self.subTest(process.args):
+                printed = process.communicate(timeout=PATIENCE)[0]
+                self.assertIn(fix, printed)
+                self.assertNotIn("renew", printed.lower())
+        self.assertFalse((self.folder / "config.yaml").exists())
+        self.type(f'etcd-monitor ctl {https} get health  # exit code 1: "Set `--cacert`"')
+        self.start(f"etcd-monitor {https}", ready="Next: Set `--cacert`")
+
+    def test_bundle_has_no_secret_key_or_value(self) -> None:
+        self.type(f"{self.root} role grant-permission --prefix etcd-monitor read ''")
+        tls = {"ca_file": "ca.crt", "cert_file": "client.crt", "key_file": "client.key"}
+        (self.folder / "monitor.yaml").write_text(json.dumps({
+            "etcd": {"name": "prod", "endpoints": [f"https://{self.address}"], "tls": tls, "user": "etcd-monitor", "password_file": "password",
+                     "privileged": {"user": "root", "password": "planted-root"}},
+            "monitoring": {"metrics_interval": "1s", "health_check_interval": "2s"},
+            "api": {"keys": True},
+            "alerts": {"slack": {"enabled": True, "webhook_url": self.webhook},
+                       "webhook": {"enabled": True, "url": self.webhook, "headers": ["Authorization: planted-header"],
+                                   "body": '{"token": "planted-body"}'},
+                       "exec": {"enabled": True, "command": ["sh", "-c", "echo planted-argument >&2; exit 1"]}}}))
+        self.start("etcd-monitor --config=monitor.yaml", ready="found prod")
+        self.shell(f"for i in $(seq 100); do {self.root} put 'planted key/planted-'$i <<<$(yes planted-value | head -c 300000); done")
+        wait_for(lambda: "planted key/" in json.dumps(self.api("cluster/status")), PATIENCE, "a next step that names the keys", pause=0.5)
+        wait_for(lambda: "planted-argument" in json.dumps(self.api("events")), PATIENCE, "an event that quotes the program", pause=0.5)
+        self.type(f"etcd-monitor alerts note {self.api('incidents')['incidents'][0]['id']} --comment=planted-note")
+        self.api("kv?key=planted%20key/planted-1")
+        wait_for(lambda: self.api("metrics/history?metric=db_size_bytes")["series"], PATIENCE, "a history", pause=0.5)
+
+        manifest = json.loads(self.type("etcd-monitor bundle --file=b.tar.gz -w json 2>/dev/null"))
+        self.assertEqual(manifest["missing"], [])
+        with tarfile.open(self.folder / "b.tar.gz") as archive:
+            files: Dict[str, str] = {entry.name.split("/", 1)[1]: archive.extractfile(entry).read().decode() for entry in archive}  # type: ignore
+        self.assertEqual(set(files), {*manifest["files"], "manifest.json"})
+        key = (self.folder / "client.key").read_text().splitlines()[1]
+        for name, text in files.items():
+            with self.subTest(name):
+                # The second one is "planted" in base64.
+                self.assertEqual(re.findall(rf".{{0,80}}(?:planted|cGxhbnRl|{re.escape(key)}).{{0,20}}", name + text), [])
+        useful = {"config.yaml": "metrics_interval: 1s", "monitor.json": manifest["version"], "clusters/prod/status.json": "AlarmNospace",
+                  "clusters/prod/members.json": self.version.name, "clusters/prod/alerts.json": "AlarmNospace",
+                  "clusters/prod/incidents.json": "critical", "clusters/prod/events.json": "alarm_raised",
+                  "clusters/prod/metrics.csv": "db_size_bytes"}
+        for name, text in useful.items():
+            self.assertIn(text, files[name], name)
+        self.assertEqual(sum("etcd_server_has_leader 1" in text for text in files.values()), 3)
+        for line in ('etcd-monitor bundle --file=b.tar.gz  # exit code 1: "File exists; choose a path with --file"',
+                     'etcd-monitor bundle --cluster=test  # exit code 2: "unknown cluster"',
+                     'etcd-monitor bundle --from=31d  # exit code 2: "from 1m to 30d"'):
+            self.type(line)
+        self.cluster.programs["m3"].process.kill()
+        self.type('etcd-monitor bundle  # "members/m3-" "1 could not be read"')
+
+
+if __name__ == "__main__":
+    unittest.main(warnings="ignore")
