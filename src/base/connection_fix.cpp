@@ -11,13 +11,18 @@ struct ConnectionFix {
   std::string_view fix;
 };
 
+// A published port or a load balancer also closes connections, if no etcd is behind it.
+constexpr std::string_view kUseHttps =
+    "If etcd runs at this endpoint, it requires TLS: write `https://` in `--endpoints`, and set "
+    "`--cacert`.";
 constexpr std::string_view kUsePlainHttp =
-    "The endpoint does not seem to use TLS: write `http://` in `--endpoints`.";
+    "If etcd runs at this endpoint, it does not use TLS: write `http://` in `--endpoints`.";
 
 // The first match applies.
 constexpr auto kConnectionFixes = std::to_array<ConnectionFix>({
-    {"is it a TLS port?",
-     "The endpoint seems to require TLS: write `https://` in `--endpoints`, and set `--cacert`."},
+    // Not after a timeout, which is also the symptom of a member that hangs.
+    {"without HTTP/2 SETTINGS: is it a TLS port?", kUseHttps},
+    {"responded with a TLS alert", kUseHttps},
     {"the peer does not speak TLS", kUsePlainHttp},
     {"does it speak TLS?", kUsePlainHttp},
     {"is signed by an unknown authority",
