@@ -193,10 +193,7 @@ int monitor_demo(Loop& loop, std::unique_ptr<app::demo::LocalEtcd> etcd, app::Lo
     return demo_failed(prepared.error());
   }
   const auto on_started = [&](const app::Daemon& daemon) {
-    if (!is_idle) {
-      parts.scope.spawn("demo workload", run_demo_workload(parts.application));
-      parts.scope.spawn("demo benchmark", request_demo_benchmark(daemon.api_url()));
-    }
+    if (!is_idle) parts.scope.spawn("demo workload", run_demo_workload(parts.application));
     auto control = listen_for_demo_requests(loop.get_executor(), *parts.etcd, daemon.api_url());
     if (control) {
       parts.scope.spawn("demo control", *std::move(control));
@@ -225,7 +222,8 @@ int start_demo(app::Loaded loaded) {
                                         .keep = loaded.flags.is_on("keep")};
   if (!is_idle) {
     options.quota_bytes = kDemoQuota;
-    options.flags = {{"auto-compaction-retention", "30m"}};
+    // Only the extensive metrics have the latency of requests.
+    options.flags = {{"auto-compaction-retention", "30m"}, {"metrics", "extensive"}};
   }
   options.progress = [](std::string_view line) { print_notice(fmt::format("{}\n", line)); };
   auto etcd = std::make_unique<app::demo::LocalEtcd>(loop.get_executor(), options);

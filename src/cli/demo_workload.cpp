@@ -6,7 +6,6 @@
 
 #include "cli/detail/demo.hpp"
 #include "etcd/kv.hpp"
-#include "net/http_client.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::cli {
@@ -59,17 +58,6 @@ Task<> run_demo_workload(etcd::ClusterConnection& connection) {
     }
     co_await async::sleep_for(kBetweenDemoReads);
   }
-}
-
-Task<> request_demo_benchmark(std::string monitor_url) {
-  co_await async::sleep_for(std::chrono::seconds(1));
-  const auto executor = co_await async::this_executor();
-  net::OutboundTransport outbound(executor);
-  net::HttpClient http(outbound);
-  net::HttpRequest request{.url = Secret(monitor_url + "/api/v1/performance/benchmark"),
-                           .body = R"({"type":"mixed","ops":1000,"key_space":100})"};
-  request.headers.emplace_back("Content-Type", "application/json");
-  (void)co_await http.send(std::move(request), demo_request_deadline());
 }
 
 Task<Result<void>> fill_demo_database(etcd::ClusterConnection& connection) {

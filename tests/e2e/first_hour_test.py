@@ -107,7 +107,7 @@ class Demo(Terminal):
 
     def test_quick_start(self) -> None:
         pages = {"kv?prefix=/shop/orders/": "/shop/orders/000", "kv/prefixes": "/shop/", "backups": '"restored"', "events": "backup_made",
-                 "metrics/history?metric=puts_per_second": '"points": [[', "performance/benchmark": '"finished"', "repairs": '"approve"'}
+                 "metrics/history?metric=puts_per_second": '"points": [[', "repairs": '"approve"'}
         for path, text in pages.items():
             wait_for(lambda: text in json.dumps(self.api(path)), 60, f"{text} on {path}", pause=0.2)
         for line in lines_of("docs/QUICKSTART.md", "demo"):

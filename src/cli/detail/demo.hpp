@@ -22,9 +22,6 @@ inline constexpr std::uint64_t kDemoQuota = std::uint64_t{64} << 20U;
 Task<Result<void>> seed_demo_keys(etcd::ClusterConnection& connection);
 /// Reads products and writes orders until it is cancelled. Ignores errors.
 Task<> run_demo_workload(etcd::ClusterConnection& connection);
-/// Asks the monitor for one short benchmark, so that its page has a result. Ignores errors: the API
-/// may require a login.
-Task<> request_demo_benchmark(std::string monitor_url);
 /// Overwrites one large value until etcd raises NOSPACE, so that a compaction frees the space.
 Task<Result<void>> fill_demo_database(etcd::ClusterConnection& connection);
 
