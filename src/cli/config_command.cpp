@@ -72,7 +72,9 @@ int describe(const std::string& what, std::span<const std::string> arguments) {
 }  // namespace
 
 int run_config(const std::vector<std::string>& arguments) {
-  if (!arguments.empty() && arguments[0] == "init") return run_config_init(arguments);
+  // It has flags of its own, and does not read the file.
+  const auto given = config::parse_flags(app::settings_flags(), arguments).arguments;
+  if (!given.empty() && given[0] == "init") return run_config_init(arguments);
   const auto asks = [](const std::string& word) { return word == "--help" || word == "-help"; };
   const bool describes = !arguments.empty() && (arguments[0] == "docs" || arguments[0] == "schema");
   if (describes && std::ranges::none_of(arguments, asks))
@@ -81,7 +83,6 @@ int run_config(const std::vector<std::string>& arguments) {
   if (!start) return exit;
   const auto& words = start->loaded.flags.arguments;
   const std::string what = words.size() == 1 ? words[0] : "";
-  if (what == "init") return run_config_init(arguments);
   if (what == "check") return check_settings(start->loaded);
   if (what == "show") {
     fmt::print("{}", config::to_yaml(config::dump(start->loaded.settings)));
