@@ -99,7 +99,10 @@ void redact_option(config::Node& value, const config::Field* field, const config
   using Kind = config::Node::Kind;
   if (value.kind == Kind::kMap && field != nullptr && field->nested != nullptr)
     return redact_section(value, field->nested(), path);
-  for (auto& child : value.children) redact_option(child, field, nullptr, path);
+  for (std::size_t i = 0; i < value.children.size(); ++i) {
+    const bool has_default = usual != nullptr && i < usual->children.size();
+    redact_option(value.children[i], field, has_default ? &usual->children[i] : nullptr, path);
+  }
   if (value.text.empty() || (usual != nullptr && usual->text == value.text)) return;
   const bool is_descriptive = std::ranges::any_of(
       kDescriptiveOptions, [&path](std::string_view start) { return path.starts_with(start); });
