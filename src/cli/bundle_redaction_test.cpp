@@ -3,6 +3,7 @@
 
 #include "app/settings.hpp"
 #include "cli/detail/bundle.hpp"
+#include "config/describe.hpp"
 #include "config/yaml.hpp"
 
 namespace etcdmon::cli {
