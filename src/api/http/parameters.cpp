@@ -170,8 +170,7 @@ net::Response refusal(const net::Request& request, const Error& error) {
 
 net::Response not_saved(const net::Request& request, std::string_view change, const Error& error) {
   return net::problem(503, "Not saved",
-                      fmt::format("{} applies now, but it is not saved, and is lost when the "
-                                  "monitor stops: {}",
+                      fmt::format("{} applies now, but it is not saved yet and may be lost: {}",
                                   change, error.message),
                       request.path);
 }
