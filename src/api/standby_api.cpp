@@ -4,6 +4,7 @@
 #include <chrono>
 #include <deque>
 #include <utility>
+#include <variant>
 
 #include <fmt/format.h>
 
@@ -123,6 +124,7 @@ struct StandbyApi::State {
   Task<Response> handle(const Request& request);
   Response health(const Request& request) const;
   Response metrics() const;
+  Task<Response> identify_and_forward(const Request& request);
   Task<Response> forward(const Request& request, const Caller& caller);
   Response not_answered(const Request& request, const Error& error) const;
   Task<> send_audit();
@@ -164,9 +166,7 @@ StandbyApi::State::State(StandbyApiParts given, const ApiSettings& options)
                     if (audit.size() < kMaxUnsentAudit) audit.push_back(std::move(entry));
                     has_audit.set();
                   },
-              .saved = [] { return nothing_to_save(); },
-              .forward = [this](const Request& request,
-                                const Caller& caller) { return forward(request, caller); }}),
+              .saved = [] { return nothing_to_save(); }}),
       credentials({.executor = parts.executor,
                    .access = access,
                    .accounts = accounts,
@@ -199,9 +199,18 @@ void StandbyApi::State::add_routes() {
 Task<Response> StandbyApi::State::handle(const Request& request) {
   if (auto page = dashboard_response(request)) return answered(*std::move(page));
   const bool knows_users = !settings.auth.enabled || access.authenticator() != nullptr;
-  if (knows_users || request.path == "/health") return access.handle(request);
-  return answered(not_answered(
-      request, {ErrorCode::kUnavailable, "this monitor has not received the users yet"}));
+  if (!knows_users && request.path != "/health")
+    return answered(not_answered(
+        request, {ErrorCode::kUnavailable, "this monitor has not received the users yet"}));
+  return router.match(request).path != nullptr ? access.handle(request)
+                                               : identify_and_forward(request);
+}
+
+// The active monitor checks the permissions.
+Task<Response> StandbyApi::State::identify_and_forward(const Request& request) {
+  auto client = co_await access.identify(request);
+  if (auto* const refusal = std::get_if<Response>(&client)) co_return std::move(*refusal);
+  co_return co_await forward(request, std::get<Caller>(client));
 }
 
 Response StandbyApi::State::health(const Request& request) const {

@@ -110,7 +110,6 @@ Task<Response> AccessControl::handle(const Request& request) {
   if (authenticator_) return with_authentication(request);
   const auto& caller = Caller::unrestricted();
   auto match = parts_.router.match(request);
-  if (is_forwarded(match)) return parts_.forward(request, caller);
   if (match.route != nullptr && match.route->access.action != auth::Action::kRead) {
     if (auto refusal = refuse_unauthenticated_remote(request))
       return answered(recorded(request, caller, *std::move(refusal)));
@@ -249,7 +248,7 @@ Task<Response> AccessControl::with_authentication(const Request& request) {
     co_return *std::move(refused);
   auto match = parts_.router.match(request);
   // No handler will run: the response is 404 or 405.
-  if (match.route == nullptr && !is_forwarded(match))
+  if (match.route == nullptr)
     co_return co_await parts_.router.answer(std::move(match), request, Caller::unauthenticated());
 
   auto verdict = co_await authenticate(request);
@@ -261,9 +260,17 @@ Task<Response> AccessControl::with_authentication(const Request& request) {
     co_return refuse(request, std::move(*refusal));
   }
   auto who = std::get<auth::Identity>(std::move(verdict));
-  if (!is_forwarded(match)) co_return co_await handle_as(std::move(who), std::move(match), request);
-  const Caller caller(std::move(who), roles_);
-  co_return co_await parts_.forward(request, caller);
+  co_return co_await handle_as(std::move(who), std::move(match), request);
+}
+
+Task<std::variant<Caller, Response>> AccessControl::identify(const Request& request) {
+  if (!authenticator_) co_return Caller::unrestricted();
+  if (auto refused = limit_rate(addresses_, auth::address_of(request.remote)))
+    co_return *std::move(refused);
+  auto verdict = co_await authenticate(request);
+  if (auto* refusal = std::get_if<Refusal>(&verdict))
+    co_return refuse(request, std::move(*refusal));
+  co_return Caller(std::get<auth::Identity>(std::move(verdict)), roles_);
 }
 
 Task<Response> AccessControl::handle_as(auth::Identity who, HttpRouter::Match match,

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <variant>
 
 #include "api/access/password_checks.hpp"
 #include "api/http/caller.hpp"
@@ -42,9 +43,6 @@ class AccessControl {
     std::function<void(store::AuditEntry)> record;  ///< to the audit log
     /// Waits until all changes are in state.db. Errors: why they are not.
     std::function<Task<Result<void>>()> saved;
-    /// On a standby: passes what has no route here on to the active monitor, which checks the
-    /// permissions. The request and the caller live until the returned task ends.
-    std::function<Task<net::Response>(const net::Request&, const Caller&)> forward{};
   };
   /// Limits on requests; a burst of 0 sets no limit.
   struct Options {
@@ -75,6 +73,9 @@ class AccessControl {
 
   /// For net::HttpServer::Handler.
   Task<net::Response> handle(const net::Request& request);
+  /// Only authenticates the client, for a request that another monitor answers. Returns the caller,
+  /// or the refusal.
+  Task<std::variant<Caller, net::Response>> identify(const net::Request& request);
   /// A request without credentials, whose client another monitor has authenticated as `who`.
   Task<net::Response> handle_forwarded(const net::Request& request,
                                        std::optional<auth::Identity> who);
@@ -85,9 +86,6 @@ class AccessControl {
   Task<net::Response> with_authentication(const net::Request& request);
   Task<net::Response> handle_as(auth::Identity who, HttpRouter::Match match,
                                 const net::Request& request);
-  bool is_forwarded(const HttpRouter::Match& match) const {
-    return match.path == nullptr && parts_.forward;
-  }
   Task<auth::Authenticator::Verdict> authenticate(const net::Request& request);
   Task<auth::Authenticator::Verdict> verify(const net::Request& request, auth::PasswordCheck check);
   /// Runs the handler, and records the request when it has ended, if it is a change or refused.

@@ -384,34 +384,28 @@ TEST_F(AccessControlTest, ChecksThePermissionsOfForwardedIdentities) {
   EXPECT_EQ(audit_[2].why, "no_credentials");
 }
 
-TEST_F(AccessControlTest, PassesOnWhatHasNoRouteWithAuthenticatedClientsOnly) {
-  std::vector<std::string> passed;
-  AccessControl standby({.router = router_,
-                         .clock = clock_,
-                         .registry = registry_,
-                         .logger = {},
-                         .record = [](const store::AuditEntry&) {},
-                         .saved = {},
-                         .forward =
-                             [&](const net::Request& request, const Caller& caller) {
-                               passed.push_back(request.path +
-                                                (caller.identity() != nullptr
-                                                     ? " " + caller.identity()->subject
-                                                     : ""));
-                               return answered({});
-                             }});
+Task<net::Response> name_of_client(AccessControl& access, const net::Request& request) {
+  auto client = co_await access.identify(request);
+  if (auto* const refusal = std::get_if<net::Response>(&client)) co_return std::move(*refusal);
+  net::Response response;
+  if (const auto* const who = std::get<Caller>(client).identity()) response.body = who->subject;
+  co_return response;
+}
+
+TEST_F(AccessControlTest, IdentifiesClientsOfRequestsThatHaveNoRoute) {
   auto request = test::request_to("POST", "/elsewhere");
-  EXPECT_EQ(test::answer_of(standby.handle(request)).status, 200);
+  const auto identified = [&] { return test::answer_of(name_of_client(access_, request)); };
+  EXPECT_EQ(identified().status, 200);
+  EXPECT_EQ(identified().body, "");
   auth::Credentials credentials;
   credentials.users =
       *auth::Users::make({{.name = "ann", .password = password(), .roles = {"none"}}});
-  standby.enable({}, std::move(credentials), std::make_shared<const auth::Roles>());
-  EXPECT_EQ(test::answer_of(standby.handle(request)).status, 401);
+  access_.enable({}, std::move(credentials), std::make_shared<const auth::Roles>());
+  EXPECT_EQ(identified().status, 401);
   request.headers = {basic("ann", "wrong horse battery")};
-  EXPECT_EQ(test::answer_of(standby.handle(request)).status, 401);
+  EXPECT_EQ(identified().status, 401);
   request.headers = {basic("ann", kSecret)};
-  EXPECT_EQ(test::answer_of(standby.handle(request)).status, 200);
-  EXPECT_THAT(passed, ElementsAre("/elsewhere", "/elsewhere ann"));
+  EXPECT_EQ(identified().body, "ann");
 }
 
 TEST_F(AccessControlTest, LimitsTheRateOfIdentitiesAndAddresses) {
