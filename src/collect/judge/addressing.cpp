@@ -243,11 +243,16 @@ void report_former_member(const CheckContext& context, const EndpointFacts& endp
 }
 
 void report_endpoints(const CheckContext& context, VerdictCollector& verdicts) {
-  const auto& endpoints = context.input.observation.endpoints;
+  const auto& observation = context.input.observation;
+  const auto& endpoints = observation.endpoints;
+  // After a start, a stopped member refuses before the others have answered and named it.
+  const bool is_too_early = observation.membership.members.empty() &&
+                            !observation.last_health_check &&
+                            !std::ranges::all_of(endpoints, has_failed);
   for (const auto& endpoint : endpoints) {
     report_load_balancer(context, endpoint, verdicts);
     report_former_member(context, endpoint, verdicts);
-    if (!has_failed(endpoint)) continue;
+    if (is_too_early || !has_failed(endpoint)) continue;
     if (endpoint.last_error->code == ErrorCode::kCancelled ||
         belongs_to_member(context, endpoint.url))
       continue;

@@ -369,6 +369,16 @@ TEST(Endpoint, SaysThatAGrpcProxyNamesNoMembers) {
   EXPECT_EQ(found.healthy, std::nullopt);
 }
 
+TEST(Endpoint, IsNotJudgedBeforeTheOthersHadTimeToAnswer) {
+  model::Observation observation;
+  observation.at = Now{SteadyTime(1'000s), {}};
+  const Error refused{ErrorCode::kUnavailable, "connection refused", Cause::kRefused};
+  observation.endpoints = {{"https://a:2379", {}, {}, refused, true}, {.url = "https://b:2379"}};
+  EXPECT_TRUE(judge(make_judge_state(), observation, {}).assessment.verdicts.empty());
+  observation.last_health_check = observation.at.steady;
+  EXPECT_EQ(judge(make_judge_state(), observation, {}).assessment.verdicts.size(), 1U);
+}
+
 TEST(Endpoint, SaysWhyTlsFails) {
   model::Observation observation;
   observation.cluster = "shop";
