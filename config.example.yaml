@@ -368,9 +368,10 @@ storage:
     schema: etcd_monitor             # created if it is missing
     max_spool: 1GiB                  # size of the history that waits on disk while it is unavailable
 
-# Standby monitors: docs/fleet.md.
+# Several monitors: docs/fleet.md.
 fleet:
   enabled: false                     # true: start this configuration on two machines; needs storage.type: postgres
+  name: ""                           # fleets that share a schema in PostgreSQL need different names
 
 # Where notifications wait to be sent: docs/channels.md.
 queue:

@@ -1,14 +1,18 @@
 #include "app/fleet_alerts.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
-#include <cstdlib>
+#include <cstdint>
+#include <filesystem>
 #include <set>
+#include <sys/vfs.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "alert/rules/about_monitor.hpp"
+#include "base/host_name.hpp"
 
 namespace etcdmon::app {
 
@@ -19,10 +23,7 @@ using store::FleetMember;
 constexpr std::chrono::seconds kMaxClockDifference{5};
 
 std::string no_standby(std::span<const FleetMember> members) {
-  const auto can_take_over = [](const FleetMember& member) {
-    return !member.is_owner && member.answers() && member.report.is_ready;
-  };
-  if (std::ranges::any_of(members, can_take_over)) return {};
+  if (std::ranges::any_of(members, &FleetMember::can_take_over)) return {};
   for (const auto& member : members)
     if (!member.is_owner && member.answers())
       return fmt::format("The standby on {} cannot take over: {}.", member.report.facts.host,
@@ -34,7 +35,9 @@ std::string other_configuration(std::span<const FleetMember> members) {
   std::set<std::string> hashes;
   std::set<std::string> hosts;
   for (const auto& member : members) {
-    if (!member.answers()) continue;
+    // The hash includes the defaults, which differ between versions.
+    if (!member.answers() || member.report.facts.version != members.front().report.facts.version)
+      continue;
     hashes.insert(member.report.facts.configuration);
     hosts.insert(member.report.facts.host);
   }
@@ -58,18 +61,47 @@ std::string other_clock(std::span<const FleetMember> members) {
                      slowest->report.facts.host);
 }
 
+bool is_on_network_disk(std::filesystem::path directory) {
+  // NFS, SMB 2, CIFS, CephFS, FUSE (GlusterFS, buckets)
+  constexpr std::array<std::uint32_t, 5> kTypes{0x6969, 0xfe534d42, 0xff534d42, 0x00c36400,
+                                                0x65735546};
+  struct statfs disk{};
+  while (::statfs(directory.c_str(), &disk) != 0) {
+    if (!directory.has_relative_path()) return false;
+    directory = directory.parent_path();
+  }
+  return std::ranges::find(kTypes, static_cast<std::uint32_t>(disk.f_type)) != kTypes.end();
+}
+
 }  // namespace
 
-alert::FindingsByRule fleet_findings(std::span<const FleetMember> members) {
+alert::FindingsByRule fleet_findings(std::span<const FleetMember> members,
+                                     std::string_view failure) {
   alert::FindingsByRule all;
   const auto add = [&all](std::string_view rule, std::string problem) {
     auto& findings = all[std::string(rule)];
     if (!problem.empty()) findings.push_back({.subject = "fleet", .summary = std::move(problem)});
   };
+  add(alert::kPostgresUnavailable,
+      failure.empty()
+          ? ""
+          : fmt::format("The monitor on {} cannot use its database: {}.", host_name(), failure));
+  if (members.empty()) return all;
   add(alert::kStandbyMissing, no_standby(members));
   add(alert::kFleetConfigDiffers, other_configuration(members));
   add(alert::kFleetClockDiffers, other_clock(members));
   return all;
+}
+
+std::vector<std::string> fleet_warnings(const Settings& settings) {
+  const auto& backup = settings.backup;
+  if (!settings.fleet.enabled || backup.directory.empty() || !backup.s3.bucket.empty() ||
+      is_on_network_disk(backup.directory))
+    return {};
+  return {
+      fmt::format("backup.directory: {} is on a local disk, so a standby that takes over does not "
+                  "have the backups. Use backup.s3, or a directory that all monitors share",
+                  backup.directory)};
 }
 
 }  // namespace etcdmon::app

@@ -68,5 +68,38 @@ TEST_P(Problem, IsFound) {
 INSTANTIATE_TEST_SUITE_P(Fleet, Problem, testing::ValuesIn(kCases),
                          [](const auto& info) { return info.param.name; });
 
+TEST(FleetFindings, OnlyPostgresIsJudgedWithoutIt) {
+  const auto found = fleet_findings({}, "PostgreSQL: no answer within 2s");
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_THAT(found.at("PostgresUnavailable").at(0).summary, testing::HasSubstr("no answer"));
+  EXPECT_THAT(fleet_findings(pair_of_monitors()).at("PostgresUnavailable"), IsEmpty());
+}
+
+TEST(FleetFindings, ConfigurationsOfDifferentVersionsAreNotCompared) {
+  auto members = pair_of_monitors();
+  members[1].report.facts.version = "0.3.0";
+  members[1].report.facts.configuration = "2";
+  EXPECT_THAT(found_in(members), IsEmpty());
+}
+
+TEST(FleetWarnings, NameALocalDirectoryOfBackups) {
+  const struct {
+    bool in_fleet;
+    const char* directory;
+    const char* bucket;
+    std::size_t warnings;
+  } table[] = {{true, "/proc/backups/etcd", "", 1},
+               {false, "/proc/backups", "", 0},
+               {true, "", "backups", 0},
+               {true, "", "", 0}};
+  for (const auto& [in_fleet, directory, bucket, warnings] : table) {
+    Settings settings;
+    settings.fleet.enabled = in_fleet;
+    settings.backup.directory = directory;
+    settings.backup.s3.bucket = bucket;
+    EXPECT_EQ(fleet_warnings(settings).size(), warnings) << directory;
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::app

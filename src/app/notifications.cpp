@@ -162,9 +162,8 @@ Task<> Notifications::check_channels() {
 Task<> Notifications::check_fleet() {
   while (true) {
     co_await async::sleep_for(store::FleetMember::kReportEvery);
-    const auto& members = parts_.state.fleet()->members();
-    if (members.empty()) continue;
-    for (auto& [rule, findings] : fleet_findings(members))
+    const auto& fleet = *parts_.state.fleet();
+    for (auto& [rule, findings] : fleet_findings(fleet.members(), fleet.failure()))
       monitor_alerts_.set_findings(rule, std::move(findings));
   }
 }

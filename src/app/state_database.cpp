@@ -27,6 +27,14 @@ Result<store::StateWriter::Options> writer_options(const Settings& settings,
   return options;
 }
 
+// A former standby that runs with `fleet.enabled: false` changes its copy.
+void leave_fleet(const std::string& path, const Logger& logger) {
+  const auto origin = store::read_origin(path);
+  if (!origin || origin->copied_from.empty()) return;
+  if (const auto saved = store::save_origin(path, origin->forked()); !saved)
+    logger.warn("`user` and `token` will not work", {{"why", saved.error().message}});
+}
+
 }  // namespace
 
 Result<std::unique_ptr<StateDatabase>> StateDatabase::open(
@@ -35,6 +43,7 @@ Result<std::unique_ptr<StateDatabase>> StateDatabase::open(
   std::unique_ptr<StateDatabase> state(new StateDatabase(std::move(ownership), logger));
   ETCDMON_TRY(state->path_, state_path(settings));
   ETCDMON_TRY(state->store_, store::StateStore::open({.path = state->path_}));
+  if (!state->ownership_) leave_fleet(state->path_, logger);
   ETCDMON_TRY(auto options, writer_options(settings, state->path_, *state->store_));
   state->writer_ =
       std::make_unique<store::StateWriter>(executor, *state->store_, std::move(options), logger);
@@ -49,9 +58,7 @@ Result<void> StateDatabase::start(metrics::Registry& registry) {
   registry.gauge(
       "etcdmon_fleet_standbys", "Standbys that can take over from this monitor.", {}, [this] {
         return static_cast<double>(
-            std::ranges::count_if(ownership_->members(), [](const store::FleetMember& member) {
-              return !member.is_owner && member.answers() && member.report.is_ready;
-            }));
+            std::ranges::count_if(ownership_->members(), &store::FleetMember::can_take_over));
       });
   registry.gauge("etcdmon_fleet_lease_failing",
                  "1 while PostgreSQL does not confirm that this monitor is the active one.", {},
@@ -73,18 +80,9 @@ Task<> StateDatabase::close(Deadline deadline) {
 }
 
 Task<Result<void>> StateDatabase::saved() {
-  auto done = co_await writer_->saved(std::chrono::steady_clock::now() + kSaveWithin);
+  const auto deadline = std::chrono::steady_clock::now() + kSaveWithin;
+  auto done = co_await writer_->saved(deadline);
   if (!done || !ownership_) co_return done;
-  const auto deadline = std::chrono::steady_clock::now() + store::LeaseTimes::kAnswerWithin;
-  // Without PostgreSQL, the change is valid too: it is stored there later.
-  static_cast<void>(co_await ownership_->stored(deadline));
-  co_return done;
-}
-
-Task<Result<void>> StateDatabase::saved_in_fleet() {
-  auto done = co_await writer_->saved(std::chrono::steady_clock::now() + kSaveWithin);
-  if (!done || !ownership_) co_return done;
-  const auto deadline = std::chrono::steady_clock::now() + store::LeaseTimes::kAnswerWithin;
   co_return co_await ownership_->stored(deadline);
 }
 

@@ -34,12 +34,9 @@ class StateDatabase {
   store::StateStore& store() { return *store_; }
   store::StateWriter& writer() { return *writer_; }
 
-  /// Waits until all changes are in state.db. In a fleet, also waits for PostgreSQL for up to two
-  /// seconds, so that a standby has them. Errors: those of StateWriter::saved().
+  /// Waits until all changes are in state.db. In a fleet, also in PostgreSQL. Errors: those of
+  /// StateWriter::saved() and Ownership::stored().
   Task<Result<void>> saved();
-  /// The same, but fails if PostgreSQL has not confirmed it: for steps that must not run on two
-  /// monitors.
-  Task<Result<void>> saved_in_fleet();
 
   /// Null: there is no fleet.
   store::Ownership* fleet() { return ownership_.get(); }

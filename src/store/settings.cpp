@@ -37,6 +37,16 @@ ValueError schema_name_error(const std::string& name) {
   return "write 1 to 63 small letters, digits and underscores";
 }
 
+// The name begins those of the fleet's tables, which have at most 63 characters.
+ValueError fleet_name_error(const std::string& name) {
+  constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyz0123456789-";
+  const bool starts_with_letter = name.empty() || (name.front() >= 'a' && name.front() <= 'z');
+  if (starts_with_letter && name.size() <= 32 &&
+      name.find_first_not_of(kAllowed) == std::string::npos)
+    return std::nullopt;
+  return "write at most 32 lowercase letters, digits and hyphens, starting with a letter";
+}
+
 }  // namespace
 
 const Schema& HistorySettings::schema() {
@@ -82,7 +92,14 @@ PostgresOptions postgres_options(const PostgresSettings& settings) {
   return {.url = settings.url,
           .password = settings.password,
           .schema = settings.schema_name,
-          .fleet_holder = settings.fleet_holder};
+          .fleet_holder = settings.fleet_holder,
+          .fleet_name = settings.fleet_name};
+}
+
+PostgresOptions postgres_options(const PostgresSettings& settings, const FleetSettings& fleet) {
+  auto options = postgres_options(settings);
+  options.fleet_name = fleet.name;
+  return options;
 }
 
 const Schema& StorageSettings::schema() {
@@ -113,7 +130,11 @@ const Schema& FleetSettings::schema() {
       "Fleet", {field("enabled", &T::enabled,
                       "Start the same configuration on two or more machines: one monitor watches, "
                       "and another one takes over within seconds when it fails. Needs "
-                      "`storage.type: postgres`.")});
+                      "`storage.type: postgres`."),
+                field("name", &T::name,
+                      "Monitors with the same name form one fleet. Fleets that share a schema in "
+                      "PostgreSQL need different names. Empty: the default fleet.")
+                    .rule(fleet_name_error)});
   return kSchema;
 }
 

@@ -31,6 +31,7 @@ struct PostgresSettings {
   std::string schema_name = "etcd_monitor";
   Bytes max_spool{std::uint64_t{1} << 30U};
   std::string fleet_holder;  ///< as in PostgresOptions; not an option
+  std::string fleet_name;    ///< as in PostgresOptions; not an option
 
   static const config::Schema& schema();
 };
@@ -53,8 +54,12 @@ struct StorageSettings {
 /// Several monitors, of which one watches the clusters.
 struct FleetSettings {
   bool enabled = false;
+  std::string name;
 
   static const config::Schema& schema();
 };
+
+/// For the tables of this fleet.
+PostgresOptions postgres_options(const PostgresSettings& settings, const FleetSettings& fleet);
 
 }  // namespace etcdmon::store

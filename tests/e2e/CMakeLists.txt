@@ -84,7 +84,11 @@ foreach(part SharedRedis FormerOwner OlderDatabase ReadOnlyDatabase BadDaysNight
   add_test(NAME Fleet.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/fleet_days_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Fleet.${part} PROPERTIES LABELS e2e TIMEOUT 240 PROCESSORS 2)
 endforeach()
-set_tests_properties(Fleet.BadDaysNightly Fleet.RepairsNightly PROPERTIES LABELS nightly TIMEOUT 1800)
+foreach(part Names HandOver WithoutDatabaseNightly IsolationNightly)
+  add_test(NAME Fleet.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/fleet_lease_test.py $<TARGET_FILE:etcd-monitor> ${part})
+  set_tests_properties(Fleet.${part} PROPERTIES LABELS e2e TIMEOUT 240 PROCESSORS 2)
+endforeach()
+set_tests_properties(Fleet.BadDaysNightly Fleet.RepairsNightly Fleet.WithoutDatabaseNightly Fleet.IsolationNightly PROPERTIES LABELS nightly TIMEOUT 1800)
 
 # Two repairs of real clusters, side by side; `make nightly` runs all of them on all versions of etcd.
 foreach(part approves_a_defragmentation killed_monitor_continues)

@@ -315,7 +315,7 @@ class FleetCase(unittest.TestCase):
         try:
             wait_for(condition, timeout, what, pause=0.05)
         except TimeoutError:
-            logs = "\n".join(f"--- {log.name}\n{log.read_text()[-5_000:]}" for log in self.folder.glob("[a-c].log"))
+            logs = "\n".join(f"--- {log.name}\n{log.read_text()[-5_000:]}" for log in self.folder.glob("[a-d].log"))
             self.fail(f"{what}: not within {timeout} s\n{logs}")
         return time.monotonic()
 

@@ -248,20 +248,23 @@ class BadDaysNightly(DaysCase):
         self.expect_each_once(5)
 
     def test_no_database_for_ten_minutes(self) -> None:
-        """The owner sends each message once without delay, and PostgreSQL has all events afterwards."""
+        """Both monitors send each message without delay, and PostgreSQL has each event once afterwards."""
         self.put(0, 1)
         self.start_pair()
         self.postgres.stop(signal.SIGKILL)
         ends = time.monotonic() + 600
+        self.wait("the standby to watch too", self.b.watches, 50)
         number = 1
         while time.monotonic() < ends:
             self.expect_page(number, within=8)
             number += 1
-            self.assertEqual(self.b.health()["status"], "standby")
             time.sleep(27)
-        silence = self.silence(self.a)
+        status, _, body = self.a.send("POST", "/api/v1/silences", json.dumps({"matchers": ["alertname=NoLeader"], "for": "1h", "created_by": "ann"}),
+                                      content_type="application/json")
+        self.assertEqual(status, 503)
+        silence = re.search(r"silence (\S+) applies now.*provisional", json.loads(body)["detail"]).group(1)
         self.postgres.start()
-        self.wait("the standby to stand by again", self.b.stands_by, 30)
+        self.wait("the standby to stand by again", self.b.stands_by, 45)
         time.sleep(10)
         self.assertTrue(self.a.watches())
         self.assertEqual(self.postgres.sql("SELECT count(*) FROM etcd_monitor.event WHERE type='alert_firing' AND subject LIKE 'Key%'"),
@@ -270,7 +273,9 @@ class BadDaysNightly(DaysCase):
         self.wait("the standby to watch", self.b.watches, 30)
         self.assertTrue(self.has_silence(self.b, silence))
         self.expect_page(number)
-        self.expect_each_once(number + 1)
+        time.sleep(3)
+        self.assertEqual([len(self.receiver.pages()[f"Key{each}"]) for each in range(1, number + 1)], [2] * (number - 1) + [1])
+        self.assertEqual(len(self.receiver.pages()["PostgresUnavailable"]), 2)
 
     def test_the_owner_has_an_older_format(self) -> None:
         """A newer standby takes over, and another one copies its rows."""

@@ -252,7 +252,7 @@ class BadDays(FleetCase):
         self.assertLessEqual(len(self.receiver.pages()[f"Key{number}"]), most)
 
     def test_database_is_stopped(self) -> None:
-        """The owner sends without delay, also after a restart, and no standby takes over."""
+        """The owner sends without delay, also after a restart, and keeps the lease. After 30 s the standby sends too."""
         self.put(0, 1)
         self.start_pair()
         self.postgres.stop(signal.SIGKILL)
@@ -263,17 +263,18 @@ class BadDays(FleetCase):
         self.a.kill()
         self.a.start()
         self.wait("the owner to continue", self.a.watches, 40)
-        self.expect_pages(2)
+        self.wait("the standby to watch too", self.b.watches, 40)
+        self.expect_pages(2, least=2, most=2)
         self.postgres.start()
         silence = self.a.post("/api/v1/silences", {"matchers": ["alertname=NoLeader"], "for": "1h", "created_by": "ann"})["id"]
-        self.wait("the standby to stand by again", self.b.stands_by)
+        self.wait("the standby to stand by again", self.b.stands_by, 40)
         time.sleep(10)
         self.assertTrue(self.a.watches())
         self.a.kill()
         self.wait("the standby to watch", self.b.watches, 30)
         self.assertIn(silence, [each["id"] for each in self.b.get("/api/v1/silences")["silences"]])
         self.expect_pages(3)
-        self.assertEqual([len(self.receiver.pages()[f"Key{i}"]) for i in (1, 2)], [1, 1])
+        self.assertEqual([len(self.receiver.pages()[f"Key{i}"]) for i in (1, 2)], [2, 2])
 
     def test_owner_is_cut_off_from_the_database(self) -> None:
         """Both watch and send, until the old owner reaches PostgreSQL: then it stands by."""

@@ -53,6 +53,20 @@ std::vector<Rule> declare_rules_about_monitor() {
        .next = without_command("Fix the cause that the alert names. Rows that are still waiting "
                                "are then written automatically."),
        .relations = {.cause = kNoCause}},
+      // A failover of PostgreSQL takes up to two minutes.
+      {.name = kPostgresUnavailable,
+       .help = "A monitor of the fleet cannot use PostgreSQL.",
+       .tuning = after(2min, 0s),
+       .from_monitor = true,
+       .scope = Scope::kCluster,
+       .meaning =
+           {.headline = "The monitor cannot use PostgreSQL.",
+            .impact = "Notifications may arrive twice, repairs wait, and new silences may be lost.",
+            .past = {"The monitor could not use PostgreSQL.",
+                     "Notifications may have arrived twice, and repairs had to wait."}},
+       .ended = {Condition::kNone, "PostgreSQL is no longer unavailable, after {duration}."},
+       .next = on_monitor("Test the connection to PostgreSQL.", "etcd-monitor fleet status"),
+       .relations = {.cause = kNoCause}},
       // An upgrade or the reboot of a standby takes some minutes.
       {.name = kStandbyMissing,
        .help = "No other monitor of the fleet can take over.",

@@ -32,7 +32,7 @@ net::Response too_large(const net::Request& request, std::size_t size) {
 ForwardedRequests::ForwardedRequests(Parts parts)
     : parts_(std::move(parts)),
       server_(
-          parts_.executor, parts_.postgres, [this] { return parts_.fleet.row().holder; },
+          parts_.executor, parts_.postgres, parts_.fleet,
           [this](std::string message, store::FleetServer::Writer& reply) {
             return answer(std::move(message), reply);
           },

@@ -18,6 +18,7 @@
 #include "app/daemon/repairs.hpp"
 #include "app/daemon/settings_changes.hpp"
 #include "app/daemon/standby.hpp"
+#include "app/daemon/standby_isolation.hpp"
 #include "app/notifications.hpp"
 #include "app/state_directory.hpp"
 #include "config/describe.hpp"
@@ -85,6 +86,7 @@ Result<void> Daemon::start(TakeOver from) {
   start_benchmarks();
   if (auto started = start_repairs(); !started) return started;
   if (auto started = start_insight(); !started) return started;
+  watch_isolation();
   return start_api(std::move(from.clients));
 }
 
@@ -136,6 +138,7 @@ Result<void> Daemon::start_history() {
         {{"directory", provided}});
   auto storage = settings_.storage;
   storage.postgres.fleet_holder = state_->fleet_holder();
+  storage.postgres.fleet_name = settings_.fleet.name;
   ETCDMON_TRY(history_, store::HistoryRecorder::open(storage, directory,
                                                      settings_.monitoring.metrics_interval,
                                                      loop_.get_executor(), logger_));
@@ -281,6 +284,19 @@ Result<void> Daemon::start_insight() {
   return insight_->start();
 }
 
+void Daemon::watch_isolation() {
+  if (state_->fleet() == nullptr) return;
+  isolation_ = std::make_unique<IsolationWatch>(
+      loop_.get_executor(),
+      IsolationWatch::Parts{.settings = settings_,
+                            .fleet = *state_->fleet(),
+                            .resolver = clusters_->resolver(),
+                            .clusters = [this] { return clusters_->statuses(); },
+                            .channels = [this] { return notifications_->channels(); }},
+      logger_);
+  lifecycle_.started("isolation", stop_of(*isolation_));
+}
+
 Result<void> Daemon::start_api(api::StandbyClients clients) {
   api_ = std::make_unique<api::ApiServer>(
       api::ApiServerParts{.executor = loop_.get_executor(),
@@ -308,11 +324,12 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
                                 return api::EffectiveConfiguration{
                                     config_file_, config::to_yaml(config::dump(settings_))};
                               }},
-      api::ApiServerOptions{.api = settings_.api,
-                            .external_url = settings_.alerts.external_url,
-                            .postgres = store::postgres_options(settings_.storage.postgres),
-                            .otlp = settings_.exports.otlp,
-                            .remote_write = settings_.exports.remote_write});
+      api::ApiServerOptions{
+          .api = settings_.api,
+          .external_url = settings_.alerts.external_url,
+          .postgres = store::postgres_options(settings_.storage.postgres, settings_.fleet),
+          .otlp = settings_.exports.otlp,
+          .remote_write = settings_.exports.remote_write});
   lifecycle_.started("API", stop_of(*api_, milliseconds(500)));
   return api_->start(std::move(clients));
 }
@@ -363,7 +380,7 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
   settings_ = std::move(settings);
   notifications_->set_cluster_of_test_messages(settings_.clusters.front().name);
   if (auto* const fleet = state_->fleet())
-    fleet->set_configuration(monitor_facts(settings_).configuration);
+    fleet->reload(monitor_facts(settings_), settings_.storage.postgres.password);
   co_await notifications_->reload(settings_.alerts);
   co_await api_->reload(settings_.api);
   if (const auto& sink = logger_.sink()) sink->set_level(settings_.logging.level);

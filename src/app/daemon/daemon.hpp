@@ -31,6 +31,7 @@ class Backups;
 class Benchmarks;
 class ClusterAccess;
 class Insight;
+class IsolationWatch;
 class Maintenances;
 class MonitoredClusters;
 class Notifications;
@@ -96,6 +97,7 @@ class Daemon final : private EventPublisher {
   void start_benchmarks();
   Result<void> start_repairs();
   Result<void> start_insight();
+  void watch_isolation();
   Result<void> start_api(api::StandbyClients clients);
 
   Task<> close_state();
@@ -116,6 +118,7 @@ class Daemon final : private EventPublisher {
   std::unique_ptr<ClusterAccess> access_;
   Workers workers_;
   std::unique_ptr<Insight> insight_;
+  std::unique_ptr<IsolationWatch> isolation_;  ///< null: there is no fleet
   std::unique_ptr<api::ApiServer> api_;
 };
 

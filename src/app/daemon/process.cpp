@@ -106,6 +106,8 @@ struct Process {
   int exit_code = EXIT_SUCCESS;
   bool reload_asked = false;
   bool reloading = false;
+  bool is_stopping = false;
+  bool restarts = false;  ///< as a standby, after it has stopped
 
   Process(Loop& l, ProcessOptions o, const Logger& log)
       : loop(l),
@@ -123,10 +125,17 @@ struct Process {
   }
 };
 
+[[noreturn]] void restart(const Process& process) {
+  if (const auto& sink = process.logger.sink()) sink->flush();
+  restart_program();
+}
+
 Task<> stop(Process& process) {
+  if (std::exchange(process.is_stopping, true)) co_return;
   // First the parts that could start others.
   const bool alone = co_await process.lifecycle.stop(kStepBound);
   const bool clean = co_await process.daemon.stop(kStepBound);
+  if (process.restarts && !stop_asked) restart(process);
   if (!alone || !clean) process.exit_code = EXIT_FAILURE;
   if (process.options.on_stopped) co_await process.options.on_stopped();
   process.loop.stop();
@@ -193,39 +202,48 @@ Task<> watch_signals(Process& process) {
   process.scope.spawn("stop", stop(process));
 }
 
-void start_watching(Process& process, TakeOver from) {
-  const auto started = process.daemon.start(std::move(from));
-  if (started) {
-    for (const auto& warning : process.options.loaded.warnings) process.logger.warn(warning);
-    if (process.options.on_started) process.options.on_started(process.daemon);
-    return;
-  }
-  process.logger.error("cannot start", {{"why", started.error().message}});
+void fail_to_start(Process& process, const Error& error) {
+  process.logger.error("cannot start", {{"why", error.message}});
   process.exit_code = EXIT_FAILURE;
   ::alarm(kLeaveAfterSeconds);
   process.scope.spawn("stop", stop(process));
 }
 
-// Another monitor of the fleet watches the clusters now.
+void start_watching(Process& process, TakeOver from) {
+  const auto started = process.daemon.start(std::move(from));
+  if (!started) return fail_to_start(process, started.error());
+  for (const auto& warning : process.options.loaded.warnings) process.logger.warn(warning);
+  if (process.options.on_started) process.options.on_started(process.daemon);
+}
+
 void become_standby(const Process& process, const store::Owner& owner) {
-  process.logger.warn("another monitor has taken over: this one starts again as a standby",
+  process.logger.warn("this monitor does not have the lease: it starts again as a standby",
                       {{"monitor", store::parse_monitor_facts(owner.about).host}});
-  if (const auto& sink = process.logger.sink()) sink->flush();
-  restart_program();
+  restart(process);
+}
+
+void hand_over(Process& process, std::string_view why) {
+  process.logger.warn("this monitor hands over, and starts again as a standby", {{"why", why}});
+  process.restarts = true;
+  process.scope.spawn("stop", stop(process));
 }
 
 Task<> stand_by(Process& process) {
   auto taken = co_await process.standby->run();
+  if (!taken) co_return fail_to_start(process, taken.error());
   // It is not destroyed, since its threads must outlive the loop.
   co_await process.standby->stop(std::chrono::steady_clock::now() + kStepBound);
   process.stands_by = false;
   const auto& settings = process.options.loaded.settings;
   auto on_replaced = [&process](const store::Owner& owner) { become_standby(process, owner); };
+  auto on_hand_over = [&process](std::string_view why) { hand_over(process, why); };
   auto ownership = std::make_unique<store::Ownership>(
-      process.loop.get_executor(), std::move(taken),
+      process.loop.get_executor(), *std::move(taken),
       store::Ownership::Options{.facts = monitor_facts(settings),
+                                .password = settings.storage.postgres.password,
                                 .state_path = state_path(settings).value(),
-                                .on_replaced = std::move(on_replaced)},
+                                .on_replaced = std::move(on_replaced),
+                                .on_hand_over = std::move(on_hand_over)},
       process.logger);
   start_watching(process, {std::move(ownership), process.standby->take_clients()});
 }
@@ -236,16 +254,14 @@ Task<> stop_standby(Process& process) {
     co_await process.standby->stop(std::chrono::steady_clock::now() + kStepBound);
 }
 
-// False: it cannot start.
-bool start_standby(Process& process) {
+void start_standby(Process& process) {
   process.standby = std::make_unique<Standby>(process.loop.get_executor(),
                                               process.options.loaded.settings, process.logger);
   process.stands_by = true;
   process.lifecycle.started("standby", [&process] { return stop_standby(process); });
   const auto started = process.standby->start();
-  if (started) return process.standing_by.spawn("standby", stand_by(process));
-  process.logger.error("cannot start", {{"why", started.error().message}});
-  return false;
+  if (!started) return fail_to_start(process, started.error());
+  process.standing_by.spawn("standby", stand_by(process));
 }
 
 }  // namespace
@@ -256,13 +272,10 @@ int run_process(Loop& loop, ProcessOptions options, const Logger& logger) {
   // Not destroyed when the loop stops with suspended coroutines, since the process ends right
   // after.
   auto* const process = new Process(loop, std::move(options), logger);
-  if (!in_fleet) {
+  if (in_fleet)
+    start_standby(*process);
+  else
     start_watching(*process, {});
-  } else if (!start_standby(*process)) {
-    process->exit_code = EXIT_FAILURE;
-    ::alarm(kLeaveAfterSeconds);
-    process->scope.spawn("stop", stop(*process));
-  }
   if (process->exit_code == EXIT_SUCCESS) process->scope.spawn("signals", watch_signals(*process));
   loop.run();
   const int code = process->exit_code;

@@ -169,7 +169,7 @@ void Repairs::Cluster::save(std::string record) {
 }
 
 Task<Result<void>> Repairs::Cluster::saved() {
-  return parts_.state.saved_in_fleet();
+  return parts_.state.saved();
 }
 
 void Repairs::Cluster::publish(model::EventKind kind, model::Severity severity, std::string text) {

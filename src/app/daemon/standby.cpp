@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "app/daemon/standby_isolation.hpp"
 #include "app/state_directory.hpp"
 #include "async/timeout.hpp"
 #include "base/host_name.hpp"
@@ -24,9 +25,6 @@ using store::TakenLease;
 
 // The lease must be read in time while a large state.db is copied.
 constexpr std::chrono::milliseconds kCopySlice{700};
-// Without PostgreSQL, a restarted owner continues if it was stopped for a shorter time.
-constexpr std::chrono::seconds kContinueAfter{10};
-constexpr std::chrono::seconds kMaxStopped{75};  // with the interval in which state.db is written
 
 // FNV-1a, since std::hash differs between builds.
 std::string hash_of(const std::string& text) {
@@ -35,17 +33,15 @@ std::string hash_of(const std::string& text) {
   return fmt::format("{:016x}", hash);
 }
 
-// How long ago a monitor has last written state.db; nullopt: never.
-std::optional<Duration> age_of(const std::string& path) {
-  std::optional<Duration> age;
-  for (const auto* suffix : {"", "-wal"}) {
-    std::error_code none;
-    const auto written = std::filesystem::last_write_time(path + suffix, none);
-    if (none) continue;
-    const Duration since = std::filesystem::file_time_type::clock::now() - written;
-    age = age ? std::min(*age, since) : since;
-  }
-  return age;
+bool has_state_file(const std::string& path) {
+  std::error_code unknown;
+  return std::filesystem::exists(path, unknown);
+}
+
+std::vector<std::string> names_of_clusters(const Settings& settings) {
+  std::vector<std::string> names;
+  for (const auto& cluster : settings.clusters) names.push_back(cluster.name);
+  return names;
 }
 
 }  // namespace
@@ -57,11 +53,15 @@ store::MonitorFacts monitor_facts(const Settings& settings) {
   shared.api.host.clear();
   shared.api.port = 0;
   shared.logging = {};
+  auto clusters = names_of_clusters(settings);
+  std::ranges::sort(clusters);
+  clusters.resize(std::min(clusters.size(), store::MonitorFacts::kMaxClusters));
   return {.host = host_name(),
           .version = std::string(version()),
           .format = store::state_format(),
           .configuration = hash_of(config::to_yaml(config::dump(shared))),
-          .directory = state_path(settings).value_or(std::string())};
+          .directory = state_path(settings).value_or(std::string()),
+          .clusters = std::move(clusters)};
 }
 
 Standby::Standby(Executor executor, const Settings& settings, const Logger& logger)
@@ -69,7 +69,7 @@ Standby::Standby(Executor executor, const Settings& settings, const Logger& logg
       logger_(logger),
       facts_(monitor_facts(settings)),
       holder_(store::new_holder(facts_.host)),
-      started_(steady_clock::now()),
+      resolver_(executor),
       api_(api_parts(executor), settings.api) {
   show({}, "this monitor starts, and has not read yet which one watches the clusters");
 }
@@ -79,22 +79,26 @@ Result<void> Standby::start() {
   ETCDMON_TRY(auto copy, store::StateCopy::open(path_));
   copy_.file = std::make_shared<store::StateCopy>(std::move(copy));
   ETCDMON_TRY(origin_, store::read_origin(path_));
-  const bool is_older = !origin_.is_in_fleet() && age_of(path_).has_value();
+  // The beats of another fleet say nothing about this one.
+  if (origin_.fleet != settings_.fleet.name) origin_ = {};
+  const bool is_older = !origin_.is_in_fleet() && has_state_file(path_);
+  const bool yields = origin_.hands_over || origin_.short_runs >= LeaseTimes::kMaxShortRuns;
   watch_.emplace(holder_, store::OwnerWatch::LocalState{.holders = origin_.holders,
                                                         .is_older_than_fleet = is_older,
-                                                        .beat = origin_.beat});
-  table_ = std::make_unique<store::OwnerTable>(store::postgres_options(settings_.storage.postgres));
+                                                        .beat = origin_.beat,
+                                                        .is_fork = origin_.is_fork,
+                                                        .yields = yields});
+  table_ = std::make_unique<store::OwnerTable>(
+      store::postgres_options(settings_.storage.postgres, settings_.fleet));
   return api_.start();
 }
 
 api::StandbyApiParts Standby::api_parts(Executor executor) {
-  std::vector<std::string> clusters;
-  for (const auto& cluster : settings_.clusters) clusters.push_back(cluster.name);
   return {.executor = executor,
           .logger = logger_,
-          .postgres = store::postgres_options(settings_.storage.postgres),
+          .postgres = store::postgres_options(settings_.storage.postgres, settings_.fleet),
           .holder = holder_,
-          .clusters = std::move(clusters),
+          .clusters = names_of_clusters(settings_),
           .external_url = settings_.alerts.external_url,
           .status = [this] {
             auto status = status_;
@@ -111,43 +115,78 @@ Task<> Standby::stop(Deadline deadline) {
   copy_.file.reset();
 }
 
-Task<TakenLease> Standby::run() {
+Task<Result<TakenLease>> Standby::run() {
+  std::optional<SteadyTime> unavailable_since;
   while (true) {
     const auto asked = steady_clock::now();
     auto owner = co_await table_->read();
     std::optional<TakenLease> lease;
     if (owner) {
+      unavailable_since.reset();
+      if (auto checked = check_clusters(*owner); !checked) co_return std::move(checked).error();
       lease = co_await handle(*std::move(owner), asked);
+      if (!lease && asked >= next_report_) co_await report(asked);
     } else {
       show({}, fmt::format("this monitor is a standby, and cannot read which one watches the "
                            "clusters: {}",
                            owner.error().message));
-      lease = continue_without_database();
+      if (!unavailable_since) unavailable_since = asked;
+      lease = watch_without_database(*unavailable_since);
     }
     if (lease) co_return std::move(*lease);
-    if (asked >= next_report_) co_await report(asked);
     co_await async::sleep_until(asked + LeaseTimes::kRenewEvery);
   }
 }
 
+Result<void> Standby::check_clusters(const store::Owner& owner) const {
+  const auto other = store::parse_monitor_facts(owner.about);
+  const auto& own = watch_->local().holders;
+  if (!store::watch_other_clusters(facts_, other) ||
+      std::ranges::find(own, owner.row.holder) != own.end())
+    return {};
+  const auto& name = settings_.fleet.name;
+  return Error{
+      ErrorCode::kFailedPrecondition,
+      fmt::format("{} in this PostgreSQL schema watches other clusters, such as {} (monitor on "
+                  "{}). Set {} fleet.name for the monitors of {}. To replace all clusters of a "
+                  "fleet, add the new ones first, and remove the old ones later",
+                  name.empty() ? "the default fleet" : "the fleet " + name, other.clusters.front(),
+                  other.host, name.empty() ? "a" : "another", facts_.clusters.front())};
+}
+
 Task<> Standby::report(SteadyTime asked) {
   next_report_ = asked + store::FleetMember::kReportEvery;
-  if (origin_.holders.empty() && origin_.beat < watch_->local().beat) {
-    origin_.beat = watch_->local().beat;
-    auto save = [path = path_, origin = origin_] { return store::save_origin(path, origin); };
-    // A full disk also fails the copy, which reports it.
-    static_cast<void>(co_await files_.run(std::move(save)));
-  }
   store::MemberReport own{.holder = holder_, .facts = facts_, .is_ready = status_.is_ready};
-  if (!own.is_ready) own.detail = status_.detail;
-  static_cast<void>(co_await table_->report(std::move(own)));
+  if (!own.is_ready)
+    own.detail = status_.detail;
+  else if (!kept_as_.empty())
+    own.detail = fmt::format("changes that the fleet does not have are kept in {}", kept_as_);
+  const auto members = co_await table_->report(std::move(own));
+  if (!members) co_return;
+  bool has_standby = false;
+  bool is_owner_isolated = false;
+  for (const auto& member : *members) {
+    if (!member.answers() || member.report.holder == holder_) continue;
+    has_standby |= !member.is_owner && member.report.facts.format >= facts_.format;
+    is_owner_isolated |= member.is_owner && member.report.facts.connectivity.has_value();
+  }
+  if (!has_standby) watch_->stop_yielding();
+  facts_.connectivity.reset();
+  if (is_owner_isolated) facts_.connectivity = co_await measure_connectivity(resolver_, settings_);
 }
 
 Task<std::optional<TakenLease>> Standby::handle(store::Owner owner, SteadyTime asked) {
-  const auto finding = watch_->add(owner.row, asked);
+  const auto finding = watch_->add(owner.row, asked, owner.changed);
   if (finding == Finding::kIsNewest) co_return co_await take_with_own_state(std::move(owner));
   if (owner.row.beat == 0) {
     show({}, "no monitor watches the clusters yet");
+    co_return std::nullopt;
+  }
+  if (finding == Finding::kYields) {
+    show({}, origin_.hands_over
+                 ? "this monitor has handed over, and waits for a standby to take over"
+                 : "this monitor has failed repeatedly after its start, and waits for a standby to "
+                   "take over");
     co_return std::nullopt;
   }
   if (finding == Finding::kIsBehind) {
@@ -185,8 +224,7 @@ Task<std::optional<TakenLease>> Standby::take_with_copy(store::Owner owner) {
     if (renewed && !renewed->accepted) co_return std::nullopt;
     if (renewed) reply = *renewed;
   }
-  const auto saved = store::save_origin(path_, {.holders = {holder_}, .beat = reply.row.beat});
-  if (!saved) logger_.warn("a restart may lose new silences", {{"why", saved.error().message}});
+  save_origin({.holders = {holder_}, .beat = reply.row.beat, .short_runs = 1});
   auto lease = taken({reply.row, {holder_}, asked});
   lease.copies_all = store::parse_monitor_facts(owner.about).format != facts_.format;
   lease.owner_seen = SystemClock{}.now().wall - (steady_clock::now() - watch_->changed_at());
@@ -198,9 +236,9 @@ Task<std::optional<TakenLease>> Standby::take_with_own_state(store::Owner owner)
   watch_->claim();
   auto holders = watch_->local().holders;
   const auto changed = watch_->local().beat;
-  origin_ = {.holders = holders, .beat = changed};
-  const auto saved = store::save_origin(path_, origin_);
-  if (!saved) logger_.warn("a restart may lose new silences", {{"why", saved.error().message}});
+  // Once for each process: on a slow disk, PostgreSQL may need several attempts.
+  if (origin_.holders != holders)
+    save_origin({.holders = holders, .beat = changed, .short_runs = origin_.short_runs + 1});
   const auto asked = steady_clock::now();
   auto facts = facts_;
   const bool is_of_other =
@@ -208,6 +246,8 @@ Task<std::optional<TakenLease>> Standby::take_with_own_state(store::Owner owner)
   facts.owner_since =
       is_of_other ? SystemClock{}.now().wall : store::parse_monitor_facts(owner.about).owner_since;
   const auto reply = co_await table_->take(std::move(owner.row), holder_, to_json(facts), changed);
+  if (!reply)
+    show({}, fmt::format("this monitor cannot take the lease: {}", reply.error().message));
   if (!reply || !reply->accepted) co_return std::nullopt;
   auto lease = taken({reply->row, std::move(holders), asked});
   lease.copies_all = true;
@@ -218,32 +258,50 @@ Task<std::optional<TakenLease>> Standby::take_with_own_state(store::Owner owner)
   co_return std::move(lease);
 }
 
-std::optional<TakenLease> Standby::continue_without_database() {
+std::optional<TakenLease> Standby::watch_without_database(SteadyTime unavailable_since) {
   const auto now = steady_clock::now();
-  const auto age = age_of(path_);
-  if (watch_->seen() || origin_.holders.empty() || now - started_ < kContinueAfter || !age ||
-      *age - (now - started_) > kMaxStopped)
-    return std::nullopt;
-  logger_.warn("PostgreSQL is unavailable: this monitor continues, since it was the active one");
-  store::HeldLease lease({.holder = origin_.holders.back()}, origin_.holders, SteadyTime{},
-                         origin_.beat);
-  lease.on_failed(started_, now);
+  const bool was_owner = !origin_.holders.empty();
+  const auto wait =
+      was_owner || origin_.is_fork ? LeaseTimes::kContinueAfter : LeaseTimes::kWatchAfter;
+  if (now - unavailable_since < wait) return std::nullopt;
+  logger_.warn(
+      was_owner ? "PostgreSQL is unavailable: this monitor continues, since it was the active one"
+                : "PostgreSQL is unavailable: this monitor watches too, since the active one may "
+                  "have failed");
+  // A state.db from before the fleet stays one.
+  if (!was_owner && !watch_->local().is_older_than_fleet) save_origin(origin_.forked());
+  origin_.hands_over = false;
+  store::HeldLease lease({.holder = was_owner ? origin_.holders.back() : holder_}, origin_.holders,
+                         SteadyTime{}, origin_.beat);
+  lease.on_failed(unavailable_since, now);
   auto continued = taken(std::move(lease));
   continued.copies_all = true;
   return continued;
 }
 
+void Standby::save_origin(store::StateOrigin origin) {
+  origin_ = std::move(origin);
+  origin_.fleet = settings_.fleet.name;
+  const auto saved = store::save_origin(path_, origin_);
+  if (!saved) logger_.warn("a restart may lose new silences", {{"why", saved.error().message}});
+}
+
 TakenLease Standby::taken(store::HeldLease lease) {
-  return {.table = std::move(table_), .lease = std::move(lease)};
+  return {.table = std::move(table_),
+          .lease = std::move(lease),
+          .origin = origin_,
+          .at = steady_clock::now()};
 }
 
 Task<bool> Standby::copy(store::Owner owner, SteadyTime until) {
+  const bool was_ready = status_.is_ready;
   const auto copied = co_await copy_rows(owner, until);
   const auto host = store::parse_monitor_facts(owner.about).host;
   show(host, copied ? fmt::format("{} watches the clusters; this monitor is a standby", host)
                     : fmt::format("{} watches the clusters; this monitor cannot take over: {}",
                                   host, copied.error().message));
   status_.is_ready = copied.value_or(false);
+  if (status_.is_ready && !was_ready) next_report_ = {};
   co_return status_.is_ready;
 }
 
@@ -270,21 +328,14 @@ Task<Result<bool>> Standby::copy_rows(store::Owner owner, SteadyTime until) {
       copy_.position = std::move(next->position);
       continue;
     }
-    if (!std::exchange(copy_.is_complete, true)) {
-      const auto since = origin_.holders.empty() ? std::nullopt : facts.owner_since;
-      const auto spool = std::filesystem::path(path_).replace_filename(store::kSpoolFile).string();
-      const store::StateOrigin origin{.copied_from = facts.host, .beat = copy_.position.beat};
-      auto complete = [file = copy_.file, origin, since, spool] {
-        // This monitor was the owner, and may have recorded events after it was replaced.
-        if (since) static_cast<void>(store::remove_spooled_events(spool, *since).has_value());
-        return file->complete(origin);
-      };
-      const auto aside = co_await files_.run(std::move(complete));
-      if (!aside) co_return aside.error();
-      if (!aside->empty())
-        logger_.warn("state.db was replaced by a copy of the active monitor's",
-                     {{"kept_as", *aside}});
-      origin_ = origin;
+    if (!copy_.is_complete) {
+      const auto completed = co_await complete_copy(facts);
+      if (!completed) co_return completed.error();
+    } else if (origin_.beat < copy_.position.beat) {
+      origin_.beat = copy_.position.beat;
+      auto save = [path = path_, origin = origin_] { return store::save_origin(path, origin); };
+      // A full disk also fails the copy, which reports it.
+      static_cast<void>(co_await files_.run(std::move(save)));
     }
     if (std::exchange(copy_.has_new_records, false)) {
       auto read = [file = copy_.file] { return file->accounts(); };
@@ -296,6 +347,36 @@ Task<Result<bool>> Standby::copy_rows(store::Owner owner, SteadyTime until) {
     co_return true;
   }
   co_return false;
+}
+
+Task<Result<void>> Standby::complete_copy(store::MonitorFacts owner) {
+  const bool has_watched = !origin_.holders.empty() || origin_.is_fork;
+  const auto since = has_watched ? owner.owner_since : std::nullopt;
+  const auto spool = std::filesystem::path(path_).replace_filename(store::kSpoolFile).string();
+  const store::StateOrigin origin{.copied_from = std::move(owner.host),
+                                  .beat = copy_.position.beat,
+                                  .fleet = settings_.fleet.name};
+  auto complete = [file = copy_.file, origin, since, spool] {
+    // The owner has recorded the events of that time, too.
+    if (since) static_cast<void>(store::remove_spooled_events(spool, *since).has_value());
+    return file->complete(origin);
+  };
+  const auto aside = co_await files_.run(std::move(complete));
+  if (!aside) {
+    // The next attempt begins a new copy.
+    copy_.generation = 0;
+    co_return aside.error();
+  }
+  if (!aside->empty()) {
+    if (origin_.is_in_fleet()) kept_as_ = *aside;
+    logger_.warn(
+        "state.db was replaced by a copy of the active monitor's: silences, users and tokens that "
+        "were only changed here no longer apply",
+        {{"kept_as", *aside}});
+  }
+  origin_ = origin;
+  copy_.is_complete = true;
+  co_return Result<void>();
 }
 
 void Standby::show(std::string owner, std::string detail) {

@@ -10,6 +10,7 @@
 #include "app/settings.hpp"
 #include "async/blocking_pool.hpp"
 #include "base/log.hpp"
+#include "net/resolver.hpp"
 #include "store/fleet/monitor_facts.hpp"
 #include "store/fleet/ownership.hpp"
 #include "store/fleet/state_copy.hpp"
@@ -31,8 +32,10 @@ class Standby {
   /// Blocks while it opens the directory. Errors: another monitor uses it; those of
   /// StandbyApi::start().
   Result<void> start();
-  /// Returns when this monitor has the lease and everything that the last owner has stored.
-  Task<store::TakenLease> run();
+  /// Returns when this monitor must watch: it has the lease and everything that the last owner has
+  /// stored, or PostgreSQL has been unavailable for too long.
+  /// Errors: kFailedPrecondition: the fleet watches other clusters.
+  Task<Result<store::TakenLease>> run();
   /// After run(): lets the monitor use state.db and the port of the API.
   Task<> stop(Deadline deadline);
   /// After stop().
@@ -45,7 +48,13 @@ class Standby {
   Task<std::optional<store::TakenLease>> handle(store::Owner owner, SteadyTime asked);
   Task<std::optional<store::TakenLease>> take_with_copy(store::Owner owner);
   Task<std::optional<store::TakenLease>> take_with_own_state(store::Owner owner);
-  std::optional<store::TakenLease> continue_without_database();
+  Result<void> check_clusters(const store::Owner& owner) const;
+  /// nullopt: it is too early.
+  std::optional<store::TakenLease> watch_without_database(SteadyTime unavailable_since);
+  /// The copy has all rows, and replaces state.db.
+  Task<Result<void>> complete_copy(store::MonitorFacts owner);
+  /// Before this monitor changes state.db.
+  void save_origin(store::StateOrigin origin);
   /// True: the copy has all rows.
   Task<Result<bool>> copy_rows(store::Owner owner, SteadyTime until);
   /// Returns false, and shows why, if the owner's state.db cannot be copied.
@@ -60,7 +69,6 @@ class Standby {
   store::MonitorFacts facts_;
   std::string holder_;
   std::string path_;  ///< of state.db
-  SteadyTime started_;
   SteadyTime next_report_{};
   store::StateOrigin origin_;
   std::unique_ptr<store::OwnerTable> table_;
@@ -72,6 +80,8 @@ class Standby {
     bool is_complete = false;
     bool has_new_records = false;
   } copy_;
+  std::string kept_as_;  ///< a replaced state.db with changes that the fleet does not have
+  net::Resolver resolver_;
   api::StandbyStatus status_;
   api::StandbyApi api_;
   async::BlockingPool files_{{.name = "state copy", .threads = 1}};

@@ -1,5 +1,6 @@
 #include "store/detail/postgres_schema.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include <fmt/format.h>
@@ -114,6 +115,19 @@ std::string_view chunk_table(HistoryResolution resolution) {
 
 EpochMs partition_span(HistoryResolution resolution) {
   return block_duration(resolution) * kBlocksPerPartition;
+}
+
+std::string for_fleet(const Postgres& database, std::string_view sql) {
+  constexpr std::string_view kTable = "fleet_";
+  std::string named(sql);
+  auto prefix = database.options().fleet_name;
+  if (prefix.empty()) return named;
+  std::ranges::replace(prefix, '-', '_');
+  prefix += '_';
+  for (auto at = named.find(kTable); at != std::string::npos;
+       at = named.find(kTable, at + prefix.size() + kTable.size()))
+    named.insert(at, prefix);
+  return named;
 }
 
 Result<void> lock_schema(Postgres& database) {

@@ -31,6 +31,10 @@ Result<void> use_schema(Postgres& database);
 /// Errors: kFailedPrecondition: the tables are newer than this program; those of the server.
 Result<PgSchema> open_schema(Postgres& database);
 
+/// `sql` for the tables of this connection's fleet. Those of a named fleet begin with its name
+/// ("eu_fleet_owner"), so that monitors of release 0.3.0 in the same schema do not see them.
+std::string for_fleet(const Postgres& database, std::string_view sql);
+
 /// Within a transaction: prevents other monitors from changing blocks and tables until its end.
 Result<void> lock_schema(Postgres& database);
 

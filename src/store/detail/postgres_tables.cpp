@@ -389,9 +389,10 @@ Result<void> PostgresTables::put_events(std::span<const EventLogEntry> all) {
   values.add_each(events, [&](const EventLogEntry& e) { return text(e.subject); });
   values.add_each(events, [&](const EventLogEntry& e) { return text(e.text); });
   values.add_each(events, [&](const EventLogEntry& e) { return text(e.detail); });
-  std::string_view owner = "SELECT 1";
+  std::string owner = "SELECT 1";
   if (const auto& holder = database_.options().fleet_holder; !holder.empty()) {
-    owner = "SELECT 1 FROM fleet_owner WHERE holder=$9 OR starts_with(holder, $9 || '.')";
+    owner = for_fleet(
+        database_, "SELECT 1 FROM fleet_owner WHERE holder=$9 OR starts_with(holder, $9 || '.')");
     values.add(std::string_view(holder));
   }
   ETCDMON_TRY(const auto accepted,

@@ -7,16 +7,15 @@
 #include <utility>
 
 #include "async/blocking_pool.hpp"
-#include "store/detail/postgres.hpp"
-#include "store/detail/postgres_schema.hpp"
+#include "store/detail/fleet_database.hpp"
 
 namespace etcdmon::store {
 
 namespace {
 
+using detail::FleetDatabase;
 using detail::PgResult;
 using detail::PgValues;
-using detail::Postgres;
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
@@ -37,7 +36,7 @@ std::span<const std::uint8_t> bytes_of_message(const std::string& text) {
   return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
 }
 
-Result<void> create_exchange_tables(Postgres& database) {
+Result<void> create_exchange_tables(FleetDatabase& database) {
   ETCDMON_TRY(const auto there,
               database.query("SELECT 1 WHERE to_regclass('fleet_reply_by_receiver') IS NOT NULL"));
   if (there.rows() > 0) return {};
@@ -62,7 +61,7 @@ struct ExchangeTables::Connection {
   Connection& operator=(const Connection&) = delete;
 
   /// `channel`: for notifications about messages to this monitor.
-  Result<void> connect(const char* channel);
+  Result<void> connect(const char* channel, const Secret& password);
   Result<void> read_clock();
   Result<void> send(const std::vector<FleetRequest>& requests);
   Result<void> send(const std::vector<FleetReply>& replies);
@@ -72,7 +71,7 @@ struct ExchangeTables::Connection {
   Result<void> remove_expired();
   void wake() const { static_cast<void>(::eventfd_write(wake_file, 1)); }
 
-  Postgres database;
+  FleetDatabase database;
   int wake_file;
   bool is_ready = false;
   std::int64_t clock_ahead_ms = 0;  ///< of PostgreSQL, before the steady clock
@@ -81,13 +80,15 @@ struct ExchangeTables::Connection {
 
 struct ExchangeTables::State {
   explicit State(PostgresOptions options)
-      : connection(std::make_shared<Connection>(std::move(options))) {}
+      : password(options.password), connection(std::make_shared<Connection>(std::move(options))) {}
 
+  Secret password;
   std::shared_ptr<Connection> connection;  ///< shared with jobs that may outlive the tables
   async::BlockingPool pool{{.name = "fleet requests", .threads = 1}};
 };
 
-Result<void> ExchangeTables::Connection::connect(const char* channel) {
+Result<void> ExchangeTables::Connection::connect(const char* channel, const Secret& password) {
+  database.use_password(password);
   ETCDMON_TRY(const bool fresh, database.connect());
   if (is_ready && !fresh) return {};
   is_ready = false;
@@ -207,10 +208,11 @@ ExchangeTables::~ExchangeTables() = default;
 Task<Result<ExchangeTables::ToStandby>> ExchangeTables::exchange(std::string receiver,
                                                                  FromStandby sent,
                                                                  milliseconds wait) {
-  return state_->pool.run([connection = state_->connection, receiver = std::move(receiver),
-                           sent = std::move(sent), wait]() -> Result<ToStandby> {
+  return state_->pool.run([connection = state_->connection, password = state_->password,
+                           receiver = std::move(receiver), sent = std::move(sent),
+                           wait]() -> Result<ToStandby> {
     ToStandby received;
-    if (auto ready = connection->connect("etcd_monitor_reply"); !ready)
+    if (auto ready = connection->connect("etcd_monitor_reply", password); !ready)
       return std::move(ready).error();
     if (auto done = connection->send(sent.requests); !done) return std::move(done).error();
     ETCDMON_TRY(received.withdrawn, connection->withdraw(sent.withdrawn));
@@ -226,9 +228,10 @@ Task<Result<ExchangeTables::ToStandby>> ExchangeTables::exchange(std::string rec
 Task<Result<std::vector<FleetRequest>>> ExchangeTables::exchange(std::string holder,
                                                                  std::vector<FleetReply> sent,
                                                                  milliseconds wait) {
-  return state_->pool.run([connection = state_->connection, holder = std::move(holder),
-                           sent = std::move(sent), wait]() -> Result<std::vector<FleetRequest>> {
-    if (auto ready = connection->connect("etcd_monitor_request"); !ready)
+  return state_->pool.run([connection = state_->connection, password = state_->password,
+                           holder = std::move(holder), sent = std::move(sent),
+                           wait]() -> Result<std::vector<FleetRequest>> {
+    if (auto ready = connection->connect("etcd_monitor_request", password); !ready)
       return std::move(ready).error();
     if (auto done = connection->send(sent); !done) return std::move(done).error();
     const auto waited = connection->database.wait_for_notification(connection->wake_file, wait);
@@ -236,6 +239,10 @@ Task<Result<std::vector<FleetRequest>>> ExchangeTables::exchange(std::string hol
     if (auto removed = connection->remove_expired(); !removed) return std::move(removed).error();
     return connection->take_requests(holder);
   });
+}
+
+void ExchangeTables::use_password(Secret password) {
+  state_->password = std::move(password);
 }
 
 void ExchangeTables::wake() {

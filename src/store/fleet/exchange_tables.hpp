@@ -64,6 +64,8 @@ class ExchangeTables {
   Task<Result<std::vector<FleetRequest>>> exchange(std::string holder, std::vector<FleetReply> sent,
                                                    std::chrono::milliseconds wait);
 
+  /// For the exchanges that follow.
+  void use_password(Secret password);
   /// There is something to send.
   void wake();
   Task<bool> close(Deadline deadline);

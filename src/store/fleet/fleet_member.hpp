@@ -27,6 +27,7 @@ struct FleetMember {
   static constexpr std::chrono::seconds kReportEvery{5};
   static constexpr std::chrono::seconds kAnswersWithin{20};
   bool answers() const { return reported_ago <= kAnswersWithin; }
+  bool can_take_over() const { return !is_owner && answers() && report.is_ready; }
   /// "active", "standby", "not ready" or "no answer".
   std::string_view state() const {
     if (!answers()) return "no answer";

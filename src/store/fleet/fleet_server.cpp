@@ -14,10 +14,10 @@ constexpr std::chrono::milliseconds kRetryExchangeAfter{200};
 
 }  // namespace
 
-FleetServer::FleetServer(Executor executor, PostgresOptions options,
-                         std::function<std::string()> holder, Handler handler, const Logger& logger)
+FleetServer::FleetServer(Executor executor, PostgresOptions options, const Ownership& fleet,
+                         Handler handler, const Logger& logger)
     : tables_(std::move(options)),
-      holder_(std::move(holder)),
+      fleet_(fleet),
       handler_(std::move(handler)),
       logger_(logger),
       scope_(executor, logger) {}
@@ -43,7 +43,8 @@ Task<> FleetServer::stop(Deadline deadline) {
 Task<> FleetServer::run() {
   while (true) {
     const auto sent = added_;
-    auto requests = co_await tables_.exchange(is_stopping_ ? std::string() : holder_(),
+    tables_.use_password(fleet_.password());
+    auto requests = co_await tables_.exchange(is_stopping_ ? std::string() : fleet_.row().holder,
                                               std::exchange(unsent_, {}), kLookForRequests);
     // A stream ends at its receiver if a part was lost.
     stored_ = sent;

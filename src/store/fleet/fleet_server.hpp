@@ -13,6 +13,7 @@
 #include "async/task_scope.hpp"
 #include "base/log.hpp"
 #include "store/fleet/exchange_tables.hpp"
+#include "store/fleet/ownership.hpp"
 
 namespace etcdmon::store {
 
@@ -45,9 +46,9 @@ class FleetServer {
   };
   using Handler = std::function<Task<>(std::string message, Writer& reply)>;
 
-  /// `holder`: under which this monitor has the lease now.
-  FleetServer(Executor executor, PostgresOptions options, std::function<std::string()> holder,
-              Handler handler, const Logger& logger);
+  /// `fleet` outlives it.
+  FleetServer(Executor executor, PostgresOptions options, const Ownership& fleet, Handler handler,
+              const Logger& logger);
 
   void start();
   /// Takes no more requests, which the next owner answers, and ends the running ones.
@@ -59,7 +60,7 @@ class FleetServer {
   Task<> answer(std::string message, std::shared_ptr<Writer> reply);
 
   ExchangeTables tables_;
-  std::function<std::string()> holder_;
+  const Ownership& fleet_;
   Handler handler_;
   Logger logger_;
   std::vector<FleetReply> unsent_;

@@ -16,7 +16,9 @@ bool contains(const std::vector<std::string>& holders, const std::string& holder
 
 }  // namespace
 
-OwnerWatch::Finding OwnerWatch::add(const OwnerRow& row, SteadyTime asked) {
+OwnerWatch::Finding OwnerWatch::add(const OwnerRow& row, SteadyTime asked, std::int64_t changed) {
+  // A fork only wins if no other monitor has continued from the same state.
+  if (changed > local_.beat || (seen_ && *seen_ != row)) local_.is_fork = false;
   const bool is_same = seen_ && *seen_ == row && asked - read_at_ <= kLongestGap;
   same_ = is_same ? same_ + 1 : 1;
   older_ = row.beat < local_.beat ? older_ + 1 : 0;
@@ -35,10 +37,17 @@ OwnerWatch::Finding OwnerWatch::add(const OwnerRow& row, SteadyTime asked) {
 
 OwnerWatch::Finding OwnerWatch::judge(const OwnerRow& row) const {
   const bool has_failed = same_ >= LeaseTimes::kReadsUntilFailed;
-  if (row.beat == 0)
-    return local_.is_older_than_fleet || !local_.holders.empty() || has_failed ? Finding::kIsNewest
-                                                                               : Finding::kWorks;
-  if (contains(local_.holders, row.holder)) return Finding::kIsNewest;
+  if (row.beat == 0) {
+    // Only a monitor with an older state.db may come first, so slow reads do not prolong the wait.
+    const bool has_waited =
+        read_at_ - changed_at_ >= (LeaseTimes::kReadsUntilFailed - 1) * LeaseTimes::kRenewEvery;
+    const bool is_first = local_.is_older_than_fleet || !local_.holders.empty() || has_failed ||
+                          (local_.beat == 0 && has_waited);
+    return is_first ? Finding::kIsNewest : Finding::kWorks;
+  }
+  if (contains(local_.holders, row.holder))
+    return local_.yields && same_ < 2 * LeaseTimes::kReadsUntilFailed ? Finding::kYields
+                                                                      : Finding::kIsNewest;
   if (row.holder == holder_) return Finding::kIsOwner;
   // A standby leaves the owner, whose state is at least as new, the time to notice it too.
   if (older_ > 0) {
@@ -46,7 +55,7 @@ OwnerWatch::Finding OwnerWatch::judge(const OwnerRow& row) const {
     return has_waited ? Finding::kIsNewest : Finding::kIsBehind;
   }
   const bool is_free = row.released || has_failed;
-  if (row.is_incomplete && local_.beat > 0)
+  if (local_.is_fork || (row.is_incomplete && local_.beat > 0))
     return is_free ? Finding::kIsNewest : Finding::kIsBehind;
   return is_free ? Finding::kFailed : Finding::kWorks;
 }
@@ -57,6 +66,7 @@ void OwnerWatch::set_copied(std::int64_t changed) {
 }
 
 void OwnerWatch::claim() {
+  stop_yielding();
   if (!contains(local_.holders, holder_)) local_.holders.push_back(holder_);
 }
 
@@ -69,8 +79,9 @@ void HeldLease::on_accepted(const OwnerRow& row, SteadyTime asked, bool is_chang
 
 HeldLease::Refusal HeldLease::on_refused(const OwnerRow& found) {
   failing_since_.reset();
+  if (holders_.empty()) return Refusal::kReplaced;
   if (found.beat < changed_) return Refusal::kWritesLost;
-  if (found.holder == row_.holder && found.beat >= row_.beat) {
+  if (found.holder == row_.holder && found.beat >= row_.beat && !found.released) {
     row_ = found;
     changed_ = found.beat;
     return Refusal::kReplyLost;

@@ -39,6 +39,15 @@ struct LeaseTimes {
   static constexpr std::chrono::seconds kRepairPause{30};
   /// So many reads with the same beat mean that the owner has failed.
   static constexpr int kReadsUntilFailed = 6;
+  /// Without PostgreSQL, a monitor that was watching before its restart continues after this time.
+  static constexpr std::chrono::seconds kContinueAfter{10};
+  /// Without PostgreSQL, a standby cannot tell whether the owner is alive, and watches too after
+  /// this time. A short failover of PostgreSQL should not cause duplicate pages.
+  static constexpr std::chrono::seconds kWatchAfter{30};
+  /// An owner that dies within this time after its start may be in a crash loop.
+  static constexpr std::chrono::seconds kStableAfter{60};
+  /// After so many short runs in a row, it lets a standby take the lease.
+  static constexpr int kMaxShortRuns = 2;
 };
 
 /// Deleted rows are kept for so many beats, at most a day. A standby that missed more of them
@@ -51,6 +60,7 @@ class OwnerWatch {
   enum class Finding : std::uint8_t {
     kWorks,     ///< another monitor is the owner
     kIsBehind,  ///< PostgreSQL lacks changes of the local state.db, which must not be replaced
+    kYields,    ///< the lease is this monitor's, but the standbys get time to take it
     kFailed,    ///< the lease may be taken, with the copy of the owner's state
     kIsNewest,  ///< the lease may be taken, and the local state.db is newer than all copies
     kIsOwner,   ///< this process has the lease already: the reply to its take-over was lost
@@ -63,14 +73,20 @@ class OwnerWatch {
     /// It is from before the fleet, so the first lease belongs to this monitor.
     bool is_older_than_fleet = false;
     std::int64_t beat = 0;  ///< of its last change; 0: unknown
+    /// It was a copy up to `beat`, and has then been used without the lease.
+    bool is_fork = false;
+    /// This monitor takes its own lease again only if no standby does.
+    bool yields = false;
   };
 
   /// `holder`: that of this process.
   OwnerWatch(std::string holder, LocalState local)
       : holder_(std::move(holder)), local_(std::move(local)) {}
 
-  /// `asked`: when the read was sent.
-  Finding add(const OwnerRow& row, SteadyTime asked);
+  /// `asked`: when the read was sent. `changed`: the beat of the last change in PostgreSQL.
+  Finding add(const OwnerRow& row, SteadyTime asked, std::int64_t changed = 0);
+  /// There is no standby to wait for.
+  void stop_yielding() { local_.yields = false; }
   /// The last row; nullopt: none was read yet.
   const std::optional<OwnerRow>& seen() const { return seen_; }
   /// When the last row was read for the first time.
@@ -109,7 +125,8 @@ class HeldLease {
     kReplaced,    ///< another monitor is the owner
   };
 
-  /// `holders`: as in OwnerWatch, with that of `row`. `confirmed`: when the take-over was sent.
+  /// `holders`: as in OwnerWatch, with that of `row`; empty: this monitor watches without the
+  /// lease until PostgreSQL answers. `confirmed`: when the take-over was sent.
   /// `changed`: the beat of the last change in state.db.
   HeldLease(OwnerRow row, std::vector<std::string> holders, SteadyTime confirmed,
             std::int64_t changed = 0)
@@ -137,6 +154,8 @@ class HeldLease {
   bool is_confirmed(SteadyTime now, Duration age) const { return now - confirmed_ <= age; }
   /// Whether PostgreSQL has not answered for so long that the owner decides without it.
   bool is_unavailable(SteadyTime now) const;
+  /// nullopt: PostgreSQL has answered the last write.
+  std::optional<SteadyTime> failing_since() const { return failing_since_; }
 
  private:
   OwnerRow row_;

@@ -10,21 +10,21 @@
 
 #include "async/blocking_pool.hpp"
 #include "base/signals_blocked.hpp"
-#include "store/detail/postgres.hpp"
-#include "store/detail/postgres_schema.hpp"
+#include "store/detail/fleet_database.hpp"
 
 namespace etcdmon::store {
 
 namespace {
 
+using detail::FleetDatabase;
 using detail::PgValues;
-using detail::Postgres;
 
 constexpr std::int64_t kShard = 1;
 constexpr std::int64_t kRowsPerRead = 1'000;
 constexpr std::chrono::milliseconds kRenewalCheck{500};
 
-// OwnerRow::is_incomplete is a field of `about`, which earlier releases ignore.
+// OwnerRow::is_incomplete and the request for a hand-over are fields of `about`, which earlier
+// releases ignore.
 // `body` is NULL for a deleted row. Keys are compared by byte, so that those of logs are in order.
 constexpr const char* kTables =
     R"(CREATE TABLE IF NOT EXISTS fleet_owner(
@@ -44,7 +44,7 @@ std::span<const std::uint8_t> bytes_of(const std::string& text) {
   return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
 }
 
-Result<void> create_tables(Postgres& database) {
+Result<void> create_tables(FleetDatabase& database) {
   ETCDMON_TRY(const auto there,
               database.query("SELECT 1 WHERE to_regclass('fleet_monitor') IS NOT NULL"));
   if (there.rows() > 0) return {};
@@ -54,17 +54,19 @@ Result<void> create_tables(Postgres& database) {
   });
 }
 
-Result<Owner> read_owner(Postgres& database) {
+Result<Owner> read_owner(FleetDatabase& database) {
   ETCDMON_TRY(const auto rows,
-              database.query("SELECT holder, beat, released, about, about::jsonb ? 'incomplete' "
+              database.query("SELECT holder, beat, released, about, about::jsonb ? 'incomplete', "
+                             "(SELECT coalesce(max(beat), 0) FROM fleet_state WHERE shard=$1) "
                              "FROM fleet_owner WHERE shard=$1",
                              PgValues::of(kShard)));
   if (rows.rows() == 0) return Owner();
   return Owner{{rows.text(0, 0), rows.number(0, 1), rows.number(0, 2) != 0, rows.number(0, 4) != 0},
-               rows.text(0, 3)};
+               rows.text(0, 3),
+               rows.number(0, 5)};
 }
 
-Result<std::vector<FleetMember>> read_members(Postgres& database) {
+Result<std::vector<FleetMember>> read_members(FleetDatabase& database) {
   ETCDMON_TRY(
       const auto rows,
       database.query(
@@ -82,15 +84,20 @@ Result<std::vector<FleetMember>> read_members(Postgres& database) {
                        .is_owner = rows.number(i, 4) != 0,
                        .reported_ago = std::chrono::milliseconds(rows.number(i, 5)),
                        .clock_ahead = std::chrono::milliseconds(rows.number(i, 6))});
+    // A replaced owner that is still alive reports again as a new process.
+    auto& member = members.back();
+    if (member.is_owner || !member.report.facts.owner_since) continue;
+    member.report.is_ready = false;
+    member.report.detail = "it has lost the lease";
   }
   return newest_processes(std::move(members));
 }
 
-// `changed`: the new beat, if the lease was changed to `row`.
-Result<LeaseReply> reply(Postgres& database, const detail::PgResult& changed, OwnerRow row) {
+// `changed`: the new beat and the request for a hand-over, if the lease was changed to `row`.
+Result<LeaseReply> reply(FleetDatabase& database, const detail::PgResult& changed, OwnerRow row) {
   if (changed.rows() > 0) {
     row.beat = changed.number(0, 0);
-    return LeaseReply{true, std::move(row)};
+    return LeaseReply{true, std::move(row), changed.number(0, 1) != 0};
   }
   ETCDMON_TRY(auto owner, read_owner(database));
   return LeaseReply{false, std::move(owner.row)};
@@ -107,7 +114,7 @@ struct OwnerTable::Connection {
   void renew_if_late();
 
   std::mutex mutex;
-  Postgres database;
+  FleetDatabase database;
   bool has_tables = false;
   OwnerRow held;         ///< the last accepted write; an empty holder: none
   SteadyTime asked{};    ///< the last write of the loop
@@ -116,19 +123,21 @@ struct OwnerTable::Connection {
 
 struct OwnerTable::State {
   explicit State(PostgresOptions options)
-      : connection(std::make_shared<Connection>(std::move(options))) {}
+      : password(options.password), connection(std::make_shared<Connection>(std::move(options))) {}
 
   // The connection is shared with jobs that may outlive the table.
   template <class Work>
   auto run(Work work) -> Task<std::invoke_result_t<Work, Connection&>> {
-    return pool.run([connection = connection,
+    return pool.run([connection = connection, password = password,
                      work = std::move(work)]() -> std::invoke_result_t<Work, Connection&> {
       const std::scoped_lock lock(connection->mutex);
+      connection->database.use_password(password);
       if (auto connected = connection->connect(); !connected) return std::move(connected).error();
       return work(*connection);
     });
   }
 
+  Secret password;
   std::shared_ptr<Connection> connection;
   async::BlockingPool pool{{.name = "fleet", .threads = 1}};
   std::jthread renewal{};
@@ -161,6 +170,10 @@ OwnerTable::OwnerTable(PostgresOptions options) {
 }
 OwnerTable::~OwnerTable() = default;
 
+void OwnerTable::use_password(Secret password) {
+  state_->password = std::move(password);
+}
+
 Task<Result<Owner>> OwnerTable::read() {
   return state_->run([](Connection& connection) { return read_owner(connection.database); });
 }
@@ -180,14 +193,15 @@ Result<LeaseReply> OwnerTable::Connection::write(OwnerRow known, const OwnerWrit
   values.add_each(rows, [](const StateRow& row) { return std::string_view(row.table); });
   values.add_each(rows, [](const StateRow& row) { return std::string_view(row.key); });
   values.add_each(rows, [](const StateRow& row) { return bytes_of(row.body); });
+  values.add(std::string_view(write.about));
   // The statement sees `fleet_state` as it was before, so its two changes concern other rows.
   ETCDMON_TRY(
       const auto beat,
       database.query(
           "WITH own AS (UPDATE fleet_owner SET beat=beat+1, released=($4<>0), about=CASE WHEN $5>0 "
-          "THEN "
-          "(about::jsonb - 'incomplete')::text ELSE about END WHERE shard=$1 AND "
-          "holder=$2 AND beat=$3 AND NOT released RETURNING beat), "
+          "THEN ((about::jsonb - 'incomplete') || $9::jsonb)::text WHEN $9<>'{}' THEN "
+          "(about::jsonb || $9::jsonb)::text ELSE about END WHERE shard=$1 AND holder=$2 AND "
+          "beat=$3 AND NOT released RETURNING beat, about::jsonb ? 'hand_over'), "
           "put AS (INSERT INTO fleet_state SELECT $1, r.tab, r.key, own.beat, nullif(r.body, "
           "''::bytea) FROM own, unnest($6, $7, $8) AS r(tab, key, body) ON CONFLICT(shard, tab, "
           "key) DO UPDATE SET beat=excluded.beat, body=excluded.body), "
@@ -195,7 +209,7 @@ Result<LeaseReply> OwnerTable::Connection::write(OwnerRow known, const OwnerWrit
           "s.shard=$1 AND s.beat<$5 AND s.body IS NOT NULL AND s.tab NOT IN ('attempt', "
           "'attempt_alert', 'history', 'audit') AND NOT EXISTS(SELECT 1 FROM unnest($6, $7) AS "
           "r(tab, key) WHERE r.tab=s.tab AND r.key=s.key)) "
-          "SELECT beat FROM own",
+          "SELECT * FROM own",
           values));
   auto done = reply(database, beat,
                     {.holder = known.holder,
@@ -219,15 +233,39 @@ Task<Result<LeaseReply>> OwnerTable::take(OwnerRow seen, std::string holder, std
         const auto beat,
         database.query(seen.beat == 0
                            ? "INSERT INTO fleet_owner VALUES($1, $2, $5, false, ($3::jsonb || "
-                             "$4::jsonb)::text) ON CONFLICT DO NOTHING RETURNING beat"
+                             "$4::jsonb)::text) ON CONFLICT DO NOTHING RETURNING beat, false"
                            : "UPDATE fleet_owner SET holder=$2, beat=$5, released=false, "
                              "about=($3::jsonb || $4::jsonb)::text WHERE shard=$1 AND holder=$6 "
-                             "AND beat=$7 RETURNING beat",
+                             "AND beat=$7 RETURNING beat, false",
                        values));
     auto done = reply(database, beat, {.holder = holder, .is_incomplete = is_incomplete});
     connection.held = done && done->accepted ? done->row : OwnerRow();
     connection.asked = std::chrono::steady_clock::now();
     return done;
+  });
+}
+
+Task<Result<bool>> OwnerTable::request_hand_over(std::string holder) {
+  return state_->run([holder = std::move(holder)](Connection& connection) -> Result<bool> {
+    ETCDMON_TRY(const auto marked,
+                connection.database.query(
+                    "UPDATE fleet_owner SET about=(about::jsonb || '{\"hand_over\": true}')::text "
+                    "WHERE shard=$1 AND holder=$2 AND NOT released RETURNING 1",
+                    PgValues::of(kShard, std::string_view(holder))));
+    return marked.rows() > 0;
+  });
+}
+
+Task<Result<bool>> OwnerTable::has_audit_entry(WallTime at) {
+  return state_->run([at](Connection& connection) -> Result<bool> {
+    // The time is the second column of the row.
+    const auto column = "," + std::to_string(at.time_since_epoch().count()) + ",";
+    ETCDMON_TRY(const auto found,
+                connection.database.query(
+                    "SELECT 1 FROM (SELECT body FROM fleet_state WHERE shard=$1 AND tab='audit' "
+                    "ORDER BY key DESC LIMIT $2) AS newest WHERE position($3 IN body)>0",
+                    PgValues::of(kShard, kRowsPerRead, bytes_of(column))));
+    return found.rows() > 0;
   });
 }
 
@@ -298,7 +336,10 @@ Task<Result<std::vector<FleetMember>>> OwnerTable::members() {
 Task<Result<void>> OwnerTable::leave(std::string holder) {
   return state_->run([holder = std::move(holder)](Connection& connection) {
     return connection.database.run(
-        "DELETE FROM fleet_monitor WHERE holder=$1 OR reported < now() - interval '1 day'",
+        // With its earlier processes, which would otherwise be listed in its place.
+        "DELETE FROM fleet_monitor WHERE reported < now() - interval '1 day' OR "
+        "(about::jsonb->>'host', about::jsonb->>'directory') IN (SELECT about::jsonb->>'host', "
+        "about::jsonb->>'directory' FROM fleet_monitor WHERE holder=$1)",
         PgValues::of(std::string_view(holder)));
   });
 }

@@ -19,13 +19,15 @@ namespace etcdmon::store {
 
 struct Owner {
   OwnerRow row;
-  std::string about;  ///< what the owner says about itself: MonitorFacts as JSON
+  std::string about;         ///< what the owner says about itself: MonitorFacts as JSON
+  std::int64_t changed = 0;  ///< the beat of the last change of a row
 };
 
 /// What happened to a change of the lease.
 struct LeaseReply {
   bool accepted = false;
   OwnerRow row;  ///< as it is now
+  bool is_hand_over_requested = false;
 };
 
 struct OwnerWrite {
@@ -34,6 +36,7 @@ struct OwnerWrite {
   /// Also deletes rows that were last stored before this beat, except logs, and ends
   /// OwnerRow::is_incomplete. 0: neither.
   std::int64_t remove_before = 0;
+  std::string about = "{}";  ///< JSON: the fields of Owner::about that have changed
 };
 
 /// How far a copy has come.
@@ -48,9 +51,9 @@ struct CopiedRows {
   CopyPosition position;       ///< behind them
 };
 
-/// The tables `fleet_owner`, `fleet_state` and `fleet_monitor` in the schema of the history. They
-/// are created at the first use, and do not change the version of the schema. No transaction stays
-/// open between two statements, so a lost machine cannot block a take-over.
+/// The tables `fleet_owner`, `fleet_state` and `fleet_monitor` of one fleet, in the schema of the
+/// history. They are created at the first use, and do not change the version of the schema. No
+/// transaction stays open between two statements, so a lost machine cannot block a take-over.
 ///
 /// Threads:  the loop only; libpq runs on its own thread.
 /// Lifetime: must outlive the loop's last run(). Call close() after all users have stopped.
@@ -62,6 +65,9 @@ class OwnerTable {
   OwnerTable(const OwnerTable&) = delete;
   OwnerTable& operator=(const OwnerTable&) = delete;
 
+  /// For the statements that follow.
+  void use_password(Secret password);
+
   /// A row with beat 0: no monitor has ever been the owner.
   Task<Result<Owner>> read();
   /// The only write of an owner: renews the lease, proves it, and stores rows.
@@ -71,6 +77,11 @@ class OwnerTable {
   /// The new beat is above both.
   Task<Result<LeaseReply>> take(OwnerRow seen, std::string holder, std::string about,
                                 std::int64_t changed = 0);
+
+  /// Asks `holder` to let a standby take over. False: it does not have the lease.
+  Task<Result<bool>> request_hand_over(std::string holder);
+  /// Whether the entry of the audit log with this time is among the newest that are stored.
+  Task<Result<bool>> has_audit_entry(WallTime at);
 
   /// The next rows of the copy.
   Task<Result<CopiedRows>> rows_after(CopyPosition position);

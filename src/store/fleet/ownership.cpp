@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "async/timeout.hpp"
 #include "store/state_store.hpp"
@@ -19,6 +20,10 @@ using std::chrono::steady_clock;
 constexpr std::chrono::milliseconds kCollectWithin{300};
 constexpr std::chrono::milliseconds kRetryAfter{200};
 constexpr std::int64_t kForgetEvery = 3'600;  // beats
+// After an outage this long, PostgresUnavailable may be firing. The monitor that has sent it must
+// also resolve it, since the owner may not know of it.
+constexpr std::chrono::minutes kReportedOutage{1};
+constexpr std::chrono::seconds kResolveWithin{12};
 
 }  // namespace
 
@@ -45,6 +50,18 @@ Result<void> Ownership::start(StateStore& store) {
   return {};
 }
 
+void Ownership::reload(MonitorFacts facts, Secret password) {
+  options_.facts.configuration = std::move(facts.configuration);
+  options_.facts.clusters = std::move(facts.clusters);
+  options_.password = password;
+  taken_.table->use_password(std::move(password));
+}
+
+void Ownership::hand_over(std::string_view why) {
+  if (scope_.stopping() || std::exchange(taken_.origin.hands_over, true)) return;
+  options_.on_hand_over(why);
+}
+
 Task<> Ownership::renew() {
   while (true) {
     changed_.reset();
@@ -67,6 +84,7 @@ Task<> Ownership::report() {
       members_ = *std::move(members);
     else
       members_.clear();
+    if (steady_clock::now() - taken_.at >= LeaseTimes::kStableAfter) taken_.origin.short_runs = 0;
     co_await update_origin();
     co_await async::sleep_for(FleetMember::kReportEvery);
   }
@@ -74,26 +92,32 @@ Task<> Ownership::report() {
 
 Task<bool> Ownership::write(bool release) {
   const auto asked = steady_clock::now();
-  auto collecting = store_->changed_rows(stored_number_);
+  auto collecting = store_->changed_rows(stored_.number);
   auto collected = co_await async::with_deadline(std::move(collecting), asked + kCollectWithin);
   ChangedState changed{.is_complete = false, .lacks_only_logs = false};
   if (collected && collected->has_value()) changed = std::move(**collected);
   OwnerWrite change{.rows = std::move(changed.rows), .release = release};
   if (changed.lacks_only_logs) change.remove_before = remove_before_;
   const bool is_change = !change.rows.empty();
+  auto clusters = options_.facts.clusters;
+  if (clusters != stored_.clusters)
+    change.about = nlohmann::json{{"clusters", clusters}}.dump(
+        -1, ' ', false, nlohmann::json::error_handler_t::replace);
   const auto reply = co_await taken_.table->write(row(), std::move(change));
   note_answer(reply ? std::string() : reply.error().message, asked);
   has_more_ = reply && changed.number > 0 && !changed.is_complete;
   const bool accepted = reply && reply->accepted;
   if (accepted) {
     taken_.lease.on_accepted(reply->row, asked, is_change);
-    if (changed.number > 0) stored_number_ = changed.number;
+    if (changed.number > 0) stored_.number = changed.number;
     if (changed.lacks_only_logs) {
-      stored_until_ = asked;
+      stored_.until = asked;
       remove_before_ = 0;
     }
+    stored_.clusters = std::move(clusters);
+    if (reply->is_hand_over_requested) hand_over("`fleet hand-over` has requested it");
   } else if (reply) {
-    co_await on_refused(reply->row);
+    co_await on_refused(reply->row, asked - taken_.lease.failing_since().value_or(asked));
   }
   attempted_.set();
   co_return accepted;
@@ -103,7 +127,7 @@ void Ownership::note_answer(std::string failure, SteadyTime asked) {
   if (!failure.empty()) taken_.lease.on_failed(asked, steady_clock::now());
   if (failure.empty() != failure_.empty()) {
     if (failure.empty())
-      logger_.info("PostgreSQL answers again: the standbys receive all changes");
+      logger_.info("PostgreSQL answers again");
     else
       logger_.error("the lease of the fleet cannot be renewed: a standby may take over",
                     {{"why", failure}});
@@ -111,11 +135,12 @@ void Ownership::note_answer(std::string failure, SteadyTime asked) {
   failure_ = std::move(failure);
 }
 
-Task<> Ownership::on_refused(OwnerRow found) {
+Task<> Ownership::on_refused(OwnerRow found, Duration outage) {
   has_more_ = true;
   const auto refusal = taken_.lease.on_refused(found);
   if (refusal == HeldLease::Refusal::kWritesLost) co_await take_again(std::move(found));
   if (refusal != HeldLease::Refusal::kReplaced || scope_.stopping()) co_return;
+  if (outage >= kReportedOutage) co_await async::sleep_for(kResolveWithin);
   const auto owner = co_await taken_.table->read();
   options_.on_replaced(owner ? *owner : Owner{});
 }
@@ -140,7 +165,10 @@ Task<> Ownership::take_again(OwnerRow found) {
 }
 
 Task<bool> Ownership::update_origin() {
-  const StateOrigin origin{.holders = taken_.lease.holders(), .beat = taken_.lease.changed()};
+  if (taken_.lease.holders().empty()) co_return true;
+  auto origin = taken_.origin;
+  origin.holders = taken_.lease.holders();
+  origin.beat = taken_.lease.changed();
   if (origin == origin_.saved) co_return true;
   auto save = [path = options_.state_path, origin] { return save_origin(path, origin); };
   const auto saved = co_await origin_.writer.run(std::move(save));
@@ -167,7 +195,10 @@ Task<> Ownership::release(Deadline deadline) {
   bool is_last = false;
   while (store_ != nullptr && steady_clock::now() < deadline) {
     const bool accepted = co_await write(is_last);
-    if (accepted && is_last) break;
+    if (accepted && is_last) {
+      taken_.origin.short_runs = 0;
+      break;
+    }
     is_last = accepted && !has_more_;
     if (!accepted) co_await async::sleep_for(kRetryAfter);
   }
@@ -194,9 +225,11 @@ Task<> Ownership::confirm_for_message() {
 
 Task<Result<void>> Ownership::stored(Deadline deadline) {
   const auto asked = steady_clock::now();
-  while (stored_until_ < asked) {
+  while (stored_.until < asked) {
     if (is_unavailable() || steady_clock::now() >= deadline)
-      co_return Error{ErrorCode::kUnavailable, "PostgreSQL does not answer"};
+      co_return Error{ErrorCode::kUnavailable,
+                      "PostgreSQL has not confirmed it. Until it does, the change is provisional: "
+                      "a standby that takes over does not have it"};
     wake();
     attempted_.reset();
     static_cast<void>(co_await attempted_.wait_until(deadline));

@@ -7,6 +7,8 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "async/blocking_pool.hpp"
 #include "async/event.hpp"
@@ -29,6 +31,8 @@ struct TakenLease {
   bool copies_all = false;
   /// When the last owner was seen to work, which may still run. nullopt: there was no other one.
   std::optional<WallTime> owner_seen{};
+  StateOrigin origin{};  ///< as it is saved
+  SteadyTime at{};
 };
 
 /// Threads:  the loop only.
@@ -37,16 +41,24 @@ class Ownership {
  public:
   struct Options {
     MonitorFacts facts;
+    Secret password;  ///< of PostgreSQL
     std::string state_path;
     /// Another monitor is the owner now. Must end this process or stop all its work.
     std::function<void(const Owner&)> on_replaced;
+    /// Must stop this monitor, which calls release(), and start it again as a standby.
+    std::function<void(std::string_view why)> on_hand_over;
   };
 
   Ownership(Executor executor, TakenLease taken, Options options, const Logger& logger);
 
   /// Blocks while it prepares `store`. Errors: those of StateStore::record_changes().
   Result<void> start(StateStore& store);
-  void set_configuration(std::string hash) { options_.facts.configuration = std::move(hash); }
+  /// After a reload: takes the configuration and the clusters of `facts`.
+  void reload(MonitorFacts facts, Secret password);
+  /// Asks the standbys to measure theirs too; nullopt: this monitor is not isolated.
+  void set_connectivity(std::optional<Connectivity> own) { options_.facts.connectivity = own; }
+  /// Lets a standby take over. Further calls have no effect.
+  void hand_over(std::string_view why);
   /// state.db has changed: stores it soon.
   void wake() { changed_.set(); }
   /// Stores the rest, and lets another monitor take the lease at once.
@@ -61,11 +73,14 @@ class Ownership {
   std::string repair_obstacle() const;
 
   const OwnerRow& row() const { return taken_.lease.row(); }
+  const Secret& password() const { return options_.password; }
   std::optional<WallTime> last_owner_seen() const { return taken_.owner_seen; }
   /// All monitors of the fleet, as of some seconds ago. Empty: PostgreSQL does not answer.
   const std::vector<FleetMember>& members() const { return members_; }
-  /// Since when PostgreSQL does not answer; nullopt: it does.
+  /// Whether PostgreSQL has not answered for some seconds.
   bool is_unavailable() const;
+  /// Of the last write; empty: it was answered.
+  const std::string& failure() const { return failure_; }
 
  private:
   Task<> renew();
@@ -73,7 +88,8 @@ class Ownership {
   /// False: it was not accepted.
   Task<bool> write(bool release);
   void note_answer(std::string failure, SteadyTime asked);
-  Task<> on_refused(OwnerRow found);
+  /// `outage`: for how long PostgreSQL had not answered before.
+  Task<> on_refused(OwnerRow found, Duration outage);
   Task<> take_again(OwnerRow found);
   Task<> copy_all();
   /// Saves the names of this monitor and the beat of its last change, if they have changed.
@@ -85,11 +101,15 @@ class Ownership {
   Logger logger_;
   StateStore* store_ = nullptr;
   SteadyTime repairs_from_;         ///< until then, steps of another owner may still run
-  std::int64_t stored_number_ = 0;  ///< of the last collection that PostgreSQL has
   std::int64_t remove_before_ = 0;  ///< OwnerWrite::remove_before, once all rows are stored
-  SteadyTime stored_until_{};       ///< PostgreSQL has all changes up to then
-  bool has_more_ = false;           ///< the next write must follow at once
-  std::string failure_;             ///< of the last write; empty: it was answered
+  /// What PostgreSQL has.
+  struct Stored {
+    std::int64_t number = 0;              ///< of the last collection
+    SteadyTime until{};                   ///< all changes up to then
+    std::vector<std::string> clusters{};  ///< in the lease
+  } stored_;
+  bool has_more_ = false;  ///< the next write must follow at once
+  std::string failure_;    ///< of the last write; empty: it was answered
   std::vector<FleetMember> members_;
   struct OriginFile {
     StateOrigin saved{};

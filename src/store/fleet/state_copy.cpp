@@ -43,7 +43,7 @@ void remove_with_logs(const std::string& path) {
 bool has_all_changes_of(Database& copy, const std::string& path) {
   std::error_code unknown;
   if (!std::filesystem::exists(path, unknown)) return !unknown;
-  auto old = Database::open(path);
+  auto old = Database::open(path, detail::Sharing::kShared);
   if (!old) return false;
   auto newest = old->query("SELECT seq, at FROM audit ORDER BY seq DESC LIMIT 1");
   const auto has_entry = newest.step();
@@ -67,15 +67,24 @@ Result<StateOrigin> read_origin(const std::string& state_path) {
     if (holder.is_string()) origin.holders.push_back(holder);
   origin.copied_from = saved.value("copied_from", "");
   origin.beat = saved.value("beat", std::int64_t{0});
+  origin.is_fork = saved.value("fork", false);
+  origin.fleet = saved.value("fleet", "");
+  origin.short_runs = saved.value("short_runs", 0);
+  origin.hands_over = saved.value("hands_over", false);
   return origin;
 }
 
 Result<void> save_origin(const std::string& state_path, const StateOrigin& origin) {
   const auto path = origin_path(state_path);
   const auto next = path + ".new";
-  const auto text =
-      json{{"holders", origin.holders}, {"copied_from", origin.copied_from}, {"beat", origin.beat}}
-          .dump();
+  const auto text = json{{"holders", origin.holders},
+                         {"copied_from", origin.copied_from},
+                         {"beat", origin.beat},
+                         {"fork", origin.is_fork},
+                         {"fleet", origin.fleet},
+                         {"short_runs", origin.short_runs},
+                         {"hands_over", origin.hands_over}}
+                        .dump();
   const int file = detail::open_private(next, O_TRUNC);
   if (file < 0) return cannot_write(next, errno);
   const bool written =
@@ -104,7 +113,8 @@ struct StateCopy::State {
 
 Result<void> StateCopy::State::use(const std::string& file) {
   writer.reset();
-  ETCDMON_TRY(database, Database::open(file));
+  // `state backup` and `state check` read it meanwhile.
+  ETCDMON_TRY(database, Database::open(file, detail::Sharing::kShared));
   return {};
 }
 
@@ -149,16 +159,19 @@ Result<void> StateCopy::put(std::span<const StateRow> rows) {
 Result<std::string> StateCopy::complete(const StateOrigin& origin) {
   const auto& path = state_->path;
   ETCDMON_TRY(const auto before, read_origin(path));
-  const bool is_kept = !before.is_in_fleet() || !has_all_changes_of(state_->database, path);
+  const bool was_in_fleet = before.is_in_fleet() && before.fleet == origin.fleet;
+  const bool is_kept = !was_in_fleet || !has_all_changes_of(state_->database, path);
   // First: a crash in between leaves an old state.db, which must not count as the newest one.
-  if (auto saved = save_origin(path, {.copied_from = origin.copied_from}); !saved)
+  if (auto saved = save_origin(path, {.copied_from = origin.copied_from, .fleet = origin.fleet});
+      !saved)
     return std::move(saved).error();
   // Closing the database merges its log into the file.
   state_->writer.reset();
   state_->database = Database();
-  ETCDMON_TRY(auto aside, detail::replace_file(path, state_->next(),
-                                               before.is_in_fleet() ? "replaced" : "before-fleet",
-                                               SystemClock{}.now().wall));
+  ETCDMON_TRY(auto aside,
+              detail::replace_file(path, state_->next(),
+                                   was_in_fleet && !before.is_fork ? "replaced" : "before-fleet",
+                                   SystemClock{}.now().wall));
   if (auto saved = save_origin(path, origin); !saved) return std::move(saved).error();
   if (!is_kept && !aside.empty()) {
     remove_with_logs(aside);

@@ -19,8 +19,14 @@ struct StateOrigin {
   std::vector<std::string> holders{};
   std::string copied_from{};  ///< the host of the owner; empty: it is no copy
   std::int64_t beat = 0;      ///< of its last change, some seconds ago at most; 0: unknown
+  bool is_fork = false;       ///< it was a copy, and has then been used without the lease
+  std::string fleet{};        ///< its name
+  int short_runs = 0;         ///< as the owner, in a row; see LeaseTimes::kStableAfter
+  bool hands_over = false;    ///< the last run has ended so that a standby takes over
 
-  bool is_in_fleet() const { return !holders.empty() || !copied_from.empty(); }
+  bool is_in_fleet() const { return !holders.empty() || !copied_from.empty() || is_fork; }
+  /// After a monitor has begun to change it without the lease.
+  StateOrigin forked() const { return {.beat = beat, .is_fork = true, .fleet = fleet}; }
   bool operator==(const StateOrigin&) const = default;
 };
 /// Errors: kDataLoss.
@@ -45,7 +51,7 @@ class StateCopy {
   /// `format`.
   Result<void> begin(std::int64_t format);
   Result<void> put(std::span<const StateRow> rows);
-  /// The copy has all rows: it replaces state.db. A state.db from before the fleet, or with a
+  /// The copy has all rows: it replaces state.db. A state.db from outside the fleet, or with a
   /// change by a user that the copy lacks, is kept under the returned name; empty: it is not kept.
   Result<std::string> complete(const StateOrigin& origin);
   /// After complete(): users and API tokens.

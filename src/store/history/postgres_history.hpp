@@ -22,6 +22,7 @@ struct PostgresOptions {
   /// The name of this process in the lease of its fleet: events are only stored while it has the
   /// lease. Empty: there is no fleet.
   std::string fleet_holder{};
+  std::string fleet_name{};  ///< empty: the default fleet
 };
 
 /// Checks the scheme, and that there is no password. Errors: kInvalidArgument, without the URL.
