@@ -18,6 +18,7 @@
 #include "base/units.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/alerts_subcommands.hpp"
+#include "cli/detail/fleet.hpp"
 #include "cli/detail/login_name.hpp"
 #include "cli/start_up.hpp"
 #include "config/suggest.hpp"
@@ -71,7 +72,8 @@ Result<std::unique_ptr<store::StateStore>> open_store(const Job& job) {
 
 // Saves the record with its entry in the audit log, and prints when the change takes effect.
 Result<void> save(const Job& job, store::StateStore& store, store::Change change) {
-  change.audit.push_back({.at = SystemClock{}.now().wall,
+  const auto now = SystemClock{}.now().wall;
+  change.audit.push_back({.at = now,
                           .who = login_name(),
                           .how = "shell",
                           .remote = "this machine",
@@ -83,6 +85,7 @@ Result<void> save(const Job& job, store::StateStore& store, store::Change change
              store.is_monitor_running()
                  ? "is changed; the running monitor applies it within two seconds"
                  : "is changed; no monitor is running");
+  warn_if_provisional(job.start.loaded.settings, now);
   if (!job.settings().enabled)
     fmt::print(
         stderr,
