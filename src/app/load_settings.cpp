@@ -14,6 +14,7 @@
 #include "alert/routing/known_alerts.hpp"
 #include "alert/rule_file.hpp"
 #include "alert/runbooks.hpp"
+#include "app/fleet_alerts.hpp"
 #include "app/named_files.hpp"
 #include "distribution/distribution.hpp"
 
@@ -242,6 +243,7 @@ Loaded load_settings(const LoadRequest& request) {
   append(loaded.files, loader.files());
   loaded.warnings = loader.warnings();
   append(loaded.warnings, notify::channel_warnings(loaded.settings.alerts));
+  append(loaded.warnings, fleet_warnings(loaded.settings));
   read_rule_files(request, loaded);
   append(loaded.warnings, unmet_conditions(loaded.settings));
   return loaded;
