@@ -317,8 +317,9 @@ class BadDays(FleetCase):
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", self.a.folder], check=True)
         self.addCleanup(subprocess.run, ["umount", "--lazy", self.a.folder], check=True)
         self.start_pair()
-        free = os.statvfs(self.a.folder)
-        subprocess.run(["fallocate", "-l", str(free.f_bavail * free.f_frsize), self.a.folder / "filled"], check=True)
+        # The monitor writes meanwhile, so the free space is not known in advance.
+        subprocess.run(["dd", "if=/dev/zero", f"of={self.a.folder / 'filled'}", "bs=64k"], capture_output=True)
+        self.assertEqual(os.statvfs(self.a.folder).f_bavail, 0)
         self.expect_pages(1, within=60)
         self.assertTrue(self.a.watches())
         self.a.kill()

@@ -229,15 +229,20 @@ Task<Result<LeaseReply>> OwnerTable::take(OwnerRow seen, std::string holder, std
     auto values = PgValues::of(kShard, std::string_view(holder), std::string_view(about), mark,
                                std::max(seen.beat, changed) + 1);
     if (seen.beat > 0) values.add(std::string_view(seen.holder)).add(seen.beat);
-    ETCDMON_TRY(
-        const auto beat,
-        database.query(seen.beat == 0
-                           ? "INSERT INTO fleet_owner VALUES($1, $2, $5, false, ($3::jsonb || "
-                             "$4::jsonb)::text) ON CONFLICT DO NOTHING RETURNING beat, false"
-                           : "UPDATE fleet_owner SET holder=$2, beat=$5, released=false, "
-                             "about=($3::jsonb || $4::jsonb)::text WHERE shard=$1 AND holder=$6 "
-                             "AND beat=$7 RETURNING beat, false",
-                       values));
+    // The newest entries of the audit log may be those of an owner that continued from an older
+    // state. Were they kept, that monitor would conclude that its changes have survived.
+    ETCDMON_TRY(const auto beat,
+                database.query(
+                    seen.beat == 0
+                        ? "INSERT INTO fleet_owner VALUES($1, $2, $5, false, ($3::jsonb || "
+                          "$4::jsonb)::text) ON CONFLICT DO NOTHING RETURNING beat, false"
+                        : "WITH own AS (UPDATE fleet_owner SET holder=$2, beat=$5, released=false, "
+                          "about=($3::jsonb || $4::jsonb)::text WHERE shard=$1 AND holder=$6 "
+                          "AND beat=$7 RETURNING beat), gone AS (DELETE FROM fleet_state USING own "
+                          "WHERE $4<>'{}' AND shard=$1 AND tab='audit' AND key IN (SELECT key FROM "
+                          "fleet_state WHERE shard=$1 AND tab='audit' ORDER BY key DESC LIMIT "
+                          "1000)) SELECT beat, false FROM own",
+                    values));
     auto done = reply(database, beat, {.holder = holder, .is_incomplete = is_incomplete});
     connection.held = done && done->accepted ? done->row : OwnerRow();
     connection.asked = std::chrono::steady_clock::now();
