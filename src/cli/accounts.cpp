@@ -17,6 +17,7 @@
 #include "auth/password.hpp"
 #include "base/units.hpp"
 #include "cli/command.hpp"
+#include "cli/detail/fleet.hpp"
 #include "cli/detail/login_name.hpp"
 #include "cli/detail/output_flag.hpp"
 #include "cli/detail/style.hpp"
@@ -71,7 +72,8 @@ Result<std::unique_ptr<store::StateStore>> open_store(const Job& job) {
 // `result`: further members of the JSON output.
 Result<void> save(const Job& job, store::StateStore& store, store::Change change,
                   json result = json::object()) {
-  change.audit.push_back({.at = SystemClock{}.now().wall,
+  const auto now = SystemClock{}.now().wall;
+  change.audit.push_back({.at = now,
                           .who = login_name(),
                           .how = "shell",
                           .remote = "this machine",
@@ -83,6 +85,7 @@ Result<void> save(const Job& job, store::StateStore& store, store::Change change
              store.is_monitor_running()
                  ? "is changed; the running monitor applies it within two seconds"
                  : "is changed; no monitor is running");
+  warn_if_provisional(job.start.loaded.settings, now);
   if (!job.settings().enabled)
     fmt::print(
         stderr,
