@@ -42,7 +42,8 @@ const Usage& maintenance_usage() {
       .line = "etcd-monitor maintenance start|status|extend|end [flags]",
       .about =
           "start: begins planned work on a cluster. Alerts that the work causes are not sent; a "
-          "lost quorum, damaged data, and members\nthat were not chosen are still reported.\n"
+          "lost quorum, damaged data, and members\nthat were not chosen or that fail out of turn "
+          "are still reported.\n"
           "status: prints whether the next member may be stopped now, or why not.\n"
           "extend: moves the end by --for.\n"
           "end: ends it; alerts that still fire are sent now. It also ends by itself.\n\n"
@@ -327,10 +328,13 @@ class SafetyWait {
   }
 
   // Empty: the member is not part of the maintenance.
-  std::string state_of_member(const std::string& name) const {
+  json find_member(const std::string& name) const {
     for (const auto& member : maintenance_.value("members", json::array()))
-      if (maintenance_text(member, "name") == name) return maintenance_text(member, "state");
-    return {};
+      if (maintenance_text(member, "name") == name) return member;
+    return json::object();
+  }
+  std::string state_of_member(const std::string& name) const {
+    return maintenance_text(find_member(name), "state");
   }
 
   // The first member of --after that was not restarted; empty: all were.
@@ -362,9 +366,10 @@ class SafetyWait {
   std::string present_reason() const {
     if (is_unreachable_) return "The monitor does not respond.";
     const auto awaited = awaited_restart();
-    return safe().value("now", false) && !awaited.empty()
+    if (!safe().value("now", false) || awaited.empty()) return headline_text(maintenance_);
+    return maintenance_text(find_member(awaited), "stopped_at").empty()
                ? fmt::format("{} was not restarted yet.", awaited)
-               : headline_text(maintenance_);
+               : fmt::format("{} was restarted, but still runs the old version.", awaited);
   }
 
   void print_progress() {

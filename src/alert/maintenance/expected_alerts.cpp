@@ -18,6 +18,7 @@ using model::MaintainedMember;
 using model::Maintenance;
 
 bool is_late(const MaintainedMember& member, WallTime starts_at, WallTime now) {
+  if (is_down_out_of_turn(member)) return now - *member.stopped_at >= kLongestStopOutOfTurn;
   return member.state == MaintainedMember::State::kStopped && member.stopped_at &&
          now - std::max(*member.stopped_at, starts_at) >= kLongestStop;
 }
@@ -37,6 +38,10 @@ std::vector<LabelMatcher> matchers_for(const Maintenance& maintenance, bool Rela
 }
 
 }  // namespace
+
+bool is_down_out_of_turn(const MaintainedMember& member) {
+  return member.state == MaintainedMember::State::kWaits && member.stopped_at && !member.back_at;
+}
 
 bool is_excused(const Maintenance& maintenance, MemberId member, WallTime now) {
   const auto& members = maintenance.members;
@@ -85,7 +90,8 @@ std::vector<std::string> describe_still_sent(const Maintenance& maintenance,
                                              const std::vector<std::string>& all_members) {
   std::vector<std::string> texts{
       "Quorum is lost, or there is no leader",
-      fmt::format("A chosen member is down for more than {} min", kLongestStop.count())};
+      fmt::format("A chosen member is down out of turn, or for more than {} min",
+                  kLongestStop.count())};
   std::vector<std::string> others;
   for (const auto& name : all_members) {
     if (std::ranges::find(maintenance.members, name, &MaintainedMember::name) ==

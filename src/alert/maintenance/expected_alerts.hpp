@@ -17,6 +17,13 @@ namespace etcdmon::alert {
 
 /// A chosen member that is down for longer is reported.
 inline constexpr std::chrono::minutes kLongestStop{30};
+/// The same for a member that goes down out of turn. It is reported as soon as any other member
+/// would be, so a quick restart in another order does not release the alerts about the cluster.
+inline constexpr auto kLongestStopOutOfTurn = Rule::kAbsence;
+
+/// Whether this member is down although it was not the next one to be stopped. It keeps the state
+/// kWaits until it is back.
+bool is_down_out_of_turn(const model::MaintainedMember& member);
 
 /// Whether the maintenance explains that this member is down.
 bool is_excused(const model::Maintenance& maintenance, MemberId member, WallTime now);

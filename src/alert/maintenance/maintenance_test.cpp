@@ -1,3 +1,4 @@
+#include <array>
 #include <functional>
 #include <ostream>
 #include <random>
@@ -293,6 +294,88 @@ TEST(Maintenance, EndsWithAllMembersDone) {
   EXPECT_EQ(work.maintenance.next.member, "");
   EXPECT_TRUE(work.maintenance.next.is_safe());
   EXPECT_EQ(work.headline().text, "Healthy.");
+}
+
+TEST(Maintenance, CountsNoMemberWithTheOldVersionAsDone) {
+  // infra2 crashes before the first member is upgraded, or later.
+  for (const auto& order : {std::array{2UL, 1UL, 3UL}, {1UL, 2UL, 3UL}, {1UL, 3UL, 2UL}}) {
+    Work work;
+    const auto upgrade = [&work](std::size_t number) {
+      work.stop(number);
+      work.view.observation.members[number - 1].status->version = "3.7.1";
+      work.start(number);
+    };
+    for (const auto number : order) number == 2 ? work.restart(2) : upgrade(number);
+    EXPECT_EQ(work.headline().text, "Safe to restart infra2.");
+    EXPECT_EQ(work.headline().impact, "infra2 was restarted, but still runs the old version.");
+    upgrade(2);
+    EXPECT_EQ(headline_of(work.maintenance, work.now()).text, "All members are done.");
+  }
+}
+
+TEST(Maintenance, CountsAMemberThatWasUpgradedEarlierAsDone) {
+  Work work;
+  work.view.observation.members[0].status->version = "3.7.1";
+  work.maintenance.members = choose_members(work.view, {"infra1", "infra3"}).value();
+  work.restart(1);
+  work.view.observation.members[2].status->version = "3.7.1";
+  work.restart(3);
+  EXPECT_EQ(work.maintenance.next.member, "");
+}
+
+TEST(Maintenance, ReportsAMemberThatFailsOutOfTurn) {
+  const struct {
+    const char* name;
+    std::function<void(Work&)> before;
+    std::size_t fails;
+  } table[] = {
+      {"AnotherOneIsNext", [](Work&) {}, 3},
+      {"AnotherOneIsStopped", [](Work& work) { work.stop(1); }, 3},
+      {"ItIsDoneAlready", [](Work& work) { work.restart(1); }, 1},
+  };
+  for (const auto& [name, before, fails] : table) {
+    SCOPED_TRACE(name);
+    Work work(5);
+    before(work);
+    work.stop(fails);
+    const auto subject = work.member(fails).name;
+    work.after(59s);
+    EXPECT_TRUE(is_expected(work.maintenance, "LeaderChanges", "", work.now()));
+    work.after(1s);
+    EXPECT_FALSE(is_expected(work.maintenance, "MemberUnreachable", subject, work.now()));
+    EXPECT_FALSE(is_expected(work.maintenance, "QuorumAtRisk", "", work.now()));
+    EXPECT_FALSE(work.maintenance.next.is_safe());
+    EXPECT_THAT(planned_steps(work.view, work.maintenance, {}).front().text,
+                testing::StartsWith(subject + " went down out of turn."));
+    // A script that restarts the members in another order waits for this.
+    work.start(fails);
+    const auto& members = work.maintenance.members;
+    EXPECT_EQ(std::ranges::find(members, subject, &model::MaintainedMember::name)->state,
+              State::kDone);
+  }
+}
+
+TEST(Maintenance, ExcusesAMemberThatWasDownBefore) {
+  Work work;
+  work.member(3).reach = Reach::kUnreachable;
+  work.member(3).since = work.view.assessment.at.steady - 1h;
+  work.after(5min);
+  EXPECT_TRUE(is_expected(work.maintenance, "MemberUnreachable", "infra3", work.now()));
+}
+
+TEST(Maintenance, CountsRefusedWritesAsAPause) {
+  for (const auto check :
+       {Check::kAlarmNospace, Check::kAlarmCorrupt, Check::kQuorumLost, Check::kNoLeader}) {
+    Work work;
+    work.after(1min);
+    work.find(check);
+    work.view.assessment.verdicts.back().since = work.view.assessment.at.steady;
+    work.after(23s);
+    work.view.assessment.verdicts.clear();
+    work.after(1min);
+    work.maintenance.ended_at = work.now();
+    EXPECT_EQ(headline_of(work.maintenance, work.now()).impact, "Writes paused for at most 23 s.");
+  }
 }
 
 TEST(Maintenance, ChoosesMembersByNameOrId) {

@@ -110,6 +110,10 @@ bool is_learner(const ClusterView& view, MemberId id) {
 std::string describe_safety(std::span<const MaintainedMember> members) {
   const MaintainedMember* last = nullptr;
   for (const auto& member : members) {
+    if (member.state == State::kWaits && member.back_at)
+      return blocked(StopObstacle::kNone, "{} was restarted, but still runs the old version.",
+                     {member.name})
+          .reason;
     if (member.state == State::kDone && (last == nullptr || member.done_at > last->done_at))
       last = &member;
   }

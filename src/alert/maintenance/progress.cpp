@@ -63,28 +63,87 @@ std::optional<WallTime> unseen_restart(const MaintainedMember& member, WallTime 
   return is_new && started + kClocksDiffer >= since ? std::optional(started) : std::nullopt;
 }
 
-void mark_stopped(WallTime at, MaintainedMember& member) {
-  member.state = State::kStopped;
+void mark_down(WallTime at, State state, MaintainedMember& member) {
+  member.state = state;
   member.stopped_at = at;
   member.back_at.reset();
   member.done_at.reset();
 }
 
-void follow_member(const ClusterView& view, std::size_t index, WallTime since,
+// The member that may be stopped: the one that is being worked on, or else the next one.
+MemberId find_turn(const std::vector<MaintainedMember>& members) {
+  auto turn = std::ranges::find_if(members, [](const MaintainedMember& member) {
+    return member.state == State::kStopped || member.state == State::kCatchesUp;
+  });
+  if (turn == members.end())
+    turn = std::ranges::find(members, State::kWaits, &MaintainedMember::state);
+  return turn == members.end() ? MemberId() : turn->id;
+}
+
+// Empty: unknown.
+std::string_view version_of(const ClusterView& view, MemberId id) {
+  const auto& judged = view.assessment.members;
+  const auto found = std::ranges::find(judged, id, &model::MemberAssessment::id);
+  if (found == judged.end() || found->reach != Reach::kReachable) return {};
+  const auto& status =
+      view.observation.members[static_cast<std::size_t>(found - judged.begin())].status;
+  return status ? std::string_view(status->version) : std::string_view();
+}
+
+// The work is an upgrade as soon as one member runs another version. From then on, a member that
+// came back with its old version is not done.
+void reopen_outdated(const ClusterView& view, std::vector<MaintainedMember>& members) {
+  std::vector<std::string_view> targets;
+  for (const auto& member : members) {
+    const auto version = version_of(view, member.id);
+    if (!version.empty() && !member.version_before.empty() && version != member.version_before)
+      targets.push_back(version);
+  }
+  for (auto& member : members) {
+    const auto version = version_of(view, member.id);
+    const bool is_outdated = !targets.empty() && !version.empty() &&
+                             std::ranges::find(targets, version) == targets.end();
+    if (member.state != State::kDone || !is_outdated) continue;
+    member.state = State::kWaits;
+    member.done_at.reset();
+    member.process_start.reset();
+  }
+}
+
+// The reads that measure pauses succeed during an alarm, and show a pause only after its end.
+std::optional<model::WritePause> find_ongoing_pause(const ClusterView& view, WallTime starts_at) {
+  using enum model::Check;
+  constexpr std::array kRefuseWrites{kAlarmNospace, kAlarmCorrupt, kQuorumLost, kNoLeader};
+  const auto& now = view.assessment.at;
+  auto since = now.wall;
+  for (const auto& verdict : view.assessment.verdicts) {
+    if (counts_against_health(verdict) &&
+        std::ranges::find(kRefuseWrites, verdict.check) != kRefuseWrites.end())
+      since = std::min(since, now.wall - (now.steady - verdict.since));
+  }
+  since = std::max(since, starts_at);
+  if (since >= now.wall) return std::nullopt;
+  return model::WritePause{.length = now.wall - since, .at = since};
+}
+
+void follow_member(const ClusterView& view, std::size_t index, WallTime since, MemberId turn,
                    MaintainedMember& member) {
   const auto& judged = view.assessment.members[index];
   const auto& now = view.assessment.at;
   const auto process_start = process_start_of(view, index);
   if (judged.reach == Reach::kUnreachable || judged.reach == Reach::kHung) {
-    if (member.state != State::kStopped)
-      mark_stopped(now.wall - (now.steady - judged.since), member);
+    if (member.state == State::kStopped || is_down_out_of_turn(member)) return;
+    const auto at = now.wall - (now.steady - judged.since);
+    // The work may be about a member that was down before.
+    mark_down(at, member.id == turn || at < since ? State::kStopped : State::kWaits, member);
     return;
   }
   // A connection that has just ended is not judged yet.
   if (!model::is_alive(judged.reach) || judged.reach == Reach::kSuspect) return;
+  if (is_down_out_of_turn(member)) member.state = State::kStopped;
   if (member.state == State::kWaits) {
     if (const auto restarted = unseen_restart(member, since, process_start))
-      mark_stopped(std::min(*restarted, now.wall), member);
+      mark_down(std::min(*restarted, now.wall), State::kStopped, member);
   }
   if (member.state == State::kStopped) {
     member.state = State::kCatchesUp;
@@ -165,20 +224,24 @@ Result<std::vector<MaintainedMember>> choose_members(const ClusterView& view,
 void follow(const ClusterView& view, std::string_view other_work, Maintenance& maintenance) {
   const auto& judged = view.assessment.members;
   const auto now = view.assessment.at.wall;
+  const auto turn = find_turn(maintenance.members);
   for (auto& member : maintenance.members) {
     const auto found = std::ranges::find(judged, member.id, &model::MemberAssessment::id);
     if (found != judged.end())
       follow_member(view, static_cast<std::size_t>(found - judged.begin()), maintenance.starts_at,
-                    member);
+                    turn, member);
     else if (!judged.empty() && !view.observation.membership.members.empty())
       member.state = State::kDone;  // it was removed from the cluster
   }
+  reopen_outdated(view, maintenance.members);
   sort(view, maintenance.members);
   // The present measurement began after a restart of the monitor.
-  const auto& pause = view.observation.longest_pause;
-  if (pause && pause->at >= maintenance.starts_at &&
-      (!maintenance.longest_pause || pause->length > maintenance.longest_pause->length))
-    maintenance.longest_pause = pause;
+  for (const auto& pause :
+       {view.observation.longest_pause, find_ongoing_pause(view, maintenance.starts_at)}) {
+    if (pause && pause->at >= maintenance.starts_at &&
+        (!maintenance.longest_pause || pause->length > maintenance.longest_pause->length))
+      maintenance.longest_pause = pause;
+  }
   maintenance.has_unplanned_loss =
       std::ranges::any_of(judged, [&](const model::MemberAssessment& member) {
         // After a restart of the monitor, it is not known at once who does not answer.

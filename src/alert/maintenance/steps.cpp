@@ -7,6 +7,7 @@
 
 #include "alert/advice/command.hpp"
 #include "alert/advice/places.hpp"
+#include "alert/maintenance/expected_alerts.hpp"
 
 namespace etcdmon::alert {
 
@@ -54,9 +55,16 @@ Advice move_leader(const AdvisedMember& leader, const AdvisedMember& target,
 std::vector<Advice> planned_steps(const model::ClusterView& view, const Maintenance& maintenance,
                                   const EtcdAccess& access) {
   const auto facts = advice_facts(view.observation, view.assessment);
-  if (const auto* const stopped = first_in(maintenance, State::kStopped)) {
+  const auto failed = std::ranges::find_if(maintenance.members, is_down_out_of_turn);
+  const bool has_failed = failed != maintenance.members.end();
+  if (const auto* const stopped = has_failed ? &*failed : first_in(maintenance, State::kStopped)) {
     const auto* const member = find(facts, stopped->id);
-    auto text = fmt::format("Start {} again as soon as your work on it is done.", stopped->name);
+    auto text =
+        has_failed
+            ? fmt::format(
+                  "{} went down out of turn. Start it again before you stop another member.",
+                  stopped->name)
+            : fmt::format("Start {} again as soon as your work on it is done.", stopped->name);
     if (member == nullptr) return {{.text = std::move(text)}};
     return {start_etcd(facts, {member}, std::move(text))};
   }
