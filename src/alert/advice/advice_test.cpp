@@ -289,6 +289,12 @@ const std::vector<StepCase> kSteps = {
      "--endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 "
      "du --depth=1 /registry/events/payments/\n"
      "(nothing; reads these keys once)"},
+    {"AlarmNospace", "s2",
+     [](AdvisedCluster& cluster) {
+       cluster.facts.filling.repair = {"The monitor is repairing the database.", "",
+                                       "etcd-monitor repair list", "nothing"};
+     },
+     "The monitor is repairing the database.\n$ etcd-monitor repair list\n(nothing)"},
     {"AlarmNospace", "s2", [](AdvisedCluster& cluster) { cluster.facts.corrupt = true; },
      "Do not disarm: CORRUPT is active too, and disarming clears both alarms. First find the "
      "member "

@@ -110,9 +110,7 @@ Advice delete_keys(const AdviceCase& about, std::string_view then) {
   return advice;
 }
 
-}  // namespace
-
-Advice free_space_and_disarm(const AdviceCase& about) {
+Advice recover_space_by_hand(const AdviceCase& about) {
   if (about.facts.has_quorum == false) return start_missing_voters(about);
   if (about.facts.corrupt) {
     return compare_hashes(about,
@@ -136,6 +134,21 @@ Advice free_space_and_disarm(const AdviceCase& about) {
           .host = etcdctl_host(about.access),
           .command = script(about.access, lines),
           .touches = std::string(kSpaceTouches)};
+}
+
+}  // namespace
+
+Advice free_space_and_disarm(const AdviceCase& about) {
+  const auto& facts = about.facts;
+  auto repair = facts.filling.repair;
+  // A repair does not delete keys.
+  if (!repair.command.empty() && facts.filling.prefix.empty()) {
+    repair.text += describe_history(facts) + how_to_stop_writer(facts);
+    return repair;
+  }
+  auto advice = recover_space_by_hand(about);
+  if (!repair.text.empty()) advice.text = fmt::format("{} {}", repair.text, advice.text);
+  return advice;
 }
 
 Advice free_space(const AdviceCase& about) {

@@ -8,6 +8,7 @@
 
 #include "alert/cause/cause.hpp"
 #include "distribution/distribution.hpp"
+#include "model/advice.hpp"
 #include "model/observation.hpp"
 #include "model/verdict.hpp"
 
@@ -58,6 +59,8 @@ struct Filling {
   std::string text{};    ///< a sentence with its size, and who writes it
   /// Instead, if old revisions fill it: a sentence on who has written most of the last ones.
   std::string last_writes{};
+  /// What the monitor does when the database is full. A command replaces the manual steps.
+  model::Advice repair{};
 
   bool operator==(const Filling&) const = default;
 };
