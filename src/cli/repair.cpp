@@ -1,5 +1,6 @@
 // `repair`: shows, requests, approves, rejects and stops the repairs of a running monitor.
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstdio>
 #include <optional>
@@ -13,6 +14,7 @@
 #include "cli/command.hpp"
 #include "cli/detail/alerts_subcommands.hpp"
 #include "cli/detail/monitor_client.hpp"
+#include "cli/interrupt.hpp"
 #include "cli/start_up.hpp"
 
 namespace etcdmon::cli {
@@ -40,10 +42,11 @@ const Usage& repair_usage() {
           "rejected or has ended.\nstop-all: stops the repairs of all clusters after their current "
           "steps, also those of monitors that share a Redis, until\nstart-all allows them "
           "again.\nmove-leader: before you restart a member, moves the leader to another one, and "
-          "waits until that is done.\n\nThe setting `remediation` of a cluster turns repairs on. "
+          "waits until that is done. Ctrl-C withdraws the request.\n\nThe setting `remediation` of "
+          "a cluster turns repairs on. "
           "While authentication is off, all but list and plan work "
           "only on the\nmonitor's own machine.\n\nExit code 0: done; 1: failed; 2: invalid flags "
-          "or arguments.",
+          "or arguments; 130: interrupted.",
       .examples =
           "  etcd-monitor repair list\n"
           "  etcd-monitor repair list --cluster=prod -w json\n"
@@ -194,7 +197,7 @@ void print_preview(const json& repair, std::string_view mode) {
   const auto why = repair_text(repair, "waiting_for");
   const bool is_needed = repair.value("needed", false);
   fmt::print("  {}: {}\n", repair_text(repair, "kind"),
-             !is_needed          ? std::string("not needed")
+             !is_needed ? "not needed" + (why.empty() ? why : ", and it could not start: " + why)
              : !why.empty()      ? "needed, but it waits: " + why
              : mode == "approve" ? std::string("asks for an approval now")
              : mode == "observe" ? std::string("needed; `mode: observe` changes nothing")
@@ -242,13 +245,13 @@ void print_stop_or_start(const json& answer) {
   if (!answer.value("stopped", json()).is_object()) fmt::print("Repairs are allowed again.\n");
 }
 
-// Only `mode: approve` accepts approvals.
+// `mode: observe` shows proposals, but does not accept approvals.
 bool can_be_approved(const json& clusters, const json& repair) {
   const auto name = repair_text(repair, "cluster");
   return repair_text(repair, "state") == "proposed" &&
          std::any_of(clusters.begin(), clusters.end(), [&name](const json& cluster) {
            return repair_text(cluster, "cluster") == name &&
-                  repair_text(cluster, "mode") == "approve";
+                  repair_text(cluster, "mode") != "observe";
          });
 }
 
@@ -294,8 +297,11 @@ std::string find_reason_to_wait(const json& list, const std::string& cluster) {
 // Reads a repair again and again, and prints why it waits.
 class RepairWatch {
  public:
-  RepairWatch(const MonitorClient& monitor, const json& repair)
+  /// `stop`: ends the wait early; may be null.
+  RepairWatch(const MonitorClient& monitor, const json& repair,
+              const std::atomic<bool>* stop = nullptr)
       : monitor_(monitor),
+        stop_(stop),
         id_(repair_text(repair, "id")),
         cluster_(repair_text(repair, "cluster")) {}
 
@@ -305,7 +311,7 @@ class RepairWatch {
   Result<std::optional<json>> wait(std::chrono::seconds limit, Condition is_done) {
     using std::chrono::steady_clock;
     const auto begun = steady_clock::now();
-    while (steady_clock::now() < begun + limit) {
+    while (steady_clock::now() < begun + limit && (stop_ == nullptr || !*stop_)) {
       const auto list = monitor_.get(kRepairsPath);
       if (!list) return list.error();
       auto repair = find_repair(*list, id_);
@@ -330,6 +336,7 @@ class RepairWatch {
   }
 
   const MonitorClient& monitor_;
+  const std::atomic<bool>* stop_;
   std::string id_;
   std::string cluster_;
   std::string reason_;
@@ -357,21 +364,47 @@ int decide_repair(const MonitorClient& monitor, const config::ParsedFlags& flags
                    repair_text(*answer, "cluster"), id, kMaxApproval.count())});
 }
 
+// The leader must not move at a time when nobody expects it any more.
+void withdraw_request(const MonitorClient& monitor, const std::string& id) {
+  // The monitor that repairs the cluster may not have shared the request with this one yet.
+  constexpr int kAttempts = 6;
+  const json body{{"reason", "the command was interrupted"}};
+  const auto path = fmt::format("{}/{}/reject", kRepairsPath, url_escape(id));
+  auto answer = monitor.post(path, body);
+  for (int attempt = 1; !answer && attempt < kAttempts; ++attempt) {
+    std::this_thread::sleep_for(kPollRepair);
+    answer = monitor.post(path, body);
+  }
+  if (!answer)
+    fmt::print(
+        stderr,
+        "etcd-monitor repair: cannot withdraw the request, which expires after 2 minutes: {}\n",
+        answer.error().message);
+  else if (answer->value("steps", json::array()).empty())
+    fmt::print(stderr, "The request was withdrawn.\n");
+  else
+    fmt::print(stderr,
+               "The move has already started; `etcd-monitor repair list` shows its result.\n");
+}
+
 int move_leader_off(const MonitorClient& monitor, const config::ParsedFlags& flags,
                     const std::string& member) {
   json body{{"kind", "move_leader"}, {"member", member}};
   if (const auto* cluster = flags.last("cluster")) body["cluster"] = *cluster;
+  Interrupt interrupt;
   const auto answer = monitor.post(kRepairsPath, body);
   if (!answer) return repair_failed(answer.error());
-  RepairWatch watch(monitor, *answer);
+  RepairWatch watch(monitor, *answer, &interrupt.stop());
   // The monitor gives up before.
   const auto ended = watch.wait(
       kMaxMove, [](const json& repair) { return !repair_text(repair, "ended_at").empty(); });
-  if (!ended) return repair_failed(ended.error());
-  if (*ended) {
+  if (ended && *ended) {
     print_answer(flags, **ended);
     return repair_text(**ended, "state") == "done" ? kOk : kUnhealthy;
   }
+  withdraw_request(monitor, repair_text(*answer, "id"));
+  if (interrupt.stop()) return kInterrupted;
+  if (!ended) return repair_failed(ended.error());
   const auto& reason = watch.reason();
   return repair_failed({ErrorCode::kDeadlineExceeded,
                         fmt::format("the leader was not moved off {}: {}", member,

@@ -9,6 +9,7 @@
 #include "base/ids.hpp"
 #include "etcd/cluster_state.hpp"
 #include "model/verdict.hpp"
+#include "repair/wait.hpp"
 
 namespace etcdmon::repair {
 
@@ -33,10 +34,9 @@ struct DiskSpace {
 
 struct ClusterFacts {
   etcd::ClusterState state{};
-  /// Why no step may begin now, from the monitor's assessment; empty: nothing is wrong or unknown.
-  std::string obstacle{};
-  /// The leader is alive, but answers late: "m1 is backend busy". Only moving the leader helps.
-  std::string busy_leader{};
+  /// From the monitor's assessment, its own state, and what operators have asked for.
+  Obstacles obstacles{};
+  std::vector<MemberId> down{};  ///< members that are known to be down, not only silent
   /// How long the monitor has tried to continue the current repair since its last step, or since
   /// the disks had no room for the next one.
   Duration paused{};

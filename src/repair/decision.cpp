@@ -7,13 +7,13 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "etcd/defragmentation.hpp"
 #include "repair/disk_room.hpp"
 #include "repair/interruption.hpp"
 #include "repair/needs.hpp"
 #include "repair/pauses.hpp"
-#include "repair/safety.hpp"
 
 namespace etcdmon::repair {
 
@@ -31,13 +31,15 @@ constexpr auto kMaxPause = 1h;
 constexpr auto kCompactAgain = 30min;
 // An operator who waits for a repair needs an answer.
 constexpr auto kMaxPauseOfRequest = 2min;
+// A risk that appears during a repair, such as a member that restarts, may pass by itself.
+constexpr auto kAskAfter = 1min;
 // Elections between the steps may make the leader move again.
 constexpr std::ptrdiff_t kMaxLeaderMoves = 3;
 // The steps may be the reason why the monitor is stopped again and again.
 constexpr std::ptrdiff_t kMaxInterruptions = 3;
 
-Decision wait(std::string why) {
-  return {.why = std::move(why)};
+Decision wait(Obstacle obstacle) {
+  return {.why = std::move(obstacle.text), .reason = obstacle.reason};
 }
 
 Decision end(Plan::State state, std::string result) {
@@ -73,14 +75,17 @@ bool is_defragmented(const Plan& plan, const MemberState& member) {
 std::int64_t size_of_data(const ClusterState& state) {
   std::int64_t size = std::numeric_limits<std::int64_t>::max();
   for (const auto& member : state.members)
-    if (member.up) size = std::min(size, member.db_size_in_use);
+    if (member.up && !member.learner) size = std::min(size, member.db_size_in_use);
   return size;
 }
 
 bool has_to_be_defragmented(const RemediationSettings& settings, const Plan& plan,
                             const ClusterState& state, const MemberState& member) {
-  const bool is_planned = std::ranges::find(plan.members, member.id) != plan.members.end();
-  if (!is_planned || is_defragmented(plan, member)) return false;
+  // A member that joins during a recovery gets a copy of a full file.
+  const bool is_planned = plan.kind == Kind::kRecoverSpace ||
+                          std::ranges::find(plan.members, member.id) != plan.members.end();
+  if (member.learner && &member != find_full_learner(state)) return false;
+  if (!is_planned || !member.up || is_defragmented(plan, member)) return false;
   // An operator or an earlier repair may have defragmented it.
   if (plan.kind == Kind::kRecoverSpace)
     return !has_succeeded(plan, Step::Kind::kCompact) ||
@@ -92,46 +97,47 @@ bool is_compacted_next(const Plan& plan) {
   return plan.kind == Kind::kRecoverSpace && !has_succeeded(plan, Step::Kind::kCompact);
 }
 
-// Why a member that the plan still has to defragment has no room for it. Empty: all have room.
-std::string find_member_without_room(const RemediationSettings& settings, const Plan& plan,
-                                     const ClusterFacts& facts, bool is_compacted_first) {
+std::optional<Obstacle> find_first_without_room(const RemediationSettings& settings,
+                                                const Plan& plan, const ClusterFacts& facts,
+                                                bool is_compacted_first) {
+  if (!defragments(plan.kind)) return std::nullopt;
   for (const auto& member : facts.state.members) {
     if (!has_to_be_defragmented(settings, plan, facts.state, member)) continue;
-    if (auto why = find_missing_room(facts, member, is_compacted_first); !why.empty()) return why;
+    if (auto missing = find_missing_room(facts, member, is_compacted_first)) return missing;
   }
-  return {};
+  return std::nullopt;
 }
 
-// Why a repair without an approval must not defragment. Empty: it may.
-std::string find_member_with_doubtful_room(const Memory& memory, const Plan& plan,
-                                           const ClusterFacts& facts) {
-  for (const auto& member : facts.state.members) {
-    const bool is_planned = std::ranges::find(plan.members, member.id) != plan.members.end();
-    if (!defragments(plan.kind) || !is_planned) continue;
-    if (auto why = find_doubtful_room(memory, facts, member); !why.empty()) return why;
-  }
-  return {};
+std::string list_risks(const Obstacles& risks) {
+  std::vector<std::string_view> texts;
+  for (const auto& risk : risks) texts.push_back(risk.text);
+  return fmt::format("{}", fmt::join(texts, "; "));
+}
+
+// Proposes the plan with these further risks, or begins it if it needs no approval.
+Decision offer(const RemediationSettings& settings, Plan plan, const Obstacles& risks,
+               WallTime now) {
+  for (const auto& risk : risks) plan.risks.push_back(risk.reason);
+  if (!risks.empty())
+    plan.reason += fmt::format(" Before you approve it, consider that {}.", list_risks(risks));
+  const bool begins = settings.mode == Mode::kAuto && risks.empty();
+  plan.state = begins ? Plan::State::kRunning : Plan::State::kProposed;
+  if (begins && !plan.begun) plan.begun = now;
+  return {.what = Decision::What::kPropose, .plan = std::move(plan)};
 }
 
 // The most urgent repair that may begin.
 Decision propose(const RemediationSettings& settings, const Memory& memory,
                  const ClusterFacts& facts, WallTime now) {
-  if (settings.mode == Mode::kOff) return wait({});
-  std::string first_reason;
+  if (settings.mode == Mode::kOff) return {};
+  std::optional<Obstacle> first;
   for (auto& plan : needed_repairs(settings, facts)) {
-    auto why = why_not_now(settings, memory, facts, plan, now);
-    if (!why.empty()) {
-      if (first_reason.empty()) first_reason = std::move(why);
-      continue;
-    }
+    auto objections = find_objections_now(settings, memory, facts, plan, now);
     plan.created = now;
-    if (settings.mode == Mode::kAuto) {
-      plan.state = Plan::State::kRunning;
-      plan.begun = now;
-    }
-    return {.what = Decision::What::kPropose, .plan = std::move(plan)};
+    if (objections.blockers.empty()) return offer(settings, std::move(plan), objections.risks, now);
+    if (!first) first = std::move(objections.blockers.front());
   }
-  return wait(std::move(first_reason));
+  return first ? wait(*std::move(first)) : Decision();
 }
 
 // The members of a defragmentation may change while it waits for an approval.
@@ -139,24 +145,34 @@ bool is_same_repair(const Plan& one, const Plan& other) {
   return one.kind == other.kind && (defragments(one.kind) || one.members == other.members);
 }
 
-Decision review_proposal(const RemediationSettings& settings, const Plan& plan,
-                         const ClusterFacts& facts) {
+Decision review_proposal(const RemediationSettings& settings, const Memory& memory,
+                         const ClusterFacts& facts, WallTime now) {
   using enum Plan::State;
+  auto plan = *memory.current;
   if (settings.mode == Mode::kOff) return end(kCancelled, "Repairs were turned off.");
-  if (settings.mode == Mode::kAuto) return end(kCancelled, "Repairs no longer need an approval.");
-  if (!facts.obstacle.empty()) return wait(facts.obstacle);
   if (!ends_nospace(plan.kind) && facts.state.has_alarm(AlarmType::kNospace))
     return end(kCancelled, "A NOSPACE alarm was raised, which needs another repair.");
+  auto [blockers, risks] = find_objections(settings, memory, facts, plan);
+  if (!blockers.empty()) return wait(std::move(blockers.front()));
   const auto needed = needed_repairs(with_margin(settings), facts);
   const bool is_needed = std::ranges::any_of(
       needed, [&plan](const Plan& other) { return is_same_repair(plan, other); });
   const bool may_be_needed = plan.kind == Kind::kMoveLeader && facts.compares_members;
   if (!is_needed && !may_be_needed) return end(kCancelled, "It is no longer needed.");
-  if (auto why = find_member_without_room(settings, plan, facts, is_compacted_next(plan));
-      !why.empty())
-    return wait(std::move(why));
-  return wait(settings.mode == Mode::kObserve ? "`mode: observe` changes nothing"
-                                              : "an operator has to approve it");
+  // A new id keeps an operator from approving what the old notification did not mention.
+  for (const auto& risk : risks)
+    if (std::ranges::find(plan.risks, risk.reason) == plan.risks.end())
+      return end(kCancelled, fmt::format("It has a new risk: {}.", risk.text));
+  if (settings.mode == Mode::kAuto && risks.empty()) {
+    if (plan.steps.empty()) return end(kCancelled, "It no longer needs an approval.");
+    // A new repair would have to wait for the pause after this one.
+    plan.risks.clear();
+    return offer(settings, std::move(plan), {}, now);
+  }
+  if (auto missing = find_member_without_room(settings, plan, facts))
+    return wait(*std::move(missing));
+  if (settings.mode == Mode::kObserve) return {.why = "`mode: observe` changes nothing"};
+  return wait(approval_of(risks));
 }
 
 // nullopt: all members of the plan are done.
@@ -166,7 +182,7 @@ std::optional<Decision> next_defragmentation(const RemediationSettings& settings
   const MemberState* done = nullptr;
   const MemberState* other = nullptr;
   for (const auto& member : state.members) {
-    if (member.learner) continue;
+    if (member.learner || !member.up) continue;
     const bool open = has_to_be_defragmented(settings, plan, state, member);
     if (open && !member.leader)
       return begin(
@@ -176,6 +192,10 @@ std::optional<Decision> next_defragmentation(const RemediationSettings& settings
     (is_defragmented(plan, member) ? done : other) = &member;
   }
   if (leader == nullptr) return std::nullopt;
+  // An operator has approved that the only voter does not respond for a while.
+  if (done == nullptr && other == nullptr)
+    return begin(
+        {.kind = Step::Kind::kDefragment, .member = leader->id, .name = name_or_id(*leader)});
   const auto moves = std::ranges::count_if(plan.steps, [](const StepRecord& record) {
     return record.step.kind == Step::Kind::kMoveLeader && record.succeeded();
   });
@@ -211,9 +231,10 @@ Decision next_of_move(const RemediationSettings& settings, const Plan& plan,
   if (has_succeeded(plan, Step::Kind::kMoveLeader))
     return end(kFailed, fmt::format("{} became the leader again.", name_or_id(*leader)));
   if (successor == nullptr && plan.requested)
-    return end(kFailed, "No other member can lead the cluster.");
+    return end(kCancelled, "No other member can lead the cluster.");
   if (successor == nullptr && facts.compares_members)
-    return wait("after its start, the monitor first has to find out which members are faster");
+    return wait({Wait::kSettling,
+                 "after its start, the monitor first has to find out which members are faster"});
   if (successor == nullptr)
     return end(kCancelled, "No other member is known to be a faster leader any more.");
   return begin(
@@ -265,6 +286,9 @@ Decision next_of_recovery(const RemediationSettings& settings, const Plan& plan,
     return begin({.kind = Step::Kind::kCompact, .revision = state.leader()->revision});
   // A defragmentation that frees nothing would only keep a member from answering.
   const auto full_data = find_full_data(state);
+  if (const auto* const learner = find_full_learner(state); learner != nullptr && full_data.empty())
+    return begin(
+        {.kind = Step::Kind::kPromote, .member = learner->id, .name = name_or_id(*learner)});
   if (full_data.empty())
     if (auto next = next_defragmentation(settings, plan, state)) return *std::move(next);
   if (const auto full = full_data.empty() ? etcd::find_full_member(state) : full_data;
@@ -297,25 +321,26 @@ Decision next_step_of(const RemediationSettings& settings, const Plan& plan,
       .value_or(end(Plan::State::kDone, "All members are defragmented."));
 }
 
-Decision pause(const Plan& plan, const ClusterFacts& facts, std::string why) {
+Decision pause(const Plan& plan, const ClusterFacts& facts, Obstacle obstacle) {
   using enum Plan::State;
   if (plan.requested && facts.paused >= kMaxPauseOfRequest)
-    return end(kCancelled, fmt::format("It was not possible: {}.", why));
-  if (facts.paused < kMaxPause) return wait(std::move(why));
-  return end(kFailed, fmt::format("It could not continue for an hour: {}.", why));
+    return end(kCancelled, fmt::format("It was not possible: {}.", obstacle.text));
+  if (facts.paused < kMaxPause) return wait(std::move(obstacle));
+  return end(kFailed, fmt::format("It could not continue for an hour: {}.", obstacle.text));
 }
 
 // Missing room is no failure: only an operator can make room, and a full database needs the repair
 // whenever that is.
 Decision wait_for_room(const RemediationSettings& settings, const Plan& plan,
-                       const ClusterFacts& facts, std::string why, WallTime now) {
+                       const ClusterFacts& facts, Obstacle missing, WallTime now) {
   const auto pause = now - last_progress(plan);
   if (plan.kind != Kind::kRecoverSpace && pause >= kMaxPause)
-    return end(Plan::State::kCancelled, fmt::format("The disks had no room for an hour: {}.", why));
+    return end(Plan::State::kCancelled,
+               fmt::format("The disks had no room for an hour: {}.", missing.text));
   if (plan.kind == Kind::kRecoverSpace && pause >= kCompactAgain &&
-      find_member_without_room(settings, plan, facts, true).empty())
+      !find_first_without_room(settings, plan, facts, true))
     return begin({.kind = Step::Kind::kCompact, .revision = facts.state.leader()->revision});
-  return {.why = std::move(why), .lacks_room = true};
+  return wait(std::move(missing));
 }
 
 // What the interrupted step has changed.
@@ -332,9 +357,28 @@ bool was_interrupted_too_often(const Plan& plan) {
   return std::ranges::count(plan.steps, true, &StepRecord::interrupted) >= kMaxInterruptions;
 }
 
-Decision continue_plan(const RemediationSettings& settings, const Plan& plan,
+// Why a repair that has begun ends without its next step, although nothing has failed.
+std::string find_reason_to_yield(const Plan& plan, const ClusterFacts& facts,
+                                 const Objections& objections, WallTime now) {
+  // The command of the operator has given up by now.
+  if (plan.requested && plan.steps.empty() && now - plan.created >= kMaxPauseOfRequest)
+    return objections.blockers.empty()
+               ? "The request has expired."
+               : fmt::format("It was not possible: {}.", objections.blockers.front().text);
+  if (plan.has_open_step() && objections.blockers.size() > 1) return {};
+  // The maintenance waits for the end of this repair.
+  if (objections.is_blocked_by(Wait::kMaintenance)) return "A maintenance has started.";
+  // What blocks this repair may not block the recovery.
+  if (!objections.blockers.empty() && !plan.has_open_step() && !plan.requested &&
+      !ends_nospace(plan.kind) && facts.state.has_alarm(AlarmType::kNospace))
+    return "A NOSPACE alarm was raised, which needs another repair.";
+  return {};
+}
+
+Decision continue_plan(const RemediationSettings& settings, const Memory& memory,
                        const ClusterFacts& facts, WallTime now) {
   using enum Plan::State;
+  const auto& plan = *memory.current;
   if (!is_allowed(settings, plan)) return end(kCancelled, "Repairs were turned off.");
   const bool is_interrupted = plan.has_open_step();
   if (!plan.steps.empty() && !is_interrupted && !plan.steps.back().succeeded() &&
@@ -348,16 +392,22 @@ Decision continue_plan(const RemediationSettings& settings, const Plan& plan,
     if (has_succeeded(plan, Step::Kind::kMoveLeader))
       return end(kDone, fmt::format("{} leads the cluster.", name_or_id(*leader)));
   }
-  if (auto why = find_danger(plan.kind, facts); !why.empty())
-    return pause(plan, facts, std::move(why));
+  auto objections = find_objections(settings, memory, facts, plan);
+  if (auto why = find_reason_to_yield(plan, facts, objections, now); !why.empty())
+    return end(kCancelled, std::move(why));
+  if (!objections.blockers.empty())
+    return pause(plan, facts, std::move(objections.blockers.front()));
   if (is_interrupted) return record_outcome(plan, facts.state, now);
   auto next = next_step_of(settings, plan, facts);
   if (next.what != Decision::What::kStep) return next;
   if (was_interrupted_too_often(plan))
     return end(kFailed, fmt::format("The monitor was stopped during {} steps of this repair.",
                                     kMaxInterruptions));
-  auto why = find_member_without_room(settings, plan, facts, is_compacted_next(plan));
-  return why.empty() ? next : wait_for_room(settings, plan, facts, std::move(why), now);
+  if (!objections.risks.empty())
+    return facts.paused < kAskAfter ? wait(std::move(objections.risks.front()))
+                                    : offer(settings, plan, objections.risks, now);
+  auto missing = find_member_without_room(settings, plan, facts);
+  return missing ? wait_for_room(settings, plan, facts, *std::move(missing), now) : next;
 }
 
 // The cluster after a successful step.
@@ -386,27 +436,37 @@ void apply(const Step& step, ClusterState& state) {
 
 }  // namespace
 
-std::string why_not_now(const RemediationSettings& settings, const Memory& memory,
-                        const ClusterFacts& facts, const Plan& plan, WallTime now) {
-  if (auto why = find_danger(plan.kind, facts); !why.empty()) return why;
-  if (const auto pause = find_pause(settings, memory, plan.kind, now)) return describe(*pause, now);
-  if (auto why = find_member_without_room(settings, plan, facts, is_compacted_next(plan));
-      !why.empty())
-    return why;
-  if (settings.mode == Mode::kAuto)
-    if (auto why = find_member_with_doubtful_room(memory, plan, facts); !why.empty()) return why;
-  if (plan.kind != Kind::kDefragment) return {};
+std::optional<Obstacle> find_member_without_room(const RemediationSettings& settings,
+                                                 const Plan& plan, const ClusterFacts& facts) {
+  return find_first_without_room(settings, plan, facts, is_compacted_next(plan));
+}
+
+Objections find_objections_now(const RemediationSettings& settings, const Memory& memory,
+                               const ClusterFacts& facts, const Plan& plan, WallTime now) {
+  auto objections = find_objections(settings, memory, facts, plan);
+  if (auto missing = find_member_without_room(settings, plan, facts))
+    objections.add(plan, *std::move(missing));
+  if (plan.begun) return objections;
+  if (const auto pause = find_pause(settings, memory, plan.kind, now))
+    objections.add(plan, {Wait::kPause, describe(*pause, now)});
+  if (plan.kind != Kind::kDefragment) return objections;
   // The settings were checked when the configuration was read.
-  const auto window = settings.defragment.window();
-  return window && window->contains(now) ? "" : "it is outside the configured times";
+  if (const auto window = settings.defragment.window(); !window || !window->contains(now))
+    objections.add(plan, {Wait::kOutsideTimes, "it is outside the configured times"});
+  return objections;
+}
+
+Obstacle approval_of(const Obstacles& risks) {
+  return {Wait::kApproval, fmt::format("an operator has to approve it{}{}",
+                                       risks.empty() ? "" : ", because ", list_risks(risks))};
 }
 
 Decision decide(const RemediationSettings& settings, const Memory& memory,
                 const ClusterFacts& facts, WallTime now) {
   if (!memory.current) return propose(settings, memory, facts, now);
-  const auto& plan = *memory.current;
-  return plan.state == Plan::State::kProposed ? review_proposal(settings, plan, facts)
-                                              : continue_plan(settings, plan, facts, now);
+  return memory.current->state == Plan::State::kProposed
+             ? review_proposal(settings, memory, facts, now)
+             : continue_plan(settings, memory, facts, now);
 }
 
 bool is_allowed(const RemediationSettings& settings, const Plan& plan) {
@@ -418,8 +478,8 @@ std::vector<Step> remaining_steps(const RemediationSettings& settings, Plan plan
   auto active = settings;
   active.mode = Mode::kAuto;
   plan.state = Plan::State::kRunning;
-  facts.obstacle.clear();
-  facts.busy_leader.clear();
+  for (const auto& each : all_waits()) plan.risks.push_back(each.reason);
+  facts.obstacles.clear();
   facts.paused = {};
   facts.disks.clear();
   facts.awaits_disks = false;

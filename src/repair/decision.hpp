@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,14 +11,16 @@
 #include "base/result.hpp"
 #include "repair/cluster_facts.hpp"
 #include "repair/plan.hpp"
+#include "repair/safety.hpp"
 #include "repair/settings.hpp"
+#include "repair/wait.hpp"
 
 namespace etcdmon::repair {
 
 struct Decision {
   enum class What : std::uint8_t {
     kWait,     ///< nothing is to be done, or nothing may be done now
-    kPropose,  ///< `plan` is needed
+    kPropose,  ///< `plan` is needed; if it has an id, it is the current one in another state
     kStep,     ///< `step` of the current plan may begin
     kOutcome,  ///< `plan` is the current one with the outcome of its interrupted step
     kEnd,      ///< the current plan has ended with the state `end`
@@ -28,20 +31,28 @@ struct Decision {
   Plan plan{};
   Step step{};
   Plan::State end = Plan::State::kDone;
-  bool lacks_room = false;  ///< kWait: the current plan continues when the disks have room
+  std::optional<Wait> reason{};  ///< kWait: nullopt if no repair is both needed and enabled
 };
 
 /// To be called while no step runs: a step without an end was interrupted by a restart. Whether
 /// etcd has done it shows in `facts`; if not, it is repeated.
 ///
-/// No step begins unless all members respond, agree on a leader and have caught up, and nothing
-/// about the cluster is unknown. A member is defragmented only if the others have a quorum.
+/// waits.def lists what keeps a step from beginning. Without an approval, a member is defragmented
+/// only if the others have a quorum.
 Decision decide(const RemediationSettings& settings, const Memory& memory,
                 const ClusterFacts& facts, WallTime now);
 
-/// Why a repair that the cluster needs may not begin now; empty: it may.
-std::string why_not_now(const RemediationSettings& settings, const Memory& memory,
-                        const ClusterFacts& facts, const Plan& plan, WallTime now);
+/// find_objections(), with disk space and, unless the repair has begun, pauses and configured
+/// times.
+Objections find_objections_now(const RemediationSettings& settings, const Memory& memory,
+                               const ClusterFacts& facts, const Plan& plan, WallTime now);
+
+/// Why a member that the plan still has to defragment has no room for it. nullopt: all have room.
+std::optional<Obstacle> find_member_without_room(const RemediationSettings& settings,
+                                                 const Plan& plan, const ClusterFacts& facts);
+
+/// The wait for an approval, which names these risks.
+Obstacle approval_of(const Obstacles& risks);
 
 /// Whether the settings still allow a repair that has begun.
 bool is_allowed(const RemediationSettings& settings, const Plan& plan);

@@ -86,19 +86,27 @@ TEST(RepairDecision, ProposesARepairOnlyIfItIsNeededAndSafe) {
          for (auto& m : s.facts.state.members) m.db_size = 99 * kMiB, m.db_size_in_use = kMiB;
        },
        What::kWait, ""},
-      {"SomethingIsWrongOrUnknown", [](Scene& s) { s.facts.obstacle = "m2 is hung"; }, What::kWait,
+      {"SomethingIsWrongOrUnknown",
+       [](Scene& s) { s.facts.obstacles = {{Wait::kNotReady, "m2 is hung"}}; }, What::kWait,
        "m2 is hung"},
       {"AVoterIsDown", [](Scene& s) { s.facts.state.members[2].up = false; }, What::kWait,
        "1 of 3 voters do not answer"},
-      {"OneVoter", [](Scene& s) { s.facts.state = fragmented(1); }, What::kWait, "single voter"},
-      {"TwoVoters", [](Scene& s) { s.facts.state = fragmented(2); }, What::kWait,
-       "2 voters have no quorum"},
+      {"OneOfFiveVotersIsDown",
+       [](Scene& s) {
+         s.facts = {.state = fragmented(5), .down = {MemberId{3}}};
+         s.facts.state.members[2].up = false;
+       },
+       What::kWait, "m3 is down"},
+      {"AFullDatabaseWhileAVoterIsOnlySilent",
+       [](Scene& s) {
+         s.facts.state = full(5);
+         s.facts.state.members[2].up = false;
+       },
+       What::kWait, "1 of 5 voters do not answer"},
       {"TheMembersDisagree", [](Scene& s) { s.facts.state.members[2].follows = MemberId{2}; },
        What::kWait, "do not agree on a leader"},
       {"AMemberIsBehind", [](Scene& s) { s.facts.state.members[1].applied_index = 9; }, What::kWait,
        "m2 is 99991 entries behind"},
-      {"DuringAnUpgrade", [](Scene& s) { s.facts.state.members[1].version = "3.5.17"; },
-       What::kWait, "different versions"},
       {"AReleaseThatACrashDamages",
        [](Scene& s) {
          for (auto& m : s.facts.state.members) m.version = "3.5.5";
@@ -159,12 +167,6 @@ TEST(RepairDecision, ProposesARepairOnlyIfItIsNeededAndSafe) {
          s.options.defragment.times = {"04:00-05:00"};
        },
        What::kPropose, ""},
-      {"AnUnknownQuota",
-       [](Scene& s) {
-         s.facts.state = full();
-         s.facts.state.members[1].db_size_quota = 0;
-       },
-       What::kWait, "the quota of m2 is unknown"},
   };
   for (const auto& c : cases) expect(c);
 }
@@ -183,18 +185,36 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          s.facts.state.members[1].up = false;
        },
        What::kWait, "1 of 3 voters do not answer"},
+      {"AMaintenanceWaitsForIt",
+       [&](Scene& s) {
+         s.memory.current = running(Kind::kDefragment, {defragment(2)});
+         s.facts.obstacles = {{Wait::kSilenced, "a silence"}, {Wait::kMaintenance, "ann works"}};
+       },
+       What::kEnd, "A maintenance has started"},
+      {"AFullDatabaseWaitsForIt",
+       [&](Scene& s) {
+         s.memory.current = running(Kind::kDefragment, {defragment(2)});
+         s.facts = {.state = full(), .obstacles = {{Wait::kMuteTime, "it is night"}}};
+       },
+       What::kEnd, "A NOSPACE alarm was raised"},
+      {"ARequestThatNobodyWaitsForAnyMore",
+       [](Scene& s) {
+         s.memory.current = running(Kind::kMoveLeader);
+         s.memory.current->created = now() - 2min;
+       },
+       What::kEnd, "The request has expired"},
       {"PausedForTooLong",
        [&](Scene& s) {
          s.memory.current = running(Kind::kDefragment);
          s.facts.paused = 61min;
-         s.facts.obstacle = "m2 is hung";
+         s.facts.obstacles = {{Wait::kNotReady, "m2 is hung"}};
        },
        What::kEnd, "could not continue for an hour: m2 is hung"},
       {"TheMonitorWasStoppedForHours",
        [&](Scene& s) {
          s.memory.current = running(Kind::kDefragment);
          s.memory.current->begun = now() - 5h;
-         s.facts.obstacle = "the cluster has not been judged yet";
+         s.facts.obstacles = {{Wait::kNotReady, "the cluster has not been judged yet"}};
        },
        What::kWait, "not been judged"},
       {"AnOperatorDefragmentedAllMeanwhile",
@@ -238,7 +258,7 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          auto interrupted = defragment(2);
          interrupted.ended.reset();
          s.memory.current = running(Kind::kDefragment, {interrupted});
-         s.facts.obstacle = "m2 is being defragmented";
+         s.facts.obstacles = {{Wait::kNotReady, "m2 is being defragmented"}};
        },
        What::kWait, "m2 is being defragmented"},
       {"TheLeaderMovesBackEachTime",
@@ -317,7 +337,7 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          s.memory.current = running(
              Kind::kMoveLeader, {done({.kind = Step::Kind::kMoveLeader, .member = MemberId{1}})});
          s.memory.current->members = {MemberId{3}};
-         s.facts.obstacle = "m3 is backend_busy";
+         s.facts.obstacles = {{Wait::kNotReady, "m3 is backend_busy"}};
        },
        What::kEnd, "m1 leads the cluster"},
       {"TheFormerLeaderIsStillBusyAfterAnInterruption",
@@ -326,13 +346,13 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          interrupted.ended.reset();
          s.memory.current = running(Kind::kMoveLeader, {interrupted});
          s.memory.current->members = {MemberId{3}};
-         s.facts.obstacle = "m3 is backend_busy";
+         s.facts.obstacles = {{Wait::kNotReady, "m3 is backend_busy"}};
        },
        What::kOutcome, "which etcd has done"},
       {"ABusyLeaderDuringADefragmentation",
        [](Scene& s) {
          s.memory.current = running(Kind::kDefragment);
-         s.facts.busy_leader = "m1 is suspect";
+         s.facts.obstacles = {{Wait::kBusyLeader, "m1 is suspect"}};
        },
        What::kWait, "m1 is suspect"},
       {"AProposalIsNoLongerNeeded",
@@ -373,7 +393,7 @@ TEST(RepairDecision, ChoosesTheRepairThatTheClusterNeeds) {
       {"ASlowLeaderThatAnswersLate",
        [](Scene& s) {
          s.facts.faster_members = faster({2});
-         s.facts.busy_leader = "m1 answers no requests: its database is busy";
+         s.facts.obstacles = {{Wait::kBusyLeader, "m1 answers no requests: its database is busy"}};
          s.facts.compactable = 400;
        },
        "move_leader: ",
@@ -447,7 +467,8 @@ TEST(RepairDecision, HoldsEveryRepairToTheSameSafety) {
     const char* name;
     std::function<void(ClusterFacts&)> change;
   } dangers[] = {
-      {"SomethingIsUnknown", [](ClusterFacts& f) { f.obstacle = "the leader has just changed"; }},
+      {"SomethingIsUnknown",
+       [](ClusterFacts& f) { f.obstacles = {{Wait::kNotReady, "the leader has just changed"}}; }},
       {"AVoterIsDown", [](ClusterFacts& f) { f.state.members[2].up = false; }},
       {"NoAgreementOnTheLeader", [](ClusterFacts& f) { f.state.members[1].follows = MemberId{3}; }},
       {"AMemberIsBehind", [](ClusterFacts& f) { f.state.members[2].applied_index = 7; }},
@@ -490,7 +511,7 @@ TEST(RepairDecision, MovesTheLeaderOnRequest) {
   EXPECT_EQ(to_text(decision.step), "move the leader to m3") << "m3 is farther ahead";
 
   // The operator waits for an answer, and a pause is no failure that needs a page.
-  scene.facts.obstacle = "m3 is hung";
+  scene.facts.obstacles = {{Wait::kNotReady, "m3 is hung"}};
   scene.facts.paused = 3min;
   decision = decide(scene.options, scene.memory, scene.facts, now());
   EXPECT_EQ(decision.end, Plan::State::kCancelled);
@@ -557,8 +578,8 @@ TEST(RepairDecision, ListsTheStepsThatAreLeftWhileTheRepairWaits) {
       texts_of(remaining_steps(settings(Mode::kAuto), plan, {.state = fragmented()}));
   EXPECT_THAT(expected, testing::SizeIs(4));
   const ClusterFacts waiting[] = {
-      {.state = fragmented(), .obstacle = "the leader has just changed"},
-      {.state = fragmented(), .busy_leader = "m1 is backend busy"},
+      {.state = fragmented(), .obstacles = {{Wait::kNotReady, "the leader has just changed"}}},
+      {.state = fragmented(), .obstacles = {{Wait::kBusyLeader, "m1 is backend busy"}}},
       {.state = fragmented(), .awaits_disks = true}};
   for (const auto& facts : waiting)
     EXPECT_EQ(texts_of(remaining_steps(settings(Mode::kAuto), plan, facts)), expected);

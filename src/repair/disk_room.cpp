@@ -80,21 +80,24 @@ bool remember_disks(Memory& memory, const std::vector<DiskSpace>& disks) {
   return true;
 }
 
-std::string find_missing_room(const ClusterFacts& facts, const MemberState& member,
-                              bool is_compacted_first) {
+std::optional<Obstacle> find_missing_room(const ClusterFacts& facts, const MemberState& member,
+                                          bool is_compacted_first) {
   const auto* const disk = find_disk(facts, member.id);
   const auto needed =
       is_compacted_first ? etcd::kDefragmentationMargin : etcd::room_to_defragment(facts.state);
   if (disk == nullptr && facts.awaits_disks)
-    return fmt::format("node_exporter has not reported the free disk space of {} yet",
-                       name_or_id(member));
-  if (disk == nullptr || disk->free >= needed) return {};
+    return Obstacle{Wait::kSettling,
+                    fmt::format("node_exporter has not reported the free disk space of {} yet",
+                                name_or_id(member))};
+  if (disk == nullptr || disk->free >= needed) return std::nullopt;
   // An old value must not keep a full database read-only for ever.
-  if (disk->is_outdated && facts.state.has_alarm(model::AlarmType::kNospace)) return {};
-  return fmt::format("the disk of {} {} {} of free space{}, and its defragmentation needs {}{}",
-                     name_or_id(member), disk->is_current ? "has" : "had", bytes_text(disk->free),
-                     disk->is_current ? "" : " when node_exporter last responded",
-                     is_compacted_first ? "at least " : "", bytes_text(needed));
+  if (disk->is_outdated && facts.state.has_alarm(model::AlarmType::kNospace)) return std::nullopt;
+  return Obstacle{
+      Wait::kNoRoom,
+      fmt::format("the disk of {} {} {} of free space{}, and its defragmentation needs {}{}",
+                  name_or_id(member), disk->is_current ? "has" : "had", bytes_text(disk->free),
+                  disk->is_current ? "" : " when node_exporter last responded",
+                  is_compacted_first ? "at least " : "", bytes_text(needed))};
 }
 
 std::string find_doubtful_room(const Memory& memory, const ClusterFacts& facts,
@@ -103,9 +106,7 @@ std::string find_doubtful_room(const Memory& memory, const ClusterFacts& facts,
   const auto last = std::ranges::find(failed, member.id, &FailedDefragmentation::member);
   if (last == failed.end() || is_room_known(facts, member.id)) return {};
   return fmt::format(
-      "the last defragmentation of {} failed ({}), and the free space of its disk is not known: "
-      "set "
-      "`node_exporter_url`, or defragment it by hand",
+      "the last defragmentation of {} failed ({}), and the free space of its disk is not known",
       name_or_id(member), last->error);
 }
 

@@ -1,6 +1,7 @@
 // repair/disk_room.hpp: decides whether the disks have room for a defragmentation. Pure.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,11 +20,11 @@ bool forget_settled_failures(Memory& memory, const etcd::ClusterState& state);
 /// Remembers the free space of the disks if it has changed much. True: `memory` has changed.
 bool remember_disks(Memory& memory, const std::vector<DiskSpace>& disks);
 
-/// Why the disk of this member has no room for its defragmentation. Empty: it has room, or its free
-/// space is unknown. A compaction before it makes the data smaller by an unknown amount, so only
-/// the margin is needed until then.
-std::string find_missing_room(const ClusterFacts& facts, const etcd::MemberState& member,
-                              bool is_compacted_first);
+/// Why the disk of this member has no room for its defragmentation. nullopt: it has room, or its
+/// free space is unknown. A compaction before it makes the data smaller by an unknown amount, so
+/// only the margin is needed until then.
+std::optional<Obstacle> find_missing_room(const ClusterFacts& facts,
+                                          const etcd::MemberState& member, bool is_compacted_first);
 
 /// Why a defragmentation of this member may be one without room, if its free space is unknown: the
 /// last one failed. Empty: nothing is known against it.

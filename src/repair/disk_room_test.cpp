@@ -63,6 +63,7 @@ TEST(DiskRoom, LimitsWhichDefragmentationsBegin) {
     std::function<void(RoomScene&)> change;
     What what;
     const char* why;
+    bool is_doubtful = false;
   } cases[] = {
       {"Room", [](RoomScene&) {}, What::kPropose, ""},
       {"NoRoomOnOneDisk", [](RoomScene& s) { s.facts.disks[2].free = 500 * kMiB; }, What::kWait,
@@ -87,14 +88,14 @@ TEST(DiskRoom, LimitsWhichDefragmentationsBegin) {
          s.facts.disks.clear();
          fail_before(s);
        },
-       What::kWait, "the last defragmentation of m2 failed (connection reset)"},
+       What::kPropose, "", true},
       {"UnknownAfterAFailureButAnOperatorDecides",
        [](RoomScene& s) {
          s.options.mode = Mode::kApprove;
          s.facts.disks.clear();
          fail_before(s);
        },
-       What::kPropose, ""},
+       What::kPropose, "", true},
       {"KnownAfterAFailure", [](RoomScene& s) { fail_before(s); }, What::kPropose, ""},
       {"UnknownAfterAMissingPermission",
        [](RoomScene& s) {
@@ -122,7 +123,7 @@ TEST(DiskRoom, LimitsWhichDefragmentationsBegin) {
          fail_before(s);
          see_sizes(s, {1'000, 3'000});
        },
-       What::kWait, "the last defragmentation of m2 failed (connection reset)"},
+       What::kPropose, "", true},
       {"UnknownAfterALaterSuccess",
        [](RoomScene& s) {
          s.facts.disks.clear();
@@ -217,6 +218,11 @@ TEST(DiskRoom, LimitsWhichDefragmentationsBegin) {
     EXPECT_EQ(decision.what, c.what);
     EXPECT_THAT(decision.why, HasSubstr(c.why));
     EXPECT_EQ(decision.why.empty(), *c.why == '\0') << decision.why;
+    if (decision.what != What::kPropose) continue;
+    EXPECT_EQ(decision.plan.state, c.is_doubtful ? Plan::State::kProposed : Plan::State::kRunning);
+    EXPECT_EQ(decision.plan.reason.find(
+                  "the last defragmentation of m2 failed (connection reset)") != std::string::npos,
+              c.is_doubtful);
   }
 }
 

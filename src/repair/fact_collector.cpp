@@ -49,7 +49,7 @@ ClusterFacts FactCollector::facts(const model::ClusterView& view, const Memory& 
                                   const RemediationSettings& settings, Now now) const {
   ClusterFacts facts{
       .state = state_of(view),
-      .busy_leader = find_busy_leader(view),
+      .down = find_down_members(view),
       .faster_members = slow_leader_.faster_members(),
       .compares_members = !slow_leader_.is_complete(now.steady),
       .disks = disks_,

@@ -23,7 +23,7 @@ class FactCollector {
   /// Updates what has to survive a restart. True: `memory` has changed.
   bool update(Memory& memory, const model::ClusterView& view, const RemediationSettings& settings,
               WallTime now) const;
-  /// Without `obstacle` and `paused`.
+  /// Without `obstacles` and `paused`.
   ClusterFacts facts(const model::ClusterView& view, const Memory& memory,
                      const RemediationSettings& settings, Now now) const;
 

@@ -1,6 +1,7 @@
 #include "repair/facts.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <utility>
 
@@ -43,10 +44,38 @@ bool is_about_busy_leader(const model::ClusterView& view, const model::Verdict& 
           view.assessment.leader.leader == verdict.member);
 }
 
+bool is_down(const model::MemberAssessment& member) {
+  return member.presence == model::Presence::kDown;
+}
+
+// Verdicts that say no more than that a member is not available.
+bool is_about_absence(Check check) {
+  constexpr std::array kChecks{Check::kMemberUnreachable, Check::kMemberHung,
+                               Check::kMemberUnstarted,   Check::kCrashLoop,
+                               Check::kMemberFlapping,    Check::kLearnerLagging,
+                               Check::kReadFailing,       Check::kNewConnectionsFailing};
+  return std::ranges::find(kChecks, check) != kChecks.end();
+}
+
+// nullopt: it does not concern repairs.
+std::optional<Wait> reason_of(const model::ClusterView& view, const model::Verdict& verdict) {
+  if (verdict.check == Check::kAlarmNospace) return std::nullopt;
+  const auto& members = view.assessment.members;
+  const auto member = std::ranges::find(members, verdict.member, &model::MemberAssessment::id);
+  if (!verdict.member.none() && member != members.end() && is_about_absence(verdict.check)) {
+    if (!member->voter) return std::nullopt;
+    if (is_down(*member)) return Wait::kMemberDown;
+  }
+  if (is_about_busy_leader(view, verdict)) return Wait::kBusyLeader;
+  if (counts_against_health(verdict) || is_about_the_monitor(verdict)) return Wait::kFault;
+  return std::nullopt;
+}
+
 std::string find_unready_member(const model::ClusterView& view) {
   for (const auto& member : view.assessment.members) {
     // Without an id, it is an endpoint that leads to no member.
-    if (member.id.none() || is_busy_leader(view, member)) continue;
+    if (member.id.none() || !member.voter || is_down(member) || is_busy_leader(view, member))
+      continue;
     if (member.reach != Reach::kReachable)
       return fmt::format("{} is {}", member.name, name_of(member.reach));
     // CrashLoop ends as soon as the member answers again.
@@ -55,14 +84,32 @@ std::string find_unready_member(const model::ClusterView& view) {
                          member.restarts_15m);
     if (!member.healthy) return fmt::format("it is not known whether {} is healthy", member.name);
   }
-  for (const auto& member : view.observation.members) {
-    if (!member.metrics) continue;
+  for (std::size_t i = 0; i < view.observation.members.size(); ++i) {
+    const auto& member = view.observation.members[i];
+    if (!member.metrics || is_down(view.assessment.members[i])) continue;
     if (member.metrics->defrag_inflight.value_or(false))
       return fmt::format("{} is being defragmented", member.entry.name);
     if (member.metrics->snapshot_apply_inflight.value_or(false))
       return fmt::format("{} receives a snapshot", member.entry.name);
   }
   return {};
+}
+
+std::string find_unknown(const model::ClusterView& view, SteadyTime now) {
+  const auto& judged = view.assessment;
+  if (view.version == 0 || !judged.healthy) return "the cluster has not been judged yet";
+  if (now - judged.at.steady > kMaxViewAge) return "the last check of the cluster is too old";
+  if (view.observation.round_void) return "the monitor was late, so its last check proves nothing";
+  return {};
+}
+
+std::string find_unready(const model::ClusterView& view) {
+  const auto& judged = view.assessment;
+  if (!judged.quorum.has_quorum.value_or(false)) return "the cluster may have no quorum";
+  if (!judged.leader.leader || judged.leader.disputed) return "the cluster has no leader";
+  if (judged.partition.kind != model::PartitionKind::kNone || judged.partition.suspected)
+    return "links between members may be cut";
+  return find_unready_member(view);
 }
 
 }  // namespace
@@ -72,11 +119,14 @@ etcd::ClusterState state_of(const model::ClusterView& view) {
   const auto& members = view.observation.members;
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& seen = members[i];
+    // An address is not a member: `endpoints` may still name one that was replaced.
+    if (seen.entry.id.none()) continue;
     etcd::MemberState member{.id = seen.entry.id,
                              .name = seen.entry.name,
                              .learner = seen.entry.learner,
                              .endpoint = seen.endpoint};
-    if (const auto& status = seen.status) {
+    // The last answer of a dead member may claim an alarm or the leadership for ever.
+    if (const auto& status = seen.status; status && !is_down(view.assessment.members[i])) {
       member.up = view.assessment.members[i].reach == Reach::kReachable;
       member.leader = status->is_leader();
       member.follows = status->leader;
@@ -128,32 +178,36 @@ void update_disks(std::vector<DiskSpace>& disks, const std::vector<DiskSpace>& s
   for (auto& disk : disks) disk.is_outdated = now - disk.reported > kMaxDiskAge;
 }
 
-std::string find_obstacle(const model::ClusterView& view, SteadyTime now) {
-  const auto& judged = view.assessment;
-  if (view.version == 0 || !judged.healthy) return "the cluster has not been judged yet";
-  if (now - judged.at.steady > kMaxViewAge) return "the last check of the cluster is too old";
-  if (view.observation.round_void) return "the monitor was late, so its last check proves nothing";
-  for (const auto& verdict : judged.verdicts) {
-    if (verdict.check == Check::kAlarmNospace || is_about_busy_leader(view, verdict)) continue;
-    if (counts_against_health(verdict) || is_about_the_monitor(verdict))
-      return without_stop(verdict.summary);
-  }
-  if (!judged.quorum.has_quorum.value_or(false)) return "the cluster may have no quorum";
-  if (!judged.leader.leader || judged.leader.disputed) return "the cluster has no leader";
-  if (judged.partition.kind != model::PartitionKind::kNone || judged.partition.suspected)
-    return "links between members may be cut";
-  const auto& changes = judged.leader.history;
-  if (!changes.empty() && now - changes.back().at_steady < kAfterElection)
-    return "the leader has just changed";
-  return find_unready_member(view);
+std::vector<MemberId> find_down_members(const model::ClusterView& view) {
+  std::vector<MemberId> down;
+  for (const auto& member : view.assessment.members)
+    if (is_down(member)) down.push_back(member.id);
+  return down;
 }
 
-std::string find_busy_leader(const model::ClusterView& view) {
-  for (const auto& verdict : view.assessment.verdicts)
-    if (is_about_busy_leader(view, verdict)) return without_stop(verdict.summary);
-  for (const auto& member : view.assessment.members)
+Obstacles find_obstacles(const model::ClusterView& view, SteadyTime now) {
+  const auto& judged = view.assessment;
+  Obstacles found;
+  if (auto why = find_unknown(view, now); !why.empty())
+    found.push_back({Wait::kNotReady, std::move(why)});
+  for (const auto& verdict : judged.verdicts)
+    if (const auto reason = reason_of(view, verdict))
+      found.push_back({*reason, without_stop(verdict.summary)});
+  if (auto why = find_unready(view); !why.empty())
+    found.push_back({Wait::kNotReady, std::move(why)});
+  for (const auto& member : judged.members)
     if (is_busy_leader(view, member))
-      return fmt::format("{} is {}", member.name, name_of(member.reach));
+      found.push_back(
+          {Wait::kBusyLeader, fmt::format("{} is {}", member.name, name_of(member.reach))});
+  const auto& changes = judged.leader.history;
+  if (!changes.empty() && now - changes.back().at_steady < kAfterElection)
+    found.push_back({Wait::kSettling, "the leader has just changed"});
+  return found;
+}
+
+std::string find_obstacle(const model::ClusterView& view, SteadyTime now) {
+  for (auto& obstacle : find_obstacles(view, now))
+    if (obstacle.reason != Wait::kBusyLeader) return std::move(obstacle.text);
   return {};
 }
 

@@ -24,14 +24,15 @@ void add_missing_quotas(etcd::ClusterState& state, const model::ClusterView& vie
 void update_disks(std::vector<DiskSpace>& disks, const std::vector<DiskSpace>& saved,
                   const model::ClusterView& view, SteadyTime now);
 
-/// Why no step may begin: something is wrong with the cluster besides a NOSPACE alarm and a busy
-/// leader, another change is under way, or the monitor does not know enough. Empty: a step may
-/// begin.
-std::string find_obstacle(const model::ClusterView& view, SteadyTime now);
+/// The members that do not answer the monitor, and are proven to be dead or lost by their peers.
+std::vector<MemberId> find_down_members(const model::ClusterView& view);
 
-/// Why no step but a move of the leader may begin: the leader is alive, but answers late. Empty: it
-/// does not.
-std::string find_busy_leader(const model::ClusterView& view);
+/// What is wrong with the cluster besides a NOSPACE alarm, which other change is under way, and
+/// what the monitor does not know.
+Obstacles find_obstacles(const model::ClusterView& view, SteadyTime now);
+
+/// The text of the first of them that is not about a busy leader. Empty: there is none.
+std::string find_obstacle(const model::ClusterView& view, SteadyTime now);
 
 /// The largest revision up to which a member has compacted its history; nullopt: unknown.
 std::optional<std::int64_t> compacted_revision(const model::ClusterView& view);

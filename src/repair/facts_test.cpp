@@ -100,12 +100,25 @@ TEST(Facts, TellABusyLeaderFromABusyFollower) {
                                    .summary = "It is busy."}};
       const bool leads = busy == 0;
       EXPECT_EQ(find_obstacle(view, kCheckedAt).empty(), leads);
-      EXPECT_EQ(find_busy_leader(view).empty(), !leads);
+      EXPECT_EQ(find_obstacles(view, kCheckedAt).front().reason,
+                leads ? Wait::kBusyLeader : Wait::kFault);
     }
   }
   auto hung = healthy_view();
   hung.assessment.members[0].reach = model::Reach::kHung;
   EXPECT_THAT(find_obstacle(hung, kCheckedAt), HasSubstr("m1 is hung"));
+}
+
+TEST(Facts, IgnoreTheLastAnswerOfADeadMember) {
+  auto state = test::fragmented(5);
+  state.members[0].up = false;
+  for (auto& member : state.members) member.follows = MemberId{member.up ? 2U : 1U};
+  auto view = test::view_of(state, {kCheckedAt, test::now()});
+  view.observation.members[0].status->errors = {"memberID:1 alarm:NOSPACE "};
+  const auto seen = state_of(view);
+  ASSERT_NE(seen.leader(), nullptr);
+  EXPECT_EQ(seen.leader()->name, "m2");
+  EXPECT_FALSE(seen.has_alarm(model::AlarmType::kNospace));
 }
 
 TEST(Facts, HaveTheRevisionOfTheLastCompaction) {

@@ -12,6 +12,7 @@
 #include "base/units.hpp"
 #include "etcd/defragmentation.hpp"
 #include "repair/disk_room.hpp"
+#include "repair/safety.hpp"
 
 namespace etcdmon::repair {
 
@@ -24,8 +25,9 @@ using etcd::MemberState;
 constexpr std::int64_t kWorthwhilePercent = 10;
 
 std::optional<Plan> disarm(const ClusterState& state) {
-  const bool quota_is_unknown =
-      std::ranges::find(state.members, 0, &MemberState::db_size_quota) != state.members.end();
+  const bool quota_is_unknown = std::ranges::any_of(state.members, [](const MemberState& member) {
+    return member.up && member.db_size_quota == 0;
+  });
   if (quota_is_unknown || !etcd::find_full_member(state).empty()) return std::nullopt;
   const bool all_respond =
       std::ranges::find(state.members, false, &MemberState::up) == state.members.end();
@@ -49,7 +51,8 @@ Plan recover_space(const ClusterFacts& facts) {
                           : "The database has reached its quota, and etcd refuses writes until the "
                             "NOSPACE alarm is disarmed."};
   for (const auto& member : facts.state.members)
-    if (!member.learner) plan.members.push_back(member.id);
+    if (!member.learner || &member == find_full_learner(facts.state))
+      plan.members.push_back(member.id);
   if (!facts.filled_by.empty())
     plan.reason +=
         fmt::format(" Compacting and defragmenting will free little: {}", facts.filled_by);

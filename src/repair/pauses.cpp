@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/units.hpp"
-#include "repair/safety.hpp"
+#include "repair/wait.hpp"
 
 namespace etcdmon::repair {
 

@@ -97,6 +97,8 @@ ordered_json document_of(const Plan& plan) {
   for (const auto member : plan.members) members.push_back(to_hex(member));
   auto steps = ordered_json::array();
   for (const auto& record : plan.steps) steps.push_back(document_of(record));
+  auto risks = ordered_json::array();
+  for (const auto risk : plan.risks) risks.push_back(definition_of(risk).name);
   return {{"id", plan.id},
           {"cluster", plan.cluster},
           {"kind", name_of(plan.kind)},
@@ -115,6 +117,7 @@ ordered_json document_of(const Plan& plan) {
           {"backup", text_or_null(plan.backup)},
           {"requested", plan.requested},
           {"pause_lifted", plan.pause_lifted},
+          {"risks", std::move(risks)},
           {"silence", text_or_null(plan.silence)}};
 }
 
@@ -192,6 +195,9 @@ Plan parse_plan(const ordered_json& object) {
             .pause_lifted = object.value("pause_lifted", false)};
   for (const auto& member : object.at("member_ids_hex")) plan.members.push_back(member_of(member));
   for (const auto& step : object.at("steps")) plan.steps.push_back(parse_step(step));
+  for (const auto& name : object.value("risks", std::vector<std::string>()))
+    for (const auto& known : all_waits())
+      if (known.name == name) plan.risks.push_back(known.reason);
   return plan;
 }
 

@@ -9,7 +9,7 @@
 #include "base/units.hpp"
 #include "repair/decision.hpp"
 #include "repair/needs.hpp"
-#include "repair/safety.hpp"
+#include "repair/readiness.hpp"
 
 namespace etcdmon::repair {
 
@@ -58,7 +58,17 @@ std::string find_reason_to_wait(const RemediationSettings& settings, const Memor
   if (settings.mode == Mode::kOff) return "`remediation.mode` is off";
   if (memory.current && memory.current->kind != plan.kind)
     return fmt::format("the repair {} comes first", memory.current->id);
-  return memory.current ? std::string() : why_not_now(settings, memory, facts, plan, now);
+  if (memory.current) return {};
+  auto [blockers, risks] = find_objections_now(settings, memory, facts, plan, now);
+  if (!blockers.empty()) return std::move(blockers.front().text);
+  return risks.empty() ? std::string() : approval_of(risks).text;
+}
+
+std::string find_future_wait(const RemediationSettings& settings, const Memory& memory,
+                             const ClusterFacts& facts, Kind kind) {
+  const auto warning = find_warning(settings, memory, facts, kind);
+  if (!warning) return {};
+  return warning->blocks() ? warning->obstacle.text : approval_of({warning->obstacle}).text;
 }
 
 }  // namespace
@@ -79,7 +89,9 @@ std::vector<Preview> preview(const RemediationSettings& settings, const Memory& 
   }
   for (const auto kind : kAll)
     if (std::ranges::find(previews, kind, &Preview::kind) == previews.end())
-      previews.push_back({.kind = kind, .reason = why_not_needed(kind, facts)});
+      previews.push_back({.kind = kind,
+                          .reason = why_not_needed(kind, facts),
+                          .waits_for = find_future_wait(settings, memory, facts, kind)});
   return previews;
 }
 

@@ -16,7 +16,7 @@ struct Preview {
   Kind kind = Kind::kDefragment;
   bool is_needed = false;
   std::string reason{};  ///< why it is needed, or not: a sentence
-  /// Why it does not begin now although it is needed; empty: it begins, or asks for an approval.
+  /// Why it does not begin now, or could not if it were needed; empty: nothing keeps it.
   std::string waits_for{};
   std::vector<std::string> steps{};
 

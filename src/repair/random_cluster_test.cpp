@@ -15,7 +15,6 @@ using test::fragmented;
 using test::full;
 using test::kMiB;
 using test::now;
-using testing::IsEmpty;
 using What = Decision::What;
 
 // A cluster on which members fail, elections happen and the monitor restarts, all at random.
@@ -51,33 +50,42 @@ class RandomCluster {
     if (one_in(6)) member.up = !member.up;
     if (one_in(12)) member.applied_index = one_in(2) ? 100'000 : 5;
     facts_.paused = std::chrono::minutes(below(70));
-    if (one_in(12)) facts_.obstacle = one_in(3) ? "unknown" : "";
+    if (one_in(12)) is_unknown_ = one_in(3);
     if (one_in(12)) member.follows = MemberId{1 + below(3)};
     if (one_in(8)) member.db_size = 1'000 * kMiB;
     if (one_in(20)) facts_.state = some_state();
     if (one_in(10)) facts_.faster_members = {{.id = MemberId{1 + below(3)}, .percent = below(100)}};
-    if (one_in(12)) facts_.busy_leader = one_in(3) ? "it answers late" : "";
+    if (one_in(12)) is_leader_busy_ = one_in(3);
     if (one_in(10)) facts_.compactable = one_in(2) ? 400 : 0;
     if (one_in(10)) {
       const auto free = (one_in(8) ? 200 : 5'000) * kMiB;
       facts_.disks = {{.member = MemberId{1 + below(5)}, .free = free, .is_current = !one_in(4)}};
     }
     if (one_in(40)) settings_.mode = one_in(3) ? Mode::kOff : Mode::kAuto;
+    facts_.obstacles.clear();
+    if (is_unknown_) facts_.obstacles.push_back({Wait::kNotReady, "unknown"});
+    if (is_leader_busy_) facts_.obstacles.push_back({Wait::kBusyLeader, "it answers late"});
+    facts_.down.clear();
+    for (const auto& each : facts_.state.members)
+      if (!each.up && !one_in(4)) facts_.down.push_back(each.id);
   }
 
   void check(const Decision& decision) const {
-    if (decision.what == What::kPropose) {
-      EXPECT_FALSE(memory_.current) << "two repairs at once";
+    if (decision.what == What::kPropose && memory_.current) {
+      EXPECT_EQ(decision.plan.created, memory_.current->created) << "two repairs at once";
+    }
+    if (decision.what == What::kWait) {
+      EXPECT_EQ(decision.why.empty(), !decision.reason) << "not in waits.def: " << decision.why;
     }
     if (decision.what != What::kStep) return;
     ASSERT_TRUE(memory_.current);
     EXPECT_EQ(memory_.current->state, Plan::State::kRunning);
     EXPECT_EQ(settings_.mode, Mode::kAuto);
-    EXPECT_THAT(facts_.obstacle, IsEmpty()) << "a judgement is unknown";
+    EXPECT_FALSE(is_unknown_) << "a judgement is unknown";
     if (memory_.current->kind == Kind::kMoveLeader) {
       EXPECT_EQ(decision.step.member, facts_.faster_members.front().id) << "it may be slow too";
     } else {
-      EXPECT_THAT(facts_.busy_leader, IsEmpty());
+      EXPECT_FALSE(is_leader_busy_);
     }
     // Counted here again, without the functions under test.
     int voters = 0;
@@ -128,6 +136,8 @@ class RandomCluster {
   Memory memory_;
   ClusterFacts facts_;
   WallTime now_ = now();
+  bool is_unknown_ = false;
+  bool is_leader_busy_ = false;
   int steps_ = 0;
 };
 

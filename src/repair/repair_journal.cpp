@@ -31,6 +31,10 @@ Result<void> RepairJournal::restore(const std::string& saved) {
   }
   memory_ = *std::move(memory);
   if (memory_.current) silence_ = memory_.current->silence;
+  // The command that waited for it has lost its connection and failed.
+  if (memory_.current && memory_.current->requested && memory_.current->steps.empty())
+    end_current(memory_, Plan::State::kCancelled,
+                "The monitor was restarted before it could move the leader.", clock_.now().wall);
   return {};
 }
 

@@ -45,6 +45,7 @@ void RepairLoop::restore(const std::string& saved) {
 void RepairLoop::configure(RemediationSettings settings, bool reads_disks) {
   settings_ = std::move(settings);
   collector_.configure(reads_disks, clock_.now().steady);
+  access_ = {};
   changed_.set();
   if (lock_) lock_->renew_now();
 }
@@ -64,7 +65,10 @@ Task<> RepairLoop::run() {
 }
 
 Task<> RepairLoop::evaluate() {
-  const auto view = cluster_.view();
+  auto view = cluster_.view();
+  if (!view) co_return;
+  co_await check_access(*view);
+  view = cluster_.view();
   if (!view) co_return;
   // Also while another monitor repairs the cluster, since this one may have to continue.
   collector_.add(*view, memory(), settings_.move_leader, clock_.now().steady);
@@ -77,6 +81,7 @@ Task<> RepairLoop::evaluate() {
   if (is_rejected()) journal_.end_rejected("Stopped");
   if (auto why = cluster_.stop_reason(); !why.empty()) {
     stay_stopped(std::move(why));
+    show_next_steps(find_facts(*view));
     co_return;
   }
   if (collector_.update(journal_.memory(), *view, settings_, clock_.now().wall)) journal_.save();
@@ -102,23 +107,45 @@ Task<> RepairLoop::evaluate() {
 
 void RepairLoop::stay_stopped(std::string why) {
   if (memory().current) journal_.end(Plan::State::kCancelled, fmt::format("{}.", why));
-  waiting_for_ = settings_.mode == Mode::kOff ? std::string() : std::move(why);
-  next_steps_.clear();
-  cluster_.update_alerts(settings_.mode, memory(), next_steps_);
+  wait_for(settings_.mode == Mode::kOff ? std::nullopt
+                                        : std::optional(Obstacle{Wait::kStopped, std::move(why)}));
 }
 
-std::string RepairLoop::find_obstacle() const {
-  if (auto why = cluster_.stop_reason(); !why.empty()) return why;
-  const auto view = cluster_.view();
-  if (!view) return "the cluster has not been judged yet";
-  if (const auto name = cluster_.other_name(); !name.empty())
-    return fmt::format("this is the same cluster as {}, which is repaired under that name", name);
-  if (uses_lock())
-    if (auto obstacle = lock_->obstacle(); !obstacle.empty()) return obstacle;
+void RepairLoop::wait_for(std::optional<Obstacle> obstacle) {
+  waiting_ = obstacle ? Waiting{std::move(obstacle->text), obstacle->reason} : Waiting();
+}
+
+Task<> RepairLoop::check_access(const model::ClusterView& view) {
+  // A login needs a quorum.
+  if (!is_active(settings_.mode) || view.assessment.quorum.has_quorum == false ||
+      !access_.is_due(clock_.now().steady))
+    co_return;
+  const auto checked = co_await cluster_.check_access();
+  access_.record(checked, clock_.now().steady);
+}
+
+Obstacles RepairLoop::find_obstacles() const {
   const auto now = clock_.now().steady;
-  if (now - journal_.last_step_ended() < kAfterStep) return "the last step has just ended";
-  if (auto obstacle = repair::find_obstacle(*view, now); !obstacle.empty()) return obstacle;
-  return cluster_.other_work();
+  const auto view = cluster_.view();
+  auto found = view ? repair::find_obstacles(*view, now)
+                    : Obstacles{{Wait::kNotReady, "the cluster has not been judged yet"}};
+  const auto add = [&found](Wait reason, std::string text) {
+    if (!text.empty()) found.push_back({reason, std::move(text)});
+  };
+  add(Wait::kStopped, cluster_.stop_reason());
+  add(Wait::kNoAccess, access_.refusal());
+  if (const auto name = cluster_.other_name(); !name.empty())
+    add(Wait::kOtherMonitor,
+        fmt::format("this is the same cluster as {}, which is repaired under that name", name));
+  if (uses_lock())
+    add(lock_->holder().empty() ? Wait::kNoLock : Wait::kOtherMonitor, lock_->obstacle());
+  if (now - journal_.last_step_ended() < kAfterStep)
+    add(Wait::kSettling, "the last step has just ended");
+  if (view && view->maintenance)
+    add(Wait::kMaintenance, fmt::format("{} works on the cluster", view->maintenance->by));
+  add(Wait::kOtherWork, cluster_.other_work());
+  for (auto& obstacle : cluster_.other_obstacles()) found.push_back(std::move(obstacle));
+  return found;
 }
 
 std::vector<Preview> RepairLoop::preview() const {
@@ -128,7 +155,7 @@ std::vector<Preview> RepairLoop::preview() const {
   for (auto& each : previews)
     if (memory().current && memory().current->kind == each.kind) {
       each.steps = next_steps_;
-      each.waits_for = waiting_for_;
+      each.waits_for = waiting_.why;
     }
   return previews;
 }
@@ -139,7 +166,7 @@ Duration RepairLoop::paused() const {
 
 ClusterFacts RepairLoop::find_facts(const model::ClusterView& view) const {
   auto facts = collector_.facts(view, memory(), settings_, clock_.now());
-  facts.obstacle = find_obstacle();
+  facts.obstacles = find_obstacles();
   facts.paused = paused();
   facts.filled_by = cluster_.filled_by();
   return facts;
@@ -159,7 +186,7 @@ void RepairLoop::limit_other_work(const ClusterFacts& facts) {
 
 Task<> RepairLoop::back_up(std::int64_t revision) {
   const auto id = memory().current->id;
-  waiting_for_ = "a backup is made before the history is deleted";
+  wait_for(Obstacle{Wait::kOtherWork, "a backup is made before the history is deleted"});
   auto backup = co_await cluster_.back_up(revision);
   // Meanwhile, an operator may have rejected the repair, or another monitor may have taken over.
   if (!decides() || !memory().current || memory().current->id != id) co_return;
@@ -174,21 +201,23 @@ Decision RepairLoop::decide_now(const ClusterFacts& facts) const {
 Task<> RepairLoop::update_state(ClusterFacts& facts, Kind kind) {
   const auto patience = kind == Kind::kMoveLeader ? kMaxReadOfSlowLeader : kMaxRead;
   auto state = co_await cluster_.read_state(patience);
-  if (state) {
+  if (!state) access_.record(state.error(), clock_.now().steady);
+  facts.obstacles = find_obstacles();
+  if (!state) {
+    facts.obstacles.push_back(
+        {Wait::kNotReady, fmt::format("the members cannot be asked: {}", state.error().message)});
+  } else {
     if (const auto view = cluster_.view()) add_missing_quotas(*state, *view);
     facts.state = *std::move(state);
-    facts.obstacle = find_obstacle();
-  } else {
-    facts.obstacle = fmt::format("the members cannot be asked: {}", state.error().message);
   }
   // The settings may have changed too, and an operator may have approved or rejected the repair.
   facts.paused = paused();
 }
 
 void RepairLoop::apply(Decision& decision) {
-  waiting_for_ = decision.what == What::kWait ? decision.why : std::string();
+  waiting_ = decision.what == What::kWait ? Waiting{decision.why, decision.reason} : Waiting();
   if (decision.what == What::kPropose) {
-    decision.plan.id = new_repair_id();
+    if (decision.plan.id.empty()) decision.plan.id = new_repair_id();
     decision.plan.cluster = name_;
     journal_.begin(std::move(decision.plan));
     if (memory().current->state == Plan::State::kRunning) changed_.set();
@@ -199,7 +228,7 @@ void RepairLoop::apply(Decision& decision) {
   }
   if (decision.what == What::kEnd) journal_.end(decision.end, std::move(decision.why));
   const auto now = clock_.now().steady;
-  if (decision.lacks_room) lacked_room_ = now;
+  if (decision.reason == Wait::kNoRoom) lacked_room_ = now;
   if (decision.what == What::kWait && now - journal_.progress() > kAfterEffects &&
       journal_.expire_silence())
     journal_.save();
@@ -211,22 +240,26 @@ void RepairLoop::show_next_steps(const ClusterFacts& facts) {
     for (const auto& step : remaining_steps(settings_, *current, facts))
       next_steps_.push_back(to_text(step));
   // Monitors that share a queue send each alert once.
-  cluster_.update_alerts(settings_.mode, memory(), next_steps_);
+  cluster_.update_alerts(settings_, memory(),
+                         find_readiness(settings_, memory(), facts, clock_.now().wall),
+                         next_steps_);
 }
 
 void RepairLoop::show_repair_of_other(const model::ClusterView& view) {
-  waiting_for_ = lock_->holder().empty() ? lock_->obstacle() : std::string();
-  show_next_steps(collector_.facts(view, memory(), settings_, clock_.now()));
+  wait_for(lock_->holder().empty() ? std::optional(Obstacle{Wait::kNoLock, lock_->obstacle()})
+                                   : std::nullopt);
+  show_next_steps(find_facts(view));
 }
 
 Task<> RepairLoop::run_step(Step step, ClusterFacts facts) {
   step_runs_ = true;
   journal_.begin_step(step, facts.state);
   show_next_steps(facts);
-  const auto obstacle = co_await find_last_obstacle();
-  if (!obstacle.empty() || is_rejected() || !is_allowed(settings_, *memory().current)) {
+  auto obstacle = co_await find_last_obstacle(facts);
+  if (obstacle || is_rejected() || !is_allowed(settings_, *memory().current)) {
     journal_.cancel_step();
-    waiting_for_ = obstacle;
+    if (obstacle) facts.obstacles.push_back(*obstacle);
+    wait_for(std::move(obstacle));
     show_next_steps(facts);
   } else {
     cluster_.publish(model::EventKind::kRepairStep, model::Severity::kInfo,
@@ -240,20 +273,27 @@ Task<> RepairLoop::run_step(Step step, ClusterFacts facts) {
   changed_.set();
 }
 
-Task<std::string> RepairLoop::find_last_obstacle() {
+Task<std::optional<Obstacle>> RepairLoop::find_last_obstacle(ClusterFacts facts) {
   // Otherwise a restart would not know of this step.
   const auto saved = co_await cluster_.saved();
-  if (!saved) co_return fmt::format("state.db cannot be written: {}", saved.error().message);
+  if (!saved)
+    co_return Obstacle{Wait::kNotSaved,
+                       fmt::format("state.db cannot be written: {}", saved.error().message)};
   if (uses_lock()) {
     const auto written = co_await lock_->write(to_json(memory()));
-    if (!written) co_return written.error().message;
+    if (!written) co_return Obstacle{Wait::kNoLock, written.error().message};
   }
-  // That may have taken seconds.
-  auto obstacle = find_obstacle();
   const auto view = cluster_.view();
-  if (obstacle.empty() && view && memory().current->kind != Kind::kMoveLeader)
-    obstacle = find_busy_leader(*view);
-  co_return obstacle;
+  if (!view) co_return Obstacle{Wait::kNotReady, "the cluster has not been judged yet"};
+  // That may have taken seconds, in which a member may have died.
+  facts.obstacles = find_obstacles();
+  facts.down = find_down_members(*view);
+  for (auto& member : facts.state.members)
+    if (std::ranges::find(facts.down, member.id) != facts.down.end()) member.up = false;
+  auto [blockers, risks] = find_objections(settings_, memory(), facts, *memory().current);
+  if (!blockers.empty()) co_return std::move(blockers.front());
+  if (!risks.empty()) co_return std::move(risks.front());
+  co_return std::nullopt;
 }
 
 }  // namespace etcdmon::repair

@@ -9,6 +9,7 @@
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "base/log.hpp"
+#include "repair/access_check.hpp"
 #include "repair/decision.hpp"
 #include "repair/fact_collector.hpp"
 #include "repair/preview.hpp"
@@ -69,7 +70,8 @@ class RepairLoop {
   const RemediationSettings& settings() const { return settings_; }
   const Memory& memory() const { return journal_.memory(); }
   /// Why a repair that is needed does not begin or continue; empty: nothing waits.
-  const std::string& waiting_for() const { return waiting_for_; }
+  std::string waiting_for() const { return waiting_.why; }
+  std::optional<Wait> wait_reason() const { return waiting_.reason; }
   /// Of the current repair, without the step that runs.
   const std::vector<std::string>& next_steps() const { return next_steps_; }
   bool step_runs() const { return step_runs_; }
@@ -77,10 +79,16 @@ class RepairLoop {
   std::string repaired_by() const { return uses_lock() ? lock_->holder() : std::string(); }
 
  private:
+  /// As in a Decision.
+  struct Waiting {
+    std::string why{};
+    std::optional<Wait> reason{};
+  };
+
   /// Whether other monitors may repair this cluster.
   bool uses_lock() const { return lock_ && !settings_.only_monitor && is_active(settings_.mode); }
   bool decides() const { return !uses_lock() || lock_->is_held(); }
-  std::string find_obstacle() const;
+  Obstacles find_obstacles() const;
   ClusterFacts find_facts(const model::ClusterView& view) const;
   Decision decide_now(const ClusterFacts& facts) const;
   Duration paused() const;
@@ -89,18 +97,21 @@ class RepairLoop {
   void apply(Decision& decision);
   /// Ends the current repair, because an operator has stopped all.
   void stay_stopped(std::string why);
+  void wait_for(std::optional<Obstacle> obstacle);
   /// Whether an operator has rejected the current repair during a step.
   bool is_rejected() const { return memory().current && !memory().current->rejected_by.empty(); }
   void show_next_steps(const ClusterFacts& facts);
   void show_repair_of_other(const model::ClusterView& view);
+  /// Tries the privileged login if that is due.
+  Task<> check_access(const model::ClusterView& view);
 
   /// Makes a backup; the next evaluation begins the compaction.
   Task<> back_up(std::int64_t revision);
   /// Ends backups that keep a full database from being repaired.
   void limit_other_work(const ClusterFacts& facts);
   Task<> run_step(Step step, ClusterFacts facts);
-  /// Why the saved step may not begin; empty: it may.
-  Task<std::string> find_last_obstacle();
+  /// Why the saved step may not begin; nullopt: it may.
+  Task<std::optional<Obstacle>> find_last_obstacle(ClusterFacts facts);
 
   Result<Plan> approve(const Request& request);
   Result<Plan> reject(const Request& request);
@@ -119,7 +130,8 @@ class RepairLoop {
   RepairJournal journal_;
   RemediationSettings settings_{};
   FactCollector collector_{};
-  std::string waiting_for_{};
+  AccessCheck access_{};
+  Waiting waiting_{};
   std::vector<std::string> next_steps_{};
   bool step_runs_ = false;
   SteadyTime lacked_room_{};  ///< when the disks last had no room for the next step

@@ -31,7 +31,7 @@ Result<Plan> RepairLoop::approve(const Request& request) {
   const auto& plan = *memory().current;
   if (plan.state != Plan::State::kProposed)
     return refused(fmt::format("repair {} has already begun", plan.id));
-  if (settings_.mode != Mode::kApprove)
+  if (!is_active(settings_.mode))
     return refused(
         fmt::format("remediation.mode of {} is {}, not approve", name_, name_of(settings_.mode)));
   if (auto why = cluster_.stop_reason(); !why.empty()) return refused(std::move(why));

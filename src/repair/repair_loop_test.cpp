@@ -326,6 +326,17 @@ TEST(RepairLoop, ListsTheNextStepsWithoutTheOneThatRuns) {
   }
 }
 
+TEST(RepairLoop, DropsARequestAfterARestart) {
+  SimulatedCluster cluster(Kind::kPromote);
+  SimulatedMonitor monitor("a", cluster, SimulatedCluster::settings_for(Kind::kMoveLeader));
+  ASSERT_TRUE(
+      monitor.loop().handle({.kind = Request::Kind::kMoveLeader, .member = "m1", .by = "ann"}));
+  monitor.restart();
+  for (int tick = 0; tick < 5; ++tick, cluster.advance(5s)) monitor.evaluate();
+  EXPECT_THAT(cluster.steps(), IsEmpty());
+  EXPECT_EQ(monitor.loop().memory().ended.at(0).state, kCancelled);
+}
+
 TEST(RepairLoop, KeepsAProposalAfterARestart) {
   for (const auto kind : kKinds) {
     SimulatedCluster cluster(kind);

@@ -13,6 +13,7 @@
 #include "model/cluster_view.hpp"
 #include "model/event.hpp"
 #include "repair/plan.hpp"
+#include "repair/readiness.hpp"
 #include "repair/settings.hpp"
 
 namespace etcdmon::repair {
@@ -32,6 +33,10 @@ class RepairedCluster {
   /// Why no step may begin although the cluster is healthy: "a backup is being made". Empty: it
   /// may.
   virtual std::string other_work() const = 0;
+  /// Silences, mute times, and a missing confirmation that this monitor is the active one.
+  virtual Obstacles other_obstacles() const = 0;
+  /// See repair::check_access().
+  virtual Task<Result<void>> check_access() = 0;
 
   /// Asks all members now. Errors: a member does not answer reads within `patience`, as during a
   /// defragmentation.
@@ -56,8 +61,9 @@ class RepairedCluster {
   virtual void publish(model::EventKind kind, model::Severity severity, std::string text) = 0;
   /// Adds the last step of the repair to the audit log.
   virtual void audit_last_step(const Plan& plan) = 0;
-  /// Sends or resolves the alerts about a proposal and about a failed repair.
-  virtual void update_alerts(Mode mode, const Memory& memory,
+  /// Sends or resolves the alerts about blocked, proposed and failed repairs.
+  virtual void update_alerts(const RemediationSettings& settings, const Memory& memory,
+                             const Readiness& readiness,
                              const std::vector<std::string>& next_steps) = 0;
   /// Silences the alerts that the steps of this repair cause, and returns the id of the silence.
   /// `silence`: the one to extend; empty: a new one.

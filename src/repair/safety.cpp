@@ -1,11 +1,13 @@
 #include "repair/safety.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "etcd/defragmentation.hpp"
 #include "model/etcd_release.hpp"
+#include "repair/disk_room.hpp"
 
 namespace etcdmon::repair {
 
@@ -22,64 +24,135 @@ bool is_unsafe_release(const MemberState& member) {
          (*release >= model::Release{3, 5, 0} && *release < model::Release{3, 5, 6});
 }
 
-// Why the cluster may lose its quorum during the step. Empty: it keeps it.
-std::string find_quorum_danger(Kind kind, const ClusterState& state) {
+bool is_planned(const Plan& plan, const MemberState& member) {
+  return std::ranges::find(plan.members, member.id) != plan.members.end();
+}
+
+void add_quorum_obstacles(Kind kind, const ClusterFacts& facts, Obstacles& found) {
+  const auto& state = facts.state;
   const auto voters = state.voters();
-  if (defragments(kind)) {
-    if (voters < 2) return "the cluster has a single voter: it would not respond during the repair";
-    return etcd::quorum_danger(state);
-  }
-  if (const auto up = state.voters_up(); up < voters)
-    return fmt::format("{} of {} voters do not answer", voters - up, voters);
-  if (kind == Kind::kMoveLeader && voters < 2)
-    return "the cluster has a single voter: no other member can lead";
-  return {};
-}
-
-std::string find_member_danger(Kind kind, const ClusterState& state) {
-  const auto newest = state.newest_applied_index();
+  const auto up = state.voters_up();
   for (const auto& member : state.members) {
-    if (!member.up) return fmt::format("{} does not respond", name_or_id(member));
-    // The leader is also moved before a member is restarted with another version.
-    if (kind != Kind::kMoveLeader && member.version != state.members.front().version)
-      return "the members have different versions: finish the upgrade first";
-    if (defragments(kind) && is_unsafe_release(member))
-      return fmt::format("a crash during a defragmentation may damage the data of etcd \"{}\"",
-                         member.version);
-    if (newest - member.applied_index > kCaughtUp)
-      return fmt::format("{} is {} entries behind", name_or_id(member),
-                         newest - member.applied_index);
+    if (member.up || member.learner) continue;
+    // A member that is only silent may be in the middle of a defragmentation.
+    if (std::ranges::find(facts.down, member.id) == facts.down.end())
+      found.push_back(
+          {Wait::kNotReady, fmt::format("{} of {} voters do not answer", voters - up, voters)});
+    else
+      found.push_back({Wait::kMemberDown, fmt::format("{} is down", name_or_id(member))});
   }
-  return {};
+  if (up < etcd::quorum_of(voters) || state.leader() == nullptr)
+    found.push_back({Wait::kNotReady, "the members do not agree on a leader"});
+  if (!defragments(kind) || up > etcd::quorum_of(voters)) return;
+  if (voters == 1)
+    found.push_back(
+        {Wait::kTooFewVoters, "the single voter does not respond while it is defragmented"});
+  else if (up == voters)
+    found.push_back({Wait::kTooFewVoters, etcd::quorum_danger(state)});
+  else
+    found.push_back(
+        {Wait::kNoSpareVoter,
+         fmt::format(
+             "only {} of {} voters are up, so there is no quorum while one of them is defragmented",
+             up, voters)});
 }
 
-std::string find_unknown_quota(const ClusterState& state) {
-  const auto unknown = std::ranges::find(state.members, 0, &MemberState::db_size_quota);
-  if (unknown == state.members.end()) return {};
-  return fmt::format("the quota of {} is unknown: its metrics cannot be read",
-                     name_or_id(*unknown));
+// Learners do not count for the quorum, so they matter only to a repair that promotes them.
+bool takes_part(const Plan& plan, const ClusterState& state, const MemberState& member) {
+  if (!member.learner) return member.up;
+  return plan.kind == Kind::kPromote
+             ? is_planned(plan, member)
+             : plan.kind == Kind::kRecoverSpace && &member == find_full_learner(state);
+}
+
+void add_member_obstacles(const Plan& plan, const ClusterState& state, Obstacles& found) {
+  const auto newest = state.newest_applied_index();
+  const MemberState* first = nullptr;
+  for (const auto& member : state.members) {
+    if (!takes_part(plan, state, member)) continue;
+    const auto name = name_or_id(member);
+    if (!member.up) {
+      found.push_back({Wait::kNotReady, fmt::format("{} does not respond", name)});
+      continue;
+    }
+    if (first == nullptr) first = &member;
+    // The leader is also moved before a member is restarted with another version.
+    if (plan.kind != Kind::kMoveLeader && member.version != first->version)
+      found.push_back(
+          {Wait::kMixedVersions,
+           "the members have different versions, so one of them may be restarted soon"});
+    if (defragments(plan.kind) && is_unsafe_release(member))
+      found.push_back(
+          {Wait::kUnsafeRelease,
+           fmt::format("a crash during a defragmentation may damage the data of etcd \"{}\"",
+                       member.version)});
+    if (newest - member.applied_index > kCaughtUp)
+      found.push_back({Wait::kNotReady, fmt::format("{} is {} entries behind", name,
+                                                    newest - member.applied_index)});
+    if (member.db_size_quota == 0)
+      found.push_back(
+          {Wait::kUnknownQuota,
+           fmt::format("the quota of {} is unknown, since its metrics cannot be read", name)});
+  }
+}
+
+// Before the database is full, any learner is one that would fill up with the others.
+const MemberState* find_learner_to_promote(const ClusterState& state) {
+  if (state.has_alarm(AlarmType::kNospace)) return find_full_learner(state);
+  const auto found = std::ranges::find_if(
+      state.members, [](const MemberState& member) { return member.learner && member.up; });
+  return found == state.members.end() ? nullptr : &*found;
 }
 
 }  // namespace
 
-bool defragments(Kind kind) {
-  return kind == Kind::kDefragment || kind == Kind::kRecoverSpace;
+void Objections::add(const Plan& plan, Obstacle obstacle) {
+  const auto reason = obstacle.reason;
+  // Moving the leader is the cure for a busy one, and part of planned work.
+  if (reason == Wait::kBusyLeader && plan.kind == Kind::kMoveLeader) return;
+  if (reason == Wait::kMaintenance && plan.requested) return;
+  const auto effect = effect_of(reason, plan.kind);
+  const bool is_accepted = plan.state == Plan::State::kRunning &&
+                           std::ranges::find(plan.risks, reason) != plan.risks.end();
+  if (effect == Effect::kNone || (effect == Effect::kAsks && is_accepted)) return;
+  auto& list = effect == Effect::kBlocks ? blockers : risks;
+  const auto place = std::ranges::lower_bound(list, reason, {}, &Obstacle::reason);
+  if (place == list.end() || place->reason != reason) list.insert(place, std::move(obstacle));
 }
 
-bool ends_nospace(Kind kind) {
-  return kind == Kind::kRecoverSpace || kind == Kind::kDisarm;
+bool Objections::is_blocked_by(Wait reason) const {
+  return std::ranges::find(blockers, reason, &Obstacle::reason) != blockers.end();
 }
 
-std::string find_danger(Kind kind, const ClusterFacts& facts) {
-  if (!facts.obstacle.empty()) return facts.obstacle;
-  if (kind != Kind::kMoveLeader && !facts.busy_leader.empty()) return facts.busy_leader;
+const MemberState* find_full_learner(const ClusterState& state) {
+  const auto found = std::ranges::find_if(state.members, [](const MemberState& member) {
+    return member.learner && !etcd::find_full_member({.members = {member}}).empty();
+  });
+  return found == state.members.end() ? nullptr : &*found;
+}
+
+Objections find_objections(const RemediationSettings& settings, const Memory& memory,
+                           const ClusterFacts& facts, const Plan& plan) {
   const auto& state = facts.state;
-  if (auto danger = find_quorum_danger(kind, state); !danger.empty()) return danger;
-  if (state.leader() == nullptr) return "the members do not agree on a leader";
+  auto found = facts.obstacles;
+  add_quorum_obstacles(plan.kind, facts, found);
   if (state.has_alarm(AlarmType::kCorrupt) || state.has_alarm(AlarmType::kUnknown))
-    return "a member has an alarm other than NOSPACE";
-  if (auto danger = find_member_danger(kind, state); !danger.empty()) return danger;
-  return ends_nospace(kind) ? find_unknown_quota(state) : std::string();
+    found.push_back({Wait::kFault, "a member has an alarm other than NOSPACE"});
+  add_member_obstacles(plan, state, found);
+  if (const auto* const learner = find_learner_to_promote(state);
+      learner != nullptr && plan.kind == Kind::kRecoverSpace && !settings.allows(Kind::kPromote))
+    found.push_back(
+        {Wait::kLearner,
+         fmt::format("the learner {} has to become a voter, since etcd cannot defragment a learner",
+                     name_or_id(*learner))});
+  for (const auto& member : state.members) {
+    if (!defragments(plan.kind) || !is_planned(plan, member) || !member.up) continue;
+    if (auto why = find_doubtful_room(memory, facts, member); !why.empty())
+      found.push_back({Wait::kDoubtfulRoom, std::move(why)});
+  }
+  Objections objections;
+  for (auto& obstacle : found) objections.add(plan, std::move(obstacle));
+  return objections;
 }
 
 }  // namespace etcdmon::repair

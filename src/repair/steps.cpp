@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
@@ -67,8 +68,9 @@ Task<> write_an_alarm(etcd::MemberConnections& connections, const etcd::ClusterS
   const auto other = std::ranges::find_if(state.members, [&](const etcd::MemberState& member) {
     return member.id.value != active->member_id();
   });
-  if (other == state.members.end()) co_return;
-  const model::AlarmEntry alarm{other->id, model::AlarmType::kNospace};
+  // etcd accepts any id, which a cluster with a single member needs.
+  const auto id = other == state.members.end() ? MemberId{active->member_id() ^ 1U} : other->id;
+  const model::AlarmEntry alarm{id, model::AlarmType::kNospace};
   static_cast<void>(co_await maintenance.raise(alarm, connections.deadline()));
   co_await async::sleep_for(kCommit);
   static_cast<void>(co_await maintenance.disarm(alarm, connections.deadline()));
@@ -175,6 +177,16 @@ Task<Result<etcd::ClusterState>> read_state(etcd::MemberConnections& connections
     co_return Error{ErrorCode::kUnavailable,
                     fmt::format("{} does not answer reads, as during a defragmentation", blocked)};
   co_return state;
+}
+
+Task<Result<void>> check_access(etcd::MemberConnections& connections) {
+  // HashKV needs the root role in every version. etcd rejects a future revision after it has
+  // checked the permission, and before it reads any key.
+  etcd::Maintenance maintenance(connections.cluster());
+  const auto reply = co_await maintenance.hash_kv(std::numeric_limits<std::int64_t>::max(),
+                                                  connections.deadline());
+  if (!reply && reply.error().code != ErrorCode::kOutOfRange) co_return reply.error();
+  co_return Result<void>{};
 }
 
 Task<Result<void>> run_step(etcd::MemberConnections& connections, Step step,

@@ -17,6 +17,10 @@ namespace etcdmon::repair {
 Task<Result<etcd::ClusterState>> read_state(etcd::MemberConnections& connections,
                                             std::chrono::seconds patience);
 
+/// Whether the login has the root role, which the steps need. Costs etcd one login. Errors: those
+/// of etcd.
+Task<Result<void>> check_access(etcd::MemberConnections& connections);
+
 /// `state` is the cluster immediately before the step. Returns when the effect is verified. May
 /// take as long as the defragmentation of a member.
 ///

@@ -34,8 +34,8 @@ class RepairCase(unittest.TestCase):
         self.port = 0
         self.monitor: Optional[Program] = None
 
-    def start_cluster(self, *flags: str) -> None:
-        self.cluster = etcds.Cluster(self.version, self.folder, members=3, flags=flags)
+    def start_cluster(self, *flags: str, members: int = 3) -> None:
+        self.cluster = etcds.Cluster(self.version, self.folder, members=members, flags=flags)
         self.addCleanup(self.cluster.__exit__)
         self.cluster.__enter__()
 
@@ -81,6 +81,15 @@ class RepairCase(unittest.TestCase):
             if self.put(f"big{key % 3}", MIB) != 200:
                 break
         self.assertIn("NOSPACE", self.cluster.ctl("alarm", "list"))
+
+    def add_learner(self, name: str) -> None:
+        cluster = self.cluster
+        cluster.ports[name], cluster._peer_ports[name] = free_port(), free_port()
+        peer_url = f"http://127.0.0.1:{cluster._peer_ports[name]}"
+        # etcd refuses until all members have been connected for 5 s.
+        self.wait("a new learner", lambda: bool(cluster.ctl("member", "add", name, "--learner", f"--peer-urls={peer_url}")))
+        cluster.flags += ["--initial-cluster-state", "existing"]
+        cluster.start(name)
 
     def sizes(self) -> List[int]:
         return [each["Status"]["dbSize"] for each in json.loads(self.cluster.ctl("endpoint", "status", "-w", "json"))]

@@ -148,6 +148,10 @@ class Repairs(RepairCase):
         failed = self.wait_for_state("failed", 120)
         self.assertEqual({step["action"] for step in failed["steps"]}, {"compact"})
         self.assertIn("/registry/events/payments/ has about 2", failed["result"])
+        self.wait("the alert", lambda: bool(self.alert("RepairFailed")))
+        alert = self.alert("RepairFailed")
+        self.assertEqual((alert["cluster"], alert["severity"], alert["state"]), ("prod", "critical", "firing"))
+        self.assertEqual(self.command("alerts", "ack", alert["id"], "--by=ann").returncode, 0)
         self.wait("the next step", lambda: "/registry/events/payments/" in Http("127.0.0.1", self.port).json(
             "/api/v1/cluster/status")["next"]["text"])
         self.assertIn("recover_space until", self.command("repair", "list").stdout)
@@ -237,7 +241,7 @@ class Repairs(RepairCase):
         self.cluster.names.sort(key=lambda name: name == dead)
         return self.put("after", 100)
 
-    def test_a_missing_permission_stops_the_repair(self) -> None:
+    def test_a_missing_permission_or_a_wrong_password_blocks_repairs(self) -> None:
         self.start_cluster()
         self.leave_free_space()
         for command in (["user", "add", "root:secret"], ["user", "grant-role", "root", "root"], ["role", "add", "watch"],
@@ -249,16 +253,17 @@ class Repairs(RepairCase):
                 self.cluster.ctl("role", "add", "root")
                 self.cluster.ctl(*command)
         self.cluster.ctl("auth", "enable")
-        self.start_monitor({"mode": "auto", "only_monitor": True}, user="mon", password="secret")
-        failed = self.wait_for_state("failed")
-        self.assertIn("`privileged`", failed["result"])
-        self.assertEqual(len(failed["steps"]), 1)
-        time.sleep(6)
-        self.assertEqual(len(self.repairs()["repairs"]), 1, "it must not try again")
-        self.wait("the alert", lambda: bool(self.alert("RepairFailed")))
-        alert = self.alert("RepairFailed")
-        self.assertEqual((alert["cluster"], alert["severity"], alert["state"]), ("prod", "critical", "firing"))
-        self.assertEqual(self.command("alerts", "ack", alert["id"], "--by=ann").returncode, 0)
+        for login, reason in (({}, "does not have the root role"),
+                              ({"privileged": {"user": "root", "password": "wrong"}}, "etcd refuses the login")):
+            self.start_monitor({"mode": "auto", "only_monitor": True}, user="mon", password="secret", **login)
+            self.wait("the warning", lambda: reason in self.alert("RepairBlocked").get("summary", ""))
+            self.assertIn("`privileged`", self.alert("RepairBlocked")["next"]["text"])
+            self.assertRegex(self.command("repair", "plan").stdout, f"recover_space: not needed, and it could not start: .*{reason}")
+            self.assertEqual(self.repairs()["repairs"], [])
+            self.monitor.stop()
+        self.start_monitor({"mode": "auto", "only_monitor": True}, user="mon", password="secret",
+                           privileged={"user": "root", "password": "secret"})
+        self.wait("the first step", lambda: len(self.done_steps()) >= 1)
 
     def test_an_operator_disarms_at_the_same_time(self) -> None:
         self.start_cluster(f"--quota-backend-bytes={16 * MIB}")
@@ -279,6 +284,74 @@ class Repairs(RepairCase):
         self.assertLess(len(rejected["steps"]), 4)
         time.sleep(6)
         self.assertEqual(len(self.repairs()["repairs"]), 1, "it must not begin again")
+
+
+class FullDatabase(RepairCase):
+    """With `mode: auto`, in clusters that have another problem too."""
+
+    QUOTA = f"--quota-backend-bytes={16 * MIB}"
+
+    def start(self) -> None:
+        self.start_monitor({"mode": "auto", "only_monitor": True, "defragment": {}})
+        self.wait_until_healthy()
+
+    def next_step(self) -> Dict[str, Any]:
+        return self.alert("AlarmNospace").get("next") or {"text": "", "command": ""}
+
+    def approve(self, risk: str) -> None:
+        """With the command that the alert about the full database prints."""
+        self.wait("the request for an approval", lambda: "repair approve" in (self.next_step()["command"] or ""))
+        self.assertIn(risk, self.next_step()["text"])
+        self.assertEqual(self.newest()["steps"], [])
+        approved = self.command(*self.next_step()["command"].split()[1:])
+        self.assertEqual(approved.returncode, 0, approved.stderr)
+
+    def expect_recovery(self) -> List[str]:
+        done = self.wait_for_state("done", 120)
+        for _ in range(3):
+            self.assertEqual(self.put("small", 100_000), 200)
+            time.sleep(0.3)
+        self.assertEqual(self.cluster.ctl("alarm", "list").strip(), "")
+        return [step["text"] for step in done["steps"]]
+
+    def test_one_dead_member_of_five_and_a_replaced_address(self) -> None:
+        self.start_cluster(self.QUOTA, members=6)
+        self.start()
+        self.cluster.names.sort(key=lambda name, leader=self.cluster.leader(): name == leader)
+        replaced, dead = self.cluster.names[-2:]
+        member_id = self.cluster.member_id(replaced)
+        self.wait("the removal", lambda: bool(self.cluster.ctl("member", "remove", member_id)))
+        self.cluster.names.remove(replaced)
+        self.fill()
+        self.cluster.kill(dead)
+        self.wait("the next step", lambda: self.next_step()["text"].startswith("The monitor is repairing the database."))
+        steps = self.expect_recovery()
+        self.assertEqual(len([step for step in steps if step.startswith("defragment")]), 4, steps)
+
+    def test_a_learner_is_promoted_after_an_approval(self) -> None:
+        self.start_cluster(self.QUOTA)
+        self.add_learner("m4")
+        self.start()
+        self.wait("the warning", lambda: "the learner m4" in self.alert("RepairBlocked").get("summary", ""))
+        self.fill()
+        self.approve("the learner m4 has to become a voter")
+        steps = self.expect_recovery()
+        self.assertLess(steps.index("promote m4 to a voter"), steps.index("defragment m4"))
+
+    def test_one_dead_member_of_three_needs_an_approval(self) -> None:
+        self.start_cluster(self.QUOTA)
+        self.start()
+        self.cluster.kill(next(name for name in self.cluster.names[1:] if name != self.cluster.leader()))
+        self.fill()
+        self.approve("only 2 of 3 voters are up")
+        self.expect_recovery()
+
+    def test_a_single_member_needs_an_approval(self) -> None:
+        self.start_cluster(self.QUOTA, members=1)
+        self.start()
+        self.fill()
+        self.approve("the single voter")
+        self.expect_recovery()
 
 
 class OtherRepairs(RepairCase):
@@ -331,15 +404,24 @@ class OtherRepairs(RepairCase):
         self.assertEqual(unknown.returncode, 2)
         self.assertIn('there is no member "m9"', unknown.stderr)
 
+    def test_an_interrupted_request_is_withdrawn(self) -> None:
+        self.start_cluster()
+        leader = self.cluster.leader()
+        self.start_monitor({"mode": "approve"})
+        self.wait_until_healthy()
+        self.cluster.kill(next(name for name in self.cluster.names if name != leader))
+        with subprocess.Popen([MONITOR, "repair", "move-leader", leader, f"--server=http://127.0.0.1:{self.port}"],
+                              stderr=subprocess.PIPE, text=True) as asked:
+            self.assertIn("prod waits", asked.stderr.readline())
+            asked.send_signal(signal.SIGINT)
+            self.assertIn("The request was withdrawn.", asked.stderr.read())
+        self.assertEqual(asked.returncode, 130)
+        self.assertEqual((self.newest()["state"], self.newest()["steps"]), ("rejected", []))
+
     def test_a_learner_that_has_caught_up_is_promoted(self) -> None:
         self.start_cluster()
         cluster = self.cluster
-        cluster.ports["m4"], cluster._peer_ports["m4"] = free_port(), free_port()
-        peer_url = f"http://127.0.0.1:{cluster._peer_ports['m4']}"
-        # etcd refuses until all members have been connected for 5 s.
-        self.wait("a new learner", lambda: bool(cluster.ctl("member", "add", "m4", "--learner", f"--peer-urls={peer_url}")))
-        cluster.flags += ["--initial-cluster-state", "existing"]
-        cluster.start("m4")
+        self.add_learner("m4")
         self.start("promote")
         done = self.wait_for_state("done")
         self.assertEqual([step["text"] for step in done["steps"]], ["promote m4 to a voter"])
@@ -534,7 +616,7 @@ def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSui
     """Every test on every installed version of etcd."""
     suite = unittest.TestSuite()
     for version in etcds.versions()[-1 if ONLY_NEWEST else 0:]:
-        for case in (Repairs, OtherRepairs, TwoMonitors):
+        for case in (Repairs, FullDatabase, OtherRepairs, TwoMonitors):
             suite.addTests(loader.loadTestsFromTestCase(
                 type(f"{case.__name__}{version.minor.replace('.', '_')}", (case,), {"version": version})))
     return suite

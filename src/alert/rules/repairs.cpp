@@ -9,6 +9,16 @@ using namespace std::chrono_literals;
 
 std::vector<Rule> repair_rules() {
   return {
+      {.name = kRepairBlocked,
+       .help = "An enabled repair could not run if it were needed now.",
+       // A restart or a take-over of the monitor blocks repairs for about a minute.
+       .tuning = after(5min, 60s),
+       .from_monitor = true,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "Repairs are blocked.", .past = {"Repairs were blocked."}},
+       .ended = {Condition::kNone, "Repairs of {cluster} are no longer reported as blocked."},
+       .next = on_monitor("Find out what blocks the repairs.", "etcd-monitor repair plan"),
+       .relations = {.cause = kNoCause}},
       {.name = kRepairFailed,
        .help = "A repair has stopped before its end.",
        .tuning = after(0s, 0s),

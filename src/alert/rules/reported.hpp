@@ -12,7 +12,8 @@ inline constexpr std::string_view kBackupFailing = "BackupFailing";
 inline constexpr std::string_view kErrorBudget = "ErrorBudget";
 /// Its subject is the prefix: "/registry/pods/".
 inline constexpr std::string_view kPrefixGrowth = "PrefixGrowth";
-/// The subject of both is the cluster.
+/// The subject of these is the cluster.
+inline constexpr std::string_view kRepairBlocked = "RepairBlocked";
 inline constexpr std::string_view kRepairFailed = "RepairFailed";
 inline constexpr std::string_view kRepairProposed = "RepairProposed";
 

@@ -8,31 +8,50 @@ namespace etcdmon::app {
 
 namespace {
 
-bool mutes(const alert::Route& route, const std::string& time) {
-  return std::ranges::find(route.mute_times, time) != route.mute_times.end() ||
-         std::ranges::any_of(route.routes, [&](const auto& below) { return mutes(below, time); });
+// Empty: at least one of these routes sends notifications.
+std::string find_mute_time(const std::string& cluster, const alert::RoutingOptions& routing,
+                           WallTime now) {
+  const alert::Labels labels{{"cluster", cluster},
+                             {"alertname", std::string(name_of(model::Check::kAlarmNospace))},
+                             {"severity", "critical"}};
+  std::string name;
+  for (const auto* const route : alert::routes_for(routing.root, labels)) {
+    const auto time = std::ranges::find_if(routing.mute_times, [&](const alert::MuteTime& each) {
+      return each.contains(now) &&
+             std::ranges::find(route->mute_times, each.name) != route->mute_times.end();
+    });
+    if (time == routing.mute_times.end()) return {};
+    name = time->name;
+  }
+  return name;
 }
 
 }  // namespace
 
-std::string find_mute(const model::ClusterView& view, const std::vector<alert::Silence>& silences,
-                      const alert::RoutingOptions& routing, WallTime now) {
+repair::Obstacles find_mutes(const model::ClusterView& view,
+                             const std::vector<alert::Silence>& silences,
+                             const alert::RoutingOptions& routing, WallTime now) {
+  using repair::Wait;
+  repair::Obstacles found;
   for (const auto& silence : silences) {
     if (!silence.active(now)) continue;
-    if (alert::all_match(silence.matchers, {{"cluster", view.cluster}}))
-      return fmt::format("silence {} mutes the cluster", silence.id);
+    if (alert::all_match(silence.matchers, {{"cluster", view.cluster}})) {
+      found.push_back({Wait::kSilenced, fmt::format("silence {} mutes the cluster", silence.id)});
+      continue;
+    }
     for (const auto& member : view.assessment.members) {
       const alert::Labels labels{
           {"cluster", view.cluster}, {"subject", member.name}, {"member_id", to_hex(member.id)}};
-      if (alert::all_match(silence.matchers, labels))
-        return fmt::format("silence {} mutes {}", silence.id, member.name);
+      // A repair does not touch a dead member or the address of a former one.
+      const bool is_touched = !member.id.none() && member.presence != model::Presence::kDown;
+      if (is_touched && alert::all_match(silence.matchers, labels))
+        found.push_back(
+            {Wait::kMemberSilenced, fmt::format("silence {} mutes {}", silence.id, member.name)});
     }
   }
-  for (const auto& time : routing.mute_times) {
-    if (time.contains(now) && mutes(routing.root, time.name))
-      return fmt::format("the mute time {} is in effect", time.name);
-  }
-  return {};
+  if (const auto time = find_mute_time(view.cluster, routing, now); !time.empty())
+    found.push_back({Wait::kMuteTime, fmt::format("the mute time {} is in effect", time)});
+  return found;
 }
 
 }  // namespace etcdmon::app

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "base/host_name.hpp"
+#include "base/shell_word.hpp"
 
 namespace etcdmon::app {
 
@@ -29,25 +31,81 @@ const repair::Plan* find_failure(const repair::Memory& memory) {
   return failed ? &*last : nullptr;
 }
 
+model::Advice look_at_repairs(std::string text, std::string_view subcommand,
+                              const std::string& cluster) {
+  return {.text = std::move(text),
+          .host = host_name(),
+          .command =
+              fmt::format("etcd-monitor repair {} --cluster={}", subcommand, shell_word(cluster)),
+          .touches = "nothing"};
+}
+
+model::Advice approve_repair(std::string text, const repair::Plan& plan) {
+  return {.text = std::move(text),
+          .host = host_name(),
+          .command = fmt::format("etcd-monitor repair approve {}", plan.id),
+          .touches = "one member at a time"};
+}
+
 }  // namespace
+
+std::vector<alert::Finding> blocked_findings(const std::string& cluster,
+                                             const repair::Readiness& readiness) {
+  const auto& warning = readiness.warning;
+  if (!warning) return {};
+  const auto& [reason, text] = warning->obstacle;
+  return {
+      {.subject = cluster,
+       .summary =
+           warning->blocks()
+               ? fmt::format("The monitor cannot repair {}: {}.", cluster, text)
+               : fmt::format("The monitor needs an approval to repair a full database of {}: {}.",
+                             cluster, text),
+       .detail = {},
+       .next = look_at_repairs(std::string(definition_of(reason).fix), "plan", cluster)}};
+}
+
+model::Advice recovery_advice(const std::string& cluster,
+                              const repair::RemediationSettings& settings,
+                              const repair::Memory& memory, const repair::Readiness& readiness) {
+  using repair::Wait;
+  const auto* const plan =
+      memory.current && ends_nospace(memory.current->kind) ? &*memory.current : nullptr;
+  if (!is_active(settings.mode) ||
+      (plan == nullptr && !settings.allows(repair::Kind::kRecoverSpace)))
+    return {.text = "Automatic repair is off."};
+  const bool runs = plan != nullptr && plan->state == repair::Plan::State::kRunning;
+  const auto& wait = readiness.recovery_waits_for;
+  if (!wait || (wait->reason == Wait::kOtherMonitor && runs))
+    return look_at_repairs(
+        fmt::format("{} Do not defragment by hand meanwhile.",
+                    runs ? "The monitor is repairing the database."
+                         : "The monitor repairs the database as soon as all members are ready."),
+        "list", cluster);
+  auto text = fmt::format("The monitor's repair is waiting: {}.", wait->text);
+  if (const auto fix = definition_of(wait->reason).fix; !fix.empty())
+    text += fmt::format(" {}", fix);
+  if (wait->reason == Wait::kApproval && plan != nullptr && !runs)
+    return approve_repair(std::move(text), *plan);
+  // Manual steps could overlap with those of a repair that is about to continue.
+  if (runs || wait->reason == Wait::kApproval || wait->reason == Wait::kOtherMonitor ||
+      wait->reason == Wait::kOtherWork)
+    return look_at_repairs(std::move(text), "list", cluster);
+  return {.text = std::move(text)};
+}
 
 std::vector<alert::Finding> proposal_findings(const std::string& cluster, repair::Mode mode,
                                               const repair::Memory& memory,
                                               const std::vector<std::string>& next_steps, Now now) {
   const auto& current = memory.current;
-  if (mode != repair::Mode::kApprove || !current ||
-      current->state != repair::Plan::State::kProposed)
-    return {};
+  if (!is_active(mode) || !current || current->state != repair::Plan::State::kProposed) return {};
   return {
       {.subject = cluster,
        .summary =
            fmt::format("A repair of {} waits for your approval. {}", cluster, current->reason),
        .detail = next_steps.empty() ? "" : fmt::format("Steps: {}.", fmt::join(next_steps, ", ")),
        .since = now.steady - (now.wall - current->created),
-       .next = model::Advice{.text = "Approve the repair, or reject it.",
-                             .host = host_name(),
-                             .command = fmt::format("etcd-monitor repair approve {}", current->id),
-                             .touches = "one member at a time"}}};
+       .next = approve_repair("Approve the repair, or reject it.", *current)}};
 }
 
 std::vector<alert::Finding> failure_findings(const std::string& cluster, repair::Mode mode,

@@ -5,10 +5,21 @@
 #include <vector>
 
 #include "alert/rule_input.hpp"
+#include "model/advice.hpp"
 #include "repair/plan.hpp"
+#include "repair/readiness.hpp"
 #include "repair/settings.hpp"
 
 namespace etcdmon::app {
+
+/// RepairBlocked: one finding while an enabled repair could not run.
+std::vector<alert::Finding> blocked_findings(const std::string& cluster,
+                                             const repair::Readiness& readiness);
+
+/// What the monitor does about a full database: see alert::Filling::repair.
+model::Advice recovery_advice(const std::string& cluster,
+                              const repair::RemediationSettings& settings,
+                              const repair::Memory& memory, const repair::Readiness& readiness);
 
 /// RepairProposed: one finding while a repair waits for an approval.
 std::vector<alert::Finding> proposal_findings(const std::string& cluster, repair::Mode mode,

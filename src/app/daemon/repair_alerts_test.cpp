@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace etcdmon::app {
@@ -32,6 +33,55 @@ TEST(RepairAlerts, ReportAFailureUntilARepairSucceeds) {
   EXPECT_FALSE(resolved(2h)) << "it may fail too";
   end_current(memory, Plan::State::kDone, "All members are defragmented.", kFailedAt + 2h);
   EXPECT_TRUE(resolved(2h));
+}
+
+TEST(RepairAlerts, NameWhatBlocksARepairAndItsFix) {
+  using repair::Wait;
+  EXPECT_TRUE(blocked_findings("prod", {}).empty());
+  const auto finding = [](Wait reason) {
+    return blocked_findings("prod", {.warning = repair::Warning{.obstacle = {reason, "it is so"}}})
+        .at(0);
+  };
+  EXPECT_EQ(finding(Wait::kNoAccess).summary, "The monitor cannot repair prod: it is so.");
+  EXPECT_THAT(finding(Wait::kNoAccess).next->text, testing::HasSubstr("`privileged`"));
+  EXPECT_THAT(finding(Wait::kLearner).summary,
+              testing::StartsWith("The monitor needs an approval"));
+}
+
+TEST(RepairAlerts, SayWhatTheMonitorDoesAboutAFullDatabase) {
+  using enum repair::Mode;
+  using repair::Wait;
+  constexpr auto kList = "etcd-monitor repair list --cluster=prod";
+  const struct {
+    repair::Mode mode;
+    std::optional<Plan::State> state;
+    std::optional<Wait> wait;
+    const char* text;
+    const char* command;  ///< empty: the manual steps
+  } table[] = {
+      {kOff, {}, {}, "Automatic repair is off.", ""},
+      {kObserve, Plan::State::kProposed, {}, "Automatic repair is off.", ""},
+      {kAuto, {}, {}, "The monitor repairs the database as soon as", kList},
+      {kAuto, Plan::State::kRunning, {}, "The monitor is repairing the database.", kList},
+      {kAuto, {}, Wait::kNoAccess, "The monitor's repair is waiting: it is so. Set `privi", ""},
+      {kAuto, Plan::State::kRunning, Wait::kNoRoom, "The monitor's repair is waiting", kList},
+      {kAuto, Plan::State::kProposed, Wait::kApproval, "The monitor's repair is waiting",
+       "etcd-monitor repair approve 5f"},
+  };
+  for (const auto& row : table) {
+    repair::RemediationSettings settings;
+    settings.mode = row.mode;
+    repair::Memory memory;
+    if (row.state)
+      memory.current = Plan{.id = "5f", .kind = repair::Kind::kRecoverSpace, .state = *row.state};
+    repair::Readiness readiness;
+    if (row.wait) readiness.recovery_waits_for = repair::Obstacle{*row.wait, "it is so"};
+    const auto advice = recovery_advice("prod", settings, memory, readiness);
+    EXPECT_THAT(advice.text, testing::StartsWith(row.text));
+    EXPECT_EQ(advice.command, row.command) << row.text;
+    EXPECT_EQ(proposal_findings("prod", row.mode, memory, {}, {}).size(),
+              row.wait == Wait::kApproval ? 1U : 0U);
+  }
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "alert/rule.hpp"
 #include "alert/rules/reported.hpp"
+#include "app/daemon/backups.hpp"
 #include "app/daemon/cluster_access.hpp"
 #include "app/daemon/cluster_mute.hpp"
 #include "app/daemon/event_publisher.hpp"
@@ -82,26 +83,35 @@ std::string Repairs::Cluster::other_name() const {
 }
 
 std::string Repairs::Cluster::other_work() const {
-  if (auto work = parts_.access.work_besides_repairs(name_); !work.empty()) return work;
+  return parts_.access.work_besides_repairs(name_);
+}
+
+repair::Obstacles Repairs::Cluster::other_obstacles() const {
   const auto own = view();
-  // An operator may move the leader off a member before it is restarted.
-  const auto& current = loop_.memory().current;
-  if (own && own->maintenance && !(current && current->requested))
-    return fmt::format("{} works on the cluster", own->maintenance->by);
   const auto& router = parts_.notifications.notification_router();
-  auto mute =
-      own ? find_mute(*own, router.silences(), router.options(), clock_.now().wall) : std::string();
-  return mute.empty() ? parts_.state.fleet_obstacle() : mute;
+  auto found = own ? find_mutes(*own, router.silences(), router.options(), clock_.now().wall)
+                   : repair::Obstacles();
+  if (auto why = parts_.state.fleet_obstacle(); !why.empty())
+    found.push_back({repair::Wait::kNoLock, std::move(why)});
+  return found;
+}
+
+Result<void> Repairs::Cluster::connect() {
+  if (connections_) return {};
+  ETCDMON_TRY(auto options, parts_.access.privileged_connection_options(name_));
+  connections_ = std::make_unique<etcd::ClusterConnections>(
+      parts_.executor, parts_.clusters.resolver(),
+      etcd::ClusterConnections::Options{.connection = std::move(options)}, parts_.logger);
+  return {};
+}
+
+Task<Result<void>> Repairs::Cluster::check_access() {
+  if (auto connected = connect(); !connected) co_return connected;
+  co_return co_await repair::check_access(*connections_);
 }
 
 Task<Result<etcd::ClusterState>> Repairs::Cluster::read_state(std::chrono::seconds patience) {
-  if (!connections_) {
-    auto options = parts_.access.privileged_connection_options(name_);
-    if (!options) co_return std::move(options).error();
-    connections_ = std::make_unique<etcd::ClusterConnections>(
-        parts_.executor, parts_.clusters.resolver(),
-        etcd::ClusterConnections::Options{.connection = *std::move(options)}, parts_.logger);
-  }
+  if (auto connected = connect(); !connected) co_return std::move(connected).error();
   co_return co_await repair::read_state(*connections_, patience);
 }
 
@@ -153,7 +163,9 @@ Task<> Repairs::Cluster::update_filling() {
     co_await filling_connections_->close();
     filling_connections_.reset();
   }
+  auto repair = std::move(filling_.repair);
   filling_ = found.value_or(alert::Filling());
+  filling_.repair = std::move(repair);
   if (auto* const monitor = parts_.clusters.find(name_)) monitor->set_filling(filling_);
 }
 
@@ -194,11 +206,20 @@ void Repairs::Cluster::audit_last_step(const repair::Plan& plan) {
       .why = record.error});
 }
 
-void Repairs::Cluster::update_alerts(repair::Mode mode, const repair::Memory& memory,
+void Repairs::Cluster::update_alerts(const repair::RemediationSettings& settings,
+                                     const repair::Memory& memory,
+                                     const repair::Readiness& readiness,
                                      const std::vector<std::string>& next_steps) {
   auto* const monitor = parts_.clusters.find(name_);
   if (monitor == nullptr) return;
   const auto now = clock_.now();
+  const auto mode = settings.mode;
+  if (auto advice = recovery_advice(name_, settings, memory, readiness);
+      advice != filling_.repair) {
+    filling_.repair = std::move(advice);
+    monitor->set_filling(filling_);
+  }
+  monitor->set_findings(alert::kRepairBlocked, blocked_findings(name_, readiness));
   monitor->set_findings(alert::kRepairProposed,
                         proposal_findings(name_, mode, memory, next_steps, now));
   monitor->set_findings(alert::kRepairFailed, failure_findings(name_, mode, memory, now));

@@ -55,6 +55,8 @@ class Repairs::Cluster final : public repair::RepairedCluster {
   std::string other_name() const override;
   std::string stop_reason() const override { return repairs_.stop_state().obstacle(); }
   std::string other_work() const override;
+  repair::Obstacles other_obstacles() const override;
+  Task<Result<void>> check_access() override;
   Task<Result<etcd::ClusterState>> read_state(std::chrono::seconds patience) override;
   Task<Result<void>> run_step(repair::Step step, etcd::ClusterState state) override;
   Task<std::string> back_up(std::int64_t revision) override;
@@ -65,12 +67,15 @@ class Repairs::Cluster final : public repair::RepairedCluster {
   Task<Result<void>> saved() override;
   void publish(model::EventKind kind, model::Severity severity, std::string text) override;
   void audit_last_step(const repair::Plan& plan) override;
-  void update_alerts(repair::Mode mode, const repair::Memory& memory,
+  void update_alerts(const repair::RemediationSettings& settings, const repair::Memory& memory,
+                     const repair::Readiness& readiness,
                      const std::vector<std::string>& next_steps) override;
   std::string silence_consequences(const repair::Plan& plan, std::string silence) override;
   void expire_silence(const std::string& silence) override;
 
  private:
+  /// Creates `connections_` with the privileged login, unless they exist.
+  Result<void> connect();
   Task<> watch_filling();
   /// Finds out which keys fill the database, if it is nearly full.
   Task<> update_filling();

@@ -88,13 +88,14 @@ void SimulatedCluster::check(const Step& step) {
   };
   const auto* const member = state_.find(step.member);
   if (step.kind == Step::Kind::kDefragment) check_defragmentation(*member);
-  if (step.kind == Step::Kind::kMoveLeader && (member->learner || is_blocked(member->id)))
+  if (step.kind == Step::Kind::kMoveLeader &&
+      (member->learner || !member->up || is_blocked(member->id)))
     harm("this member cannot lead");
   if (step.kind == Step::Kind::kPromote && !member->learner) harm("it votes already");
   if (step.kind == Step::Kind::kCompact && step.revision > state_.members.front().revision)
     harm("this revision does not exist yet");
   for (const auto& each : state_.members)
-    if (step.kind == Step::Kind::kDisarm && each.db_size + 2 * kMiB > each.db_size_quota)
+    if (step.kind == Step::Kind::kDisarm && each.up && each.db_size + 2 * kMiB > each.db_size_quota)
       harm("there is no space yet");
 }
 
@@ -108,9 +109,10 @@ void SimulatedCluster::check_defragmentation(const etcd::MemberState& member) {
     if (is_blocked(each.id)) harm(each.name + " does not respond either");
     if (each.learner) continue;
     ++voters;
-    if (each.id != member.id && !is_blocked(each.id)) ++left;
+    if (each.id != member.id && each.up && !is_blocked(each.id)) ++left;
   }
   if (2 * left <= voters) harm("the others have no quorum");
+  if (member.learner || !member.up) harm("it does not accept the request");
   if (member.leader) harm("it leads the cluster");
   if (member.db_size == member.db_size_in_use) harm("it has no free space");
 }
@@ -120,6 +122,7 @@ void SimulatedCluster::complete(const Step& step) {
   if (step.kind == Step::Kind::kDisarm) state_.alarms.clear();
   if (step.kind == Step::Kind::kMoveLeader) last_election_ = clock_.now().steady;
   for (auto& member : state_.members) {
+    if (!member.up) continue;
     const bool is_target = member.id == step.member;
     if (step.kind == Step::Kind::kCompact)
       member.db_size_in_use = std::min(member.db_size_in_use, kDataAfterCompaction);
@@ -146,6 +149,7 @@ model::ClusterViewPtr SimulatedCluster::view() const {
         {.durations = std::make_shared<const model::Durations>(model::Durations{
              {model::Timed::kWalFsync, 0.999F * sync, 0}, {model::Timed::kWalFsync, sync, 60}})});
   }
+  adjust_view(view);
   return std::make_shared<const model::ClusterView>(std::move(view));
 }
 

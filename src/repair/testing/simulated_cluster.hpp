@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -41,7 +42,11 @@ class SimulatedCluster {
   /// A member that does not answer reads, because it is being defragmented; nullptr: none.
   const etcd::MemberState* blocked_member() const;
   const etcd::ClusterState& state() const { return state_; }
+  /// For faults, and for the work of operators.
+  etcd::ClusterState& state() { return state_; }
   model::ClusterViewPtr view() const;
+  /// Adds to each view what state() cannot express.
+  std::function<void(model::ClusterView&)> adjust_view = [](model::ClusterView&) {};
 
   /// Everything that a repair changes, in one line.
   std::string summary() const;

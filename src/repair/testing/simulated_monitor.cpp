@@ -36,7 +36,13 @@ void SimulatedMonitor::restart() {
           .cluster = *this, .lock = redis_ == nullptr ? nullptr : this, .clock = cluster_.clock()});
   newest_ = state_db_;
   if (!state_db_.empty()) loop_->restore(state_db_);
-  loop_->configure(settings_, false);
+  loop_->configure(settings_, reads_disks_);
+}
+
+void SimulatedMonitor::configure(RemediationSettings settings, bool reads_disks) {
+  settings_ = std::move(settings);
+  reads_disks_ = reads_disks;
+  loop_->configure(settings_, reads_disks_);
 }
 
 void SimulatedMonitor::evaluate() {

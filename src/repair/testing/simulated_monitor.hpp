@@ -48,6 +48,8 @@ class SimulatedMonitor final : public RepairedCluster, public SharedLock {
 
   RepairLoop& loop() { return *loop_; }
   void restart();
+  /// Also for later restarts.
+  void configure(RemediationSettings settings, bool reads_disks);
   /// Evaluates the cluster. Restarts the monitor if it is killed meanwhile.
   void evaluate();
   /// False: a step of this monitor runs.
@@ -61,11 +63,17 @@ class SimulatedMonitor final : public RepairedCluster, public SharedLock {
   bool has_redis = true;
   std::string other{};    ///< other work of the monitor on the cluster
   std::string stopped{};  ///< why an operator has stopped all repairs
+  std::string same_as{};  ///< the other name of the cluster
+  Obstacles obstacles{};  ///< silences and mute times
+  Result<void> access{};  ///< what etcd answers to the privileged login
+  Readiness readiness{};  ///< as last reported
 
   model::ClusterViewPtr view() const override { return cluster_.view(); }
-  std::string other_name() const override { return {}; }
+  std::string other_name() const override { return same_as; }
   std::string stop_reason() const override { return stopped; }
   std::string other_work() const override { return other; }
+  Obstacles other_obstacles() const override { return obstacles; }
+  Task<Result<void>> check_access() override { co_return access; }
   Task<Result<etcd::ClusterState>> read_state(std::chrono::seconds patience) override;
   Task<Result<void>> run_step(Step step, etcd::ClusterState state) override;
   Task<std::string> back_up(std::int64_t revision) override;
@@ -76,7 +84,10 @@ class SimulatedMonitor final : public RepairedCluster, public SharedLock {
   Task<Result<void>> saved() override;
   void publish(model::EventKind, model::Severity, std::string) override {}
   void audit_last_step(const Plan&) override {}
-  void update_alerts(Mode, const Memory&, const std::vector<std::string>&) override {}
+  void update_alerts(const RemediationSettings&, const Memory&, const Readiness& found,
+                     const std::vector<std::string>&) override {
+    readiness = found;
+  }
   std::string silence_consequences(const Plan&, std::string) override { return "silence"; }
   void expire_silence(const std::string&) override {}
 
@@ -96,6 +107,7 @@ class SimulatedMonitor final : public RepairedCluster, public SharedLock {
   SimulatedRedis* redis_;
   std::string newest_{};    ///< the record of the last save()
   std::string state_db_{};  ///< what a restart finds
+  bool reads_disks_ = false;
   bool is_idle_ = true;
   std::unique_ptr<RepairLoop> loop_{};
 };

@@ -171,7 +171,6 @@ model::ClusterViewPtr SimulatedWeek::view() const {
   if (last_election_ != SteadyTime{})
     judged.leader.history = {{.to = seen_.members.front().follows, .at_steady = last_election_}};
   for (std::size_t i = 0; i < machines_.size(); ++i) {
-    if (!seen_.members[i].up) judged.members[i].reach = model::Reach::kUnreachable;
     auto& metrics = *view.observation.members[i].metrics;
     metrics.defrag_inflight = is_blocked(i);
     metrics.compact_revision = static_cast<double>(data_.compacted);

@@ -38,6 +38,8 @@ class SimulatedWeek final : public RepairedCluster {
   std::string other_name() const override { return {}; }
   std::string stop_reason() const override { return {}; }
   std::string other_work() const override { return {}; }
+  Obstacles other_obstacles() const override { return {}; }
+  Task<Result<void>> check_access() override { co_return Result<void>{}; }
   Task<Result<etcd::ClusterState>> read_state(std::chrono::seconds patience) override;
   Task<Result<void>> run_step(Step step, etcd::ClusterState state) override;
   Task<std::string> back_up(std::int64_t revision) override;
@@ -48,7 +50,8 @@ class SimulatedWeek final : public RepairedCluster {
   Task<Result<void>> saved() override { co_return Result<void>{}; }
   void publish(model::EventKind, model::Severity, std::string) override {}
   void audit_last_step(const Plan&) override {}
-  void update_alerts(Mode, const Memory&, const std::vector<std::string>&) override {}
+  void update_alerts(const RemediationSettings&, const Memory&, const Readiness&,
+                     const std::vector<std::string>&) override {}
   std::string silence_consequences(const Plan&, std::string) override { return "silence"; }
   void expire_silence(const std::string&) override {}
 

@@ -9,7 +9,8 @@
 
 namespace etcdmon::repair::test {
 
-/// As if all members had just been checked and were healthy, whatever `state` says about alarms.
+/// As if all members had just been checked. Those that are up are healthy, whatever `state` says
+/// about alarms; the others are known to be down.
 inline model::ClusterView view_of(const etcd::ClusterState& state, Now at) {
   model::ClusterView view{.version = 1};
   auto& judged = view.assessment;
@@ -38,6 +39,12 @@ inline model::ClusterView view_of(const etcd::ClusterState& state, Now at) {
                               .reach = model::Reach::kReachable,
                               .voter = !member.learner,
                               .healthy = true});
+    if (member.up) continue;
+    judged.members.back().reach = model::Reach::kUnreachable;
+    judged.members.back().presence = model::Presence::kDown;
+    judged.verdicts.push_back({.check = model::Check::kMemberUnreachable,
+                               .member = member.id,
+                               .summary = member.name + " is down."});
   }
   return view;
 }
