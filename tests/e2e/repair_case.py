@@ -78,7 +78,8 @@ class RepairCase(unittest.TestCase):
 
     def fill(self) -> None:
         for key in range(40):
-            if self.put(f"big{key % 3}", MIB) != 200:
+            # A write may also time out on a busy machine.
+            if self.put(f"big{key % 3}", MIB) == http.HTTPStatus.TOO_MANY_REQUESTS:
                 break
         self.assertIn("NOSPACE", self.cluster.ctl("alarm", "list"))
 

@@ -317,10 +317,13 @@ class FullDatabase(RepairCase):
     def test_one_dead_member_of_five_and_a_replaced_address(self) -> None:
         self.start_cluster(self.QUOTA, members=6)
         self.start()
-        self.cluster.names.sort(key=lambda name, leader=self.cluster.leader(): name == leader)
+        self.cluster.names.sort(key=self.cluster.leader().__eq__)
         replaced, dead = self.cluster.names[-2:]
         member_id = self.cluster.member_id(replaced)
-        self.wait("the removal", lambda: bool(self.cluster.ctl("member", "remove", member_id)))
+        # The command fails if it reaches the member that it removes.
+        def remove() -> bool:
+            return member_id not in self.cluster.ctl("member", "list") or bool(self.cluster.ctl("member", "remove", member_id))
+        self.wait("the removal", remove)
         self.cluster.names.remove(replaced)
         self.fill()
         self.cluster.kill(dead)
