@@ -63,6 +63,13 @@ std::optional<Release> safest_release(int minor, const model::ClusterTraits& tra
   return std::nullopt;
 }
 
+// The safest release from which the next minor version can be installed.
+std::optional<Release> release_before_upgrade(int minor, const model::ClusterTraits& traits) {
+  const auto safest = safest_release(minor, traits);
+  const auto* const needed = needed_release(minor + 1);
+  return safest && needed != nullptr ? std::max(*safest, needed->least) : safest;
+}
+
 // The caller refuses a target of an earlier minor version.
 void check_downgrade(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const auto& target = facts.target;
@@ -119,7 +126,8 @@ void check_versions(const UpgradeFacts& facts, UpgradeIssues& issues) {
                    target.major, target.minor, to_string(needed->least), needed->reason),
        fmt::format(
            "Upgrade all members to {}, and wait until they are healthy.",
-           to_string(safest_release(oldest.minor, traits_of(facts)).value_or(needed->least))),
+           to_string(
+               release_before_upgrade(oldest.minor, traits_of(facts)).value_or(needed->least))),
        needed->source});
 }
 
@@ -131,7 +139,7 @@ void check_known_faults(const UpgradeFacts& facts, UpgradeIssues& issues) {
     if (release.minor == facts.target.minor) continue;
     const auto faults = faults_of(release, traits, false);
     if (faults.empty()) continue;
-    const auto safest = safest_release(release.minor, traits);
+    const auto safest = release_before_upgrade(release.minor, traits);
     issues.push_back(
         {Effect::kEndangers,
          fmt::format("etcd {} has known faults: {}.", to_string(release), fmt::join(faults, "; ")),
@@ -208,7 +216,7 @@ void check_stored_members(const UpgradeFacts& facts, UpgradeIssues& issues) {
   constexpr std::string_view kSource =
       "etcd.io: Avoiding Zombie Cluster Members When Upgrading to etcd v3.6";
   constexpr std::string_view kFix =
-      "Upgrade to 3.5.26 or newer, which repairs the database when it starts, and check again with "
+      "Upgrade to 3.5.32 or newer, which repairs the database when it starts, and check again with "
       "a new snapshot.";
   if (!enters_minor(facts, 6)) return;
   if (!facts.stored_members) {

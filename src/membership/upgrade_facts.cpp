@@ -22,9 +22,10 @@ constexpr int kFirst = 5;
 
 constexpr std::array kNeededReleases{
     NeededRelease{6,
-                  {3, 5, 26},
-                  "older ones may bring removed members back, or turn voters into learners",
-                  "etcd.io: Avoiding Zombie Cluster Members When Upgrading to etcd v3.6"},
+                  {3, 5, 32},
+                  "older ones have faults that can break the upgrade, such as removed members that "
+                  "come back, or v2 data in the WAL that is not detected",
+                  "etcd.io: Upgrade etcd from v3.5 to v3.6"},
     NeededRelease{7,
                   {3, 6, 11},
                   "older ones may not work together with 3.7 in one cluster",

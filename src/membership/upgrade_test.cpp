@@ -87,10 +87,10 @@ INSTANTIATE_TEST_SUITE_P(
                     "blocks: It is not known whether all members are healthy."},
         UpgradeCase{"Ready", [](Cluster&) {}, ""},
         UpgradeCase{"OldPatchRelease", [](Cluster& c) { c.view = running("3.5.16"); },
-                    "blocks: m1, m2 and m3 run 3.5.16, and 3.6 needs 3.5.26 or newer on all"},
+                    "blocks: m1, m2 and m3 run 3.5.16, and 3.6 needs 3.5.32 or newer on all"},
         UpgradeCase{"OneOldPatchRelease",
-                    [](Cluster& c) { c.view.observation.members[1].status->version = "3.5.25"; },
-                    "blocks: m2 runs 3.5.25, and 3.6 needs 3.5.26"},
+                    [](Cluster& c) { c.view.observation.members[1].status->version = "3.5.31"; },
+                    "blocks: m2 runs 3.5.31, and 3.6 needs 3.5.32"},
         UpgradeCase{"TwoMinorVersions",
                     [](Cluster& c) {
                       c.view = running("3.4.45");
