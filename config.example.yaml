@@ -401,7 +401,7 @@ benchmark:
   duration: 1m                       # how long each measures; 30s to 1h
   rate: 200                          # operations a second; 0: a closed loop with 10 clients
 
-# Backups that the monitor makes, verifies and deletes: docs/backups.md
+# Backups that the monitor makes, verifies and deletes: docs/backup-storage.md
 backup:
   directory: ""                      # /var/lib/etcd-monitor/backups; empty: none; --backup-directory
   s3:                                # or a bucket of an S3-compatible service
@@ -420,6 +420,9 @@ backup:
   interval: 6h                       # between two backups of a cluster; 0: only `etcd-monitor backup now`, else 1m to 30 days
   keep_count: 28                     # of each cluster; 0: no limit; the newest good one is never deleted
   keep_for: 30d                      # 0: no limit, else at least 1h; the longest time without a backup does not count
+  keep_daily: null                   # days of which the first backup is kept, within keep_count; null: 14, or 0 if keep_count is small
+  keep_weekly: null                  # the same for weeks; null: 4, or 0 if keep_count is small
+  compression: none                  # none, gzip: NAME.db.gz, which releases before 0.4 ignore
   timeout: 1h                        # for one backup or verification; 10s to 24h
   verify:                            # by restoring them
     enabled: true

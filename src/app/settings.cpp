@@ -403,7 +403,8 @@ const Schema& Settings::schema() {
        field("fleet", &T::fleet, "Standby monitors: docs/fleet.md."),
        field("queue", &T::queue, "Queue of undelivered notifications."),
        field("benchmark", &T::benchmark, "Defaults and schedule of benchmarks."),
-       field("backup", &T::backup, "Backups of the clusters: docs/backups.md.").applies_live(),
+       field("backup", &T::backup, "Backups of the clusters: docs/backup-storage.md.")
+           .applies_live(),
        field("objectives", &T::objectives, "What the clusters promise: docs/reports.md.")
            .applies_live(),
        field("reports", &T::reports, "Reports by mail: docs/reports.md.").applies_live(),

@@ -1,1 +1,1 @@
-etcdmon_module(backup COLD LIBS nlohmann_json::nlohmann_json)
+etcdmon_module(backup COLD FUZZED LIBS nlohmann_json::nlohmann_json ZLIB::ZLIB)

@@ -10,6 +10,8 @@
 #include "backup/credential_request.hpp"
 #include "backup/detail/digest.hpp"
 #include "backup/detail/xml.hpp"
+#include "backup/signature.hpp"
+#include "net/percent_encoding.hpp"
 
 namespace etcdmon::backup {
 
@@ -28,7 +30,10 @@ bool may_succeed_later(const Result<net::HttpReply>& reply) {
     return reply.error().code == ErrorCode::kUnavailable ||
            reply.error().code == ErrorCode::kDeadlineExceeded;
   }
-  return reply->status >= 500 || reply->status == 429 || reply->status == 408;
+  if (reply->status >= 500 || reply->status == 429 || reply->status == 408) return true;
+  // S3 reports a stalled upload with 400, and a concurrent change of an object with 409.
+  const auto code = detail::element_of(reply->body, "Code");
+  return code == "RequestTimeout" || code == "OperationAborted";
 }
 
 // A region in the answer is the right one.
@@ -83,22 +88,18 @@ Task<Result<net::HttpReply>> BucketClient::attempt(const Request& request) {
       request.body.size() > kSmallBody || !request.range.empty() || request.method == "POST";
   net::HttpRequest http{
       .method = request.method,
-      .url = Secret(fmt::format("{}/{}", address_.url, request.target)),
-      .headers = {{"x-amz-content-sha256", Secret(detail::sha256_hex(request.body))},
-                  {"Content-Type", Secret("application/octet-stream")}},
+      .url = Secret(fmt::format("{}/{}{}{}", address_.url, net::percent_encoded(request.key, "/"),
+                                request.query.empty() ? "" : "?", request.query)),
+      .headers = {{"Content-Type", Secret("application/octet-stream")}},
       .body = request.body,
-      .user = keys->access_key,
-      .password = keys->secret_key,
       .max_response_body = options_.max_body,
-      .aws_signature = fmt::format("aws:amz:{}:s3", address_.region),
       // Otherwise a service that refuses a large part closes the connection before it is read.
       .waits_for_continue = true};
   // A bucket with Object Lock requires a checksum, and all services know this one.
   if (const auto md5 = detail::md5_base64(request.body); has_object && md5)
     http.headers.emplace_back("Content-MD5", Secret(*md5));
-  if (!keys->session_token.empty())
-    http.headers.emplace_back("x-amz-security-token", keys->session_token);
   if (!request.range.empty()) http.headers.emplace_back("Range", Secret(request.range));
+  sign_request(http, *keys, address_.region, SystemClock{}.now().wall);
   const auto timeout = is_transfer ? kTransferTimeout : kAnswerTimeout;
   co_return co_await client_.send(std::move(http), std::chrono::steady_clock::now() + timeout);
 }

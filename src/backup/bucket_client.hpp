@@ -11,7 +11,7 @@
 
 namespace etcdmon::backup {
 
-/// Repeats a request after network errors, 429 and 5xx.
+/// Repeats a request after network errors, timeouts, 429 and 5xx.
 ///
 /// Threads:  the loop of `executor`.
 class BucketClient {
@@ -23,7 +23,8 @@ class BucketClient {
   };
   struct Request {
     std::string method{};
-    std::string target{};  ///< "key?query", encoded, the query in alphabetical order
+    std::string key{};    ///< empty: the bucket itself
+    std::string query{};  ///< encoded, in alphabetical order
     std::string body{};
     std::string range{};  ///< "bytes=0-99"; empty: everything
     int attempts = 8;

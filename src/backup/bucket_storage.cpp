@@ -1,16 +1,16 @@
 #include "backup/bucket_storage.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <fstream>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "backup/detail/digest.hpp"
 #include "backup/detail/xml.hpp"
-#include "backup/encryption.hpp"
 #include "backup/restore_plan.hpp"
+#include "net/percent_encoding.hpp"
 
 namespace etcdmon::backup {
 
@@ -18,7 +18,7 @@ namespace {
 
 using detail::element_of;
 using detail::elements_of;
-using detail::percent_encoded;
+using net::percent_encoded;
 
 // No backup takes longer, so what is older was interrupted.
 constexpr std::chrono::hours kLongestUpload{48};
@@ -60,16 +60,19 @@ std::string BucketStorage::record_key_of(const BackupRecord& record) const {
 std::string BucketStorage::download_command(const BackupRecord& record,
                                             const std::string& path) const {
   const auto& [url, region] = client_.address();
-  const auto file = record.encryption ? path + ".age" : path;
-  auto download = fmt::format(
+  const auto file = path + record.file_suffix();
+  // Before 7.87, curl ignores UNSIGNED-PAYLOAD, and may sign neither the port nor the token.
+  auto command = fmt::format(
       // Written as one word, -H"...", since zsh does not split an expansion.
       "curl --fail --aws-sigv4 {} --user \"$S3_KEY:$S3_SECRET\" "
       "${{S3_TOKEN:+-H\"x-amz-security-token: $S3_TOKEN\"}} "
-      "--header 'x-amz-content-sha256: UNSIGNED-PAYLOAD' --output {} {}",
-      shell_word(fmt::format("aws:amz:{}:s3", region)), shell_word(file),
-      shell_word(fmt::format("{}/{}", url, key_of(record))));
-  if (!record.encryption) return download;
-  return download + " && " + decrypt_command(*record.encryption, file, path);
+      "--header 'x-amz-content-sha256: {}' --output {} {} || "
+      "{{ echo 'The download needs curl 7.87 or newer, and valid credentials.' >&2; false; }}",
+      shell_word(fmt::format("aws:amz:{}:s3", region)), detail::sha256_hex({}), shell_word(file),
+      shell_word(fmt::format("{}/{}", url, percent_encoded(key_of(record), "/"))));
+  if (file == path) return command;
+  return fmt::format("{} && {} && rm -f {}", command, unpack_command(record, file, path),
+                     shell_word(file));
 }
 
 Task<Result<net::HttpReply>> BucketStorage::send(Request request) {
@@ -83,23 +86,22 @@ Task<Result<std::map<std::string, std::uint64_t>>> BucketStorage::list_objects(s
   std::string token;
   do {
     Request request{.method = "GET"};
-    if (!token.empty()) request.target = "continuation-token=" + percent_encoded(token) + "&";
-    request.target = "?" + request.target + "list-type=2&prefix=" + percent_encoded(prefix);
+    if (!token.empty()) request.query = "continuation-token=" + percent_encoded(token) + "&";
+    request.query += "list-type=2&prefix=" + percent_encoded(prefix);
     const auto page = co_await send(std::move(request));
     if (!page) co_return page.error();
-    for (const auto& object : elements_of(page->body, "Contents")) {
-      const auto size = element_of(object, "Size");
-      std::uint64_t bytes = 0;
-      std::from_chars(size.data(), size.data() + size.size(), bytes);
-      sizes[element_of(object, "Key")] = bytes;
-    }
-    token = element_of(page->body, "NextContinuationToken");
+    auto objects = detail::parse_object_list(page->body);
+    if (!objects) co_return with_context(std::move(objects).error(), location());
+    if (!token.empty() && objects->next_token == token)
+      co_return Error{ErrorCode::kUnavailable, location() + " repeats a page of its object list"};
+    sizes.merge(objects->sizes);
+    token = std::move(objects->next_token);
   } while (!token.empty());
   co_return sizes;
 }
 
 Task<Result<BackupRecord>> BucketStorage::read_record(std::string key) {
-  Request request{.method = "GET", .target = key};
+  Request request{.method = "GET", .key = key};
   const auto text = co_await send(std::move(request));
   if (!text) co_return text.error();
   auto record = parse_record(text->body);
@@ -156,12 +158,13 @@ Task<> BucketStorage::discard_unfinished() {
 // The record is deleted last, so that remove_leftovers() finds what could not be deleted now.
 Task<> BucketStorage::discard(BackupRecord record, std::vector<std::string> uploads) {
   const auto key = key_of(record);
-  std::vector<std::string> targets;
-  for (const auto& id : uploads) targets.push_back(fmt::format("{}?uploadId={}", key, id));
-  targets.push_back(key);
-  targets.push_back(record_key_of(record));
-  for (auto& target : targets) {
-    Request request{.method = "DELETE", .target = std::move(target), .attempts = 2};
+  std::vector<Request> requests;
+  for (const auto& id : uploads) requests.push_back({.key = key, .query = "uploadId=" + id});
+  requests.push_back({.key = key});
+  requests.push_back({.key = record_key_of(record)});
+  for (auto& request : requests) {
+    request.method = "DELETE";
+    request.attempts = 2;
     const auto removed = co_await send(std::move(request));
     if (!removed && removed.error().code != ErrorCode::kNotFound) co_return;
   }
@@ -169,7 +172,7 @@ Task<> BucketStorage::discard(BackupRecord record, std::vector<std::string> uplo
 
 Task<Result<std::vector<std::string>>> BucketStorage::list_uploads(std::string key) {
   Request request{.method = "GET",
-                  .target = fmt::format("?prefix={}&uploads=", percent_encoded(key))};
+                  .query = fmt::format("prefix={}&uploads=", percent_encoded(key))};
   const auto page = co_await send(std::move(request));
   if (!page) co_return page.error();
   std::vector<std::string> ids;
@@ -200,7 +203,7 @@ Task<Result<void>> BucketStorage::remove_leftovers(WallTime now) {
 }
 
 Task<Result<void>> BucketStorage::update(BackupRecord record) {
-  Request request{.method = "PUT", .target = record_key_of(record), .body = to_json_text(record)};
+  Request request{.method = "PUT", .key = record_key_of(record), .body = to_json_text(record)};
   const auto stored = co_await send(std::move(request));
   if (!stored) co_return stored.error();
   co_return Result<void>{};
@@ -209,12 +212,12 @@ Task<Result<void>> BucketStorage::update(BackupRecord record) {
 Task<Result<void>> BucketStorage::upload(std::string key, std::string file, std::uint64_t bytes) {
   if (bytes <= options_.part_size) {
     std::ifstream in(file, std::ios::binary);
-    Request whole{.method = "PUT", .target = key, .body = read_part(in, options_.part_size)};
+    Request whole{.method = "PUT", .key = key, .body = read_part(in, options_.part_size)};
     const auto stored = co_await send(std::move(whole));
     if (!stored) co_return stored.error();
     co_return Result<void>{};
   }
-  Request begin{.method = "POST", .target = key + "?uploads="};
+  Request begin{.method = "POST", .key = key, .query = "uploads="};
   const auto begun = co_await send(std::move(begin));
   if (!begun) co_return begun.error();
   const auto id = percent_encoded(element_of(begun->body, "UploadId"));
@@ -222,7 +225,8 @@ Task<Result<void>> BucketStorage::upload(std::string key, std::string file, std:
   const auto parts = co_await upload_parts(key, id, std::move(file));
   if (!parts) co_return parts.error();
   Request end{.method = "POST",
-              .target = fmt::format("{}?uploadId={}", key, id),
+              .key = key,
+              .query = "uploadId=" + id,
               .body = "<CompleteMultipartUpload>" + *parts + "</CompleteMultipartUpload>"};
   const auto ended = co_await send(std::move(end));
   // The service may report an error after it has begun to answer with 200.
@@ -241,7 +245,8 @@ Task<Result<std::string>> BucketStorage::upload_parts(std::string key, std::stri
   std::string list;
   for (int number = 1;; ++number) {
     Request part{.method = "PUT",
-                 .target = fmt::format("{}?partNumber={}&uploadId={}", key, number, id),
+                 .key = key,
+                 .query = fmt::format("partNumber={}&uploadId={}", number, id),
                  .body = read_part(in, options_.part_size)};
     if (part.body.empty()) co_return list;
     const auto stored = co_await send(std::move(part));
@@ -261,21 +266,30 @@ Task<Result<void>> BucketStorage::remove(BackupRecord record) {
                     key + " was changed by another program; delete it yourself"};
   }
   for (const auto& name : {key, record_key_of(record)}) {
-    Request request{.method = "DELETE", .target = name};
+    Request request{.method = "DELETE", .key = name};
     const auto removed = co_await send(std::move(request));
     if (!removed) co_return removed.error();
+    if (removed->header("x-amz-delete-marker") == "true") keeps_deleted_ = true;
   }
   co_return Result<void>{};
 }
 
 Task<Result<std::string>> BucketStorage::fetch(BackupRecord record, std::string directory) {
   const auto path = (std::filesystem::path(directory) / record.file_name()).string();
+  const auto downloaded = co_await download(record, path);
+  if (!downloaded) co_return downloaded.error();
+  auto snapshot = co_await unpack(std::move(record), path, std::move(directory));
+  std::error_code ignored;
+  if (!snapshot || *snapshot != path) std::filesystem::remove(path, ignored);
+  co_return snapshot;
+}
+
+Task<Result<void>> BucketStorage::download(BackupRecord record, std::string path) {
   std::ofstream out(path, std::ios::binary);
   for (std::uint64_t at = 0; at < record.file_bytes() && out;) {
     const auto end = std::min<std::uint64_t>(at + options_.part_size, record.file_bytes());
-    Request request{.method = "GET",
-                    .target = key_of(record),
-                    .range = fmt::format("bytes={}-{}", at, end - 1)};
+    Request request{
+        .method = "GET", .key = key_of(record), .range = fmt::format("bytes={}-{}", at, end - 1)};
     const auto part = co_await send(std::move(request));
     if (!part) co_return part.error();
     if (part->body.size() != end - at)
@@ -284,7 +298,7 @@ Task<Result<std::string>> BucketStorage::fetch(BackupRecord record, std::string 
     at = end;
   }
   out.close();
-  if (out) co_return path;
+  if (out) co_return Result<void>{};
   co_return Error{ErrorCode::kResourceExhausted, "cannot write " + path, Cause::kLocal};
 }
 

@@ -12,9 +12,8 @@
 
 namespace etcdmon::backup {
 
-/// The objects of a cluster are PREFIX + CLUSTER/NAME.db, encrypted NAME.db.age, and
-/// NAME.db.json. Large files are sent and
-/// read in parts.
+/// The objects of a cluster are PREFIX + CLUSTER/NAME.db.json, the record, and NAME.db with
+/// BackupRecord::file_suffix(). Large files are sent and read in parts.
 ///
 /// Threads:  the loop of `executor`.
 class BucketStorage final : public BackupStorage {
@@ -39,6 +38,7 @@ class BucketStorage final : public BackupStorage {
   Task<> discard_unfinished() override;
   Task<Result<void>> remove_leftovers(WallTime now) override;
   std::string trouble() const override { return client_.trouble(); }
+  bool keeps_deleted() const override { return keeps_deleted_; }
   /// Expects the access key and its secret in $S3_KEY and $S3_SECRET, and the session token of
   /// temporary credentials in $S3_TOKEN.
   std::string download_command(const BackupRecord& record, const std::string& path) const override;
@@ -59,6 +59,7 @@ class BucketStorage final : public BackupStorage {
   Task<Result<BackupRecord>> read_record(std::string key);
   Task<Result<void>> upload(std::string key, std::string file, std::uint64_t bytes);
   Task<Result<std::string>> upload_parts(std::string key, std::string id, std::string file);
+  Task<Result<void>> download(BackupRecord record, std::string path);
   /// Deletes a snapshot, its unfinished uploads and its record.
   Task<> discard(BackupRecord record, std::vector<std::string> uploads);
   /// Ids of the unfinished uploads of an object, encoded.
@@ -70,6 +71,7 @@ class BucketStorage final : public BackupStorage {
   Options options_;
   BucketClient client_;
   Unfinished unfinished_;
+  bool keeps_deleted_ = false;
 };
 
 }  // namespace etcdmon::backup

@@ -10,13 +10,14 @@
 
 #include "backup/detail/xml.hpp"
 #include "base/rfc3339.hpp"
+#include "net/percent_encoding.hpp"
 
 namespace etcdmon::backup {
 
 namespace {
 
 using detail::element_of;
-using detail::percent_encoded;
+using net::percent_encoded;
 using Kind = CredentialService::Kind;
 
 constexpr std::chrono::seconds kTimeout{10};

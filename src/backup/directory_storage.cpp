@@ -13,7 +13,6 @@
 
 #include <fmt/format.h>
 
-#include "backup/encryption.hpp"
 #include "backup/work_directory.hpp"
 
 namespace etcdmon::backup {
@@ -171,17 +170,17 @@ Task<Result<void>> DirectoryStorage::remove(BackupRecord record) {
   co_return Result<void>{};
 }
 
-Task<Result<std::string>> DirectoryStorage::fetch(BackupRecord record, std::string /*directory*/) {
+Task<Result<std::string>> DirectoryStorage::fetch(BackupRecord record, std::string directory) {
+  auto file = snapshot_path(record).string();
   std::error_code ignored;
-  if (fs::exists(snapshot_path(record), ignored)) co_return snapshot_path(record).string();
-  co_return Error{ErrorCode::kNotFound, snapshot_path(record).string() + " does not exist",
-                  Cause::kLocal};
+  if (!fs::exists(file, ignored))
+    co_return Error{ErrorCode::kNotFound, file + " does not exist", Cause::kLocal};
+  co_return co_await unpack(std::move(record), std::move(file), std::move(directory));
 }
 
 std::string DirectoryStorage::download_command(const BackupRecord& record,
                                                const std::string& path) const {
-  if (!record.encryption) return {};
-  return decrypt_command(*record.encryption, snapshot_path(record).string(), path);
+  return unpack_command(record, snapshot_path(record).string(), path);
 }
 
 }  // namespace etcdmon::backup

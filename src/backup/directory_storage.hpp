@@ -9,8 +9,8 @@
 
 namespace etcdmon::backup {
 
-/// The files of a cluster are in its own subdirectory: NAME.db, encrypted
-/// NAME.db.age, and NAME.db.json.
+/// The files of a cluster are in its own subdirectory: the record NAME.db.json, and NAME.db
+/// with BackupRecord::file_suffix().
 class DirectoryStorage final : public BackupStorage {
  public:
   DirectoryStorage(const std::filesystem::path& root, const std::string& cluster);

@@ -79,7 +79,7 @@ Task<Result<Encryption>> encrypt_file(std::vector<std::string> recipients, std::
 
 Result<void> check_encrypted_file(const BackupRecord& record, const std::string& path) {
   ETCDMON_TRY(const auto sum, sha256_of_file(path));
-  if (record.encryption && sum == record.encryption->sha256) return {};
+  if (sum == record.file_sha256()) return {};
   return Error{ErrorCode::kDataLoss,
                record.file_name() + " has changed since it was written: its SHA-256 differs",
                Cause::kLocal};

@@ -17,8 +17,8 @@ namespace etcdmon::backup {
 Task<Result<Encryption>> encrypt_file(std::vector<std::string> recipients, std::string from,
                                       std::string to);
 
-/// Compares a stored file with its record: without the secret key, it cannot be read. Errors:
-/// kDataLoss: it has changed; kNotFound, kPermissionDenied.
+/// Compares a stored file with the hash in its record, without decrypting or decompressing it.
+/// Errors: kDataLoss: it has changed; kNotFound, kPermissionDenied.
 Result<void> check_encrypted_file(const BackupRecord& record, const std::string& path);
 
 /// Encrypts an empty text. Errors: those of encrypt_file().

@@ -24,6 +24,10 @@ using nlohmann::json;
 using State = Verification::State;
 
 constexpr int kFormat = 1;
+// Releases before 0.4 ignore such a record. With format 1 they would not find its file, and would
+// delete the record from a bucket as the rest of an interrupted upload.
+constexpr int kCompressedFormat = 2;
+constexpr std::string_view kGzip = "gzip";
 constexpr std::array kStates{State::kPending, State::kRestored, State::kNotVerified,
                              State::kFailed};
 
@@ -54,6 +58,16 @@ WallTime time_of(const json& value) {
   const auto time = parse_rfc3339(value.get<std::string>());
   if (!time) throw std::invalid_argument(time.error().message);
   return *time;
+}
+
+json to_json(const Compression& compression) {
+  return {{"format", kGzip}, {"bytes", compression.bytes}, {"sha256", compression.sha256}};
+}
+
+Compression compression_of(const json& value) {
+  if (value.at("format").get<std::string>() != kGzip)
+    throw std::invalid_argument("unknown compression");
+  return {.bytes = value.at("bytes"), .sha256 = value.at("sha256")};
 }
 
 json to_json(const Encryption& encryption) {
@@ -94,7 +108,9 @@ model::MemberEntry member_of(const json& value) {
 
 // Throws exceptions of nlohmann::json and std::invalid_argument.
 BackupRecord record_of(const json& value) {
-  if (value.at("format") != kFormat) throw std::invalid_argument("unknown format");
+  const bool is_compressed = value.at("format") == kCompressedFormat;
+  if (!is_compressed && value.at("format") != kFormat)
+    throw std::invalid_argument("unknown format");
   BackupRecord record{.cluster = value.at("cluster"),
                       .name = value.at("name"),
                       .taken_at = time_of(value.at("taken_at")),
@@ -119,6 +135,7 @@ BackupRecord record_of(const json& value) {
     const auto& uptime = value.at("uptime");
     record.uptime = {.boot = uptime.at("boot"), .time = duration_of(uptime.at("seconds"))};
   }
+  if (is_compressed) record.compression = compression_of(value.at("compression"));
   if (value.contains("encryption")) {
     const auto& encryption = value.at("encryption");
     record.encryption = Encryption{.recipients = encryption.at("recipients"),
@@ -134,6 +151,20 @@ BackupRecord record_of(const json& value) {
 bool Verification::has_failed() const {
   if (state != State::kNotVerified) return state == State::kFailed;
   return why != kVerificationIsOff && !why.starts_with(kNeedsEtcd);
+}
+
+std::string BackupRecord::file_suffix() const {
+  return std::string(compression ? ".gz" : "") + (encryption ? ".age" : "");
+}
+
+std::uint64_t BackupRecord::file_bytes() const {
+  if (encryption) return encryption->bytes;
+  return compression ? compression->bytes : bytes;
+}
+
+const std::string& BackupRecord::file_sha256() const {
+  if (encryption) return encryption->sha256;
+  return compression ? compression->sha256 : sha256;
 }
 
 std::string_view name_of(State state) {
@@ -195,7 +226,7 @@ std::string backup_name(std::string_view cluster, WallTime taken_at, std::int64_
 std::string to_json_text(const BackupRecord& record) {
   json members = json::array();
   for (const auto& member : record.members) members.push_back(to_json(member));
-  json value = {{"format", kFormat},
+  json value = {{"format", record.compression ? kCompressedFormat : kFormat},
                 {"cluster", record.cluster},
                 {"name", record.name},
                 {"taken_at", to_rfc3339(record.taken_at)},
@@ -217,6 +248,7 @@ std::string to_json_text(const BackupRecord& record) {
   if (!record.loss_after.empty()) value["loss_after"] = record.loss_after;
   if (record.corrected_time) value["corrected_time"] = to_rfc3339(*record.corrected_time);
   if (!record.uptime.boot.empty()) value["uptime"] = to_json(record.uptime);
+  if (record.compression) value["compression"] = to_json(*record.compression);
   if (record.encryption) value["encryption"] = to_json(*record.encryption);
   // A member's name may contain any bytes.
   return value.dump(2, ' ', false, json::error_handler_t::replace) + "\n";

@@ -40,6 +40,14 @@ std::string_view name_of(Verification::State state);  ///< "pending", "restored"
 /// "restored", "not verified: needs etcd 3.5", "failed: …".
 std::string to_string(const Verification& verification);
 
+/// Of the gzip file with the snapshot, before any encryption.
+struct Compression {
+  std::uint64_t bytes = 0;
+  std::string sha256{};
+
+  bool operator==(const Compression&) const = default;
+};
+
 /// Of the file that is stored instead of the snapshot.
 struct Encryption {
   std::vector<std::string> recipients{};  ///< the public keys that it is encrypted for
@@ -74,12 +82,16 @@ struct BackupRecord {
   std::optional<bool> has_namespaces{};
   bool has_authentication = false;
   Verification verification{};
-  std::optional<Encryption> encryption{};  ///< nullopt: the snapshot is not encrypted
+  std::optional<Compression> compression{};  ///< nullopt: the snapshot is not compressed
+  std::optional<Encryption> encryption{};    ///< nullopt: the snapshot is not encrypted
   std::string loss_after{};  ///< what happened to the cluster afterwards: see find_losses()
 
-  /// Name and size of the file that is stored.
-  std::string file_name() const { return encryption ? name + ".age" : name; }
-  std::uint64_t file_bytes() const { return encryption ? encryption->bytes : bytes; }
+  /// What the name of the stored file has after `name`: "", ".gz", ".age" or ".gz.age".
+  std::string file_suffix() const;
+  /// Name, size and hash of the file that is stored.
+  std::string file_name() const { return name + file_suffix(); }
+  std::uint64_t file_bytes() const;
+  const std::string& file_sha256() const;
   /// Orders backups as they were made.
   WallTime order_time() const { return corrected_time.value_or(taken_at); }
   bool is_good() const { return verification.state == Verification::State::kRestored; }

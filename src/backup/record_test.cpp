@@ -37,6 +37,19 @@ TEST(BackupRecordText, IsReadAgain) {
   EXPECT_EQ(parse_record(to_json_text(record)).value_or(BackupRecord()), record);
 }
 
+// Earlier releases accept only format 1.
+TEST(BackupRecordText, HasANewFormatOnlyIfTheBackupIsCompressed) {
+  auto record = test::record(1, Verification::State::kPending);
+  EXPECT_NE(to_json_text(record).find(R"("format": 1)"), std::string::npos);
+  record.compression = Compression{.bytes = 900, .sha256 = "ef56"};
+  EXPECT_NE(to_json_text(record).find(R"("format": 2)"), std::string::npos);
+  EXPECT_EQ(parse_record(to_json_text(record)).value_or(BackupRecord()), record);
+  EXPECT_EQ(record.file_name(), "1h.db.gz");
+  record.encryption = Encryption{.recipients = {"age1"}, .bytes = 1'100};
+  EXPECT_EQ(record.file_name(), "1h.db.gz.age");
+  EXPECT_EQ(record.file_bytes(), 1'100U);
+}
+
 TEST(BackupRecordText, HasTheCorrectedTimeAfterTheClockWasSetBack) {
   const auto earlier = test::record(5, Verification::State::kRestored);
   auto record = test::record(3, Verification::State::kPending);

@@ -1,7 +1,9 @@
 #include "backup/retention.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <functional>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -47,20 +49,58 @@ Duration usual_gap(const std::vector<Gap>& gaps) {
   return exceptions < by_clock.size() ? by_clock[exceptions] : Duration(0);
 }
 
-std::vector<Duration> ages_of(const std::vector<BackupRecord>& backups, WallTime now,
-                              const Uptime& uptime) {
+struct Age {
+  Duration elapsed{0};
+  Duration without_outage{0};  ///< less the longest time between two backups
+};
+
+std::vector<Age> ages_of(const std::vector<BackupRecord>& backups, WallTime now,
+                         const Uptime& uptime) {
   const auto gaps = gaps_after(backups, now, uptime);
   const auto usual = usual_gap(gaps);
-  std::vector<Duration> ages;
+  std::vector<Age> ages;
   Duration sum{0};
   Duration longest{0};
   for (const auto& gap : gaps) {
     const auto length = gap.is_measured ? gap.length : std::min(gap.length, usual);
     sum += length;
     longest = std::max(longest, length);
-    ages.push_back(sum - longest);
+    ages.push_back({.elapsed = sum, .without_outage = sum - longest});
   }
   return ages;
+}
+
+using BackupSet = std::set<const BackupRecord*>;
+
+// Adds the first backup of each of the newest `count` periods, a good one if there is any. Unlike
+// the last one of a period, it is known at once. Only neighbours are compared, since the clock may
+// have jumped.
+void add_first_of_periods(const std::vector<const BackupRecord*>& newest_first, Duration length,
+                          std::size_t count, BackupSet& chosen) {
+  constexpr WallTime kMonday{std::chrono::days(4)};
+  const auto period_of = [&](const BackupRecord* backup) {
+    return (backup->taken_at - kMonday) / length;
+  };
+  for (auto next = newest_first.begin(); next != newest_first.end() && count > 0; --count) {
+    const auto* first = *next;
+    for (; next != newest_first.end() && period_of(*next) == period_of(first); ++next)
+      if ((*next)->is_good() || !first->is_good()) first = *next;
+    chosen.insert(first);
+  }
+}
+
+BackupSet daily_and_weekly(const std::vector<BackupRecord>& backups, const std::vector<Age>& ages,
+                           const Retention& retention) {
+  std::vector<const BackupRecord*> candidates;
+  for (std::size_t i = 0; i < backups.size(); ++i) {
+    // The week between two weekly backups is no outage, and must not extend `keep_for`.
+    const bool too_old = retention.keep_for > Duration(0) && ages[i].elapsed > retention.keep_for;
+    if (!too_old && !backups[i].is_bad()) candidates.push_back(&backups[i]);
+  }
+  BackupSet chosen;
+  add_first_of_periods(candidates, std::chrono::days(1), retention.keep_daily, chosen);
+  add_first_of_periods(candidates, std::chrono::weeks(1), retention.keep_weekly, chosen);
+  return chosen;
 }
 
 }  // namespace
@@ -70,6 +110,7 @@ std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
                                           const Uptime& uptime) {
   std::ranges::stable_sort(backups, std::greater{}, &BackupRecord::order_time);
   const auto ages = ages_of(backups, now, uptime);
+  auto reserved = daily_and_weekly(backups, ages, retention);
   std::vector<BackupRecord> expired;
   std::size_t kept = 0;
   std::size_t bad = 0;
@@ -78,7 +119,7 @@ std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
   bool lacks_good_before_loss = false;
   for (std::size_t i = 0; i < backups.size(); ++i) {
     const auto& backup = backups[i];
-    const auto age = ages[i];
+    const bool is_reserved = reserved.erase(&backup) > 0;
     const bool is_before_loss =
         !backup.loss_after.empty() ||
         std::ranges::find(losses, backup.name, &DataLoss::backup) != losses.end();
@@ -94,9 +135,11 @@ std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
       continue;
     }
     const bool is_last = kept == 0 || (backup.is_good() && !good_kept);
-    const bool too_many = retention.keep_count > 0 && kept >= retention.keep_count;
-    const bool too_old = retention.keep_for > Duration(0) && age > retention.keep_for;
-    if (!is_last && (too_many || too_old)) {
+    const bool too_many =
+        retention.keep_count > 0 && kept + reserved.size() >= retention.keep_count;
+    const bool too_old =
+        retention.keep_for > Duration(0) && ages[i].without_outage > retention.keep_for;
+    if (!is_last && !is_reserved && (too_many || too_old)) {
       expired.push_back(backup);
       continue;
     }

@@ -12,12 +12,19 @@ namespace etcdmon::backup {
 struct Retention {
   std::size_t keep_count = 0;  ///< 0: no limit
   Duration keep_for{0};        ///< 0: no limit
+  /// Of how many days and weeks (UTC, from Monday) the first backup is kept, within the limits
+  /// above. Their sum is less than `keep_count`.
+  std::size_t keep_daily = 0;
+  std::size_t keep_weekly = 0;
 };
 
 /// The backups to delete, of those of one cluster. Keeps the newest one that was restored, and the
 /// newest one that is not known to be bad. Bad ones do not count, and are deleted once there is a
 /// newer good one or `keep_count` newer bad ones. The last one before a loss of data (see
 /// find_losses()) is always kept, as is the last good one until then; neither counts.
+///
+/// Daily and weekly backups are part of `keep_count`, and the newest backups get the rest. Days and
+/// weeks without a backup do not count.
 ///
 /// The time between two backups is that of the machine's uptime, or, after a restart of the
 /// machine, that of the clock. Of the latter, unusually long ones count like the others: they may

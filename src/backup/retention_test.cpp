@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "backup/settings.hpp"
 #include "backup/summary.hpp"
 #include "backup/testing/records.hpp"
 
@@ -109,6 +110,24 @@ INSTANTIATE_TEST_SUITE_P(
                       {record(1, kBad), record(2, kGood), record(3, kBad), record(4, kGood)},
                       {.keep_count = 2},
                       {"3h.db"}},
+        // It is Monday, 16:00.
+        RetentionCase{"FirstOfEachDay",
+                      regular(8),
+                      {.keep_count = 4, .keep_daily = 3},
+                      {"7h.db", "19h.db", "25h.db", "31h.db"}},
+        RetentionCase{"FirstOfEachWeek",
+                      daily(10, 0),
+                      {.keep_count = 3, .keep_weekly = 2},
+                      {"48h.db", "72h.db", "96h.db", "120h.db", "144h.db", "192h.db", "216h.db"}},
+        RetentionCase{"AGoodOneStandsForItsDay",
+                      {record(1, kGood), record(20, kGood), record(25, kGood), record(30, kUnknown),
+                       record(35, kBad)},
+                      {.keep_count = 2, .keep_daily = 2},
+                      {"20h.db", "30h.db", "35h.db"}},
+        RetentionCase{"DaysWithoutABackupDoNotCount",
+                      regular(3) + regular(1, 500),
+                      {.keep_count = 3, .keep_daily = 2},
+                      {"7h.db"}},
         RetentionCase{"AllAreBad", {record(1, kBad), record(999, kBad)}, {.keep_count = 2}, {}},
         RetentionCase{"TooManyAreBad",
                       {record(1, kBad), record(2, kBad), record(3, kBad), record(9, kUnknown)},
@@ -192,6 +211,75 @@ TEST(RandomClock, DeletesNothingEarlyAndFillsNoDisk) {
       std::erase(backups, backup);
     }
     ASSERT_LE(backups.size(), 64U) << day;
+  }
+}
+
+struct ReachCase {
+  const char* name;
+  BackupSettings settings;
+  Duration at_least;  // age of the oldest backup
+  Duration at_most;
+  int clock_jump_days = 0;  // on day 100
+  friend std::ostream& operator<<(std::ostream& os, const ReachCase& c) { return os << c.name; }
+};
+
+class RetentionReach : public testing::TestWithParam<ReachCase> {};
+
+// Four backups a day for 130 days.
+TEST_P(RetentionReach, StaysWithinTheLimits) {
+  const auto& c = GetParam();
+  std::vector<BackupRecord> backups;
+  Uptime uptime{.boot = "0"};
+  for (int i = 0; i < 4 * 130; ++i, uptime.time += 6h) {
+    const auto now = kNow + uptime.time + 24h * (i >= 4 * 100 ? c.clock_jump_days : 0);
+    auto made = record(0, kGood);
+    made.name = std::to_string(i);
+    made.taken_at = now;
+    made.uptime = uptime;
+    correct_time(made, backups);
+    backups.push_back(std::move(made));
+    for (const auto& backup : expired_backups(backups, c.settings.retention(), now, uptime))
+      std::erase(backups, backup);
+    ASSERT_LE(backups.size(), c.settings.keep_count) << i;
+    if (i < 4 * 90) continue;
+    const auto oldest = uptime.time - backups.front().uptime.time;
+    ASSERT_GE(oldest, c.at_least) << i;
+    ASSERT_LE(oldest, c.at_most) << i;
+    ASSERT_EQ(backups[backups.size() - 3].name, std::to_string(i - 2)) << "the newest ones stay";
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    Table, RetentionReach,
+    testing::Values(ReachCase{"Default", {}, 21 * 24h, 28 * 24h},
+                    ReachCase{"SmallCount", {.keep_count = 4}, 18h, 18h},
+                    ReachCase{"ShortAge", {.keep_for = 10 * 24h}, 9 * 24h, 10 * 24h},
+                    ReachCase{"OnlyTheNewest", {.keep_daily = 0, .keep_weekly = 0}, 162h, 162h},
+                    ReachCase{"Quarter",
+                              {.keep_count = 40, .keep_for = 90 * 24h, .keep_weekly = 12},
+                              77 * 24h,
+                              84 * 24h},
+                    ReachCase{"ClockJumpsAhead", {}, 14 * 24h, 30 * 24h, 400},
+                    ReachCase{"ClockJumpsBack", {}, 14 * 24h, 30 * 24h, -400}),
+    testing::PrintToStringParamName());
+
+TEST(RetentionSettings, MustLeaveRoomForDailyAndWeeklyBackups) {
+  const struct {
+    BackupSettings settings;
+    const char* error;
+  } table[] = {
+      {{.keep_count = 1, .keep_for = 1h}, ""},
+      {{.keep_for = 0h, .keep_weekly = 12}, ""},
+      {{.keep_daily = 24, .keep_weekly = 4}, "set it to more than 28"},
+      {{.keep_count = 0, .keep_daily = 7}, "set it to more than 7"},
+      {{.keep_weekly = 12}, "set it to at least 84d"},
+  };
+  for (const auto& [settings, error] : table) {
+    const auto errors = settings.check();
+    ASSERT_EQ(errors.size(), *error == '\0' ? 0U : 1U) << error;
+    if (!errors.empty()) {
+      EXPECT_THAT(errors.front().message, testing::HasSubstr(error));
+    }
   }
 }
 

@@ -1,5 +1,6 @@
 #include "backup/settings.hpp"
 
+#include <algorithm>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -26,6 +27,27 @@ config::ValueError recipient_error(const std::string& key) {
   if (key.starts_with("age1") || key.starts_with("ssh-ed25519 ") || key.starts_with("ssh-rsa "))
     return std::nullopt;
   return fmt::format("\"{}\" is no public key: it begins with age1, ssh-ed25519 or ssh-rsa", key);
+}
+
+std::vector<config::ValidationError> retention_errors(const BackupSettings& settings) {
+  const auto days = settings.keep_daily.value_or(0);
+  const auto weeks = settings.keep_weekly.value_or(0);
+  std::vector<config::ValidationError> errors;
+  if (days + weeks > 0 && settings.keep_count <= days + weeks) {
+    errors.push_back(
+        {"keep_count", fmt::format("is {}, but includes {} daily and {} weekly backups: set it to "
+                                   "more than {}",
+                                   settings.keep_count, days, weeks, days + weeks)});
+  }
+  const auto reach =
+      std::max(std::chrono::days(days), std::chrono::days(std::chrono::weeks(weeks)));
+  if (settings.keep_for > 0h && settings.keep_for < reach) {
+    errors.push_back(
+        {"keep_for", fmt::format("would delete daily or weekly backups: set it to at least {}d, "
+                                 "or to 0",
+                                 reach.count())});
+  }
+  return errors;
 }
 
 }  // namespace
@@ -127,17 +149,40 @@ const Schema& BackupSettings::schema() {
              "without a backup does not count, so that a jump of the clock deletes none.")
            .off_or_min(1h)
            .max(10 * 365 * 24h),
+       field("keep_daily", &T::keep_daily,
+             "Number of days of which the first backup is kept, as part of `keep_count`. Not set: "
+             "14 if `keep_count` leaves room for 10 more recent backups, otherwise 0.")
+           .max(3'650),
+       field("keep_weekly", &T::keep_weekly,
+             "Number of weeks of which the first backup is kept, as part of `keep_count`. Not set: "
+             "4 if `keep_count` leaves room for 10 more recent backups, otherwise 0.")
+           .max(520),
+       field("compression", &T::compression,
+             "gzip: store backups as NAME.db.gz. Releases before 0.4 ignore such backups."),
        field("timeout", &T::timeout,
              "A backup or its verification that takes longer is stopped and tried again later.")
            .min(10s)
            .max(24h),
        field("verify", &T::verify, "Verification of backups by restoring them."),
-       field("encryption", &T::encryption, "Encryption of backups: docs/backups.md.")});
+       field("encryption", &T::encryption, "Encryption of backups: docs/backup-storage.md.")});
   return kSchema;
 }
 
+Retention BackupSettings::retention() const {
+  constexpr std::uint32_t kDays = 14;
+  constexpr std::uint32_t kWeeks = 4;
+  constexpr std::uint32_t kRecent = 10;
+  // A small `keep_count` asks for the newest backups.
+  const bool has_room =
+      keep_count >= keep_daily.value_or(kDays) + keep_weekly.value_or(kWeeks) + kRecent;
+  return {.keep_count = keep_count,
+          .keep_for = keep_for,
+          .keep_daily = keep_daily.value_or(has_room ? kDays : 0),
+          .keep_weekly = keep_weekly.value_or(has_room ? kWeeks : 0)};
+}
+
 std::vector<config::ValidationError> BackupSettings::check() const {
-  std::vector<config::ValidationError> errors;
+  auto errors = retention_errors(*this);
   if (s3.bucket.empty()) return errors;
   if (!directory.empty()) errors.push_back({"s3.bucket", "set either `directory` or `s3.bucket`"});
   if (s3.access_key.empty() && !s3.secret_key.empty())

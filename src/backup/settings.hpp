@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -54,6 +55,8 @@ struct EncryptionSettings {
   std::vector<config::ValidationError> check() const;
 };
 
+enum class CompressionFormat : std::uint8_t { kNone, kGzip };
+
 struct BackupSettings {
   std::string directory;
   BucketSettings s3;
@@ -61,13 +64,16 @@ struct BackupSettings {
   std::chrono::milliseconds interval{std::chrono::hours(6)};
   std::uint32_t keep_count = 28;
   std::chrono::milliseconds keep_for{std::chrono::hours(30 * 24)};
+  std::optional<std::uint32_t> keep_daily;
+  std::optional<std::uint32_t> keep_weekly;
+  CompressionFormat compression = CompressionFormat::kNone;
   std::chrono::milliseconds timeout{std::chrono::hours(1)};
   VerifySettings verify;
   EncryptionSettings encryption;
 
   /// Whether there is a place for backups.
   bool is_configured() const { return !directory.empty() || !s3.bucket.empty(); }
-  Retention retention() const { return {.keep_count = keep_count, .keep_for = keep_for}; }
+  Retention retention() const;
 
   static const config::Schema& schema();
   std::vector<config::ValidationError> check() const;
@@ -82,4 +88,11 @@ struct etcdmon::config::EnumNames<etcdmon::backup::AddressingStyle> {
       std::pair<std::string_view, Style>{"auto", Style::kAuto},
       std::pair<std::string_view, Style>{"path", Style::kPath},
       std::pair<std::string_view, Style>{"virtual", Style::kVirtual}};
+};
+
+template <>
+struct etcdmon::config::EnumNames<etcdmon::backup::CompressionFormat> {
+  using Format = etcdmon::backup::CompressionFormat;
+  static constexpr std::array kNames{std::pair<std::string_view, Format>{"none", Format::kNone},
+                                     std::pair<std::string_view, Format>{"gzip", Format::kGzip}};
 };

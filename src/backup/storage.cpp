@@ -1,9 +1,16 @@
 #include "backup/storage.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <optional>
+#include <utility>
 
+#include <fmt/format.h>
+
+#include "backup/compression.hpp"
 #include "backup/data_loss.hpp"
+#include "backup/encryption.hpp"
+#include "backup/restore_plan.hpp"
 
 namespace etcdmon::backup {
 
@@ -22,6 +29,25 @@ Task<Result<void>> record_losses(BackupStorage& storage, std::vector<BackupRecor
 }
 
 }  // namespace
+
+Task<Result<std::string>> unpack(BackupRecord record, std::string file, std::string directory) {
+  if (!record.compression || record.encryption) co_return file;
+  auto path = (std::filesystem::path(directory) / record.name).string();
+  const auto unpacked = co_await decompress_file(std::move(record), std::move(file), path);
+  if (!unpacked) co_return unpacked.error();
+  co_return path;
+}
+
+// Without a pipe, since a POSIX shell ignores the failure of its first command.
+std::string unpack_command(const BackupRecord& record, const std::string& file,
+                           const std::string& path) {
+  if (!record.compression)
+    return record.encryption ? decrypt_command(*record.encryption, file, path) : std::string();
+  if (!record.encryption) return fmt::format("gzip -dc {} >{}", shell_word(file), shell_word(path));
+  const auto compressed = path + ".gz";
+  return fmt::format("{} && gzip -df {}", decrypt_command(*record.encryption, file, compressed),
+                     shell_word(compressed));
+}
 
 Task<Result<Deletion>> delete_expired(BackupStorage& storage, Retention retention, WallTime now,
                                       Uptime uptime) {

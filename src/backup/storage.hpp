@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "async/task.hpp"
@@ -37,16 +38,32 @@ class BackupStorage {
   /// Deletes the snapshot and its record. Errors: kFailedPrecondition: another program has replaced
   /// the file.
   virtual Task<Result<void>> remove(BackupRecord record) = 0;
-  /// The path of a local copy of the stored file, in `directory` if one must be made. Errors:
-  /// kNotFound; kDataLoss.
+  /// The path of the snapshot, in `directory` if it must be downloaded or decompressed. An
+  /// encrypted backup is returned as it is stored: after decrypting a compressed one, call
+  /// decompress_file(). Errors: kNotFound; kDataLoss: the compressed file is damaged;
+  /// kResourceExhausted.
   virtual Task<Result<std::string>> fetch(BackupRecord record, std::string directory) = 0;
-  /// A shell command that downloads and decrypts the snapshot to `path`; empty: it is a local file
-  /// in location(), and not encrypted.
+  /// A shell command that downloads, decrypts and decompresses the snapshot to `path`; empty: it is
+  /// a local file in location() that can be used as it is.
   virtual std::string download_command(const BackupRecord& record,
                                        const std::string& path) const = 0;
   /// Why the last request to the service failed; empty: it succeeded. Explains a time-out.
   virtual std::string trouble() const { return {}; }
+  /// Whether the storage has reported that it keeps a version of a deleted backup.
+  virtual bool keeps_deleted() const { return false; }
 };
+
+inline constexpr std::string_view kKeepsDeleted =
+    "the bucket has versioning, so it keeps deleted backups until a lifecycle rule expires their "
+    "noncurrent versions: see docs/backup-storage.md";
+
+/// For BackupStorage::fetch(): decompresses the stored `file` into `directory`, unless it is not
+/// compressed, or is encrypted. Returns the path of the result.
+Task<Result<std::string>> unpack(BackupRecord record, std::string file, std::string directory);
+/// For BackupStorage::download_command(): makes the snapshot `path` from the stored `file`, and
+/// keeps that. Empty: the file is the snapshot.
+std::string unpack_command(const BackupRecord& record, const std::string& file,
+                           const std::string& path);
 
 struct Deletion {
   std::vector<std::string> names{};  ///< of the deleted backups

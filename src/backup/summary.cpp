@@ -13,7 +13,7 @@ model::BackupFacts summarize(const std::vector<BackupRecord>& backups,
       facts.trouble = fmt::format("{} cannot be restored: {}", backup.name, verification.why);
     if (!facts.last && backup.is_usable()) {
       facts.last = backup.taken_at;
-      facts.source = location + "/" + backup.name;
+      facts.source = location + "/" + backup.file_name();
       facts.verification = to_string(verification);
     }
     if (!facts.restore_time && backup.is_good()) facts.restore_time = verification.restore_time;

@@ -13,20 +13,15 @@
 
 #include <fmt/format.h>
 
+#include "backup/detail/file.hpp"
+
 namespace etcdmon::backup {
 
 namespace fs = std::filesystem;
 
 namespace {
 
-Error file_error(std::string_view action, const fs::path& path, int number) {
-  auto code = ErrorCode::kInternal;
-  if (number == ENOSPC || number == EDQUOT) code = ErrorCode::kResourceExhausted;
-  if (number == ENOENT || number == ENOTDIR) code = ErrorCode::kNotFound;
-  if (number == EACCES || number == EROFS || number == EPERM) code = ErrorCode::kPermissionDenied;
-  return {code, fmt::format("{} {}: {}", action, path.string(), std::strerror(number)),
-          Cause::kLocal};
-}
+using detail::file_error;
 
 constexpr std::string_view kSnapshotPrefix = "snapshot.db";
 constexpr std::string_view kRecordPrefix = "record.json";
@@ -59,16 +54,6 @@ std::vector<fs::path> missing_directories(fs::path path) {
   for (; !path.empty() && !fs::exists(path, failure) && !failure; path = path.parent_path())
     missing.push_back(path);
   return missing;
-}
-
-bool write_all(int descriptor, std::string_view text) {
-  while (!text.empty()) {
-    const auto written = ::write(descriptor, text.data(), text.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return false;
-    text.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return ::fsync(descriptor) == 0;
 }
 
 }  // namespace
@@ -130,7 +115,7 @@ Result<void> write_atomically(const fs::path& path, std::string_view text,
   auto temporary = (work_directory / (std::string(kRecordPrefix) + ".XXXXXX")).string();
   const int descriptor = ::mkostemp(temporary.data(), O_CLOEXEC);
   if (descriptor < 0) return file_error("creating", temporary, errno);
-  bool done = write_all(descriptor, text);
+  bool done = detail::write_all(descriptor, text) && ::fsync(descriptor) == 0;
   int number = errno;
   ::close(descriptor);
   give_to_owner_of_parent(temporary);

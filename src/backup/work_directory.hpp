@@ -31,6 +31,7 @@ class WorkDirectory {
 
   /// For the snapshot that is being received.
   std::string snapshot() const { return (path_ / "snapshot.db").string(); }
+  std::string compressed_snapshot() const { return (path_ / "snapshot.db.gz").string(); }
   std::string encrypted_snapshot() const { return (path_ / "snapshot.db.age").string(); }
 
  private:

@@ -190,13 +190,23 @@ void remove_interrupted(const BackupRequest& request, const std::string& cluster
 }
 
 Result<void> require_decrypted(const std::string& path) {
-  if (!path.ends_with(".age")) return {};
-  const auto copy = "/var/tmp/" + std::filesystem::path(path).stem().string();
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("{} is encrypted. Decrypt it first: (umask 077 && age --decrypt "
-                           "--identity KEY_FILE --output {} {})",
-                           path, backup::shell_word(copy), backup::shell_word(path)),
-               Cause::kLocal};
+  const bool is_encrypted = path.ends_with(".age");
+  if (!is_encrypted && !path.ends_with(".gz")) return {};
+  const auto copy = backup::shell_word("/var/tmp/" + std::filesystem::path(path).stem().string());
+  const auto file = backup::shell_word(path);
+  if (!is_encrypted) {
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("{} is compressed. Use its name from `backup list`, or decompress it "
+                             "first: (umask 077 && gzip -dc {} >{})",
+                             path, file, copy),
+                 Cause::kLocal};
+  }
+  return Error{
+      ErrorCode::kInvalidArgument,
+      fmt::format("{} is encrypted. Decrypt it first: (umask 077 && age --decrypt "
+                  "--identity KEY_FILE --output {} {}{})",
+                  path, copy, file, path.ends_with(".gz.age") ? " && gzip -df " + copy : ""),
+      Cause::kLocal};
 }
 
 Error backup_timed_out(const backup::BackupStorage& storage) {

@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "async/run_on.hpp"
+#include "backup/compression.hpp"
 #include "backup/encryption.hpp"
 #include "backup/take_backup.hpp"
 #include "backup/uptime.hpp"
@@ -90,6 +91,7 @@ struct BackupResult {
   std::vector<std::string> deleted;
   std::string notice;  ///< see backup::clock_notice()
   std::string deletion_error;
+  bool storage_keeps_deleted = false;
 };
 
 Error interrupted() {
@@ -116,22 +118,60 @@ Result<backup::BackupRecord> receive_backup(Loop& loop, const app::ClusterSettin
                       "took longer than `backup.timeout`; nothing was stored"};
 }
 
-// Returns the path of the encrypted file, in `target`.
-Result<std::string> encrypt_backup(const BackupRequest& request, const backup::WorkDirectory& work,
-                                   const backup::WorkDirectory& target,
-                                   backup::BackupRecord& record, const std::atomic<bool>& stop) {
-  const auto& settings = request.settings.backup;
-  auto file = target.encrypted_snapshot();
-  auto encryption = run_interruptible(
-      request.loop, backup::encrypt_file(settings.encryption.recipients, work.snapshot(), file),
-      stop, steady_clock::now() + settings.timeout);
+// Runs one step of making the stored file.
+template <class T>
+Result<T> run_packing(Loop& loop, Task<Result<T>> step, std::string_view doing,
+                      const std::atomic<bool>& stop, Deadline deadline) {
+  auto result = run_interruptible(loop, std::move(step), stop, deadline);
   if (stop) return interrupted();
-  if (!encryption)
-    return Error{ErrorCode::kDeadlineExceeded, "encrypting took longer than `backup.timeout`"};
-  if (!*encryption) return std::move(*encryption).error();
-  record.encryption = **std::move(encryption);
+  if (result) return *std::move(result);
+  return Error{ErrorCode::kDeadlineExceeded,
+               fmt::format("{} took longer than `backup.timeout`", doing)};
+}
+
+struct PackingPlaces {
+  const backup::WorkDirectory& work;    // has the snapshot
+  const backup::WorkDirectory& target;  // gets the encrypted file
+};
+
+// Compresses, verifies and encrypts the snapshot, as far as that is configured. Returns the path of
+// the file to store. `deadline` is extended after each step that has a time limit of its own.
+Result<std::string> pack_backup(const BackupRequest& request, const app::ClusterSettings& cluster,
+                                PackingPlaces places, backup::BackupRecord& record,
+                                const std::atomic<bool>& stop, Deadline& deadline) {
+  const auto& settings = request.settings.backup;
+  auto& loop = request.loop;
+  const auto snapshot = places.work.snapshot();
+  auto file = snapshot;
+  // An encrypted backup cannot be verified later.
+  const bool verifies =
+      settings.verify.enabled && (request.verifies || settings.encryption.enabled);
+  if (settings.compression == backup::CompressionFormat::kGzip) {
+    file = places.work.compressed_snapshot();
+    ETCDMON_TRY(record.compression, run_packing(loop, backup::compress_file(snapshot, file),
+                                                "compressing", stop, deadline));
+  }
+  if (verifies && record.compression) {
+    // The verification must test what is stored.
+    auto unpacked = run_packing(loop, backup::decompress_file(record, file, snapshot),
+                                "decompressing", stop, deadline);
+    if (!unpacked) return std::move(unpacked).error();
+  }
+  if (verifies) {
+    auto verification = verify_snapshot(request, cluster, record, snapshot, stop);
+    if (!verification) return interrupted();
+    record.verification = *std::move(verification);
+  }
+  if (settings.encryption.enabled) {
+    const auto plain = std::exchange(file, places.target.encrypted_snapshot());
+    ETCDMON_TRY(record.encryption,
+                run_packing(loop, backup::encrypt_file(settings.encryption.recipients, plain, file),
+                            "encrypting", stop, steady_clock::now() + settings.timeout));
+  }
+  if (request.verifies || record.encryption) deadline = steady_clock::now() + settings.timeout;
   std::error_code ignored;
-  std::filesystem::remove(work.snapshot(), ignored);
+  for (const auto& earlier : {snapshot, places.work.compressed_snapshot()})
+    if (earlier != file) std::filesystem::remove(earlier, ignored);
   return file;
 }
 
@@ -164,7 +204,7 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
                              const std::atomic<bool>& stop) {
   const auto& settings = request.settings;
   auto& loop = request.loop;
-  const auto deadline = steady_clock::now() + settings.backup.timeout;
+  Deadline deadline = steady_clock::now() + settings.backup.timeout;
   ETCDMON_TRY(const auto storage, open_backup_storage(request, cluster.name));
   const auto directory = receiving_directory(request, cluster.name, *storage);
   ETCDMON_TRY(const auto work, claim_work_directory(cluster.name, directory, stop, deadline));
@@ -198,22 +238,12 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
                             .why = std::string(backup::kVerificationIsOff)};
   }
   ETCDMON_TRY(auto record, receive_backup(loop, cluster, work, std::move(options), stop, deadline));
-  auto file = work.snapshot();
-  // An encrypted backup cannot be verified later.
-  if (settings.backup.verify.enabled && (request.verifies || encryption.enabled)) {
-    auto verification = verify_snapshot(request, cluster, record, file, stop);
-    if (!verification) return interrupted();
-    record.verification = *std::move(verification);
-  }
-  if (encryption.enabled) {
-    ETCDMON_TRY(file, encrypt_backup(request, work, target ? *target : work, record, stop));
-  }
-  const auto store_until = request.verifies || encryption.enabled
-                               ? steady_clock::now() + settings.backup.timeout
-                               : deadline;
-  ETCDMON_TRY(result.record, store_backup(request, *storage, std::move(record), std::move(file),
-                                          stop, store_until));
-  deleted = delete_expired(loop, *storage, settings.backup, stop, store_until);
+  ETCDMON_TRY(auto file, pack_backup(request, cluster, {work, target ? *target : work}, record,
+                                     stop, deadline));
+  ETCDMON_TRY(result.record,
+              store_backup(request, *storage, std::move(record), std::move(file), stop, deadline));
+  deleted = delete_expired(loop, *storage, settings.backup, stop, deadline);
+  result.storage_keeps_deleted = storage->keeps_deleted();
   if (deleted) {
     result.deleted.insert(result.deleted.end(), deleted->names.begin(), deleted->names.end());
     result.notice = std::move(deleted->notice);
@@ -230,6 +260,7 @@ void print_backup(const BackupResult& result) {
              human_duration(record.took), human_number(static_cast<double>(record.revision)),
              human_number(static_cast<double>(record.keys)));
   fmt::print("  {}{}", record.is_good() ? "verified: " : "", to_string(record.verification));
+  if (record.compression) fmt::print("; compressed to {}", human_bytes(record.compression->bytes));
   if (record.encryption)
     fmt::print("; encrypted for {}", fmt::join(record.encryption->recipients, ", "));
   fmt::print("\n");
@@ -254,6 +285,8 @@ int make_backups(const BackupRequest& request) {
       fmt::print(stderr, "etcd-monitor backup: {}: an expired backup was not deleted: {}\n",
                  cluster->name, result->deletion_error);
     }
+    if (result->storage_keeps_deleted)
+      fmt::print(stderr, "etcd-monitor backup: {}: {}\n", cluster->name, backup::kKeepsDeleted);
     // The monitor reads the result of a verification from the record.
     if (result->record.is_bad() && request.verifies) {
       code =
@@ -264,6 +297,7 @@ int make_backups(const BackupRequest& request) {
       if (!result->notice.empty())
         fmt::print(stderr, "etcd-monitor backup: {}: {}\n", cluster->name, result->notice);
       all.push_back(nlohmann::json::parse(to_json_text(result->record)));
+      if (result->storage_keeps_deleted) all.back()["warning"] = backup::kKeepsDeleted;
     } else {
       print_backup(*result);
     }

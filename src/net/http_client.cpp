@@ -71,11 +71,7 @@ void prepare(const HttpRequest& request, detail::Transfer& transfer, CURL* handl
     detail::set_option(handle, CURLOPT_SSL_VERIFYPEER, 0L);
     detail::set_option(handle, CURLOPT_SSL_VERIFYHOST, 0L);
   }
-  // A libcurl that cannot sign requests would send the secret key instead.
-  const bool can_sign = request.aws_signature.empty() ||
-                        detail::curl().easy_setopt(handle, CURLOPT_AWS_SIGV4,
-                                                   request.aws_signature.c_str()) == CURLE_OK;
-  if (can_sign && (!request.user.empty() || !request.password.empty())) {
+  if (!request.user.empty() || !request.password.empty()) {
     detail::set_option(handle, CURLOPT_USERNAME, request.user.c_str());
     detail::set_option(handle, CURLOPT_PASSWORD, request.password.reveal().c_str());
   }

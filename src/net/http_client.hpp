@@ -26,9 +26,6 @@ struct HttpRequest {
   std::string user{};  ///< Basic authentication; empty: none
   Secret password{};
   std::size_t max_response_body = 64 << 10;  ///< longer responses are truncated
-  /// "aws:amz:eu-west-1:s3": signs the request (AWS Signature Version 4) with `user` and `password`
-  /// as access key and secret key, instead of sending them.
-  std::string aws_signature{};
   /// Sends a body of more than 1 MiB only after "100 Continue", or after a second without an
   /// answer. A server that refuses the request can say why before it closes the connection.
   bool waits_for_continue = false;

@@ -62,17 +62,15 @@ set_tests_properties(Backups.RestorePlan PROPERTIES LABELS e2e TIMEOUT 600 PROCE
 add_test(NAME Backups.RestorePlanNightly COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Backups.RestorePlanNightly PROPERTIES LABELS nightly TIMEOUT 900)
 set_tests_properties(Backups.BadDays Backups.Encryption PROPERTIES LABELS nightly TIMEOUT 900)
-add_test(NAME Backups.S3Server COMMAND ${PROJECT_SOURCE_DIR}/scripts/node-tools.sh ${PROJECT_BINARY_DIR}/node-s3 ${PROJECT_SOURCE_DIR}/tests/node/s3)
-set_tests_properties(Backups.S3Server PROPERTIES FIXTURES_SETUP s3_server LABELS nightly TIMEOUT 600)
-add_test(NAME Backups.Bucket COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/backup_test.py $<TARGET_FILE:etcd-monitor> Bucket)
-set_tests_properties(Backups.Bucket PROPERTIES FIXTURES_REQUIRED s3_server LABELS nightly TIMEOUT 900
-                     ENVIRONMENT "NODE_TOOLS=${PROJECT_BINARY_DIR}/node-s3")
 
-foreach(part Credentials Uploads)
+foreach(part Credentials Uploads SeaweedFsNightly)
   add_test(NAME Bucket.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bucket_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Bucket.${part} PROPERTIES LABELS e2e TIMEOUT 300)
 endforeach()
-set_tests_properties(Bucket.Uploads PROPERTIES LABELS nightly TIMEOUT 900)
+set_tests_properties(Bucket.Uploads Bucket.SeaweedFsNightly PROPERTIES LABELS nightly TIMEOUT 900)
+add_test(NAME Bucket.GetSeaweedFs COMMAND ${PROJECT_SOURCE_DIR}/scripts/get-seaweedfs.sh)
+set_tests_properties(Bucket.GetSeaweedFs PROPERTIES FIXTURES_SETUP seaweedfs LABELS nightly TIMEOUT 600)
+set_tests_properties(Bucket.SeaweedFsNightly PROPERTIES FIXTURES_REQUIRED seaweedfs PROCESSORS 2)
 
 # A standby that takes over. `make nightly` runs the other bad days.
 foreach(part TakeOver Pair Answers Logins BadDays)

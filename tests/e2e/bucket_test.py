@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """bucket_test.py ETCD_MONITOR [TEST...]: backups in a bucket, with every source of credentials. Needs root.
+SeaweedFsNightly needs scripts/get-seaweedfs.sh.
 
 All of it runs in a network namespace that has only a loopback interface, so that no request can reach a service of the machine."""
 
@@ -20,9 +21,11 @@ from typing import Any, Dict, List
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
 from driver import etcds  # noqa: E402
+from driver.machine import Program, wait_for  # noqa: E402
 from s3_service import REGION, S3Service  # noqa: E402
 
 IN_OWN_NETWORK = "BUCKET_TEST_IN_OWN_NETWORK"
+WEED = Path(__file__).parents[2] / ".deps/seaweedfs/bin/weed"
 MONITOR = os.path.abspath(sys.argv[1])
 
 
@@ -107,6 +110,12 @@ class Credentials(BucketCase):
                 self.assertEqual(done.returncode, 1)
                 self.assertIn(expected, done.stderr)
 
+    def test_objects_of_other_programs_may_have_any_name(self) -> None:
+        self.service.objects.update({f"prod/{name}.json": b"{}" for name in ("a b", "a&b", "a+b", "a?b#c", "ä%41")})
+        done = self.run_backup("list")
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        self.assertEqual(len(self.service.requests), 3 + 5, "three pages, and each object")
+
     def test_a_service_that_does_not_answer_is_named(self) -> None:
         self.service.delay = 60
         self.backup["timeout"] = "10s"
@@ -114,7 +123,7 @@ class Credentials(BucketCase):
         self.assertIn(f"took longer than `backup.timeout`: {self.service.url} has not answered", done.stderr)
 
 
-class Uploads(BucketCase):
+class ClusterCase(BucketCase):
     def setUp(self) -> None:
         super().setUp()
         self.cluster = etcds.Cluster(etcds.versions()[-1], self.folder, members=1)
@@ -132,6 +141,19 @@ class Uploads(BucketCase):
         done = self.run_backup(*arguments)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return json.loads(done.stdout)
+
+
+class Uploads(ClusterCase):
+    def test_a_service_that_fails_and_is_slow(self) -> None:
+        self.put_megabytes(20)
+        refusals = [(503, "SlowDown", "Please reduce your request rate."), (400, "RequestTimeout", "The connection was idle.")]
+        self.service.refuse = lambda method, key: refusals.pop() if refusals and method == "PUT" and key.endswith(".db") else None
+        self.run_json("now", "--no-verify")
+        self.assertEqual(refusals, [])
+        refusals.append((503, "SlowDown", "Please reduce your request rate."))
+        self.service.refuse = lambda method, key: refusals.pop() if refusals and key.endswith(".db") else None
+        self.service.delay = 0.2
+        self.assertEqual(self.run_json("verify")["verification"]["state"], "restored")
 
     def test_a_bucket_with_object_lock_on_a_virtual_host(self) -> None:
         self.put_megabytes(20)
@@ -214,6 +236,69 @@ class Uploads(BucketCase):
         self.assertEqual(self.service.uploads, {})
         self.assertEqual([each["name"] for each in self.run_json("list")["backups"]], [second["name"], first["name"]])
         self.assertEqual(len(self.service.objects), 4)
+
+
+class SeaweedFsNightly(ClusterCase):
+    URL = "http://127.0.0.1:9000"  # the network namespace is our own
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.s3["endpoint"] = on_loopback(self.URL)
+        data = self.folder / "seaweedfs"
+        data.mkdir()
+        (data / "users.json").write_text(json.dumps({"identities": [
+            {"name": "test", "actions": ["Admin", "Read", "Write", "List"], "credentials": [{"accessKey": "KEY", "secretKey": "secret"}]}]}))
+        # Its parts talk through sockets with fixed names in /tmp. The new /tmp may hide the program and the data, but not the working directory.
+        own_tmp = ["unshare", "--mount", "sh", "-c", 'exec 3<"$0" && mount -t tmpfs tmpfs /tmp && mkdir /tmp/data && '
+                   'mount --no-canonicalize --bind . /tmp/data && exec /proc/self/fd/3 "$@"']
+        server = Program(["env", f"--chdir={data}", *own_tmp, str(WEED), "server", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-dir=/tmp/data", "-s3",
+                          "-s3.port=9000", "-s3.config=/tmp/data/users.json", "-master.volumeSizeLimitMB=64", "-volume.max=30"], self.folder / "seaweedfs.log")
+        self.addCleanup(server.stop)
+        self.addCleanup(server.signal, signal.SIGKILL)
+        wait_for(lambda: self.put(""), 120, "the bucket")
+        wait_for(lambda: self.put("/other", "data"), 120, "a volume")
+
+    def put(self, target: str, body: str = "") -> bool:
+        return subprocess.run(["curl", "--fail", "--silent", "--max-time", "20", "--request", "PUT", "--aws-sigv4", f"aws:amz:{REGION}:s3", "--user", "KEY:secret",
+                               "--header", f"x-amz-content-sha256: {hashlib.sha256(body.encode()).hexdigest()}", "--header", "Content-Type: text/xml",
+                               "--data-binary", body, f"{self.URL}/backups{target}"], env=self.environment(), capture_output=True).returncode == 0
+
+    def back_up_a_change(self) -> Dict[str, Any]:
+        self.cluster.ctl("put", "a", "1")
+        return self.run_json("now", "--no-verify")
+
+    def names(self) -> List[str]:
+        return [each["name"] for each in self.run_json("list")["backups"]]
+
+    def assert_the_plan_downloads(self, made: Dict[str, Any]) -> None:
+        download = next(line for step in self.run_json("restore-plan")["steps"] for part in step["run"] for line in part["commands"] if "--aws-sigv4" in line)
+        with tempfile.TemporaryDirectory() as copies:
+            subprocess.run(["sh", "-c", download.replace(f"/var/tmp/{made['name']}", f"{copies}/copy.db")], check=True, timeout=60, capture_output=True,
+                           env=self.environment(S3_KEY="KEY", S3_SECRET="secret"))
+            self.assertEqual(os.listdir(copies), ["copy.db"])
+            self.assertEqual(hashlib.sha256(Path(copies, "copy.db").read_bytes()).hexdigest(), made["sha256"])
+
+    def test_backups_are_stored_verified_downloaded_and_deleted(self) -> None:
+        self.backup["keep_count"] = 1
+        self.put_megabytes(20)
+        first = self.back_up_a_change()
+        self.assertEqual(self.run_json("verify")["verification"]["state"], "restored")
+        self.assert_the_plan_downloads(first)
+
+        self.backup["compression"] = "gzip"
+        second = self.back_up_a_change()
+        self.assertEqual(self.names(), [second["name"], first["name"]], "the last good one stays")
+        self.assertEqual(self.run_json("verify")["verification"]["state"], "restored")
+        self.assert_the_plan_downloads(second)
+        third = self.back_up_a_change()
+        self.assertEqual(self.names(), [third["name"], second["name"]])
+        self.assertNotIn("warning", third)
+
+        self.assertTrue(self.put("?versioning=", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"))
+        self.assertIn("the bucket has versioning", self.back_up_a_change()["warning"])
+
+        self.s3["secret_key"] = "other"
+        self.assertIn("SignatureDoesNotMatch", self.run_backup("list").stderr)
 
 
 if __name__ == "__main__":

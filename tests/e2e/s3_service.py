@@ -16,6 +16,7 @@ from typing import Callable, Dict, List, Optional, Tuple
 from xml.sax.saxutils import escape
 
 REGION = "eu-test-1"
+TOKEN = "1+/&="  # begins each continuation token: these characters need encoding in XML, URLs and signatures
 Refusal = Tuple[int, str, str]
 
 
@@ -163,10 +164,10 @@ class _Handler(BaseHTTPRequestHandler):
             self.answer(200, f"<ListMultipartUploadsResult>{''.join(found)}</ListMultipartUploadsResult>".encode())
         elif "list-type" in query:
             # Two objects a page, so that each list has several pages.
-            rest = [name for name in service.names() if name.startswith(query["prefix"]) and name > query.get("continuation-token", "")]
+            rest = [name for name in service.names() if name.startswith(query["prefix"]) and name > query.get("continuation-token", "").removeprefix(TOKEN)]
             text = "".join(f"<Contents><Key>{escape(name)}</Key><Size>{len(service.objects[name])}</Size></Contents>" for name in rest[:2])
             if len(rest) > 2:
-                text += f"<NextContinuationToken>{escape(rest[1])}</NextContinuationToken>"
+                text += f"<NextContinuationToken>{escape(TOKEN + rest[1])}</NextContinuationToken>"
             self.answer(200, f"<ListBucketResult>{text}</ListBucketResult>".encode())
         elif key not in service.objects:
             self.fail(404, "NoSuchKey", "The specified key does not exist.")

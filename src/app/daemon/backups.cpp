@@ -49,6 +49,11 @@ std::string location_in(const std::string& page) {
   return nlohmann::json::parse(page).value("location", std::string());
 }
 
+std::string warning_in(const std::string& made) {
+  const auto json = nlohmann::json::parse(made, nullptr, false);
+  return json.is_object() ? json.value("warning", std::string()) : std::string();
+}
+
 }  // namespace
 
 Backups::Backups(Executor executor, Parts parts, const Logger& logger)
@@ -100,6 +105,12 @@ Task<> Backups::stop() {
   }
   co_await async::when_all(std::move(ends));
   co_await tracker_.stop(steady_clock::now() + 100ms);
+}
+
+std::span<const backup::BackupRecord> Backups::records(const std::string& cluster) const {
+  const auto found = clusters_.find(cluster);
+  if (found == clusters_.end()) return {};
+  return found->second.page.backups;
 }
 
 std::string Backups::page(const std::string& cluster, WallTime now) const {
@@ -258,6 +269,11 @@ Task<> Backups::make_backup(std::string name) {
   if (output) {
     forget_failures(name, cluster);
     logger_.info("backup made", {{"cluster", name}});
+    auto warning = warning_in(*output);
+    if (!warning.empty() && warning != cluster.warning) {
+      logger_.warn("check the storage of the backups", {{"cluster", name}, {"why", warning}});
+      cluster.warning = std::move(warning);
+    }
   } else {
     note_failure(name, cluster, output.error().message);
   }

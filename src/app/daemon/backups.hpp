@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -67,6 +68,8 @@ class Backups final : public api::BackupService {
     const auto found = clusters_.find(cluster);
     if (found != clusters_.end() && found->second.child) (void)found->second.child->signal(SIGTERM);
   }
+  /// The newest first. Empty: there are none, or they could not be read.
+  std::span<const backup::BackupRecord> records(const std::string& cluster) const;
   /// Empty: there is no such cluster.
   std::string page(const std::string& cluster, WallTime now) const override;
 
@@ -77,7 +80,8 @@ class Backups final : public api::BackupService {
     std::string verified{};            ///< name of the last backup whose verification was tried
     std::set<std::string> repeated{};  ///< older ones whose verification was repeated
     std::optional<SteadyTime> next_repeat{};
-    std::string notice{};  ///< the last one of clock_notice()
+    std::string notice{};   ///< the last one of clock_notice()
+    std::string warning{};  ///< the last one of `backup now` that was logged
     /// When the newest backup was made that needs no event any more; nullopt: not read yet.
     std::optional<WallTime> reported{};
     std::shared_ptr<async::Subprocess> child{};  ///< null: none runs

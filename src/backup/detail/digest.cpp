@@ -26,8 +26,22 @@ std::optional<std::string> digest(const EVP_MD* algorithm, std::string_view byte
 std::string sha256_hex(std::string_view bytes) {
   const auto sum = digest(EVP_sha256(), bytes);
   ETCDMON_ASSERT(sum.has_value());
+  return hex_digits(*sum);
+}
+
+std::string hmac_sha256(std::string_view key, std::string_view bytes) {
+  std::array<char, EVP_MAX_MD_SIZE> sum{};
+  unsigned length = 0;
+  const auto* const made = HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
+                                reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
+                                reinterpret_cast<unsigned char*>(sum.data()), &length);
+  ETCDMON_ASSERT(made != nullptr);
+  return {sum.data(), length};
+}
+
+std::string hex_digits(std::string_view bytes) {
   std::string text;
-  for (const char byte : *sum) text += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+  for (const char byte : bytes) text += fmt::format("{:02x}", static_cast<unsigned char>(byte));
   return text;
 }
 

@@ -1,8 +1,53 @@
 #include "backup/detail/xml.hpp"
 
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <optional>
+#include <utility>
+
 #include <fmt/format.h>
 
 namespace etcdmon::backup::detail {
+
+namespace {
+
+std::optional<std::uint64_t> xml_number(std::string_view text, int base = 10) {
+  std::uint64_t number = 0;
+  const auto* const end = text.data() + text.size();
+  const auto parsed = std::from_chars(text.data(), end, number, base);
+  return parsed.ec == std::errc() && parsed.ptr == end ? std::optional(number) : std::nullopt;
+}
+
+// `name` is what stands between & and ;. Services write characters beyond ASCII as UTF-8.
+std::optional<char> referenced_character(std::string_view name) {
+  using Entity = std::pair<std::string_view, char>;
+  constexpr std::array kEntities{Entity{"amp", '&'}, Entity{"lt", '<'}, Entity{"gt", '>'},
+                                 Entity{"quot", '"'}, Entity{"apos", '\''}};
+  const auto* const entity = std::ranges::find(kEntities, name, &Entity::first);
+  if (entity != kEntities.end()) return entity->second;
+  if (!name.starts_with('#')) return std::nullopt;
+  const auto code =
+      name.starts_with("#x") ? xml_number(name.substr(2), 16) : xml_number(name.substr(1));
+  if (!code || *code == 0 || *code > 0x7F) return std::nullopt;
+  return static_cast<char>(*code);
+}
+
+std::string resolve_references(std::string_view xml) {
+  constexpr std::size_t kLongestReference = 10;
+  std::string text;
+  while (!xml.empty()) {
+    const auto end =
+        xml.front() == '&' ? xml.substr(0, kLongestReference).find(';') : std::string_view::npos;
+    const auto character =
+        end == std::string_view::npos ? std::nullopt : referenced_character(xml.substr(1, end - 1));
+    text += character.value_or(xml.front());
+    xml.remove_prefix(character ? end + 1 : 1);
+  }
+  return text;
+}
+
+}  // namespace
 
 std::vector<std::string> elements_of(std::string_view xml, std::string_view name) {
   const auto open = fmt::format("<{}>", name);
@@ -19,19 +64,21 @@ std::vector<std::string> elements_of(std::string_view xml, std::string_view name
 
 std::string element_of(std::string_view xml, std::string_view name) {
   const auto texts = elements_of(xml, name);
-  return texts.empty() ? std::string() : texts.front();
+  return texts.empty() ? std::string() : resolve_references(texts.front());
 }
 
-std::string percent_encoded(std::string_view text) {
-  constexpr std::string_view kUnreserved =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-~";
-  std::string out;
-  for (const char c : text) {
-    out += kUnreserved.find(c) != std::string_view::npos
-               ? std::string(1, c)
-               : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+Result<ObjectList> parse_object_list(std::string_view xml) {
+  const Error invalid{ErrorCode::kUnavailable,
+                      "the answer is not a complete list of objects; check `backup.s3.endpoint`"};
+  if (xml.find("</ListBucketResult>") == std::string_view::npos) return invalid;
+  ObjectList list{.next_token = element_of(xml, "NextContinuationToken")};
+  if (list.next_token.empty() && element_of(xml, "IsTruncated") == "true") return invalid;
+  for (const auto& object : elements_of(xml, "Contents")) {
+    const auto size = xml_number(element_of(object, "Size"));
+    if (!size) return invalid;
+    list.sizes[element_of(object, "Key")] = *size;
   }
-  return out;
+  return list;
 }
 
 }  // namespace etcdmon::backup::detail

@@ -1,0 +1,85 @@
+#include "backup/compression.hpp"
+
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <random>
+#include <string>
+#include <unistd.h>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "async/run_on.hpp"
+
+namespace etcdmon::backup {
+namespace {
+
+class CompressedFile : public testing::Test {
+ protected:
+  CompressedFile() { std::filesystem::create_directories(root_); }
+  ~CompressedFile() override { std::filesystem::remove_all(root_); }
+
+  std::string path(const char* name) const { return (root_ / name).string(); }
+  std::string read(const char* name) const {
+    std::ifstream file(path(name), std::ios::binary);
+    return {std::istreambuf_iterator<char>(file), {}};
+  }
+  std::string compress(const std::string& snapshot) {
+    std::ofstream(path("in"), std::ios::binary) << snapshot;
+    const auto made = run_on(loop_, compress_file(path("in"), path("gz")));
+    EXPECT_TRUE(made);
+    record_ = {
+        .name = "a.db", .bytes = snapshot.size(), .compression = made.value_or(Compression{})};
+    return read("gz");
+  }
+  Result<void> decompress(const std::string& stored) {
+    std::ofstream(path("gz"), std::ios::binary) << stored;
+    return run_on(loop_, decompress_file(record_, path("gz"), path("out")));
+  }
+
+  std::filesystem::path root_ =
+      std::filesystem::path(testing::TempDir()) / ("compression-" + std::to_string(::getpid()));
+  Loop loop_{1};
+  BackupRecord record_;
+};
+
+TEST_F(CompressedFile, ComesBackUnchanged) {
+  std::mt19937 random(1);
+  std::string noise(600'000, '\0');
+  for (auto& byte : noise) byte = static_cast<char>(random());
+  for (const auto& snapshot : {std::string("x"), std::string(1U << 20U, '\0'), noise}) {
+    const auto stored = compress(snapshot);
+    EXPECT_EQ(record_.file_bytes(), stored.size());
+    EXPECT_EQ(record_.file_sha256(), sha256_of_file(path("gz")).value_or(""));
+    ASSERT_TRUE(decompress(stored));
+    EXPECT_TRUE(read("out") == snapshot) << snapshot.size();
+  }
+}
+
+TEST_F(CompressedFile, ThatIsDamagedLeavesNoSnapshot) {
+  const auto longer = compress(std::string(5'001, 'x'));
+  const auto shorter = compress(std::string(4'999, 'x'));
+  const auto good = compress(std::string(5'000, 'x'));
+  auto wrong_checksum = good;
+  wrong_checksum[good.size() - 5] ^= 1;
+  const struct {
+    std::string stored;
+    const char* fault;
+  } table[] = {{good.substr(0, good.size() - 1), "it is truncated"},
+               {good + "more", "other data follows its end"},
+               {wrong_checksum, "incorrect data check"},
+               {"no gzip file", "incorrect header check"},
+               {longer, "it has more than 5000 bytes"},
+               {shorter, "it has 4999 bytes instead of 5000"}};
+  for (const auto& [stored, fault] : table) {
+    const auto result = decompress(stored);
+    ASSERT_FALSE(result) << fault;
+    EXPECT_EQ(result.error().code, ErrorCode::kDataLoss);
+    EXPECT_EQ(result.error().message, std::string("a.db.gz is damaged: ") + fault);
+    EXPECT_FALSE(std::filesystem::exists(path("out"))) << fault;
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::backup
