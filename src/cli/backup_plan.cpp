@@ -52,7 +52,7 @@ Result<BackupRecord> inspect_file(const std::string& path, const BackupRecord* k
 }
 
 Result<BackupRecord> inspect_stored(const std::string& path, const BackupRecord& record) {
-  if (!record.encryption) return inspect_file(path, &record);
+  if (record.file_suffix().empty()) return inspect_file(path, &record);
   if (const auto same = backup::check_encrypted_file(record, path); !same) return same.error();
   return record;
 }
