@@ -87,6 +87,8 @@ Task<Verification> fetch_and_restore(ChosenBackup& chosen, RestoreTest test, Dea
     co_return Verification{.state = State::kNotVerified, .why = download.error().message};
   if (chosen.storage) {
     auto file = co_await chosen.storage->fetch(chosen.record, download->path().string());
+    if (!file && file.error().code == ErrorCode::kDataLoss)
+      co_return Verification{.state = State::kFailed, .why = file.error().message};
     if (!file) co_return Verification{.state = State::kNotVerified, .why = file.error().message};
     test.file = *std::move(file);
   }
