@@ -53,7 +53,10 @@ Task<std::string> back_up_for_repair(RepairBackup request) {
   if (!existing.empty()) co_return fmt::format("The backup {} has all data.", existing);
   const std::chrono::seconds limit =
       kMaxBackup + std::chrono::seconds(request.db_size / kBytesPerSecond);
-  auto configuration = child_configuration(request.settings, request.cluster);
+  // Writes may be failing meanwhile, and the limit has no time for compression.
+  auto settings = request.settings;
+  settings.backup.compression = backup::CompressionFormat::kNone;
+  auto configuration = child_configuration(settings, request.cluster);
   if (!configuration) co_return fmt::format(kNone, configuration.error().message);
   BackupInput input{.cluster = request.cluster, .configuration = *std::move(configuration)};
   const auto why = co_await run_backup(request.executor, std::move(input), limit);
