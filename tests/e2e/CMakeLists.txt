@@ -52,7 +52,7 @@ endforeach()
 set_tests_properties(Guides.Summary PROPERTIES LABELS nightly TIMEOUT 600)
 
 # Every backup is restored, also on clusters whose members are all lost.
-foreach(part Restore Failures Encryption BadDays)
+foreach(part Restore Failures Encryption Compression BadDays)
   add_test(NAME Backups.${part} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/backup_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Backups.${part} PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2)
 endforeach()

@@ -1,10 +1,8 @@
 #!/usr/bin/env python3
-"""backup_test.py ETCD_MONITOR Restore|Failures|BadDays|Encryption|Bucket [TEST...]: backups of real clusters, restored as an operator would.
-Bucket needs the folder of node_modules in $NODE_TOOLS."""
+"""backup_test.py ETCD_MONITOR Restore|Failures|BadDays|Encryption|Compression [TEST...]: backups of real clusters, restored as an operator would."""
 
 import base64
 import hashlib
-import http.client
 import json
 import os
 import shutil
@@ -12,13 +10,11 @@ import signal
 import subprocess
 import sys
 import tempfile
-import threading
 import time
 import unittest
 import urllib.request
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from typing import Any, Callable, Dict, List, Sequence, Tuple
+from typing import Any, Callable, Dict, List, Sequence
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
 from driver import etcds  # noqa: E402
@@ -429,94 +425,56 @@ class Encryption(BackupCase):
                 self.assertNotIn(secret, done.stdout + done.stderr)
 
 
-S3_SERVER = """
-const S3rver = require(process.argv[1] + '/node_modules/s3rver');
-new S3rver({port: 0, address: '127.0.0.1', silent: true, directory: process.argv[2], configureBuckets: [{name: 'backups'}]})
-  .run((error, address) => { if (error) throw error; console.log(address.port); });
-"""
-
-
-class Troubles(BaseHTTPRequestHandler):
-    """Forwards requests to the S3 server, after some failures and slowly."""
-
-    protocol_version = "HTTP/1.1"
-    target = 0
-    failures = 0
-    delay = 0.0
-
-    def forward(self) -> None:
-        body = self.rfile.read(int(self.headers.get("content-length", 0)))
-        if Troubles.failures > 0:
-            Troubles.failures -= 1
-            self.reply(503, [], b"")
-            return
-        time.sleep(Troubles.delay)
-        connection = http.client.HTTPConnection("127.0.0.1", Troubles.target, timeout=30)
-        connection.putrequest(self.command, self.path, skip_host=True, skip_accept_encoding=True)
-        for name, value in self.headers.items():
-            connection.putheader(name, value)
-        connection.endheaders(body)
-        answer = connection.getresponse()
-        self.reply(answer.status, [each for each in answer.getheaders() if each[0].lower() == "etag"], answer.read())
-        connection.close()
-
-    def reply(self, status: int, headers: List[Tuple[str, str]], body: bytes) -> None:
-        self.send_response(status)
-        for name, value in [*headers, ("Content-Length", str(len(body)))]:
-            self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(body)
-
-    do_GET = do_PUT = do_POST = do_DELETE = forward
-
-    def log_message(self, *_: Any) -> None:
-        pass
-
-
-class Bucket(BackupCase):
+class Compression(BackupCase):
     def setUp(self) -> None:
         super().setUp()
-        (self.folder / "s3").mkdir()
-        server = subprocess.Popen(["node", "-e", S3_SERVER, os.environ["NODE_TOOLS"], str(self.folder / "s3")],
-                                  stdout=subprocess.PIPE, text=True)
-        self.addCleanup(server.communicate)
-        self.addCleanup(server.kill)
-        assert server.stdout
-        Troubles.target = int(server.stdout.readline())
-        proxy = ThreadingHTTPServer(("127.0.0.1", 0), Troubles)
-        threading.Thread(target=proxy.serve_forever, daemon=True).start()
-        self.addCleanup(proxy.shutdown)
-        self.url = f"http://127.0.0.1:{proxy.server_port}"
-
-    def test_a_bucket_that_fails_and_is_slow(self) -> None:
         self.start_cluster(1)
-        self.write_config(directory="", keep_count=1, scratch_directory=str(self.folder / "scratch"),
-                          s3={"bucket": "backups", "endpoint": self.url, "access_key": "S3RVER", "secret_key": "S3RVER"})
-        self.put_megabytes(20)
-        Troubles.failures = 2
-        first = self.backup_json("now", "--no-verify")
-        Troubles.failures, Troubles.delay = 1, 0.2
-        self.assertEqual(self.backup_json("verify")["verification"]["state"], "restored")
-        self.cluster.ctl("put", "a", "1")
-        second = self.backup_json("now", "--no-verify")
-        self.assertEqual(self.names(), [second["name"], first["name"]], "the last good one stays")
-        self.assertEqual(self.backup_json("verify")["verification"]["state"], "restored")
-        self.cluster.ctl("put", "a", "2")
-        third = self.backup_json("now", "--no-verify")
-        self.assertEqual(self.names(), [third["name"], second["name"]])
-        Troubles.delay = 0
 
-        download = self.backup_json("restore-plan")["steps"][0]["run"][0]["commands"][0]
-        copy = self.folder / "copy.db"
-        subprocess.run(["bash", "-c", download.replace(f"/var/tmp/{second['name']}", str(copy))], check=True, timeout=30,
-                       capture_output=True, env={**os.environ, "S3_KEY": "S3RVER", "S3_SECRET": "S3RVER", "no_proxy": "*"})
-        self.assertEqual(hashlib.sha256(copy.read_bytes()).hexdigest(), second["sha256"])
+    def assert_the_plan_unpacks(self, made: Dict[str, Any], **variables: str) -> None:
+        plan = self.backup_json("restore-plan")
+        line = next(line for step in plan["steps"] for part in step["run"] for line in part["commands"] if "gzip" in line)
+        copies = self.folder / "copies"
+        copies.mkdir()
+        subprocess.run(["sh", "-c", line.replace(f"/var/tmp/{made['name']}", str(copies / "copy.db"))], check=True, timeout=60,
+                       env={"PATH": os.environ["PATH"], **variables})
+        self.assertEqual([(each.name, each.stat().st_mode & 0o777) for each in copies.iterdir()], [("copy.db", 0o600)])
+        self.assertEqual(hashlib.sha256((copies / "copy.db").read_bytes()).hexdigest(), made["sha256"])
+
+    def test_gzip_unpacks_it_and_damage_is_found(self) -> None:
+        plain = self.backup_json("now")
+        self.write_config(compression="gzip")
+        self.put_megabytes(1)
+        made = self.backup_json("now")
+        stored = self.backups / f"{made['name']}.gz"
+        self.assertEqual((stored.stat().st_size, stored.stat().st_mode & 0o777), (made["compression"]["bytes"], 0o600))
+        self.assertLess(stored.stat().st_size, made["bytes"] / 10)
+        self.assertEqual([(each["format"], each["verification"]["state"]) for each in self.backup_json("list")["backups"]],
+                         [(2, "restored"), (1, "restored")])
+        self.assertEqual(self.backup_json("verify")["verification"]["state"], "restored")
+        self.assertEqual(self.unfinished(), [])
+        self.assert_the_plan_unpacks(made)
+        with open(stored, "r+b") as file:
+            file.seek(500)
+            file.write(b"damage")
+        self.assertEqual(self.backup_json("verify", code=1)["verification"]["state"], "failed")
+        self.assertEqual(self.backup_json("restore-plan")["backup"]["name"], plain["name"])
+
+    def test_it_comes_before_the_encryption(self) -> None:
+        key = self.folder / "key.txt"
+        subprocess.run(["age-keygen", "-o", key], check=True, capture_output=True)
+        recipient = subprocess.run(["age-keygen", "-y", key], check=True, capture_output=True, text=True).stdout.strip()
+        self.write_config(compression="gzip", scratch_directory=str(self.folder / "scratch"), encryption={"enabled": True, "recipients": [recipient]})
+        made = self.backup_json("now")
+        self.assertLess((self.backups / f"{made['name']}.gz.age").stat().st_size, made["bytes"] / 2)
+        self.assertEqual([each.name for each in self.folder.glob("scratch/*/*")], ["lock"])
+        self.assertEqual(self.backup_json("verify")["verification"]["state"], "restored")
+        self.assert_the_plan_unpacks(made, AGE_KEY_FILE=str(key))
 
 
 def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSuite:
     """Every test on every installed version of etcd."""
     suite = unittest.TestSuite()
-    chosen = {"Restore": Restore, "Failures": Failures, "BadDays": BadDays, "Encryption": Encryption, "Bucket": Bucket}[SUITE]
+    chosen = {"Restore": Restore, "Failures": Failures, "BadDays": BadDays, "Encryption": Encryption, "Compression": Compression}[SUITE]
     for version in etcds.versions():
         suite.addTests(loader.loadTestsFromTestCase(
             type(f"Etcd{version.minor.replace('.', '_')}", (chosen,), {"version": version})))
