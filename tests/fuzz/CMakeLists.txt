@@ -3,6 +3,7 @@ etcdmon_fuzz(http_request SOURCES http_request_fuzz.cpp LIBS etcdmon_net)
 etcdmon_fuzz(exposition SOURCES exposition_fuzz.cpp LIBS etcdmon_collect)
 etcdmon_fuzz(chunk SOURCES chunk_fuzz.cpp LIBS etcdmon_series)
 etcdmon_fuzz(http_response SOURCES http_response_fuzz.cpp LIBS etcdmon_net)
+etcdmon_fuzz(s3_xml SOURCES s3_xml_fuzz.cpp LIBS etcdmon_backup)
 etcdmon_fuzz(framing SOURCES framing_fuzz.cpp LIBS etcdmon_rpc)
 etcdmon_fuzz(session SOURCES session_fuzz.cpp LIBS etcdmon_rpc)
 # Options of every shape: the product's own would need the modules that declare them.
