@@ -276,6 +276,7 @@ Result<void> Daemon::start_insight() {
                                                       .registry = registry_,
                                                       .outbound = outbound_,
                                                       .events = *this,
+                                                      .backups = *workers_.backups,
                                                       .logger = logger_});
   lifecycle_.started("insight", stop_of(*insight_));
   return insight_->start();

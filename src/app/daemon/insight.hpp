@@ -22,6 +22,7 @@ class HistoryRecorder;
 namespace etcdmon::app {
 
 class Anomalies;
+class Backups;
 class ClusterAccess;
 class EventPublisher;
 class Forecasts;
@@ -51,6 +52,7 @@ class Insight {
     metrics::Registry& registry;
     net::OutboundTransport& outbound;
     EventPublisher& events;
+    const Backups& backups;
     Logger logger;
   };
 

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "app/daemon/backups.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/objectives.hpp"
 #include "app/notifications.hpp"
@@ -46,6 +47,19 @@ std::map<std::string, std::chrono::seconds> waits_of(const MonitoredClusters& cl
   for (const auto& status : clusters.rules(name))
     waits.emplace(status.rule->rule->name, status.rule->tuning.wait.at(kWarning));
   return waits;
+}
+
+std::optional<insight::BackupCounts> count_backups(std::span<const backup::BackupRecord> backups,
+                                                   WallTime from, WallTime to) {
+  if (backups.empty()) return std::nullopt;
+  insight::BackupCounts counts;
+  for (const auto& backup : backups) {
+    if (backup.taken_at < from || backup.taken_at >= to) continue;
+    ++counts.stored;
+    if (backup.is_good()) ++counts.restored;
+    if (backup.is_bad()) ++counts.failed;
+  }
+  return counts;
 }
 
 }  // namespace
@@ -89,7 +103,8 @@ Task<Result<insight::Report>> Reports::make(std::vector<std::string> clusters, W
                               .level = objectives_.level(name),
                               .objective = objectives_.settings_of(name),
                               .view = parts_.clusters.view(name),
-                              .waits = waits_of(parts_.clusters, name)});
+                              .waits = waits_of(parts_.clusters, name),
+                              .backups = count_backups(parts_.backups.records(name), from, to)});
   }
   const auto alerts = co_await read_alerts(facts);
   if (!alerts) co_return alerts.error();

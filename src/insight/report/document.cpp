@@ -177,6 +177,49 @@ Section work_section(const Report& report) {
   return section;
 }
 
+Cell backup_counts_cell(const std::optional<BackupCounts>& counts) {
+  if (!counts) return text("–", "the monitor knows no backups of its own");
+  if (counts->stored == 0) return text("none", {}, Mark::kBad);
+  const auto untested = counts->stored - counts->restored - counts->failed;
+  auto detail = fmt::format("{} restored in a test", counts->restored);
+  if (counts->failed > 0) detail += fmt::format(", {} failed", counts->failed);
+  if (untested > 0) detail += fmt::format(", {} not verified", untested);
+  const auto mark = counts->failed > 0      ? Mark::kBad
+                    : counts->restored == 0 ? Mark::kWarning
+                                            : Mark::kGood;
+  return text(fmt::to_string(counts->stored), std::move(detail), mark);
+}
+
+Section backups_section(const Report& report) {
+  Section section{
+      .heading = "Backups",
+      .text = {},
+      .columns = {"Cluster", "Stored from this period", "Newest usable (UTC)", "Verification",
+                  "A restore would lose"},
+      .rows = {},
+      .if_empty = "No cluster is monitored.",
+      .source =
+          "the known backups, now. Those that retention has deleted are not counted. Details: "
+          "/api/v1/backups"};
+  for (const auto& each : report.backups) {
+    const auto& newest = each.newest;
+    auto& row = section.rows.emplace_back();
+    row = {text(each.cluster), backup_counts_cell(each.counts)};
+    if (!newest.last || !each.loss) {
+      row.insert(row.end(), {text("none known", newest.trouble, Mark::kBad), text("–"),
+                             text("unknown", "all data, if there is no backup", Mark::kBad)});
+      continue;
+    }
+    row.insert(row.end(),
+               {text(minute_text(*newest.last), newest.trouble,
+                     newest.trouble.empty() ? Mark::kNone : Mark::kWarning),
+                text(newest.verification.empty() ? "not verified: made by another program"
+                                                 : newest.verification),
+                text(fmt::format("the changes of the last {}", human_duration(*each.loss)))});
+  }
+  return section;
+}
+
 // nullopt: none was resolved.
 std::optional<Duration> median_resolved(const Report& report) {
   std::vector<Duration> times;
@@ -273,7 +316,7 @@ Document to_document(const Report& report) {
       .summary = summary_of(report),
       .figures = figures_of(report),
       .sections = {objectives_section(report), incidents_section(report), work_section(report),
-                   capacity_section(report), rules_section(report)},
+                   backups_section(report), capacity_section(report), rules_section(report)},
       .footer = fmt::format("Made by {} at {} UTC.", report.monitor, minute_text(report.made_at))};
 }
 

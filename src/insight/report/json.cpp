@@ -78,6 +78,20 @@ Object to_object(const PendingWork& item) {
           {"source", item.source}};
 }
 
+Object to_object(const BackupReport& each) {
+  const auto count = [&](std::size_t BackupCounts::* member) {
+    return each.counts ? Object(*each.counts.*member) : Object();
+  };
+  return {{"cluster", each.cluster},
+          {"stored", count(&BackupCounts::stored)},
+          {"restored", count(&BackupCounts::restored)},
+          {"failed", count(&BackupCounts::failed)},
+          {"newest_at", time_or_null(each.newest.last)},
+          {"verification", text_or_null(each.newest.verification)},
+          {"trouble", text_or_null(each.newest.trouble)},
+          {"rpo_seconds", seconds_or_null(each.loss)}};
+}
+
 template <class T>
 Object to_array(const std::vector<T>& items) {
   Object array = Object::array();
@@ -98,7 +112,8 @@ std::string report_json(const Report& report) {
                       {"more_incidents", report.more_incidents},
                       {"noisy_rules", to_array(report.noisy_rules)},
                       {"capacity", to_array(report.capacity)},
-                      {"work", to_array(report.work)}};
+                      {"work", to_array(report.work)},
+                      {"backups", to_array(report.backups)}};
   // Names may contain invalid UTF-8.
   return object.dump(-1, ' ', false, Object::error_handler_t::replace);
 }

@@ -76,6 +76,18 @@ ObjectiveResult latency_of(const ReportFacts::Cluster& cluster, const LevelCount
   return result;
 }
 
+std::vector<BackupReport> report_backups(const ReportFacts& facts) {
+  std::vector<BackupReport> backups;
+  for (const auto& cluster : facts.clusters) {
+    auto& report = backups.emplace_back();
+    report.cluster = cluster.name;
+    report.counts = cluster.backups;
+    if (cluster.view) report.newest = cluster.view->backup;
+    if (report.newest.last) report.loss = std::max(Duration(0), facts.now - *report.newest.last);
+  }
+  return backups;
+}
+
 }  // namespace
 
 std::vector<ClusterReport> report_clusters(const ReportFacts& facts) {
@@ -101,7 +113,8 @@ Report make_report(const ReportFacts& facts) {
                 .incidents = report_incidents(facts),
                 .noisy_rules = report_noisy_rules(facts),
                 .capacity = report_capacity(facts),
-                .work = report_work(facts)};
+                .work = report_work(facts),
+                .backups = report_backups(facts)};
   if (report.incidents.size() > kMostIncidents) {
     report.more_incidents = report.incidents.size() - kMostIncidents;
     report.incidents.resize(kMostIncidents);

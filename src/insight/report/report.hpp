@@ -82,6 +82,20 @@ struct PendingWork {
   std::string source;
 };
 
+/// The monitor's own backups that were made in the period of a report, and are still stored.
+struct BackupCounts {
+  std::size_t stored = 0;
+  std::size_t restored = 0;  ///< in a test
+  std::size_t failed = 0;    ///< the others were not verified
+};
+
+struct BackupReport {
+  std::string cluster;
+  std::optional<BackupCounts> counts;  ///< nullopt: the monitor has no backups of its own
+  model::BackupFacts newest;           ///< now, also of other programs
+  std::optional<Duration> loss;        ///< of changes, by a restore now; nullopt: unknown
+};
+
 struct Report {
   WallTime from;
   WallTime to;
@@ -93,6 +107,7 @@ struct Report {
   std::vector<NoisyRule> noisy_rules;
   std::vector<CapacityReport> capacity;
   std::vector<PendingWork> work;
+  std::vector<BackupReport> backups{};
 };
 
 /// What a report is made of.
@@ -105,6 +120,7 @@ struct ReportFacts {
     /// How long a condition must last for an alert of each rule. Rules that users cannot delay are
     /// missing.
     std::map<std::string, std::chrono::seconds> waits{};
+    std::optional<BackupCounts> backups{};
   };
   WallTime from;
   WallTime to;

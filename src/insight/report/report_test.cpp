@@ -95,6 +95,26 @@ TEST_F(ReportOfAMonth, ListsWhatNeedsWorkByUrgency) {
   EXPECT_EQ(work[3].subject, "backup");
 }
 
+TEST_F(ReportOfAMonth, SaysWhatARestoreWouldLose) {
+  auto& own = sample_.facts().clusters.emplace_back(sample_.facts().clusters.front());
+  auto view = std::make_shared<model::ClusterView>(*own.view);
+  view->backup.last = test::kEnd - 3h;
+  view->backup.verification = "restored";
+  own.view = std::move(view);
+  own.backups = BackupCounts{.stored = 20, .restored = 17, .failed = 1};
+  const auto all = report();
+  const auto markdown = report_markdown(all);
+  for (const auto* text : {"17 restored in a test, 1 failed, 2 not verified",
+                           "| restored | the changes of the last 3 h |",
+                           "not verified: made by another program", "none known"})
+    EXPECT_THAT(markdown, HasSubstr(text));
+  const auto backups = nlohmann::json::parse(report_json(all))["backups"];
+  EXPECT_EQ(backups[0]["rpo_seconds"], 50 * 3'600);
+  EXPECT_EQ(backups[0]["stored"], nullptr);
+  EXPECT_EQ(backups[1]["rpo_seconds"], nullptr);
+  EXPECT_EQ(backups[2]["restored"], 17);
+}
+
 TEST_F(ReportOfAMonth, NamesTheFullestMember) {
   const auto capacity = report().capacity;
   ASSERT_EQ(capacity.size(), 2U);
