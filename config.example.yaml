@@ -247,6 +247,12 @@ alerts:
     username: ""                     # empty: no login
     password: ""
     #password_file: /run/secrets/smtp-password
+    oauth2:                          # log in as username with XOAUTH2 instead of a password
+      token_url: ""                  # https://login.microsoftonline.com/TENANT/oauth2/v2.0/token; empty: not used
+      client_id: ""
+      client_secret: ""              # or client_secret_file
+      scope: ""                      # https://outlook.office365.com/.default
+      ca_file: ""                    # of the token endpoint; empty: the system's authorities
     hello: ""                        # name in EHLO; empty: this host's
     from: ""                         # etcd-monitor@example.com or "etcd monitor <etcd-monitor@example.com>"
     to: []                           # [ops-team@example.com, sre-team@example.com]

@@ -120,6 +120,8 @@ std::vector<std::string> start_errors(const Settings& settings,
     if (address && address->endpoint.tls)
       errors.add("queue.redis.tls", net::TlsContext::client(settings.queue.redis.tls.to_tls()));
   }
+  if (const auto warning = notify::email_warning(settings.alerts.email); !warning.empty())
+    warnings.push_back("alerts.email.password: " + warning);
   for (const auto& issue : environment_issues()) errors.add(config::to_string(issue));
   errors.add("storage.directory", check_directory(settings.storage.directory, warnings));
   return errors.take();

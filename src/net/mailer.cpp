@@ -1,10 +1,12 @@
 #include "net/mailer.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/base64.hpp"
 #include "base/printable_text.hpp"
 #include "net/detail/curl_thread.hpp"
 
@@ -31,7 +33,10 @@ void prepare(const Mail& mail, detail::Transfer& transfer, CURL* handle) {
   }
   if (!mail.user.empty()) {
     detail::set_option(handle, CURLOPT_USERNAME, mail.user.c_str());
-    detail::set_option(handle, CURLOPT_PASSWORD, mail.password.reveal().c_str());
+    if (mail.access_token.empty())
+      detail::set_option(handle, CURLOPT_PASSWORD, mail.password.reveal().c_str());
+    else
+      detail::set_option(handle, CURLOPT_XOAUTH2_BEARER, mail.access_token.reveal().c_str());
     const auto wanted = mail.auth.empty() ? std::string() : fmt::format("AUTH={}", mail.auth);
     if (!wanted.empty()) detail::set_option(handle, CURLOPT_LOGIN_OPTIONS, wanted.c_str());
   }
@@ -46,27 +51,60 @@ void prepare(const Mail& mail, detail::Transfer& transfer, CURL* handle) {
                      static_cast<curl_off_t>(transfer.sent.size()));
 }
 
+// Whether the reply has a piece of the secret, as it is or as the login mechanisms encode it.
+bool quotes_login(std::string_view reply, const Mail& mail) {
+  constexpr std::size_t kPiece = 8;
+  const auto& secret = (mail.access_token.empty() ? mail.password : mail.access_token).reveal();
+  if (secret.empty()) return false;
+  std::vector<std::string> forms{secret};
+  // Base64 depends on the position in a group of three bytes. The characters that also depend on
+  // the neighbours of the secret are left out.
+  for (std::size_t before = 0; before < 3; ++before) {
+    const auto encoded = encode_base64(std::string(before, ' ') + secret, Base64::kPlain);
+    const auto begin = (before * 4 + 2) / 3;
+    const auto end = (before + secret.size()) * 4 / 3;
+    if (end > begin) forms.push_back(encoded.substr(begin, end - begin));
+  }
+  return std::ranges::any_of(forms, [&](std::string_view form) {
+    const auto size = std::min(kPiece, form.size());
+    for (std::size_t at = 0; at + size <= form.size(); ++at)
+      if (reply.find(form.substr(at, size)) != std::string_view::npos) return true;
+    return false;
+  });
+}
+
 std::string refusal_text(const detail::Transfer& transfer, const std::string& doing,
-                         const MailReply& reply) {
-  // The reply to a login could contain a part of it.
-  if (reply.error.code == ErrorCode::kUnauthenticated || transfer.smtp_refusal.empty())
+                         const Mail& mail, const MailReply& reply) {
+  const bool is_login = reply.error.code == ErrorCode::kUnauthenticated;
+  // libcurl reports a refusal also if it has tried no mechanism.
+  if (is_login && reply.code < 300) {
+    return fmt::format("{}: the server does not offer {}", doing,
+                       mail.auth.empty() ? "a login with a password" : "the login " + mail.auth);
+  }
+  // With XOAUTH2, many servers send their reason as a further challenge, at which libcurl stops.
+  const bool is_challenge = is_login && reply.code == 334 && transfer.smtp_refusal.size() > 4;
+  if (reply.code < 400 && !is_challenge) return reply.error.message;
+  const auto reason =
+      is_challenge ? decode_base64(transfer.smtp_refusal.substr(4), Base64::kPadded).value_or("")
+                   : transfer.smtp_refusal;
+  if (reason.empty() || (is_login && quotes_login(reason, mail)))
     return fmt::format("{} (the server said {})", reply.error.message, reply.code);
-  constexpr std::size_t kMaxText = 200;
-  const auto text = std::string_view(transfer.smtp_refusal).substr(0, kMaxText);
-  return fmt::format("{}: the server refused it: {}", doing,
-                     printable_line(text.substr(0, text.find_last_not_of("\r\n") + 1)));
+  constexpr std::size_t kMaxText = 400;
+  const auto text = printable_line(std::string_view(reason).substr(0, kMaxText));
+  return fmt::format("{}: {}: {}", doing, is_login ? "login refused" : "the server refused it",
+                     text);
 }
 
 }  // namespace
 
 Task<MailReply> Mailer::send(Mail mail, Deadline deadline) {
   const auto doing = fmt::format("mail by {}:{}", mail.server, mail.port);
-  const bool logs_in = !mail.user.empty();
   const auto transfer = std::make_shared<detail::Transfer>();
   transfer->deadline = deadline;
   transfer->sent = std::move(mail.message);
-  transfer->prepare = [held = std::make_shared<const Mail>(std::move(mail)),
-                       fresh_connection = steps_ != nullptr](detail::Transfer& self, CURL* handle) {
+  const auto held = std::make_shared<const Mail>(std::move(mail));
+  transfer->prepare = [held, fresh_connection = steps_ != nullptr](detail::Transfer& self,
+                                                                   CURL* handle) {
     prepare(*held, self, handle);
     if (fresh_connection) detail::set_option(handle, CURLOPT_FRESH_CONNECT, 1L);
   };
@@ -74,12 +112,12 @@ Task<MailReply> Mailer::send(Mail mail, Deadline deadline) {
   MailReply reply{.code = static_cast<int>(transfer->status), .ok = transfer->code == CURLE_OK};
   if (!reply.ok) {
     reply.error = detail::curl_error(*transfer, doing);
-    if (reply.code >= 400) reply.error.message = refusal_text(*transfer, doing, reply);
+    reply.error.message = refusal_text(*transfer, doing, *held, reply);
   }
   if (steps_ != nullptr) {
     detail::append_steps(*steps_, *transfer,
                          {.doing = doing,
-                          .logs_in = logs_in,
+                          .logs_in = !held->user.empty(),
                           .answer = fmt::format("SMTP {}: taken", reply.code),
                           .failure = reply.ok ? std::string() : reply.error.message});
   }

@@ -28,7 +28,8 @@ struct Mail {
   TlsOptions tls{};
   std::string user{};  ///< empty: no login
   Secret password{};
-  std::string auth{};   ///< "PLAIN", "LOGIN"; empty: the best one that the server offers
+  Secret access_token{};  ///< of OAuth2, instead of the password
+  std::string auth{};   ///< "PLAIN", "LOGIN", "XOAUTH2"; empty: the best one that the server offers
   std::string hello{};  ///< name in EHLO; empty: this host's
   std::string from{};
   std::vector<std::string> to{};

@@ -6,8 +6,11 @@
 
 #include "kit/command.hpp"
 #include "kit/loop_test.hpp"
+#include "kit/manual_clock.hpp"
 #include "kit/python_peer.hpp"
 #include "net/testing/tls_peer.hpp"
+#include "notify/email/mail_document.hpp"
+#include "notify/email/mail_sender.hpp"
 #include "notify/testing/samples.hpp"
 
 namespace etcdmon::test {
@@ -42,6 +45,15 @@ class EmailTest : public kit::LoopTest {
             folder_.write("key.pem", identity.key_pem), kPassword};
   }
   void use(const std::string& server) { options_.smtp_port = server_.port(server); }
+  void use_oauth2() {
+    use("oauth2");
+    options_.password = {};
+    options_.oauth2 = {.token_url = "https://127.0.0.1:" + std::to_string(server_.port("issuer")),
+                       .client_id = "app",
+                       .client_secret = Secret(kPassword),
+                       .scope = "https://mail/.default",
+                       .ca_file = options_.ca_file};
+  }
   Outcome send(const model::Notification& notification = notify::test::firing(),
                std::chrono::milliseconds timeout = 10s) {
     const auto channel = notify::make_email(options_, dependencies_);
@@ -140,7 +152,52 @@ TEST_F(EmailTest, ACertificateOfAnUnknownAuthorityIsRefused) {
 
 TEST_F(EmailTest, AWrongPasswordIsRetried) {
   options_.password = Secret("s3cret-wrong");
-  expect_refused(Kind::kRetry, 0, "");
+  expect_refused(Kind::kRetry, 535, "login refused: 535 5.7.8 Authentication credentials invalid");
+}
+
+TEST_F(EmailTest, AServerThatRefusesAllPasswordsIsQuoted) {
+  use("oauth2");
+  expect_refused(Kind::kRetry, 550, "login refused: 550 5.7.30 Basic authentication is not supp");
+}
+
+TEST_F(EmailTest, ARefusalThatQuotesTheLoginIsNotShown) {
+  options_.username = "echo";
+  expect_refused(Kind::kRetry, 535, "login refused (the server said 535)");
+}
+
+TEST_F(EmailTest, AnAccessTokenIsUsedUntilItExpiresOrIsRefused) {
+  use_oauth2();
+  kit::ManualClock clock;
+  notify::MailSender sender(options_.oauth2, http_, mail_, clock);
+  const auto token_of_mail = [&](const char* from) {
+    options_.from = from;
+    const auto mail = notify::to_mail(options_, options_.to, {.id = "1"}, clock_.now().wall);
+    const auto reply = run(sender.send(mail, std::chrono::steady_clock::now() + 10s));
+    return reply.ok ? received()["token"].dump() : reply.error.message;
+  };
+  EXPECT_EQ(token_of_mail("a@example.com"), "1");
+  clock.advance(50min);
+  EXPECT_EQ(token_of_mail("a@example.com"), "1");
+  clock.advance(5min);
+  EXPECT_EQ(token_of_mail("revoke@example.com"), "2");
+  // A connection that is logged in would not show the token again.
+  options_.smtp_server = "localhost";
+  EXPECT_THAT(token_of_mail("a@example.com"), HasSubstr("login refused: 535"));
+  EXPECT_EQ(token_of_mail("a@example.com"), "3");
+}
+
+TEST_F(EmailTest, WhatIsWrongWithOAuth2IsNamed) {
+  use_oauth2();
+  EXPECT_TRUE(send().delivered());
+  options_.username = "other";
+  expect_refused(Kind::kRetry, 535,
+                 "login refused: 535 5.7.3 Authentication unsuccessful. 5.7.3 Ask your admin");
+  options_.username = "challenged";
+  expect_refused(Kind::kRetry, 334, R"(login refused: {"status":"401"})");
+  use("starttls");
+  expect_refused(Kind::kRetry, 0, "the server does not offer the login XOAUTH2");
+  options_.oauth2.client_secret = Secret("s3cret-wrong");
+  expect_refused(Kind::kRetry, 0, "(HTTP 401): invalid_client: Invalid client secret provided.");
 }
 
 TEST_F(EmailTest, TemporaryRefusalsAreRetriedAndPermanentOnesAreNot) {

@@ -18,6 +18,7 @@
 #include "base/version.hpp"
 #include "insight/report/formats.hpp"
 #include "notify/email/mail_document.hpp"
+#include "notify/email/mail_sender.hpp"
 
 namespace etcdmon::app {
 
@@ -169,13 +170,15 @@ Task<Result<void>> Reports::send(const insight::Report& report) {
                                       .subject = insight::report_title(report),
                                       .text = insight::report_markdown(report),
                                       .html = insight::report_html(report)};
+  net::HttpClient http(parts_.outbound);
   net::Mailer mailer(parts_.outbound);
+  notify::MailSender sender(email.oauth2, http, mailer, clock_);
   // One mail for each, because a server that refuses one recipient refuses the mail for all.
   std::size_t delivered = 0;
   std::string why;
   for (const auto& recipient : recipients) {
     const auto mail = notify::to_mail(email, {recipient}, document, clock_.now().wall);
-    const auto reply = co_await mailer.send(mail, std::chrono::steady_clock::now() + kMailTimeout);
+    const auto reply = co_await sender.send(mail, std::chrono::steady_clock::now() + kMailTimeout);
     const auto outcome = notify::outcome_of_mail(reply);
     if (outcome.delivered()) {
       ++delivered;

@@ -31,12 +31,27 @@ std::size_t take_body(char* data, std::size_t size, std::size_t count, void* use
   return bytes > room ? 0 : bytes;
 }
 
+// All lines of a reply but the last have a dash after the code. They are joined by spaces.
+void add_smtp_refusal(std::string& refusal, std::string_view line) {
+  constexpr std::size_t kCode = 3;
+  constexpr std::size_t kMaxRefusal = 2'000;
+  line = line.substr(0, line.find_last_not_of("\r\n") + 1);
+  const bool continues = refusal.size() > kCode && refusal[kCode] == '-' && line.size() > kCode;
+  if (!continues) {
+    refusal = line;
+    return;
+  }
+  refusal[kCode] = line[kCode];
+  if (refusal.size() < kMaxRefusal) refusal.append(" ").append(line.substr(kCode + 1));
+}
+
 std::size_t take_header(char* data, std::size_t size, std::size_t count, void* user) {
   auto& transfer = *static_cast<Transfer*>(user);
   std::string_view line(data, size * count);
   if (line.starts_with("HTTP/")) transfer.answer_headers.clear();
   // libcurl passes replies of SMTP servers as headers; no header name begins with a digit.
-  if (line.starts_with('4') || line.starts_with('5')) transfer.smtp_refusal = line;
+  if (line.starts_with('4') || line.starts_with('5') || line.starts_with("334 "))
+    add_smtp_refusal(transfer.smtp_refusal, line);
   const auto colon = line.find(':');
   if (colon != std::string_view::npos && transfer.answer_headers.size() < 100) {
     auto value = line.substr(colon + 1);

@@ -7,8 +7,11 @@
 
 #include <fmt/format.h>
 
+#include "base/ascii_case.hpp"
+#include "net/endpoint.hpp"
 #include "notify/email/mail_document.hpp"
 #include "notify/email/mail_html.hpp"
+#include "notify/email/mail_sender.hpp"
 #include "notify/email/mailbox.hpp"
 #include "notify/markup.hpp"
 #include "notify/text.hpp"
@@ -50,6 +53,15 @@ ValueError recipient_error(const std::string& address) {
 ValueError host_error(const std::string& text) {
   return text.find_first_of(" \t\r\n/") == std::string::npos ? std::nullopt
                                                              : ValueError("is no name of a host");
+}
+
+ValueError token_url_error(const std::string& url) {
+  if (url.empty()) return std::nullopt;
+  constexpr std::string_view kHttp = "http://";
+  const auto endpoint = net::parse_endpoint(url.substr(0, url.find('/', kHttp.size())));
+  const bool is_local = url.starts_with(kHttp) && endpoint && net::is_loopback(endpoint->host);
+  if (url.starts_with("https://") || is_local) return http_url_error(Secret(url));
+  return "must begin with https://, since the request contains the client secret";
 }
 
 // A hash, because the group key may contain characters that are not allowed in a message id.
@@ -129,7 +141,9 @@ class Recipients {
 class Email final : public Channel {
  public:
   Email(EmailOptions options, const ChannelDependencies& dependencies)
-      : options_(std::move(options)), dependencies_(dependencies) {}
+      : options_(std::move(options)),
+        dependencies_(dependencies),
+        sender_(options_.oauth2, dependencies.http, dependencies.mail, dependencies.clock) {}
 
   // One mail for all. If the server refuses it, one for each recipient, because the server does not
   // say which recipients it refuses.
@@ -138,7 +152,7 @@ class Email final : public Channel {
     Recipients recipients(notification.undelivered, mail.to);
     mail.to = recipients.waiting();
     if (mail.to.empty()) co_return Outcome{};
-    const auto reply = co_await dependencies_.mail.send(mail, deadline);
+    const auto reply = co_await sender_.send(mail, deadline);
     const auto outcome = outcome_of_mail(reply);
     if (!outcome.delivered() && (reply.code < 400 || is_login_error(reply))) co_return outcome;
     const auto tried = mail.to;
@@ -148,7 +162,7 @@ class Email final : public Channel {
         continue;
       }
       mail.to = {recipient};
-      const auto single = co_await dependencies_.mail.send(mail, deadline);
+      const auto single = co_await sender_.send(mail, deadline);
       recipients.record(recipient, outcome_of_mail(single));
     }
     co_return recipients.outcome(outcome.status);
@@ -165,9 +179,38 @@ class Email final : public Channel {
 
   EmailOptions options_;
   ChannelDependencies dependencies_;
+  MailSender sender_;
 };
 
 }  // namespace
+
+const config::Schema& EmailOAuth2Options::schema() {
+  using T = EmailOAuth2Options;
+  using config::field;
+  static const auto kSchema = config::Schema::of<T>(
+      "Alerts",
+      {field("token_url", &T::token_url, "Token endpoint of the issuer. Empty: OAuth2 is not used.")
+           .rule(token_url_error),
+       field("client_id", &T::client_id, "ID of the application that is registered there."),
+       field("client_secret", &T::client_secret, "Secret of that application.")
+           .env_named("SMTP_OAUTH2_CLIENT_SECRET"),
+       field("scope", &T::scope,
+             "Scope of the token. For Exchange Online: https://outlook.office365.com/.default."),
+       field("ca_file", &T::ca_file,
+             "Authorities that the issuer's certificate must come from (PEM). Empty: the "
+             "system's.")});
+  return kSchema;
+}
+
+std::vector<config::ValidationError> EmailOAuth2Options::check() const {
+  std::vector<config::ValidationError> errors;
+  if (token_url.empty() && client_id.empty() && client_secret.empty() && scope.empty())
+    return errors;
+  if (token_url.empty()) errors.push_back({"token_url", "is needed for OAuth2"});
+  if (client_id.empty()) errors.push_back({"client_id", "is needed for OAuth2"});
+  if (client_secret.empty()) errors.push_back({"client_secret", "is needed for OAuth2"});
+  return errors;
+}
 
 const config::Schema& EmailOptions::schema() {
   using T = EmailOptions;
@@ -187,6 +230,8 @@ const config::Schema& EmailOptions::schema() {
        field("auth", &T::auth, "Login mechanism; auto: the best one that the server supports."),
        field("username", &T::username, "User of the mail server. Empty: no login."),
        field("password", &T::password, "Password of that user.").env_named("SMTP_PASSWORD"),
+       field("oauth2", &T::oauth2,
+             "Log in as `username` with an OAuth2 access token (XOAUTH2) instead of a password."),
        field("hello", &T::hello, "Host name to send in EHLO. Empty: that of this host.")
            .rule(host_error),
        field("from", &T::from, "Address of the sender.").rule(address_error),
@@ -200,7 +245,17 @@ std::vector<config::ValidationError> EmailOptions::check() const {
   if (username.empty() && !password.empty()) errors.push_back({"password", "needs `username`"});
   if (!username.empty() && tls == EmailTls::kNone)
     errors.push_back({"tls", "a password is not sent in clear: use starttls or implicit"});
+  if (!oauth2.is_set()) return errors;
+  if (username.empty()) errors.push_back({"username", "is needed with `oauth2`: the mailbox"});
+  if (!password.empty()) errors.push_back({"password", "set either `password` or `oauth2`"});
+  if (auth != EmailAuth::kAuto) errors.push_back({"auth", "must be auto with `oauth2`"});
   return errors;
+}
+
+std::string email_warning(const EmailOptions& options) {
+  if (options.password.empty() || to_lower(options.smtp_server) != "smtp.office365.com") return {};
+  return "Exchange Online is turning off logins with a password: use `oauth2` instead "
+         "(docs/channels.md)";
 }
 
 std::string mail_message(const EmailOptions& options, const Notification& notification,

@@ -17,6 +17,19 @@ namespace etcdmon::notify {
 enum class EmailTls : std::uint8_t { kAuto, kStartTls, kImplicit, kNone };
 enum class EmailAuth : std::uint8_t { kAuto, kPlain, kLogin };
 
+/// The client credentials grant of OAuth2, for a login with XOAUTH2.
+struct EmailOAuth2Options {
+  std::string token_url;
+  std::string client_id;
+  Secret client_secret;
+  std::string scope;
+  std::string ca_file;
+
+  bool is_set() const { return !token_url.empty(); }
+  static const config::Schema& schema();
+  std::vector<config::ValidationError> check() const;
+};
+
 struct EmailOptions : CommonOptions {
   std::string smtp_server;
   std::uint16_t smtp_port = 587;
@@ -26,6 +39,7 @@ struct EmailOptions : CommonOptions {
   EmailAuth auth = EmailAuth::kAuto;
   std::string username;
   Secret password;
+  EmailOAuth2Options oauth2;
   std::string hello;
   std::string from;  ///< see parse_mailbox()
   std::vector<std::string> to;
@@ -34,6 +48,9 @@ struct EmailOptions : CommonOptions {
   static const config::Schema& schema();
   std::vector<config::ValidationError> check() const;
 };
+
+/// What works today but is about to stop working; empty: nothing.
+std::string email_warning(const EmailOptions& options);
 
 /// If the server refuses some recipients, the others receive the mail once, temporary refusals are
 /// tried again, and permanent ones are reported.

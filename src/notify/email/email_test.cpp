@@ -5,6 +5,7 @@
 
 #include "base/testing/design_tokens.hpp"
 #include "notify/email/mail_html.hpp"
+#include "notify/email/mail_sender.hpp"
 #include "notify/email/mailbox.hpp"
 #include "notify/testing/samples.hpp"
 
@@ -27,6 +28,43 @@ TEST(Email, HeadersCannotBeInjectedAndLinesAreShort) {
       EXPECT_LE(end - at, 998U);
     }
   }
+}
+
+TEST(Email, AnAccessTokenIsReadWithItsLifetimeOrTheIssuersReason) {
+  const struct {
+    int status;
+    const char* body;
+    int seconds;
+    const char* error;
+  } table[] = {
+      {200, R"({"access_token": "t", "expires_in": 3599})", 3'599, ""},
+      {200, R"({"access_token": "t", "expires_in": "3599"})", 3'599, ""},
+      {200, R"({"access_token": "t", "expires_in": 1e300})", 86'400, ""},
+      {200, R"({"access_token": "t"})", 0, ""},
+      {200, R"({"access_token": 5})", 0, "(HTTP 200)"},
+      {502, "<html>", 0, "(HTTP 502)"},
+      {401, R"({"error": "invalid_client", "error_description": "It has expired.\r\nTrace: 1"})", 0,
+       "(HTTP 401): invalid_client: It has expired."},
+      {401, R"({"error": "invalid_client", "error_description": "s3%2Bcret is wrong"})", 0,
+       "(HTTP 401): invalid_client"},
+  };
+  for (const auto& [status, body, seconds, error] : table) {
+    const auto token = parse_access_token({.status = status, .body = body}, Secret("s3+cret"));
+    ASSERT_EQ(token.has_value(), *error == '\0') << body;
+    if (token) {
+      EXPECT_EQ(token->lifetime, std::chrono::seconds(seconds)) << body;
+    } else {
+      EXPECT_THAT(token.error().message, testing::EndsWith(error));
+    }
+  }
+}
+
+TEST(Email, APasswordForExchangeOnlineGetsAWarning) {
+  EmailOptions options;
+  options.smtp_server = "SMTP.office365.com";
+  EXPECT_EQ(email_warning(options), "");
+  options.password = Secret("secret");
+  EXPECT_THAT(email_warning(options), HasSubstr("use `oauth2`"));
 }
 
 TEST(Email, TheHtmlHasTheColoursOfTheDashboard) {
