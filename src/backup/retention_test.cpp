@@ -259,8 +259,9 @@ INSTANTIATE_TEST_SUITE_P(
                               {.keep_count = 40, .keep_for = 90 * 24h, .keep_weekly = 12},
                               77 * 24h,
                               84 * 24h},
-                    ReachCase{"ClockJumpsAhead", {}, 14 * 24h, 30 * 24h, 400},
-                    ReachCase{"ClockJumpsBack", {}, 14 * 24h, 30 * 24h, -400}),
+                    // A jump ends the current day and week early.
+                    ReachCase{"ClockJumpsAhead", {}, 12 * 24h, 30 * 24h, 400},
+                    ReachCase{"ClockJumpsBack", {}, 12 * 24h, 30 * 24h, -400}),
     testing::PrintToStringParamName());
 
 TEST(RetentionSettings, MustLeaveRoomForDailyAndWeeklyBackups) {
