@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "app/daemon/backups.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/objectives.hpp"
 #include "app/notifications.hpp"
@@ -17,6 +18,7 @@
 #include "base/version.hpp"
 #include "insight/report/formats.hpp"
 #include "notify/email/mail_document.hpp"
+#include "notify/email/mail_sender.hpp"
 
 namespace etcdmon::app {
 
@@ -46,6 +48,19 @@ std::map<std::string, std::chrono::seconds> waits_of(const MonitoredClusters& cl
   for (const auto& status : clusters.rules(name))
     waits.emplace(status.rule->rule->name, status.rule->tuning.wait.at(kWarning));
   return waits;
+}
+
+std::optional<insight::BackupCounts> count_backups(std::span<const backup::BackupRecord> backups,
+                                                   WallTime from, WallTime to) {
+  if (backups.empty()) return std::nullopt;
+  insight::BackupCounts counts;
+  for (const auto& backup : backups) {
+    if (backup.taken_at < from || backup.taken_at >= to) continue;
+    ++counts.stored;
+    if (backup.is_good()) ++counts.restored;
+    if (backup.is_bad()) ++counts.failed;
+  }
+  return counts;
 }
 
 }  // namespace
@@ -89,7 +104,8 @@ Task<Result<insight::Report>> Reports::make(std::vector<std::string> clusters, W
                               .level = objectives_.level(name),
                               .objective = objectives_.settings_of(name),
                               .view = parts_.clusters.view(name),
-                              .waits = waits_of(parts_.clusters, name)});
+                              .waits = waits_of(parts_.clusters, name),
+                              .backups = count_backups(parts_.backups.records(name), from, to)});
   }
   const auto alerts = co_await read_alerts(facts);
   if (!alerts) co_return alerts.error();
@@ -154,13 +170,15 @@ Task<Result<void>> Reports::send(const insight::Report& report) {
                                       .subject = insight::report_title(report),
                                       .text = insight::report_markdown(report),
                                       .html = insight::report_html(report)};
+  net::HttpClient http(parts_.outbound);
   net::Mailer mailer(parts_.outbound);
+  notify::MailSender sender(email.oauth2, http, mailer, clock_);
   // One mail for each, because a server that refuses one recipient refuses the mail for all.
   std::size_t delivered = 0;
   std::string why;
   for (const auto& recipient : recipients) {
     const auto mail = notify::to_mail(email, {recipient}, document, clock_.now().wall);
-    const auto reply = co_await mailer.send(mail, std::chrono::steady_clock::now() + kMailTimeout);
+    const auto reply = co_await sender.send(mail, std::chrono::steady_clock::now() + kMailTimeout);
     const auto outcome = notify::outcome_of_mail(reply);
     if (outcome.delivered()) {
       ++delivered;
