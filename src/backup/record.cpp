@@ -10,11 +10,10 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "backup/database_file.hpp"
 #include "backup/detail/digest.hpp"
-#include "backup/distribution/distribution.hpp"
 #include "base/rfc3339.hpp"
 #include "etcd/bolt_file.hpp"
-#include "etcd/snapshot_contents.hpp"
 
 namespace etcdmon::backup {
 
@@ -237,30 +236,8 @@ Result<std::string> sha256_of_file(const std::string& path) {
 }
 
 Result<BackupRecord> inspect_snapshot(const std::string& path) {
-  ETCDMON_TRY(const auto file, etcd::MappedFile::open(path));
-  DistributionFinder distribution;
-  auto contents = etcd::read_snapshot(
-      file.bytes(), [&distribution](std::string_view key) { distribution.add(key); });
-  if (!contents) return with_context(std::move(contents).error(), path);
-  if (etcd::checksum_of(file.bytes(), contents->size) != etcd::Checksum::kValid) {
-    return Error{ErrorCode::kDataLoss,
-                 path + ": the SHA-256 at its end is missing or does not match the content",
-                 Cause::kLocal};
-  }
-  return BackupRecord{.name = std::filesystem::path(path).filename().string(),
-                      .cluster_version = std::move(contents->cluster_version),
-                      .bytes = file.bytes().size(),
-                      .sha256 = detail::sha256_hex(file.bytes()),
-                      .revision = contents->revision(),
-                      .newest_entry = contents->newest_entry == contents->revision()
-                                          ? std::nullopt
-                                          : std::optional(contents->newest_entry),
-                      .keys = contents->keys,
-                      .members = std::move(contents->members),
-                      .has_kubernetes_keys = contents->has_kubernetes_keys,
-                      .distribution = std::string(distribution.name()),
-                      .has_namespaces = distribution.has_namespaces(),
-                      .has_authentication = contents->has_authentication};
+  ETCDMON_TRY(auto file, read_database_file(path, Accept::kSnapshot));
+  return std::move(file.record);
 }
 
 }  // namespace etcdmon::backup
