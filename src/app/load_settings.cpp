@@ -15,6 +15,7 @@
 #include "alert/rule_file.hpp"
 #include "alert/runbooks.hpp"
 #include "app/named_files.hpp"
+#include "backup/shared_directory.hpp"
 #include "distribution/distribution.hpp"
 
 namespace etcdmon::app {
@@ -242,6 +243,9 @@ Loaded load_settings(const LoadRequest& request) {
   append(loaded.files, loader.files());
   loaded.warnings = loader.warnings();
   append(loaded.warnings, notify::channel_warnings(loaded.settings.alerts));
+  if (const auto& stored = loaded.settings.backup;
+      loaded.settings.fleet.enabled && stored.s3.bucket.empty())
+    append(loaded.warnings, backup::warnings_for_fleet(stored.directory));
   read_rule_files(request, loaded);
   append(loaded.warnings, unmet_conditions(loaded.settings));
   return loaded;
