@@ -19,8 +19,12 @@ namespace {
 // As etcd's documentation recommends: more than a week of 1,500 writes a second.
 constexpr std::int64_t kUnseenRevisions = 1'000'000'000;
 
-// Its programs have all flags, and those of 3.6 take the same ones.
-constexpr std::string_view kAssumedRelease = "3.5.16";
+// A snapshot names only its minor release. These patch releases have all flags.
+std::string assumed_release(const std::string& cluster_version) {
+  const auto release = model::parse_release(cluster_version);
+  if (!release || release->minor == 5) return "3.5.16";
+  return release->minor == 4 ? "3.4.27" : cluster_version;
+}
 
 std::string client_url_of(const model::MemberEntry& member) {
   if (!member.client_urls.empty()) return member.client_urls.front();
@@ -118,7 +122,8 @@ std::string private_download(const std::string& command) {
 }
 
 PlanStep delete_download_step(const std::string& snapshot) {
-  return {.title = "Delete the copy of the backup on this machine",
+  return {.phase = Phase::kCleanUp,
+          .title = "Delete the copy of the backup on this machine",
           .why = "It contains all data of the cluster, and is not encrypted.",
           .commands = {{.lines = {"rm -f " + shell_word(snapshot)}}}};
 }
@@ -135,6 +140,28 @@ void compare_releases(const std::string& of_backup, const std::string& of_hosts,
                   model::minor_release(of_backup), model::minor_release(of_hosts)));
 }
 
+Error needs_snapshot(const Distribution& distribution) {
+  return {ErrorCode::kFailedPrecondition,
+          fmt::format("the procedure of {} needs a snapshot, not a member's database file. Start "
+                      "that member, and run `etcd-monitor backup now`, which needs no quorum",
+                      distribution.name)};
+}
+
+Result<void> add_members(const std::vector<model::MemberEntry>& members, PlanFacts& facts) {
+  for (const auto& member : without_shared_urls(members)) {
+    if (member.name.empty() || member.peer_urls.empty()) continue;
+    if (member.learner) {
+      facts.learners.push_back(member.name);
+    } else {
+      facts.voters.push_back(member);
+    }
+  }
+  if (!facts.voters.empty()) return {};
+  return Error{ErrorCode::kInvalidArgument,
+               "no voting member with a name and a peer URL is known; name the members with "
+               "--initial-cluster=NAME=PEER_URL,..."};
+}
+
 }  // namespace
 
 std::string shell_word(std::string_view text) {
@@ -147,6 +174,17 @@ std::string shell_word(std::string_view text) {
   std::string quoted = "'";
   for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return quoted + "'";
+}
+
+std::vector<std::string> typed_lines(const PlanCommands& commands) {
+  auto lines = commands.lines;
+  for (const auto& upload : commands.uploads) {
+    const bool is_v6 = upload.host.find(':') != std::string::npos;
+    const auto host = is_v6 ? "[" + upload.host + "]" : upload.host;
+    lines.push_back(
+        fmt::format("scp {} {}", shell_word(upload.from), shell_word(host + ":" + upload.to)));
+  }
+  return lines;
 }
 
 std::vector<std::string> as_one_command(const std::vector<std::string>& lines) {
@@ -194,6 +232,8 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
       .snapshot = options.snapshot,
       .download = private_download(options.download),
       .sha256 = backup.sha256,
+      .bytes = backup.bytes,
+      .has_checksum = options.has_checksum,
       .data_dir = options.data_dir,
       .etcd_version = options.etcd_version.empty() ? backup.etcd_version : options.etcd_version,
       .is_kubernetes = backup.has_kubernetes_keys,
@@ -206,33 +246,27 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
       .last_revision = last_revision,
       .token = new_token(options.now),
       .run_by = &distribution::find(distribution->name)};
-  for (const auto& member :
-       without_shared_urls(options.members.empty() ? backup.members : options.members)) {
-    if (member.name.empty() || member.peer_urls.empty()) continue;
-    if (member.learner) {
-      facts.learners.push_back(member.name);
-    } else {
-      facts.voters.push_back(member);
-    }
-  }
-  if (facts.voters.empty()) {
-    return Error{ErrorCode::kInvalidArgument,
-                 "no voting member with a name and a peer URL is known; name the members with "
-                 "--initial-cluster=NAME=PEER_URL,..."};
-  }
+  const auto& members = options.members.empty() ? backup.members : options.members;
+  if (const auto added = add_members(members, facts); !added) return added.error();
   facts.check_flags = check_flags(options.check, facts.voters);
   compare_releases(backup.etcd_version, facts.etcd_version, plan.notes);
+  facts.is_release_known = !facts.etcd_version.empty() || !backup.cluster_version.empty();
   if (facts.etcd_version.empty()) {
-    facts.etcd_version = kAssumedRelease;
-    plan.notes.push_back(
-        fmt::format("The release of etcd is not known. The commands are for {}.", kAssumedRelease));
+    facts.etcd_version = assumed_release(backup.cluster_version);
+    plan.notes.push_back(fmt::format(
+        "The exact release of etcd is not known. The commands are for {}.", facts.etcd_version));
   }
   if (!distribution->lacks.empty()) plan.notes.emplace_back(distribution->lacks);
+  if (!facts.has_checksum && !distribution->takes_database) return needs_snapshot(*distribution);
   plan.distribution = distribution->name;
   plan.documentation = distribution->documentation;
   plan.is_rehearsed = distribution->is_rehearsed;
   ETCDMON_TRY(plan.steps, distribution->steps(facts));
-  if (!facts.download.empty()) plan.steps.push_back(delete_download_step(facts.snapshot));
+  if (distribution->rollback != nullptr) plan.rollback = distribution->rollback(facts);
+  if (!facts.download.empty() || options.is_copy) {
+    plan.steps.push_back(delete_download_step(facts.snapshot));
+    if (!plan.rollback.empty()) plan.rollback.push_back(plan.steps.back());
+  }
   return plan;
 }
 

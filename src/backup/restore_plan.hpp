@@ -21,9 +21,11 @@ struct CheckAccess {
 };
 
 struct RestorePlanOptions {
-  std::string snapshot{};  ///< path of the file on the machine that runs the first commands
-  std::string download{};  ///< command that creates this file; empty: it exists
-  std::string data_dir{};  ///< of all members
+  std::string snapshot{};    ///< path of the file on the machine that runs the first commands
+  std::string download{};    ///< command that creates this file; empty: it exists
+  bool is_copy = false;      ///< the file was made for this plan, which deletes it
+  bool has_checksum = true;  ///< false: the file is a member's member/snap/db
+  std::string data_dir{};    ///< of all members
   /// Added to the revision, so that clients with caches notice the restore. nullopt: enough to pass
   /// any earlier revision if the backup has Kubernetes' keys, else 0.
   std::optional<std::uint64_t> bump_revision{};
@@ -36,18 +38,37 @@ struct RestorePlanOptions {
   CheckAccess check{};
 };
 
-/// The commands for one host.
+/// A file that goes from the machine with the backup to a host.
+struct Upload {
+  std::string from{};
+  std::string host{};
+  std::string to{};
+  std::string done_if{};  ///< a condition on the host: it no longer needs the file
+
+  bool operator==(const Upload&) const = default;
+};
+
+/// The commands for one host. They may be run again after an interruption.
 struct PlanCommands {
   std::string member{};  ///< empty: run them once, on the machine with the backup
   std::string host{};    ///< from the member's URLs
   std::vector<std::string> lines{};
+  std::vector<Upload> uploads{};  ///< after the lines
+  /// A condition of the shell: the restore is past these commands, so a script skips them.
+  std::string done_if{};
 
   bool operator==(const PlanCommands&) const = default;
 };
+/// What a person types: the lines, and scp for the uploads.
+std::vector<std::string> typed_lines(const PlanCommands& commands);
 /// The lines as one command of a shell, which ends at the first line that fails.
 std::vector<std::string> as_one_command(const std::vector<std::string>& lines);
 
+/// In their order. Only kSwitch changes the cluster.
+enum class Phase : std::uint8_t { kPrepare, kSwitch, kVerify, kCleanUp };
+
 struct PlanStep {
+  Phase phase = Phase::kPrepare;  ///< set if the plan has a rollback
   std::string title{};
   std::string why{};  ///< reason, or what to watch for; may be empty
   std::vector<PlanCommands> commands{};
@@ -59,6 +80,9 @@ struct RestorePlan {
   bool is_rehearsed = false;         ///< a test runs its commands
   std::vector<std::string> notes{};  ///< to read before the first step
   std::vector<PlanStep> steps{};
+  /// Returns to the old data from any point of `steps`. Empty: the distribution's procedure has no
+  /// way back and needs a person's judgement, so it cannot run as a script.
+  std::vector<PlanStep> rollback{};
 };
 
 /// Restores all members from the same file: members that were restored from different files, or

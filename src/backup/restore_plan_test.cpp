@@ -42,7 +42,9 @@ RestorePlan plan_of(const BackupRecord& backup, RestorePlanOptions options = {})
 }
 
 std::string restore_command_of(const RestorePlan& plan) {
-  return plan.steps.at(1).commands.at(0).lines.at(5);
+  for (const auto& line : plan.steps.at(1).commands.at(0).lines)
+    if (line.find(" snapshot restore ") != std::string::npos) return line;
+  return {};
 }
 
 TEST(RestorePlan, SaysIfItOnlyAssumesSystemd) {
@@ -59,7 +61,7 @@ TEST(RestorePlan, HasEveryCommandForEveryMember) {
   EXPECT_THAT(plan.notes, IsEmpty());
   const auto& steps = plan.steps;
   ASSERT_EQ(steps.size(), 7U);
-  EXPECT_THAT(steps[0].commands[0].lines,
+  EXPECT_THAT(typed_lines(steps[0].commands[0]),
               ElementsAre("scp /backups/prod-r7.db 10.0.0.1:/var/tmp/prod-r7.db",
                           "scp /backups/prod-r7.db 10.0.0.2:/var/tmp/prod-r7.db",
                           "scp /backups/prod-r7.db 10.0.0.3:/var/tmp/prod-r7.db"));
@@ -68,11 +70,14 @@ TEST(RestorePlan, HasEveryCommandForEveryMember) {
   EXPECT_THAT(
       steps[1].commands[1].lines,
       ElementsAre(
-          "echo 'ab12  /var/tmp/prod-r7.db' | sha256sum --check", HasSubstr("command -v etcdutl"),
+          "echo 'ab12  /var/tmp/prod-r7.db' | sha256sum --check", HasSubstr("already used"),
+          HasSubstr("command -v etcdutl"),
           "[ -d /var/lib/etcd ] || install -d -m 700 -o \"$(systemctl show --property=User --value "
           "etcd | grep . || echo root)\" /var/lib/etcd",
+          HasSubstr("etcdutl version | grep -E ' version: 3[.](5|6)'"),
           HasSubstr("command -v flock"),
           "rm -rf /var/lib/etcd/restoring /var/lib/etcd/restored-20261222T100000Z",
+          HasSubstr("needs 128 MB of free space"),
           "etcdutl snapshot restore /var/tmp/prod-r7.db --name=infra2 "
           "--data-dir=/var/lib/etcd/restoring "
           "--initial-cluster=infra1=https://10.0.0.1:2380,infra2=https://10.0.0.2:2380,"
@@ -81,14 +86,16 @@ TEST(RestorePlan, HasEveryCommandForEveryMember) {
           "--initial-advertise-peer-urls=https://10.0.0.2:2380",
           "chown -R --reference=/var/lib/etcd /var/lib/etcd/restoring",
           "mv /var/lib/etcd/restoring /var/lib/etcd/restored-20261222T100000Z"));
-  const auto is_prepared = HasSubstr("[ -d /var/lib/etcd/restored-20261222T100000Z/member ] ||");
+  const auto is_prepared = HasSubstr("[ -d /var/lib/etcd/restored-20261222T100000Z ] ||");
   EXPECT_THAT(steps[2].commands[1].lines, ElementsAre(is_prepared, "systemctl stop etcd"));
   EXPECT_THAT(
       steps[3].commands[1].lines,
-      ElementsAre(is_prepared, HasSubstr("flock -w 60 /var/lib/etcd/member/snap/db true"),
-                  "[ ! -e /var/lib/etcd/member ] || mv -T --backup=numbered "
-                  "/var/lib/etcd/member /var/lib/etcd/member.before-restore",
-                  "mv /var/lib/etcd/restored-20261222T100000Z/member /var/lib/etcd/member"));
+      ElementsAre(
+          is_prepared, HasSubstr("flock -w 60 /var/lib/etcd/member/snap/db true"),
+          testing::EndsWith("|| mv -T /var/lib/etcd/member "
+                            "/var/lib/etcd/member.before-restored-20261222T100000Z"),
+          testing::EndsWith(
+              "|| mv -T /var/lib/etcd/restored-20261222T100000Z/member /var/lib/etcd/member")));
   EXPECT_THAT(steps[4].commands[1].lines,
               ElementsAre(HasSubstr("was not switched"), "systemctl start --no-block etcd"));
   EXPECT_THAT(
@@ -98,7 +105,8 @@ TEST(RestorePlan, HasEveryCommandForEveryMember) {
           "https://10.0.0.3:2379 --revision=7 --keys=3 --cluster-id=")));
   EXPECT_THAT(
       steps[6].commands[2].lines,
-      ElementsAre("rm -f /var/tmp/prod-r7.db", "rm -rf /var/lib/etcd/restored-20261222T100000Z"));
+      ElementsAre("rm -f /var/tmp/prod-r7.db",
+                  "rm -rf /var/lib/etcd/restoring /var/lib/etcd/restored-20261222T100000Z"));
 }
 
 TEST(RestorePlan, KeepsADownloadedBackupPrivateAndDeletesIt) {
@@ -202,6 +210,31 @@ TEST(RestorePlan, UsesTheProgramsOfTheHosts) {
     } else {
       EXPECT_THAT(plan.notes, ElementsAre(HasSubstr(note)));
     }
+  }
+}
+
+TEST(RestorePlan, TakesTheDatabaseOfAMember) {
+  const struct {
+    std::string distribution;
+    std::string cluster_version;
+    std::string text;  // in the commands, or in the error
+  } table[] = {{"systemd", "3.4.0", "etcdctl snapshot restore "},
+               {"systemd", "3.5.0", " --skip-hash-check --bump-revision="},
+               {"kubeadm", "3.6.0", "etcdutl snapshot restore "},
+               {"docker", "3.6.0", " --skip-hash-check"},
+               {"talos", "3.6.0", " --recover-skip-hash-check"},
+               {"k3s", "3.6.0", "needs a snapshot"}};
+  for (const auto& [distribution, cluster_version, text] : table) {
+    auto backup = three_members("");
+    backup.cluster_version = cluster_version;
+    backup.has_kubernetes_keys = true;
+    const auto plan = restore_plan(
+        backup, {.has_checksum = false, .now = kPlanned, .distribution = distribution});
+    std::string all = plan ? "" : plan.error().message;
+    const auto steps = plan.value_or(RestorePlan()).steps;
+    for (const auto& step : steps)
+      for (const auto& line : step.commands.front().lines) all += line;
+    EXPECT_THAT(all, HasSubstr(text)) << distribution;
   }
 }
 

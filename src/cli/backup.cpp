@@ -17,6 +17,7 @@
 #include "backup/work_directory.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/alerts_subcommands.hpp"
+#include "cli/detail/backup_plan.hpp"
 #include "cli/start_up.hpp"
 
 namespace etcdmon::cli {
@@ -31,6 +32,7 @@ struct BackupSubcommand {
 constexpr std::array kBackupSubcommands{
     BackupSubcommand{"list", &list_backups, false}, BackupSubcommand{"now", &make_backups, false},
     BackupSubcommand{"verify", &verify_backups, true},
+    BackupSubcommand{"fetch", &fetch_backup, true},
     BackupSubcommand{"restore-plan", &print_restore_plan, true}};
 
 std::string distribution_names() {
@@ -41,16 +43,22 @@ std::string distribution_names() {
 
 const Usage& backup_usage() {
   static const Usage kUsage{
-      .line = "etcd-monitor backup list|now|verify [BACKUP]|restore-plan [BACKUP] [flags]",
+      .line =
+          "etcd-monitor backup list|now|verify [BACKUP]|fetch [BACKUP]|restore-plan [BACKUP] "
+          "[flags]",
       .about =
-          "list: prints the backups, the data that would be lost (RPO) and the time of a restore "
-          "(RTO).\nnow: takes a snapshot from a healthy follower, verifies it if it can, and "
+          "list: prints the backups, and the data that a restore would lose (RPO)."
+          "\nnow: takes a snapshot from a healthy follower, verifies it if it can, and "
           "deletes "
           "expired backups.\nverify: restores a backup into a temporary directory, starts etcd "
           "with it on "
-          "loopback, and compares\nrevision, keys and hash.\nrestore-plan: prints the commands "
-          "that create the cluster from a backup, for every member. Runs nothing.\n\nBACKUP is a "
-          "name from `list` or the path of a snapshot; without it, the newest one is used. A "
+          "loopback, and compares\nrevision, keys and hash.\nfetch: writes a stored backup to "
+          "standard "
+          "output, for example to get it out of a pod.\nrestore-plan: prints the commands "
+          "that create the cluster from a backup, or writes them as scripts. Runs "
+          "nothing.\n\nBACKUP is a "
+          "name from `list`, or the path of a snapshot or a member/snap/db; without it, the newest "
+          "one is used. A "
           "monitor whose\nconfiguration has `backup.directory` makes backups by "
           "itself.\n\nExit code 0: done; 1: failed; 2: invalid flags, or `verify` could not find "
           "out; 130: interrupted.",
@@ -60,8 +68,9 @@ const Usage& backup_usage() {
           "  etcd-monitor backup verify --config=/etc/etcd-monitor/config.yaml\n"
           "  etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml -w json\n"
           "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml "
-          "--cluster=prod\n",
-      .words = {"list", "now", "restore-plan", "verify"},
+          "--cluster=prod --scripts=restore\n"
+          "  etcd-monitor backup fetch --config=/etc/etcd-monitor/config.yaml >prod.db\n",
+      .words = {"fetch", "list", "now", "restore-plan", "verify"},
       .settings = {"Connection", "Backup"}};
   return kUsage;
 }
@@ -87,6 +96,13 @@ std::vector<config::FlagSpec> backup_flags() {
        "restore-plan: the members of the new cluster, as for etcd: NAME=PEER_URL,... Default: the "
        "members of today.",
        "", "", "Backup"},
+      {"scripts", "directory",
+       "restore-plan: write restore.sh, rollback.sh and a script for each host into this new "
+       "directory, instead of printing the commands.",
+       "", "", "Backup"},
+      {"run-with", "command",
+       "restore-plan: how the scripts reach a host. Like ssh, it gets the host and a command line.",
+       "ssh", "", "Backup"},
       {"w", "format", "Output format: simple or json.", "simple", "", "Backup"},
       {"write-out", "format", "Same as -w.", "simple", "", "Backup"}};
 }
@@ -102,9 +118,17 @@ std::vector<config::Issue> check_backup_flags(const config::ParsedFlags& flags) 
   constexpr std::array kOnlySome{SubcommandFlag{"no-verify", "now"},
                                  SubcommandFlag{"bump-revision", "restore-plan"},
                                  SubcommandFlag{"distribution", "restore-plan"},
-                                 SubcommandFlag{"initial-cluster", "restore-plan"}};
+                                 SubcommandFlag{"initial-cluster", "restore-plan"},
+                                 SubcommandFlag{"scripts", "restore-plan"},
+                                 SubcommandFlag{"run-with", "restore-plan"}};
   std::vector<config::Issue> issues;
   if (!flags.arguments.empty()) issues = ignored_flags(flags, flags.arguments[0], kOnlySome);
+  for (const std::string name : {"scripts", "run-with"}) {
+    if (flags.last(name) != nullptr && flags.last(name)->empty())
+      issues.push_back({{"--" + name, 0}, {}, "must not be empty"});
+  }
+  if (flags.last("run-with") != nullptr && flags.last("scripts") == nullptr)
+    issues.push_back({{"--run-with", 0}, {}, "has no effect without --scripts"});
   const auto* const bump = flags.last("bump-revision");
   if (bump != nullptr && !parse_bump(*bump))
     issues.push_back(
@@ -147,8 +171,9 @@ std::string local_work_directory(const BackupRequest& request, const std::string
 }
 
 int wrong_backup_arguments(const std::vector<std::string>& words) {
-  return report_subcommand("backup", words,
-                           {"list", "now", "verify [BACKUP]", "restore-plan [BACKUP]"});
+  return report_subcommand(
+      "backup", words,
+      {"list", "now", "verify [BACKUP]", "fetch [BACKUP]", "restore-plan [BACKUP]"});
 }
 
 }  // namespace
@@ -238,7 +263,9 @@ int run_backup(const std::vector<std::string>& arguments) {
     names.push_back(cluster.name);
     if (name == nullptr || cluster.name == *name) request.clusters.push_back(&cluster);
   }
-  const bool one_only = !request.backup.empty() && request.clusters.size() > 1;
+  const bool needs_one =
+      !request.backup.empty() || words[0] == "fetch" || flags.last("scripts") != nullptr;
+  const bool one_only = needs_one && request.clusters.size() > 1;
   if (request.clusters.empty() || one_only) {
     fmt::print(
         stderr, "etcd-monitor backup: {}; configured clusters: {}\n",

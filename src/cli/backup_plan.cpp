@@ -9,13 +9,12 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "async/run_on.hpp"
-#include "backup/directory_storage.hpp"
-#include "backup/encryption.hpp"
-#include "backup/restore_choice.hpp"
-#include "backup/snapshot_directory.hpp"
+#include "backup/restore_scripts.hpp"
+#include "backup/work_directory.hpp"
+#include "base/printable_text.hpp"
 #include "cli/command.hpp"
-#include "cli/detail/backup.hpp"
+#include "cli/detail/alerts_subcommands.hpp"
+#include "cli/interrupt.hpp"
 
 namespace etcdmon::cli {
 
@@ -23,219 +22,317 @@ namespace {
 
 using backup::BackupRecord;
 using nlohmann::json;
-using State = backup::Verification::State;
 namespace fs = std::filesystem;
 
-struct PlannedBackup {
-  BackupRecord record{};
-  std::string file{};      // local path; after `download` if there is one
-  std::string download{};  // command
-  std::vector<std::string> notes{};
-  // Of the newest backup: newer than those of an older one.
-  std::vector<model::MemberEntry> last_members{};
-  std::int64_t last_revision = 0;  // the highest one of all backups
+// Data that could be restored.
+struct RestoreCandidate {
+  std::string name{};
+  bool is_member = false;
+  bool is_chosen = false;
+  std::optional<WallTime> time{};
+  std::optional<std::int64_t> revision{};
+  std::optional<std::int64_t> keys{};
+  std::string state{};
 };
 
-// Reads the whole file, so that the plan does not begin with a damaged one. `known`: its record.
-Result<BackupRecord> inspect_file(const std::string& path, const BackupRecord* known) {
-  ETCDMON_TRY(auto found, backup::inspect_snapshot(path));
-  if (known == nullptr) return found;
-  if (!known->sha256.empty() && known->sha256 != found.sha256)
-    return Error{ErrorCode::kDataLoss, "it has changed since it was written: its SHA-256 differs"};
-  auto record = *known;
-  record.keys = found.keys;
-  record.has_kubernetes_keys = found.has_kubernetes_keys;
-  record.distribution = found.distribution;
-  record.has_namespaces = found.has_namespaces;
-  record.newest_entry = found.newest_entry;
-  return record;
+struct PlannedRestore {
+  std::string cluster{};
+  RestoreSource source{};
+  std::vector<RestoreCandidate> candidates{};
+  std::string summary{};
+  backup::RestorePlan plan{};
+};
+
+RestoreCandidate candidate_of(const BackupRecord& record, bool is_chosen) {
+  return {.name = record.name,
+          .is_chosen = is_chosen,
+          .time = record.taken_at == WallTime() ? std::nullopt : std::optional(record.taken_at),
+          .revision = record.revision,
+          .keys = record.keys,
+          .state = to_string(record.verification)};
 }
 
-Result<BackupRecord> inspect_stored(const std::string& path, const BackupRecord& record) {
-  if (!record.encryption) return inspect_file(path, &record);
-  if (const auto same = backup::check_encrypted_file(record, path); !same) return same.error();
-  return record;
-}
-
-bool is_damage(const Error& error) {
-  return error.code == ErrorCode::kDataLoss || error.code == ErrorCode::kInvalidArgument;
-}
-
-Result<PlannedBackup> use_file(const std::string& path) {
-  if (const auto plain = require_decrypted(path); !plain) return plain.error();
-  const auto record = backup::read_record_of(path);
-  if (record && record->is_bad()) {
-    return Error{ErrorCode::kDataLoss,
-                 fmt::format("{} is damaged: {}", path, record->verification.why)};
+// A survivor first, then the newest backups and the chosen one.
+std::vector<RestoreCandidate> list_candidates(const RestoreSource& source,
+                                              const CurrentMembers& current) {
+  constexpr std::size_t kNewestBackups = 3;
+  const auto& chosen = source.contents.record;
+  std::vector<RestoreCandidate> all;
+  if (const auto& survivor = current.survivor) {
+    auto& member =
+        all.emplace_back(source.is_survivor ? candidate_of(chosen, true) : RestoreCandidate());
+    member.name = survivor->name;
+    member.is_member = true;
+    member.state = "surviving member";
+    if (!member.revision && survivor->source) member.revision = survivor->source->revision;
   }
-  ETCDMON_TRY(auto found, inspect_file(path, record ? &*record : nullptr));
-  return PlannedBackup{.record = std::move(found), .file = fs::absolute(path).string()};
-}
-
-// A backup that proves to be damaged is marked, and the next one chosen.
-Result<PlannedBackup> use_stored(const BackupRequest& request, const std::string& cluster) {
-  ETCDMON_TRY(const auto storage, open_backup_storage(request, cluster));
-  ETCDMON_TRY(auto backups, run_on(request.loop, storage->list()));
-  const bool is_local = request.settings.backup.s3.bucket.empty();
-  while (true) {
-    auto choice = backup::choose_for_restore(backups, request.backup);
-    if (!choice) return with_context(std::move(choice).error(), storage->location());
-    const auto copy = "/var/tmp/" + choice->backup.name;
-    PlannedBackup planned{
-        .download = storage->download_command(choice->backup, copy),
-        .notes = std::move(choice->notes),
-        .last_members = backups.front().members,
-        .last_revision = std::ranges::max(backups, {}, &BackupRecord::revision).revision};
-    planned.record = std::move(choice->backup);
-    const auto stored = storage->location() + "/" + planned.record.file_name();
-    planned.file = planned.download.empty() ? stored : copy;
-    if (!is_local) {
-      planned.notes.emplace_back(
-          "The download needs the credentials of the bucket: set S3_KEY, S3_SECRET and, if they "
-          "are temporary, S3_TOKEN.");
-      return planned;
-    }
-    auto inspected = inspect_stored(stored, planned.record);
-    if (inspected) {
-      planned.record = *std::move(inspected);
-      return planned;
-    }
-    if (!is_damage(inspected.error())) return inspected.error();
-    std::ranges::find(backups, planned.record.name, &BackupRecord::name)->verification = {
-        .state = State::kFailed, .why = inspected.error().message};
+  if (!source.is_survivor && source.backups.empty()) all.push_back(candidate_of(chosen, true));
+  for (std::size_t i = 0; i < source.backups.size(); ++i) {
+    const bool is_chosen = !source.is_survivor && source.backups[i].name == chosen.name;
+    if (i < kNewestBackups || is_chosen) all.push_back(candidate_of(source.backups[i], is_chosen));
   }
+  return all;
 }
 
-// The newest valid snapshot of other programs.
-Result<PlannedBackup> use_snapshot_directory(const std::string& directory) {
-  const auto found = backup::SnapshotDirectory(directory).scan(SystemClock{}.now().wall);
-  if (!found.last) return Error{ErrorCode::kNotFound, found.trouble};
-  ETCDMON_TRY(auto planned, use_file(found.source));
-  planned.record.taken_at = *found.last;
-  if (!found.trouble.empty()) planned.notes.push_back(found.trouble);
+std::string describe_loss(const std::string& cluster, const RestoreSource& source,
+                          const CurrentMembers& current) {
+  const auto& record = source.contents.record;
+  if (source.is_survivor) {
+    return fmt::format(
+        "Restore {} from the surviving member {}. Only changes that did not reach it "
+        "are lost: those after revision {}.",
+        cluster, record.member, record.revision);
+  }
+  auto text =
+      fmt::format("Restore {} from {} ({}). All changes after {} are lost", cluster, record.name,
+                  to_string(record.verification),
+                  record.taken_at == WallTime() ? fmt::format("revision {}", record.revision)
+                                                : to_rfc3339(record.taken_at));
+  if (current.revision > record.revision)
+    text += fmt::format(": it has revision {}, and the cluster had reached {}", record.revision,
+                        current.revision);
+  return text + ".";
+}
+
+std::vector<std::string> notes_about(const backup::DatabaseFile& contents) {
+  std::vector<std::string> notes;
+  if (!contents.has_checksum) notes.emplace_back(backup::kAboutMemberDatabase);
+  if (contents.has_nospace_alarm) {
+    notes.emplace_back(
+        "The database was full (alarm NOSPACE). The check after the restore disarms the alarm. If "
+        "the data still exceeds the quota, the cluster stays read-only until you compact and "
+        "defragment it, or raise --quota-backend-bytes.");
+  }
+  if (contents.has_corrupt_alarm) {
+    notes.emplace_back(
+        "The members had different data (alarm CORRUPT). Make sure that this data is from a good "
+        "member: all members get it, and the check after the restore disarms the alarm.");
+  }
+  return notes;
+}
+
+Result<PlannedRestore> plan_restore(const BackupRequest& request,
+                                    const app::ClusterSettings& cluster,
+                                    const std::string& directory, const std::atomic<bool>& stop) {
+  ETCDMON_TRY(auto current, find_members(request, cluster, stop));
+  ETCDMON_TRY(auto source, choose_restore_source(request, cluster, current, directory, stop));
+  PlannedRestore planned{.cluster = cluster.name,
+                         .candidates = list_candidates(source, current),
+                         .summary = describe_loss(cluster.name, source, current)};
+  if (current.members.empty() && !source.backups.empty()) {
+    current.members = source.backups.front().members;
+    current.note =
+        "No member and no monitor answers, so these are the members at the time of the "
+        "newest backup. Name others with --initial-cluster.";
+  }
+  for (const auto& each : source.backups)
+    current.revision = std::max(current.revision, each.revision);
+  auto notes = source.notes;
+  for (auto& note : notes_about(source.contents)) notes.push_back(std::move(note));
+  if (!current.note.empty()) notes.push_back(current.note);
+  const auto* const distribution = request.start_up->loaded.flags.last("distribution");
+  ETCDMON_TRY(planned.plan,
+              backup::restore_plan(
+                  source.contents.record,
+                  {.snapshot = source.file,
+                   .download = source.download,
+                   .is_copy = source.is_copy,
+                   .has_checksum = source.contents.has_checksum,
+                   .data_dir = cluster.data_dir,
+                   .bump_revision = request.bump_revision,
+                   .last_revision = current.revision,
+                   .now = SystemClock{}.now().wall,
+                   .members = std::move(current.members),
+                   .etcd_version = std::move(current.etcd_version),
+                   .distribution = distribution != nullptr ? *distribution : current.distribution,
+                   .check = access_for_check(*request.start_up, cluster)}));
+  planned.plan.notes.insert(planned.plan.notes.begin(), notes.begin(), notes.end());
+  planned.source = std::move(source);
   return planned;
 }
 
-Result<PlannedBackup> find_backup(const BackupRequest& request,
-                                  const app::ClusterSettings& cluster) {
-  if (request.backup.find('/') != std::string::npos) return use_file(request.backup);
-  auto stored = use_stored(request, cluster.name);
-  if (stored || !request.backup.empty() || cluster.backup_directory.empty()) return stored;
-  auto other = use_snapshot_directory(cluster.backup_directory);
-  if (!other) {
-    return Error{stored.error().code,
-                 fmt::format("{}; {}", stored.error().message, other.error().message)};
+Result<void> write_scripts(const BackupRequest& request, const app::ClusterSettings& cluster,
+                           const PlannedRestore& planned, const fs::path& directory) {
+  std::error_code failure;
+  backup::ScriptOptions options{
+      .cluster = cluster.name,
+      .summary = planned.summary,
+      .program_directory = fs::read_symlink("/proc/self/exe", failure).parent_path().string(),
+      .config_file = access_for_check(*request.start_up, cluster).config_file};
+  if (const auto* const command = request.start_up->loaded.flags.last("run-with"))
+    options.run_with = *command;
+  ETCDMON_TRY(const auto scripts, backup::restore_scripts(planned.plan, options));
+  for (const auto& [name, text] : scripts) {
+    if (auto done = backup::write_atomically(directory / name, text, directory); !done) return done;
+    fs::permissions(directory / name, fs::perms::owner_all, failure);
+    if (failure)
+      return Error{ErrorCode::kPermissionDenied, fmt::format("{}: {}", name, failure.message())};
   }
-  other->notes.push_back(
-      fmt::format("This snapshot is from `backup_directory`, since {}.", stored.error().message));
-  return other;
+  return {};
+}
+
+// Other scripts may be the only way back from a restore. After an error, the directory is empty.
+Result<PlannedRestore> plan_with_scripts(const BackupRequest& request,
+                                         const app::ClusterSettings& cluster,
+                                         const fs::path& directory, const std::atomic<bool>& stop) {
+  std::error_code failure;
+  if (fs::exists(directory, failure) &&
+      !(fs::is_directory(directory, failure) && fs::is_empty(directory, failure))) {
+    return Error{ErrorCode::kFailedPrecondition,
+                 fmt::format("--scripts: {} is not an empty directory. Continue the restore that "
+                             "is in it, or name a new directory",
+                             directory.string())};
+  }
+  if (const auto made = backup::make_private_directory(directory); !made) return made.error();
+  auto planned = plan_restore(request, cluster, directory.string(), stop);
+  if (planned && !stop) {
+    const auto written = write_scripts(request, cluster, *planned, directory);
+    if (written) return planned;
+    planned = written.error();
+  }
+  for (const auto& entry : fs::directory_iterator(directory, failure))
+    fs::remove_all(entry.path(), failure);
+  return planned;
 }
 
 json text_value(const std::string& text) {
   return text.empty() ? json() : json(text);
 }
 
-json to_json(const backup::RestorePlan& plan) {
-  auto steps = json::array();
-  for (const auto& step : plan.steps) {
-    auto commands = json::array();
-    for (const auto& [member, host, lines] : step.commands) {
-      commands.push_back(
-          {{"member", text_value(member)},
-           {"host", text_value(host)},
+json to_json(const std::vector<backup::PlanStep>& steps) {
+  auto all = json::array();
+  for (const auto& step : steps) {
+    auto blocks = json::array();
+    for (const auto& commands : step.commands) {
+      const auto lines = backup::typed_lines(commands);
+      blocks.push_back(
+          {{"member", text_value(commands.member)},
+           {"host", text_value(commands.host)},
            {"commands", lines},
            {"script", fmt::format("{}\n", fmt::join(backup::as_one_command(lines), "\n"))}});
     }
-    steps.push_back({{"title", step.title}, {"why", text_value(step.why)}, {"run", commands}});
+    all.push_back({{"title", step.title}, {"why", text_value(step.why)}, {"run", blocks}});
   }
-  return {{"distribution", plan.distribution},
+  return all;
+}
+
+json to_json(const PlannedRestore& planned, const fs::path& directory) {
+  auto candidates = json::array();
+  for (const auto& each : planned.candidates) {
+    candidates.push_back({{"name", each.name},
+                          {"kind", each.is_member ? "member" : "backup"},
+                          {"chosen", each.is_chosen},
+                          {"time", each.time ? json(to_rfc3339(*each.time)) : json()},
+                          {"revision", each.revision ? json(*each.revision) : json()},
+                          {"keys", each.keys ? json(*each.keys) : json()}});
+  }
+  const auto& plan = planned.plan;
+  const json scripts = {{"restore", (directory / backup::kRestoreScript).string()},
+                        {"rollback", (directory / backup::kRollbackScript).string()}};
+  return {{"cluster", planned.cluster},
+          {"backup", json::parse(to_json_text(planned.source.contents.record))},
+          {"candidates", candidates},
+          {"objects", planned.source.contents.objects},
+          {"distribution", plan.distribution},
           {"documentation", plan.documentation},
           {"rehearsed", plan.is_rehearsed},
           {"notes", plan.notes},
-          {"steps", steps}};
+          {"steps", to_json(plan.steps)},
+          {"rollback", to_json(plan.rollback)},
+          {"scripts", directory.empty() ? json() : scripts}};
 }
 
-void print_plan(const std::string& cluster, const BackupRecord& record,
-                const backup::RestorePlan& plan) {
-  fmt::print("Restore {} from {} ({}). Nothing was changed yet.\n", cluster, record.name,
-             to_string(record.verification));
-  if (record.taken_at != WallTime())
-    fmt::print("All changes after {} are lost.\n", to_rfc3339(record.taken_at));
-  fmt::print("This plan is for {}, after {}{}\n", plan.distribution, plan.documentation,
-             plan.is_rehearsed ? "" : "\nNot rehearsed: compare it with that page first.");
-  fmt::print(
-      "Paste each block as a whole. It stops at its first error: fix that, and paste it again.\n");
+void print_objects(const std::map<std::string, std::int64_t>& objects) {
+  constexpr std::size_t kShownKinds = 10;
+  std::vector<std::pair<std::string, std::int64_t>> kinds(objects.begin(), objects.end());
+  std::ranges::stable_sort(kinds, std::greater(), [](const auto& kind) { return kind.second; });
+  std::vector<std::string> shown;
+  for (std::size_t i = 0; i < std::min(kinds.size(), kShownKinds); ++i)
+    shown.push_back(fmt::format("{} {}", kinds[i].second, printable_line(kinds[i].first)));
+  if (kinds.size() > kShownKinds)
+    shown.push_back(fmt::format("and {} more kinds", kinds.size() - kShownKinds));
+  if (!shown.empty()) fmt::print("It contains {}.\n", fmt::join(shown, ", "));
+}
+
+void print_choice(const PlannedRestore& planned) {
+  fmt::print("{}\n", printable_line(planned.summary));
+  print_objects(planned.source.contents.objects);
+  const auto number = [](const std::optional<std::int64_t>& value) {
+    return value ? fmt::to_string(*value) : std::string("-");
+  };
+  std::vector<std::vector<std::string>> rows{{"CANDIDATE", "TIME", "REVISION", "KEYS", "STATE"}};
+  for (const auto& each : planned.candidates) {
+    rows.push_back({printable_line(each.name), each.time ? to_rfc3339(*each.time) : "-",
+                    number(each.revision), number(each.keys),
+                    (each.is_chosen ? "chosen; " : "") + printable_line(each.state)});
+  }
+  const auto& plan = planned.plan;
+  fmt::print("\n{}\nNothing was changed yet. This plan is for {} and follows {}\n",
+             columns(std::move(rows)), plan.distribution, plan.documentation);
+  if (!plan.is_rehearsed)
+    fmt::print("It was not tested on a real installation: compare it with that page first.\n");
   for (const auto& note : plan.notes) fmt::print("- {}\n", note);
+}
+
+void print_steps(const backup::RestorePlan& plan) {
+  fmt::print(
+      "Paste each block as a whole. It stops at its first error: fix that, and paste it again.\n"
+      "Begin a step only when all blocks of the previous one have succeeded.\n");
+  if (!plan.rollback.empty())
+    fmt::print("With --scripts=DIR, one script runs all steps, and another one rolls them back.\n");
   int number = 0;
   for (const auto& step : plan.steps) {
     fmt::print("\n{}. {}\n", ++number, step.title);
     if (!step.why.empty()) fmt::print("   {}\n", step.why);
-    for (const auto& [member, host, lines] : step.commands) {
-      if (member.empty()) {
+    for (const auto& commands : step.commands) {
+      if (commands.member.empty()) {
         fmt::print("\n   Here:\n");
       } else {
-        fmt::print("\n   On {} ({}):\n", member, host);
+        fmt::print("\n   On {} ({}):\n", commands.member, commands.host);
       }
-      for (const auto& line : backup::as_one_command(lines)) fmt::print("     {}\n", line);
+      for (const auto& line : backup::as_one_command(backup::typed_lines(commands)))
+        fmt::print("     {}\n", line);
     }
   }
 }
 
-Result<backup::RestorePlan> make_plan(const BackupRequest& request,
-                                      const app::ClusterSettings& cluster, PlannedBackup& planned) {
-  ETCDMON_TRY(auto current, find_members(request, cluster));
-  if (current.members.empty() && !planned.last_members.empty()) {
-    current.members = planned.last_members;
-    current.note =
-        "No member and no monitor answers, so these are the members at the time of the "
-        "newest backup. Name others with --initial-cluster.";
-  }
-  if (!current.note.empty()) planned.notes.push_back(current.note);
-  const auto* const distribution = request.start_up->loaded.flags.last("distribution");
-  ETCDMON_TRY(auto plan,
-              backup::restore_plan(
-                  planned.record,
-                  {.snapshot = planned.file,
-                   .download = planned.download,
-                   .data_dir = cluster.data_dir,
-                   .bump_revision = request.bump_revision,
-                   .last_revision = std::max(planned.last_revision, current.revision),
-                   .now = SystemClock{}.now().wall,
-                   .members = std::move(current.members),
-                   .etcd_version = std::move(current.etcd_version),
-                   .distribution = distribution != nullptr ? *distribution : current.distribution,
-                   .check = access_for_check(*request.start_up, cluster)}));
-  plan.notes.insert(plan.notes.begin(), planned.notes.begin(), planned.notes.end());
-  return plan;
+void print_scripts(const fs::path& directory) {
+  const auto script = [&directory](std::string_view name) {
+    return backup::shell_word((directory / name).string());
+  };
+  fmt::print(
+      "\nTo prepare, switch and verify all members (it asks before it stops etcd):\n  {}\n"
+      "To return to the old data afterwards:\n  {}\n",
+      script(backup::kRestoreScript), script(backup::kRollbackScript));
 }
 
 }  // namespace
 
 int print_restore_plan(const BackupRequest& request) {
+  const auto* const scripts = request.start_up->loaded.flags.last("scripts");
+  const auto directory =
+      scripts == nullptr ? fs::path() : fs::absolute(*scripts).lexically_normal();
+  Interrupt interrupt;
   int code = kOk;
   auto all = json::array();
   for (const auto* const cluster : request.clusters) {
-    auto planned = find_backup(request, *cluster);
+    const auto planned = directory.empty()
+                             ? plan_restore(request, *cluster, {}, interrupt.stop())
+                             : plan_with_scripts(request, *cluster, directory, interrupt.stop());
+    if (interrupt.stop()) return kInterrupted;
     if (!planned) {
       code = backup_failed(cluster->name, planned.error());
-      continue;
-    }
-    const auto plan = make_plan(request, *cluster, *planned);
-    if (!plan) {
-      code = backup_failed(cluster->name, plan.error());
-      continue;
-    }
-    if (request.json) {
-      auto page = to_json(*plan);
-      page["cluster"] = cluster->name;
-      page["backup"] = json::parse(to_json_text(planned->record));
-      all.push_back(std::move(page));
+    } else if (request.json) {
+      all.push_back(to_json(*planned, directory));
     } else {
-      print_plan(cluster->name, planned->record, *plan);
+      print_choice(*planned);
+      directory.empty() ? print_steps(planned->plan) : print_scripts(directory);
     }
   }
-  if (request.json && !all.empty())
-    fmt::print("{}\n", (request.clusters.size() == 1 ? all[0] : all).dump(2));
+  if (request.json && !all.empty()) {
+    fmt::print("{}\n", (request.clusters.size() == 1 ? all[0] : all)
+                           .dump(2, ' ', false, json::error_handler_t::replace));
+  }
   return code;
 }
 

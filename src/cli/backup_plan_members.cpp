@@ -4,8 +4,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "async/run_on.hpp"
 #include "backup/distribution/distribution.hpp"
 #include "cli/bench_inspection.hpp"
+#include "cli/check.hpp"
 #include "cli/detail/backup_plan.hpp"
 #include "cli/detail/chosen_cluster.hpp"
 #include "cli/detail/monitor_client.hpp"
@@ -40,6 +42,22 @@ CurrentMembers members_of(const model::ClusterView& view) {
   return current;
 }
 
+// With authentication, a member without a quorum may answer nothing, since a login needs one.
+std::optional<Survivor> find_survivor(Loop& loop, const model::ClusterViewPtr& view) {
+  const auto& quorum = view->assessment.quorum;
+  const bool has_majority = quorum.quorum_size > 0 && quorum.available >= quorum.quorum_size;
+  if (quorum.has_quorum.value_or(has_majority)) return std::nullopt;
+  if (auto source = backup::choose_source(*view)) return Survivor{source->name, *source};
+  for (const auto& member : view->assessment.members) {
+    const bool is_alive = model::is_alive(member.reach) && member.reach != model::Reach::kSuspect;
+    if (is_alive && member.voter && !member.name.empty()) return Survivor{member.name};
+  }
+  net::Resolver resolver(loop.get_executor());
+  for (const auto& server : run_on(loop, find_silent_servers(resolver, view)))
+    if (server.accepts_connections) return Survivor{server.name};
+  return std::nullopt;
+}
+
 // The members as the running monitor last saw them; none if it does not answer.
 std::vector<model::MemberEntry> ask_monitor(const StartUp& start, const std::string& cluster) {
   // Without the flags of this command: its certificates are for etcd.
@@ -62,11 +80,12 @@ std::vector<model::MemberEntry> ask_monitor(const StartUp& start, const std::str
 }  // namespace
 
 Result<CurrentMembers> find_members(const BackupRequest& request,
-                                    const app::ClusterSettings& cluster) {
-  const std::atomic<bool> stop = false;
+                                    const app::ClusterSettings& cluster,
+                                    const std::atomic<bool>& stop) {
   std::vector<std::string> warnings;
   const auto view = inspect_cluster(request.settings, as_root(cluster), stop, warnings);
   auto current = view ? members_of(**view) : CurrentMembers{};
+  if (view) current.survivor = find_survivor(request.loop, *view);
   // The keys of the backup show the others, and also whether it belongs to this cluster.
   const auto& found =
       distribution::find(view ? (*view)->observation.distribution : cluster.known.distribution);

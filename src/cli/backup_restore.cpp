@@ -13,6 +13,7 @@
 #include "app/demo/local_etcd.hpp"
 #include "app/demo/scratch_dir.hpp"
 #include "async/subprocess.hpp"
+#include "backup/database_file.hpp"
 #include "base/units.hpp"
 #include "cli/detail/one_time_certificate.hpp"
 #include "etcd/bolt_file.hpp"
@@ -73,10 +74,12 @@ std::vector<std::string> path_directories() {
 
 Task<std::optional<Verification>> restore_files(const RestoreTools& tools, std::string file,
                                                 std::string data_dir, Deadline deadline) {
-  // The member never contacts its own peer URL.
+  // The member never contacts its own peer URL. check_file() has compared the checksum, which a
+  // member/snap/db does not have.
   async::Subprocess::Options options{
       .argv = {tools.restore, "snapshot", "restore", std::move(file), "--data-dir=" + data_dir,
-               "--name=restored", "--initial-cluster=restored=https://127.0.0.1:1",
+               "--skip-hash-check", "--name=restored",
+               "--initial-cluster=restored=https://127.0.0.1:1",
                "--initial-advertise-peer-urls=https://127.0.0.1:1"},
       .unset = {"ETCDCTL_*"},
       .environment = {{"ETCDCTL_API", "3"}}};
@@ -199,19 +202,20 @@ Task<Verification> start_and_compare(const RestoreTest& test, const RestoreTools
 
 // The file itself, before etcd's tools read it. nullopt: it is as it was written.
 std::optional<Verification> check_file(RestoreTest& test) {
-  auto found = backup::inspect_snapshot(test.file);
-  if (!found) {
-    const auto& error = found.error();
+  const auto file = backup::read_database_file(test.file, backup::Accept::kAnyDatabase);
+  if (!file) {
+    const auto& error = file.error();
     const bool is_fault =
         error.code == ErrorCode::kDataLoss || error.code == ErrorCode::kInvalidArgument;
     return is_fault ? restore_failed(error.message) : not_verified(error.message);
   }
-  if (!test.backup.sha256.empty() && found->sha256 != test.backup.sha256)
+  const auto& found = file->record;
+  if (!test.backup.sha256.empty() && found.sha256 != test.backup.sha256)
     return restore_failed(test.file + " has changed since it was written: its SHA-256 differs");
-  test.backup.bytes = found->bytes;
-  test.backup.keys = found->keys;  // records of 0.3.0 may count the marker of a raised revision
+  test.backup.bytes = found.bytes;
+  test.backup.keys = found.keys;  // records of 0.3.0 may count the marker of a raised revision
   // A snapshot without a record, for example one that was decrypted.
-  if (test.backup.etcd_version.empty()) test.backup.etcd_version = found->cluster_version;
+  if (test.backup.etcd_version.empty()) test.backup.etcd_version = found.cluster_version;
   return std::nullopt;
 }
 

@@ -10,6 +10,7 @@
 #include "app/demo/scratch_dir.hpp"
 #include "async/run_on.hpp"
 #include "backup/data_loss.hpp"
+#include "backup/database_file.hpp"
 #include "backup/directory_storage.hpp"
 #include "backup/encryption.hpp"
 #include "backup/page.hpp"
@@ -48,10 +49,11 @@ bool is_path(const std::string& backup) {
 
 Result<ChosenBackup> open_backup_file(const std::string& path) {
   if (const auto plain = require_decrypted(path); !plain) return plain.error();
-  ETCDMON_TRY(auto found, backup::inspect_snapshot(path));
+  ETCDMON_TRY(auto found, backup::read_database_file(path, backup::Accept::kAnyDatabase));
+  if (!found.has_checksum) fmt::print(stderr, "{}\n", backup::kAboutMemberDatabase);
   auto record = backup::read_record_of(path);
   if (record) record->encryption.reset();  // this file is the decrypted snapshot
-  return ChosenBackup{record ? *std::move(record) : std::move(found), nullptr, path,
+  return ChosenBackup{record ? *std::move(record) : std::move(found.record), nullptr, path,
                       fs::temp_directory_path().string()};
 }
 
@@ -143,13 +145,18 @@ void print_verification(const std::string& cluster, const BackupRecord& record) 
   }
 }
 
-// What a restore would lose, and how long it would take.
+// A verification does not copy data or restart members, so its time is not an RTO.
 std::string objectives_text(const std::vector<BackupRecord>& backups, WallTime now) {
   const auto point = backup::recovery_point(backups, now);
   if (!point) return "no backup is verified yet: run `etcd-monitor backup verify`";
   const auto time = backup::summarize(backups, {}).restore_time;
-  return fmt::format("a restore loses the changes of the last {} (RPO) and takes {} (RTO)",
-                     human_duration(*point), time ? human_duration(*time) : "an unknown time");
+  auto text =
+      fmt::format("a restore loses the changes of the last {} (RPO)", human_duration(*point));
+  if (time) {
+    text += fmt::format("; a test restore of one member took {}, without copying and restarts",
+                        human_duration(*time));
+  }
+  return text;
 }
 
 std::string keys_of(const BackupRecord& backup) {

@@ -70,11 +70,12 @@ std::vector<config::FlagSpec> check_flags() {
        "", "Check"},
       {"keys", "number", "restore: the number of keys in the backup.", "", "", "Check"},
       {"cluster-id", "id", "restore: the id that the restore gave the cluster.", "", "", "Check"},
+      {"disarm", "", "restore: disarm the alarms that came with the backup.", "", "", "Check"},
       {"to", "release", "upgrade: the release to upgrade to, such as 3.6 or 3.6.14.", "", "",
        "Check"},
       {"snapshot", "file",
        "upgrade: a snapshot of the cluster, which is searched for removed members. Default: the "
-       "newest backup.",
+       "newest backup. restore: the restored file, whose hash the members must have.",
        "", "", "Check"}};
 }
 
@@ -397,10 +398,13 @@ int check_restored_cluster(const app::Settings& settings, const CheckOptions& op
 }
 
 std::vector<config::Issue> check_subcommand_flags(const config::ParsedFlags& flags) {
-  constexpr std::array kOnlySome{
-      SubcommandFlag{"down", "check"},       SubcommandFlag{"to", "upgrade"},
-      SubcommandFlag{"snapshot", "upgrade"}, SubcommandFlag{"revision", "restore"},
-      SubcommandFlag{"keys", "restore"},     SubcommandFlag{"cluster-id", "restore"}};
+  constexpr std::array kOnlySome{SubcommandFlag{"down", "check"},
+                                 SubcommandFlag{"to", "upgrade"},
+                                 SubcommandFlag{"snapshot", "upgrade, restore"},
+                                 SubcommandFlag{"disarm", "restore"},
+                                 SubcommandFlag{"revision", "restore"},
+                                 SubcommandFlag{"keys", "restore"},
+                                 SubcommandFlag{"cluster-id", "restore"}};
   return ignored_flags(flags, flags.arguments.empty() ? "check" : flags.arguments[0], kOnlySome);
 }
 

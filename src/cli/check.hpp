@@ -20,6 +20,8 @@ struct RestoredState {
   std::int64_t revision = 0;
   std::int64_t keys = 0;                  ///< at that revision
   std::optional<ClusterId> cluster_id{};  ///< nullopt: any
+  std::string snapshot{};                 ///< path of the restored file, for its hash; may be empty
+  bool disarms = false;                   ///< the alarms that came with the backup
 };
 
 /// The flags of `check`.

@@ -10,9 +10,12 @@
 #include "cli/check.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/chosen_cluster.hpp"
+#include "etcd/bolt_file.hpp"
 #include "etcd/cluster_state.hpp"
 #include "etcd/kv.hpp"
+#include "etcd/maintenance.hpp"
 #include "etcd/member_connections.hpp"
+#include "etcd/snapshot_contents.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::cli {
@@ -44,11 +47,71 @@ RestoreResult not_restored(const std::string& why) {
   return {kUnhealthy, fmt::format("The restore has FAILED: {}. Do not start the clients.", why)};
 }
 
+// Each member was restored separately, so each is asked.
+Task<Result<RestoreResult>> compare_hashes(etcd::MemberConnections& connections,
+                                           const etcd::ClusterState& state,
+                                           const RestoredState& expected) {
+  const auto not_compared = [](const std::string& why) {
+    return RestoreResult{kOk, fmt::format("The hash was not compared: {}.", why)};
+  };
+  const auto file = etcd::MappedFile::open(expected.snapshot);
+  if (!file) co_return not_compared(file.error().message);
+  const auto contents = etcd::read_snapshot(file->bytes());
+  if (!contents) co_return not_compared(contents.error().message);
+  if (contents->revision() != expected.revision)
+    co_return not_compared("etcd cannot hash the old revision after it was raised");
+  for (const auto& member : state.members) {
+    if (member.learner) continue;
+    const auto connection = connections.connect_to_member(member.endpoint);
+    if (!connection) co_return connection.error();
+    etcd::Maintenance maintenance(**connection);
+    const auto deadline = std::chrono::steady_clock::now() + kCountTimeout;
+    const auto reply = co_await maintenance.hash_kv(expected.revision, deadline);
+    if (!reply && reply.error().code == ErrorCode::kOutOfRange)
+      co_return not_compared("the revision is compacted");
+    if (!reply) co_return reply.error();
+    const auto hash = etcd::kv_hash(file->bytes(), expected.revision, reply->compact_revision());
+    if (!hash) co_return not_compared(hash.error().message);
+    if (*hash != reply->hash()) {
+      co_return not_restored(
+          fmt::format("the keys of {} have the hash {:08x}, but those of the backup {:08x}",
+                      member.title(), reply->hash(), *hash));
+    }
+  }
+  co_return RestoreResult{kOk, "Every member has the hash of the backup."};
+}
+
+// etcd checks the quota for both branches of a transaction, so this one writes nothing.
+Task<Result<wire::TxnResponse>> try_quota(etcd::ClusterConnection& connection, Deadline deadline) {
+  wire::TxnRequest request;
+  *request.add_failure() = etcd::operation(etcd::PutOptions{.key = "health"});
+  etcd::Kv kv(connection);
+  co_return co_await kv.idempotent_txn(std::move(request), deadline);
+}
+
+// A restore gives the members new ids, so the alarms from the backup are those of other members.
+Task<Result<RestoreResult>> disarm_old_alarms(etcd::MemberConnections& connections,
+                                              const etcd::ClusterState& state) {
+  RestoreResult result;
+  etcd::Maintenance maintenance(connections.cluster());
+  for (const auto& alarm : state.alarms) {
+    if (state.find(alarm.member) != nullptr) continue;
+    const auto disarmed = co_await maintenance.disarm(alarm, connections.deadline());
+    if (!disarmed) co_return disarmed.error();
+    result.text = "The alarms that came with the backup are disarmed.";
+  }
+  const auto tried = co_await try_quota(connections.cluster(), connections.deadline());
+  if (tried) co_return result;
+  if (tried.error().code != ErrorCode::kResourceExhausted) co_return tried.error();
+  co_return RestoreResult{kUnhealthy,
+                          "But the database is full, so the cluster is read-only: compact and "
+                          "defragment it (`etcd-monitor check` prints how), and check again."};
+}
+
 // Errors: it is too early to tell.
-Task<Result<RestoreResult>> compare_with_backup(etcd::MemberConnections& connections,
-                                                RestoredState expected) {
-  const auto state = co_await etcd::read_cluster_state(connections);
-  if (!state) co_return state.error();
+Task<Result<RestoreResult>> compare_keys(etcd::MemberConnections& connections,
+                                         const etcd::ClusterState& state,
+                                         const RestoredState& expected) {
   const auto now = co_await count_keys(connections.cluster(), 0);
   if (!now) co_return now.error();
   if (expected.cluster_id && now->cluster_id != *expected.cluster_id) {
@@ -62,7 +125,7 @@ Task<Result<RestoreResult>> compare_with_backup(etcd::MemberConnections& connect
         "the cluster has revision {} and {} keys, but should have revision {} and {} keys",
         now->revision, now->keys, expected.revision, expected.keys));
   }
-  for (const auto& member : state->members) {
+  for (const auto& member : state.members) {
     if (!member.learner && !member.up)
       co_return Error{ErrorCode::kUnavailable, member.title() + " does not answer"};
   }
@@ -86,6 +149,26 @@ Task<Result<RestoreResult>> compare_with_backup(etcd::MemberConnections& connect
   co_return RestoreResult{
       kOk, fmt::format("The cluster has the {} keys of the backup at revision {}.", expected.keys,
                        expected.revision)};
+}
+
+Task<Result<RestoreResult>> compare_with_backup(etcd::MemberConnections& connections,
+                                                const RestoredState& expected) {
+  const auto state = co_await etcd::read_cluster_state(connections);
+  if (!state) co_return state.error();
+  auto result = co_await compare_keys(connections, *state, expected);
+  if (!result || result->exit == kUnhealthy) co_return result;
+  if (!expected.snapshot.empty()) {
+    auto hashes = co_await compare_hashes(connections, *state, expected);
+    if (!hashes || hashes->exit != kOk) co_return hashes;
+    result->text += " " + hashes->text;
+  }
+  if (expected.disarms) {
+    auto alarms = co_await disarm_old_alarms(connections, *state);
+    if (!alarms) co_return alarms;
+    if (!alarms->text.empty()) result->text += " " + alarms->text;
+    if (alarms->exit != kOk) result->exit = alarms->exit;
+  }
+  co_return result;
 }
 
 Task<RestoreResult> wait_and_compare(etcd::ClusterConnections& connections, RestoredState expected,
@@ -137,6 +220,8 @@ Result<RestoredState> parse_restored_state(const config::ParsedFlags& flags) {
     }
     state.cluster_id = ClusterId{*id};
   }
+  if (const auto* const path = flags.last("snapshot")) state.snapshot = *path;
+  state.disarms = flags.is_on("disarm");
   return state;
 }
 

@@ -145,6 +145,7 @@ class Restore(BackupCase):
         verified = self.backup_json("verify")["verification"]
         self.assertEqual(verified["state"], "restored", verified)
         listed = self.backup_json("list")
+        self.assertNotIn("RTO", self.backup("list").stdout, "the time of a test restore lacks the steps of a real one")
         self.assertEqual(listed["rto_seconds"], verified["restore_seconds"])
         self.cluster.ctl("put", "lost", "because it is newer than the backup")
 

@@ -167,6 +167,16 @@ class Uploads(BucketCase):
                     self.assertEqual(hashlib.sha256(copy.read_bytes()).hexdigest(), made["sha256"])
                     copy.unlink()
 
+    def test_a_damaged_object_is_not_restored(self) -> None:
+        good = self.run_json("now")
+        self.put_megabytes(1)
+        damaged = self.run_json("now")
+        key = next(key for key in self.service.objects if damaged["name"] in key and not key.endswith(".json"))
+        self.service.objects[key] = self.service.objects[key][:200] + b"damage" + self.service.objects[key][206:]
+        plan = self.run_json("restore-plan", f"--scripts={self.folder}/restore")
+        self.assertIn(f"{damaged['name']} is newer, but damaged", plan["notes"][0])
+        self.assertEqual(hashlib.sha256((self.folder / "restore" / good["name"]).read_bytes()).hexdigest(), good["sha256"])
+
     def test_a_refused_upload_is_named_and_leaves_nothing(self) -> None:
         self.put_megabytes(20)
         self.service.refuse = lambda method, key: (403, "AccessDenied", "Access Denied") if method == "PUT" and key.endswith(".db") else None

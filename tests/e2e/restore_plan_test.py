@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
-"""restore_plan_test.py ETCD_MONITOR [--newest] [TEST...]: runs every command of `backup restore-plan` as it is printed, on hosts with directories of
-their own, in namespaces for the network and for processes. scp, systemctl, k3s and the kubelet are stand-ins; etcd and all other commands are real."""
+"""restore_plan_test.py ETCD_MONITOR [--newest] [TEST...]: runs every command of `backup restore-plan` as it is printed, and its scripts, on hosts with directories of
+their own, in namespaces for the network and for processes. ssh, scp, systemctl, kubectl, k3s and the kubelet are stand-ins; etcd and all other commands are real."""
 
 import json
 import os
+import re
+import shutil
 import signal
 import subprocess
 import sys
 import tempfile
-import threading
 import time
 import unittest
 from pathlib import Path
@@ -38,12 +39,24 @@ STAND_INS = {
 to=${2#*:}; host=${2%%:*}
 cp "$1" "$HOSTS/$host$to"
 """,
+    # Call number $FAIL_AT fails before or after its effect.
+    "ssh": f"""
+echo "$*" >>"$HOSTS/calls"
+fails() {{ [ "$(wc -l <"$HOSTS/calls") $1" = "$FAIL_AT" ]; }}
+! fails before || exit 255
+HOST=$HOSTS/$1 unshare --mount --propagation private bash -c '{ENTER_HOST}' "$2" && ! fails after
+""",
+    "kubectl": """
+echo "$*" >>"$HOST/kubectl.log"
+""",
     "etcd-service": """
+runs() { grep -qs '^State:.[^Z]' "/proc/$(cat "$HOST/pid" 2>/dev/null || echo none)/status"; }
 case $1 in
-  start) setsid setpriv --reuid="$USER_OF_ETCD" --regid=65534 --clear-groups bash "$HOST/etcd.sh" >>"$HOST/log" 2>&1 </dev/null &
+  start) ! runs || exit 0
+         setsid setpriv --reuid="$USER_OF_ETCD" --regid=65534 --clear-groups bash "$HOST/etcd.sh" >>"$HOST/log" 2>&1 </dev/null &
          echo $! >"$HOST/pid";;
-  stop)  pid=$(cat "$HOST/pid") || exit 0
-         kill "$pid"; while grep -qs '^State:.[^Z]' "/proc/$pid/status"; do sleep 0.05; done; rm "$HOST/pid";;
+  stop)  ! runs || kill "$(cat "$HOST/pid")"
+         while runs; do sleep 0.05; done;;
 esac
 """,
     "systemctl": """
@@ -56,11 +69,10 @@ case "$*" in
   *) echo "unknown: $*" >&2; exit 1;;
 esac
 """,
-    # Runs the etcd whose manifest exists.
+    # Starts the etcd whose manifest exists. It stops none, like a kubelet that is down.
     "kubelet": """
 manifest=/etc/kubernetes/manifests/etcd.yaml
-if [ -e $manifest ] && [ ! -e "$HOST/pid" ]; then etcd-service start; fi
-if [ ! -e $manifest ] && [ -e "$HOST/pid" ]; then etcd-service stop; fi
+if [ -e $manifest ]; then etcd-service start; fi
 """,
     "k3s": """
 echo "$*" >>"$HOST/k3s.log"
@@ -215,6 +227,36 @@ class PlanCase(unittest.TestCase):
     def follow(self, plan: Dict[str, Any]) -> None:
         self.assertEqual(self.paste(plan), {})
 
+    def documented(self, heading: str, block: int = 0) -> str:
+        """The commands below a heading of the manual, for this cluster."""
+        section = (Path(__file__).parents[2] / "docs/backups.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+        self.assertLess(len(section.splitlines()), 30, "the answer fits on one screen")
+        commands = re.findall(r"```bash\n(.*?)\n```", section, re.DOTALL)[block]
+        return f"set -e; cd {self.folder}\n" + commands.replace("/etc/etcd-monitor/config.yaml", str(self.config))
+
+    def scripts(self, *arguments: str) -> Dict[str, str]:
+        return self.backup("restore-plan", *arguments, f"--scripts={self.folder}/scripts of {time.time_ns()}")["scripts"]
+
+    def run_script(self, script: str, **environment: str) -> int:
+        (self.hosts / "calls").write_text("")
+        done = subprocess.run([script, "--yes"], capture_output=True, text=True, timeout=120, env={**self.environment, **environment})
+        self.output = done.stdout + done.stderr
+        return done.returncode
+
+    def finish(self, script: str) -> None:
+        self.assertEqual(self.run_script(script), 0, self.output)
+
+    def values(self, key: str) -> List[str]:
+        return [self.ctl("get", key, "--print-value-only", at=number).strip() for number in range(len(self.members))]
+
+    def start_with_backup(self, *flags: str) -> None:
+        """The key `a` is "old" in the backup, and "new" in the cluster."""
+        self.write_config()
+        self.start(*flags)
+        self.ctl("put", "a", "old")
+        self.saved = self.backup("now", "--no-verify")["name"]
+        self.ctl("put", "a", "new")
+
     def start_monitor(self) -> None:
         with open(self.folder / "monitor.log", "w") as log:
             monitor = subprocess.Popen([MONITOR, f"--config={self.config}"], stdout=log, stderr=log, env=self.environment)
@@ -247,8 +289,8 @@ class Plain(PlanCase):
         self.assertEqual(plan["distribution"], "systemd")
         self.follow(plan)
         self.assertEqual(self.ctl("get", "a").split(), ["a", "old"])
-        self.assertEqual(self.members[0].run("ls /var/lib/etcd /var/tmp").split(), ["/var/lib/etcd:", "member", "member.before-restore", "/var/tmp:"])
-        owner = self.members[0].run("stat -c %u /var/lib/etcd/member /var/lib/etcd/member/snap/db /var/lib/etcd/member.before-restore")
+        self.assertRegex(self.members[0].run("ls /var/lib/etcd /var/tmp"), r"^/var/lib/etcd:\nmember\nmember.before-restored-\w+\n\n/var/tmp:\n$")
+        owner = self.members[0].run("stat -c %u /var/lib/etcd/member /var/lib/etcd/member/snap/db /var/lib/etcd/member.before-*")
         self.assertEqual(set(owner.split()), {self.user})
         for each in self.members[1:]:
             each.run("systemctl stop etcd")
@@ -364,6 +406,153 @@ class Plain(PlanCase):
         self.assertEqual(self.ctl("get", "a").split(), ["a", "old"])
 
 
+class Scripts(PlanCase):
+    def test_everything_is_lost(self) -> None:
+        self.start_with_backup()
+        self.lose_disks()
+        output = self.execute(["bash", "-c", f"echo y | ({self.documented('Everything is lost')})"])
+        self.assertIn("Every member has the hash of the backup.", output)
+        self.assertEqual(self.values("a"), ["old"] * 3)
+        self.assertEqual([each.run("ls -A /var/lib/etcd; ls -A /var/tmp") for each in self.members], ["member\n"] * 3)
+        self.ctl("put", "a", "newer")
+        self.finish(f"{self.folder}/restore/restore.sh")
+        self.assertIn("a rollback is not possible", self.failure_of(["bash", "-c", self.documented("Everything is lost", 1)]))
+        self.assertIn("is not an empty directory", self.failure_of(["bash", "-c", self.documented("Everything is lost")]))
+        self.assertEqual(self.values("a"), ["newer"] * 3)
+
+    def test_a_member_is_lost(self) -> None:
+        self.write_config()
+        self.start()
+        self.ctl("put", "a", "1")
+        lost = self.members[1]
+        lost.run("systemctl stop etcd; rm -rf /var/lib/etcd")
+        with subprocess.Popen(["bash", "-c", self.documented("A member is lost") + " --yes --wait=40s"], stdout=subprocess.PIPE, text=True,
+                              env=self.environment) as replacing:
+            assert replacing.stdout
+            next(line for line in replacing.stdout if line.startswith("[3/4]"))
+            lost.install(self.members, "existing")
+            lost.run("systemctl start --no-block etcd")
+            self.assertIn("Done: 3 of 3 voters up", replacing.stdout.read())
+        self.assertEqual(self.values("a"), ["1"] * 3)
+
+    def test_a_survivor_comes_before_the_backup(self) -> None:
+        self.start_with_backup()
+        self.assertEqual(self.values("a"), ["new"] * 3)
+        for each in self.members[1:]:
+            each.run("systemctl stop etcd; rm -rf /var/lib/etcd")
+        self.assertIn("m1 survives with revision 3", self.failure_of(self.backup_command("restore-plan")))
+        plan = self.backup("restore-plan", f"--scripts={self.folder}/restore")
+        self.assertEqual([(each["name"], each["chosen"]) for each in plan["candidates"]], [("m1", True), (self.saved, False)])
+        self.finish(plan["scripts"]["restore"])
+        self.assertEqual(self.values("a"), ["new"] * 3)
+        self.assertEqual(list((self.folder / "restore").glob("*.db")), [])
+
+    def test_the_database_of_a_member_and_a_rollback(self) -> None:
+        self.members = self.members[:1]
+        self.start_with_backup()
+        member, copy = self.members[0], self.folder / "db"
+        database = str(member.folder / "var/lib/etcd/member/snap/db")
+        self.assertIn("in use by a running etcd", self.failure_of(self.backup_command("verify", database)))
+        member.run("systemctl stop etcd")
+        copy.write_bytes(Path(database).read_bytes()[:10_000])
+        for command in ("verify", "restore-plan"):
+            self.assertIn(str(copy), self.failure_of(self.backup_command(command, str(copy))))
+        shutil.copy(database, copy)
+        self.assertEqual(self.backup("verify", str(copy))["verification"]["state"], "restored")
+        member.run("systemctl start --no-block etcd")
+        self.retry_ctl("put", "a", "newer")
+        scripts = self.scripts(str(copy))
+        refused = subprocess.run([scripts["restore"]], input=b"n\n", capture_output=True, env=self.environment)
+        self.assertEqual((refused.returncode, self.values("a")), (2, ["newer"]))
+        self.finish(scripts["restore"])
+        self.assertEqual(self.values("a"), ["new"])
+        self.finish(scripts["rollback"])
+        self.assertEqual(self.values("a"), ["newer"])
+        self.assertIn("was rolled back", self.failure_of([scripts["restore"]]))
+
+    def test_the_alarm_of_a_full_database_is_disarmed_or_reported(self) -> None:
+        self.members = self.members[:1]
+        self.write_config()
+        self.start("--quota-backend-bytes=1000000", "--backend-batch-limit=1")
+        self.execute(["bash", "-c", f"while head -c 100000 /dev/zero | etcdctl --endpoints={self.members[0].client_url()} put a; do :; done"])
+        self.backup("now", "--no-verify")
+        self.assertIn("NOSPACE", "".join(self.backup("restore-plan")["notes"]))
+        self.members[0].install(self.members, "new", "--quota-backend-bytes=500000")
+        self.assertEqual(self.run_script(self.scripts()["restore"]), 1)
+        self.assertIn("the database is full, so the cluster is read-only", self.output)
+        self.members[0].install(self.members, "new")
+        self.finish(self.scripts()["restore"])
+        self.assertIn("The alarms that came with the backup are disarmed", self.output)
+        self.ctl("put", "b", "1")
+
+    def test_the_check_finds_other_values(self) -> None:
+        self.members = self.members[:1]
+        self.start_with_backup()
+        self.execute(["bash", "-c", f"etcd-monitor backup fetch --config={self.config} --cluster=prod >{self.folder}/fetched.db"])
+        self.lose_disks()
+        self.start()
+        self.ctl("put", "a", "odd")
+        self.assertIn("have the hash", self.failure_of(["etcd-monitor", "check", "restore", f"--config={self.config}", "--cluster=prod",
+                                                        "--revision=2", "--keys=1", f"--snapshot={self.folder}/fetched.db"]))
+
+
+class InterruptionsNightly(PlanCase):
+    """Two members, so that a script can stop between them."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.members = self.members[:2]
+        self.start_with_backup("--heartbeat-interval=20", "--election-timeout=200")
+
+    def interrupt_each_call(self, script: str) -> None:
+        """Each run gets one call further than the last one, until there is no such call."""
+        for call in range(1, 30):
+            for moment in ("before", "after"):
+                code = self.run_script(script, FAIL_AT=f"{call} {moment}")
+                calls = len((self.hosts / "calls").read_text().splitlines())
+                if code == 0 and calls < call:
+                    return
+                # A failed question only makes the script upload the file again.
+                self.assertTrue(calls == call or "sh -c '[ -d" in (self.hosts / "calls").read_text().splitlines()[call - 1], self.output)
+        self.fail(self.output)
+
+    def test_both_scripts_continue_after_each_call(self) -> None:
+        scripts = self.scripts()
+        self.interrupt_each_call(scripts["restore"])
+        self.assertEqual(self.values("a"), ["old"] * 2)
+        self.interrupt_each_call(scripts["rollback"])
+        self.assertEqual(self.values("a"), ["new"] * 2)
+
+    def test_a_rollback_works_after_each_call(self) -> None:
+        # Copy: 4 calls; prepare, stop, switch, start and clean up: 2 each.
+        for call in range(5, 15):
+            with self.subTest(call=call):
+                scripts = self.scripts(self.saved)
+                self.assertNotEqual(self.run_script(scripts["restore"], FAIL_AT=f"{call} after"), 0)
+                self.finish(scripts["rollback"])
+                self.assertEqual(self.values("a"), ["new"] * 2)
+                self.assertEqual([each.run("ls /var/tmp") for each in self.members], ["", ""])
+
+    def test_a_program_is_killed_during_a_step(self) -> None:
+        """The first call of `program` with this argument is killed with the script on its host."""
+        for program, argument, is_rollback in (("cat", "", False), ("chown", "restoring", False), ("mv", "restoring", False),
+                                               ("mv", "/member /var/lib/etcd/member.before", False), ("mv", "Z/member ", False),
+                                               ("mv", "/member /var/lib/etcd/member.restored", True), ("mv", "-T /var/lib/etcd/member.before", True)):
+            with self.subTest(program=program, argument=argument):
+                scripts, killer = self.scripts(self.saved), self.folder / "bin" / program
+                if is_rollback:
+                    self.finish(scripts["restore"])
+                killer.write_text(f'#!/bin/bash\n[[ "$*" == *"{argument}"* ]] || exec /usr/bin/{program} "$@"\nkill -KILL $PPID; exit 1\n')
+                killer.chmod(0o755)
+                self.assertNotEqual(self.run_script(scripts["rollback" if is_rollback else "restore"]), 0)
+                killer.unlink()
+                if not is_rollback:
+                    self.finish(scripts["restore"])
+                    self.assertEqual(self.values("a"), ["old"] * 2)
+                self.finish(scripts["rollback"])
+                self.assertEqual(self.values("a"), ["new"] * 2)
+
+
 class Secured(PlanCase):
     scheme = "https"
 
@@ -416,20 +605,6 @@ class Secured(PlanCase):
 class Kubernetes(PlanCase):
     user = "root"
 
-    def run_kubelets(self) -> None:
-        """They stop a pod a moment after its manifest is gone."""
-        stopped = threading.Event()
-
-        def run() -> None:
-            while not stopped.wait(0.5):
-                for each in self.members:
-                    if not (each.folder / "etc/kubernetes/manifests/etcd.yaml").exists():
-                        each.run("kubelet")
-        thread = threading.Thread(target=run)
-        thread.start()
-        self.addCleanup(thread.join)
-        self.addCleanup(stopped.set)
-
     def revision(self) -> int:
         return json.loads(self.ctl("endpoint", "status", "-w", "json"))[0]["Status"]["header"]["revision"]
 
@@ -439,7 +614,6 @@ class Kubernetes(PlanCase):
             each.run("mkdir -p /etc/kubernetes/manifests && cd /etc/kubernetes/manifests && "
                      "touch etcd.yaml kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml")
         self.start()
-        self.run_kubelets()
         self.ctl("put", "/registry/pods/kube-system/etcd-m1", "1")
         # A compaction may delete the newest change, from which a restore raises the revision.
         self.ctl("put", "gone", "1")
@@ -456,6 +630,7 @@ class Kubernetes(PlanCase):
             plan = self.backup("restore-plan")
             self.assertEqual(plan["distribution"], "kubeadm")
             self.follow(plan)
+            self.assertIn("--raw=/readyz", (self.members[0].folder / "kubectl.log").read_text())
             self.assertEqual(self.revision() > seen, is_raised)
             self.assertIn("/registry/pods/kube-system/etcd-m1", self.ctl("get", "/registry/pods", "--prefix", "--keys-only"))
         again = self.backup("now")
@@ -501,9 +676,11 @@ def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSui
     """Every test on every installed version of etcd."""
     suite = unittest.TestSuite()
     for version in etcds.versions()[-1 if NEWEST_ONLY else 0:]:
-        for case in (Plain, Secured, Kubernetes):
+        for case in (Plain, Scripts, Secured, Kubernetes):
             name = f"{case.__name__}Etcd{version.minor.replace('.', '_')}"
             suite.addTests(loader.loadTestsFromTestCase(type(name, (case,), {"version": version})))
+    if not NEWEST_ONLY:
+        suite.addTests(loader.loadTestsFromTestCase(type("Interruptions", (InterruptionsNightly,), {"version": etcds.versions()[-1]})))
     return suite
 
 

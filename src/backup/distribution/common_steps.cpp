@@ -25,15 +25,6 @@ std::uint64_t applied_bump(const PlanFacts& facts) {
   return can_raise_revision(facts.etcd_version) ? facts.bump : 0;
 }
 
-std::string in_data_dir(const PlanFacts& facts, std::string_view name) {
-  return shell_word(facts.data_dir + std::string(name));
-}
-
-// Named after the plan, so that data which an earlier plan has prepared does not count.
-std::string prepared_dir(const PlanFacts& facts, std::string_view name = {}) {
-  return in_data_dir(facts, fmt::format("/{}{}", facts.token, name));
-}
-
 // As etcd computes it: from the ids of the first members, and these from their peer URLs and the
 // token.
 std::optional<ClusterId> cluster_id_of(const PlanFacts& facts) {
@@ -119,13 +110,9 @@ PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> m
   }
   PlanCommands copies;
   if (!facts.download.empty()) copies.lines.push_back(facts.download);
-  for (const auto& member : members) {
-    const auto host = host_of(member);
-    const bool is_v6 = host.find(':') != std::string::npos;
-    copies.lines.push_back(fmt::format(
-        "scp {} {}", shell_word(facts.snapshot),
-        shell_word(fmt::format("{}:{}", is_v6 ? "[" + host + "]" : host, copy_of(facts)))));
-  }
+  for (const auto& member : members)
+    copies.uploads.push_back(
+        {.from = facts.snapshot, .host = host_of(member), .to = copy_of(facts)});
   step.commands.push_back(std::move(copies));
   return step;
 }
@@ -163,60 +150,28 @@ std::string restore_command(const PlanFacts& facts, const std::string& program,
                         : std::string();
   return fmt::format(
       "{}{} snapshot restore {} --name={} --data-dir={} --initial-cluster={} "
-      "--initial-cluster-token={} --initial-advertise-peer-urls={}{}",
+      "--initial-cluster-token={} --initial-advertise-peer-urls={}{}{}",
       program == "etcdctl" ? "ETCDCTL_API=3 " : "", program, shell_word(file),
       shell_word(member.name), directory, shell_word(initial_cluster(facts)),
       shell_word(facts.token), shell_word(fmt::format("{}", fmt::join(member.peer_urls, ","))),
-      bump);
+      facts.has_checksum ? "" : " --skip-hash-check", bump);
 }
 
-// The data directory itself stays: it may be a mount point, and its owner is that of the new data.
-// The new data gets its name only when it is complete.
-PlanStep prepare_step(const PlanFacts& facts, const std::string& program,
-                      const std::vector<std::string>& first) {
-  const auto unfinished = in_data_dir(facts, "/restoring");
-  PlanStep step{.title = "Prepare the new data on every member",
-                .why = "etcd may keep running: its data is not changed yet. " +
-                       about_revision(facts, program)};
-  step.commands = on_each(facts.voters, [&](const model::MemberEntry& member) {
-    std::vector lines{check_hash(facts, copy_of(facts))};
-    lines.insert(lines.end(), first.begin(), first.end());
-    lines.insert(lines.end(),
-                 {require_program("flock", "util-linux"),
-                  fmt::format("rm -rf {} {}", unfinished, prepared_dir(facts)),
-                  restore_command(facts, program, member, copy_of(facts), unfinished),
-                  fmt::format("chown -R --reference={} {}", in_data_dir(facts, ""), unfinished),
-                  fmt::format("mv {} {}", unfinished, prepared_dir(facts))});
-    return lines;
-  });
-  return step;
-}
-
-std::string require_prepared(const PlanFacts& facts) {
-  return require(fmt::format("[ -d {} ]", prepared_dir(facts, "/member")),
-                 "The new data is not prepared on this host.");
-}
-
-// etcd holds a lock on its database until its process ends.
-PlanStep switch_step(const PlanFacts& facts) {
-  const auto member = in_data_dir(facts, "/member");
-  const auto database = in_data_dir(facts, "/member/snap/db");
-  std::vector lines{require_prepared(facts),
-                    require(fmt::format("[ ! -e {0} ] || flock -w 60 {0} true", database),
-                            "etcd is still running."),
-                    fmt::format("[ ! -e {0} ] || mv -T --backup=numbered {0} {1}", member,
-                                in_data_dir(facts, "/member.before-restore")),
-                    fmt::format("mv {} {}", prepared_dir(facts, "/member"), member)};
-  return {.title = "Switch every member to the new data",
-          .why = fmt::format("The old data stays in {}/member.before-restore.", facts.data_dir),
-          .commands = on_each(facts.voters, [&lines](const model::MemberEntry&) { return lines; })};
-}
-
-// The directory is empty once its data was moved.
-std::string require_switched(const PlanFacts& facts) {
+std::string require_release(const PlanFacts& facts, const std::string& program) {
+  const auto release = model::parse_release(facts.etcd_version);
+  const auto minors = release && facts.is_release_known
+                          ? fmt::format("({}|{})", release->minor, release->minor + 1)
+                          : std::string();
   return require(
-      fmt::format("[ -d {} ] && [ ! -e {} ]", prepared_dir(facts), prepared_dir(facts, "/member")),
-      "This member was not switched to the new data.");
+      fmt::format("ETCDCTL_API=3 {} version | grep -E ' version: 3[.]{}'", program, minors),
+      fmt::format("Install {} from etcd {}.", program, facts.etcd_version));
+}
+
+std::string wait_until(std::string_view condition, int seconds) {
+  return fmt::format(
+      "(end=$(($(date +%s) + {})); until {}; do [ \"$(date +%s)\" -lt $end ] || exit 1; sleep 1; "
+      "done)",
+      seconds, condition);
 }
 
 Expected expected_after_prepare(const PlanFacts& facts) {
@@ -229,10 +184,12 @@ PlanStep check_step(const PlanFacts& facts, const Expected& expected, const std:
   auto command = fmt::format("etcd-monitor check restore{} --revision={} --keys={}",
                              facts.check_flags, expected.revision, facts.keys);
   if (expected.cluster_id) command += " --cluster-id=" + to_hex(*expected.cluster_id);
-  PlanStep step{.title = "Check the new cluster, then start its clients",
+  command += fmt::format(" --snapshot={} --disarm", shell_word(facts.snapshot));
+  PlanStep step{.phase = Phase::kVerify,
+                .title = "Check the new cluster, then start its clients",
                 .why =
-                    "The check waits for all members, and compares revision and keys with the "
-                    "backup.",
+                    "The check waits for all members, compares their data with the backup, and "
+                    "disarms the alarms that came with it.",
                 .commands = {{.lines = {std::move(command)}}}};
   if (!why.empty()) step.why += " " + why;
   if (!facts.learners.empty()) {
@@ -244,17 +201,21 @@ PlanStep check_step(const PlanFacts& facts, const Expected& expected, const std:
 }
 
 PlanStep delete_copies_step(const PlanFacts& facts, std::span<const model::MemberEntry> members) {
-  return {.title = "Delete the copies of the backup",
+  return {.phase = Phase::kCleanUp,
+          .title = "Delete the copies of the backup",
           .why = "They contain all data of the cluster.",
           .commands = on_each(members, [&facts](const model::MemberEntry&) {
             return std::vector{fmt::format("rm -f {}", shell_word(copy_of(facts)))};
           })};
 }
 
-PlanStep clean_up_step(const PlanFacts& facts) {
-  auto step = delete_copies_step(facts, facts.voters);
-  for (auto& commands : step.commands) commands.lines.push_back("rm -rf " + prepared_dir(facts));
-  return step;
+PlanStep check_rollback_step(const PlanFacts& facts) {
+  const auto check = "etcd-monitor check" + facts.check_flags;
+  return {
+      .phase = Phase::kVerify,
+      .title = "Check the cluster, then restart its clients",
+      .why = "Clients that watch or cache keys may have seen the restored data.",
+      .commands = {{.lines = {wait_until(check + " >/dev/null 2>&1", 300) + " || true", check}}}};
 }
 
 // etcd's changelogs name these releases.

@@ -40,29 +40,23 @@ std::string about_revision(const PlanFacts& facts, const std::string& program);
 std::string restore_command(const PlanFacts& facts, const std::string& program,
                             const model::MemberEntry& member, const std::string& file,
                             const std::string& directory);
-/// Restores every member with `program`, etcdutl or etcdctl, into a directory beside its data.
-/// `first`: lines that check the host, and create the data directory if the disk was lost.
-PlanStep prepare_step(const PlanFacts& facts, const std::string& program,
-                      const std::vector<std::string>& first);
-/// A line that fails unless prepare_step() has succeeded on this host.
-std::string require_prepared(const PlanFacts& facts);
-/// Replaces the data of every member with the prepared data, once etcd has stopped.
-PlanStep switch_step(const PlanFacts& facts);
-/// A line that fails unless switch_step() has succeeded on this host.
-std::string require_switched(const PlanFacts& facts);
+/// A line that fails unless `program` belongs to the release of the cluster, or to the next one.
+std::string require_release(const PlanFacts& facts, const std::string& program);
+/// A condition that waits up to `seconds` for `condition`.
+std::string wait_until(std::string_view condition, int seconds);
 
 /// What the restored cluster must have.
 struct Expected {
   std::int64_t revision = 0;
   std::optional<ClusterId> cluster_id{};  ///< nullopt: the procedure chooses it
 };
-/// After prepare_step().
+/// If the plan runs restore_command() for every member.
 Expected expected_after_prepare(const PlanFacts& facts);
 PlanStep check_step(const PlanFacts& facts, const Expected& expected, const std::string& why = {});
 /// The copies contain all data of the cluster.
 PlanStep delete_copies_step(const PlanFacts& facts, std::span<const model::MemberEntry> members);
-/// The same after prepare_step().
-PlanStep clean_up_step(const PlanFacts& facts);
+/// Waits for the cluster after a rollback.
+PlanStep check_rollback_step(const PlanFacts& facts);
 
 /// Whether the restore programs of this release have --bump-revision.
 bool can_raise_revision(const std::string& etcd_version);

@@ -1,7 +1,9 @@
 // Members in containers without a shell. All commands run on the machine that has the backup.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "backup/distribution/common_steps.hpp"
+#include "backup/distribution/data_directory.hpp"
 #include "net/endpoint.hpp"
 
 namespace etcdmon::backup {
@@ -13,13 +15,38 @@ using Lines = std::vector<std::string>;
 class ContainerPlan {
  public:
   explicit ContainerPlan(const PlanFacts& facts)
-      : facts_(facts), containers_(*facts.run_by->containers) {
+      : facts_(facts), containers_(*facts.run_by->containers), data_({}, facts.token) {
     for (const auto& voter : facts.voters) {
       const auto peer = net::parse_endpoint(voter.peer_urls.front());
       members_.push_back({.name = voter.name, .host = peer ? peer->host : voter.name});
     }
   }
 
+  std::vector<PlanStep> steps() const {
+    return {prepare(),
+            while_stopped({.title = "Stop all members, and switch them to the new data",
+                           .why = "Stop the clients of the cluster first. " + data_.about_switch()},
+                          data_.require_prepared(), data_.switch_data(), data_.is_switched()),
+            start(data_.require_switched()), check_step(facts_, expected_after_prepare(facts_)),
+            clean_up()};
+  }
+
+  std::vector<PlanStep> rollback() const {
+    PlanStep check{.title = "Check that every member has its old data"};
+    for (const auto& member : members_) {
+      check.commands.push_back(
+          {.lines = containers_.start_helper(member), .done_if = holds(member, "true")});
+    }
+    check.commands.push_back({.lines = in_all_volumes({data_.require_old_data()})});
+    return {std::move(check),
+            while_stopped({.title = "Stop all members, and switch them back to their old data",
+                           .why = data_.about_rollback()},
+                          data_.require_old_data(), data_.roll_back(), data_.has_nothing_to_undo()),
+            start(require(data_.has_nothing_to_undo(), "This member was not switched back.")),
+            check_rollback_step(facts_), clean_up()};
+  }
+
+ private:
   PlanStep prepare() const {
     const std::string program = is_before(facts_.etcd_version, 5) ? "etcdctl" : "etcdutl";
     PlanStep step{.title = "Prepare the new data in the volume of every member",
@@ -28,90 +55,117 @@ class ContainerPlan {
                       "image busybox writes to each volume. " +
                       about_revision(facts_, program)};
     if (!facts_.download.empty()) step.commands.push_back({.lines = {facts_.download}});
-    const auto local = shell_word("/var/tmp/" + facts_.token);
     for (std::size_t i = 0; i < members_.size(); ++i) {
-      Lines lines{check_hash(facts_, facts_.snapshot),
-                  require_program(program, "etcd " + facts_.etcd_version), "rm -rf " + local,
-                  restore_command(facts_, program, facts_.voters[i], facts_.snapshot, local)};
-      for (auto& line : containers_.start_helper(members_[i])) lines.push_back(std::move(line));
-      lines.push_back(require(without_input(members_[i], "true"),
+      const auto& member = members_[i];
+      Lines lines{
+          check_hash(facts_, facts_.snapshot),
+          require_program(program, "etcd " + facts_.etcd_version), require_release(facts_, program),
+          "rm -rf " + local_data(),
+          restore_command(facts_, program, facts_.voters[i], facts_.snapshot, local_data())};
+      for (auto& line : containers_.start_helper(member)) lines.push_back(std::move(line));
+      lines.push_back(require(without_input(member, {"true"}),
                               fmt::format("{} is not in a volume. Set clusters[].data_dir, and "
                                           "print the plan again.",
                                           facts_.data_dir)));
-      // The new data gets its name only when it is complete.
-      lines.push_back(fmt::format(
-          "tar -C {} -c member | {}", local,
-          in_data_dir(members_[i],
-                      fmt::format("rm -rf restoring {0}; mkdir restoring; tar -C restoring -xo; "
-                                  "test -s restoring/member/snap/db; [ $(id -u) != 0 ] || chown -R "
-                                  "$(stat -c %u:%g member 2>/dev/null || stat -c %u:%g .) "
-                                  "restoring; mv restoring {0}",
-                                  facts_.token))));
-      lines.push_back("rm -rf " + local);
-      step.commands.push_back({.lines = std::move(lines)});
+      lines.push_back(
+          fmt::format("tar -C {} -c member | {}", local_data(), in_volume(member, receive_data())));
+      lines.push_back("rm -rf " + local_data());
+      step.commands.push_back(
+          {.lines = std::move(lines), .done_if = holds(member, data_.is_prepared())});
     }
     return step;
   }
 
+  // The new data gets its name only when it is complete.
+  Lines receive_data() const {
+    const auto unfinished = data_.unfinished();
+    return {data_.require_unused(),
+            fmt::format("rm -rf {} {}", unfinished, data_.prepared()),
+            data_.require_space(facts_.bytes),
+            "mkdir " + unfinished,
+            fmt::format("tar -C {} -xo", unfinished),
+            fmt::format("test -s {}/member/snap/db", unfinished),
+            fmt::format("[ $(id -u) != 0 ] || chown -R $(stat -c %u:%g member 2>/dev/null || stat "
+                        "-c %u:%g .) {}",
+                        unfinished),
+            fmt::format("mv {} {}", unfinished, data_.prepared())};
+  }
+
   // One block, so that no data is moved unless all members have stopped.
-  PlanStep switch_data() const {
-    auto lines =
-        require_of_all(fmt::format("test -d {}", facts_.token), "The new data is not prepared for");
+  PlanStep while_stopped(PlanStep step, const std::string& guard, const Lines& renames,
+                         const std::string& done_if) const {
+    auto lines = in_all_volumes({guard});
     for (auto& line : containers_.stop_all(members_)) lines.push_back(std::move(line));
-    for (const auto& member : members_) {
-      lines.push_back(without_input(
-          member, fmt::format("[ -d {0}/member ] || exit 0; [ ! -e member ] || mv member "
-                              "member.before-{0}; mv {0}/member member",
-                              facts_.token)));
-    }
+    for (auto& line : in_all_volumes(renames)) lines.push_back(std::move(line));
+    Lines conditions;
+    for (const auto& member : members_) conditions.push_back(holds(member, done_if));
+    step.phase = Phase::kSwitch;
+    step.commands = {
+        {.lines = std::move(lines), .done_if = fmt::format("{}", fmt::join(conditions, " && "))}};
+    return step;
+  }
+
+  PlanStep start(const std::string& guard) const {
+    auto lines = in_all_volumes({guard});
     lines.push_back(containers_.start_all(members_));
-    return {.title =
-                "Stop the clients of the cluster. Then stop all members, switch them to the "
-                "new data, and start them",
-            .why = fmt::format("The old data stays in {}/member.before-{}.", facts_.data_dir,
-                               facts_.token),
+    return {.phase = Phase::kSwitch,
+            .title = "Start all members",
             .commands = {{.lines = std::move(lines)}}};
   }
 
   PlanStep clean_up() const {
-    PlanStep step{.title = "Remove the containers that have written to the volumes"};
+    PlanStep step{.phase = Phase::kCleanUp,
+                  .title = "Remove the containers that have written to the volumes",
+                  .commands = {{.lines = {"rm -rf " + local_data()}}}};
+    const auto remove = fmt::format("rm -rf {} {}", data_.unfinished(), data_.prepared());
     for (const auto& member : members_) {
-      step.commands.push_back({.lines = {without_input(member, "rm -rf " + facts_.token),
+      step.commands.push_back({.lines = {fmt::format("! {} || {}", holds(member, "true"),
+                                                     without_input(member, {remove})),
                                          containers_.remove_helper(member)}});
     }
     return step;
   }
 
- private:
-  std::string in_data_dir(const distribution::Member& member, const std::string& script) const {
-    return fmt::format("{} sh -ec {}", containers_.in_helper(member),
-                       shell_word(fmt::format("cd {}; {}", shell_word(facts_.data_dir), script)));
+  std::string local_data() const { return shell_word("/var/tmp/" + facts_.token); }
+
+  std::string in_volume(const distribution::Member& member, Lines lines) const {
+    lines.insert(lines.begin(), "cd " + shell_word(facts_.data_dir));
+    return fmt::format("{} sh -c {}", containers_.in_helper(member),
+                       shell_word(fmt::format("{}", fmt::join(as_one_command(lines), " "))));
   }
 
   // The command would otherwise read the rest of a pasted block.
-  std::string without_input(const distribution::Member& member, const std::string& script) const {
-    return in_data_dir(member, script) + " </dev/null";
+  std::string without_input(const distribution::Member& member, Lines lines) const {
+    return in_volume(member, std::move(lines)) + " </dev/null";
   }
 
-  Lines require_of_all(const std::string& condition, std::string_view message) const {
-    Lines lines;
+  // Also false if the helper does not exist.
+  std::string holds(const distribution::Member& member, const std::string& condition) const {
+    return without_input(member, {condition}) + " 2>/dev/null";
+  }
+
+  Lines in_all_volumes(const Lines& lines) const {
+    Lines all;
     for (const auto& member : members_)
-      lines.push_back(
-          require(without_input(member, condition), fmt::format("{} {}.", message, member.name)));
-    return lines;
+      all.push_back(
+          require(without_input(member, lines), "The error is from " + member.name + "."));
+    return all;
   }
 
   const PlanFacts& facts_;
   const distribution::Containers& containers_;
+  DataDirectory data_;
   std::vector<distribution::Member> members_;
 };
 
 }  // namespace
 
 PlanSteps container_steps(const PlanFacts& facts) {
-  const ContainerPlan plan(facts);
-  return std::vector<PlanStep>{plan.prepare(), plan.switch_data(),
-                               check_step(facts, expected_after_prepare(facts)), plan.clean_up()};
+  return ContainerPlan(facts).steps();
+}
+
+std::vector<PlanStep> container_rollback(const PlanFacts& facts) {
+  return ContainerPlan(facts).rollback();
 }
 
 }  // namespace etcdmon::backup

@@ -16,6 +16,7 @@ constexpr std::array kDistributions{
         .lacks = "OpenShift also needs static_kuberesources_*.tar.gz of the same time, which "
                  "/usr/local/bin/cluster-backup.sh saves on a control-plane node, and must run the "
                  "same release as then. The steps are for OpenShift 4.18 or newer.",
+        .takes_database = false,
         .steps = &openshift_steps},
     Distribution{.name = "rke2",
                  .documentation = "https://docs.rke2.io/datastore/backup_restore",
@@ -23,12 +24,14 @@ constexpr std::array kDistributions{
                  .lacks = "A new machine also needs the token of the old cluster, "
                           "/var/lib/rancher/rke2/server/token. Rancher's own list of snapshots, "
                           "with their metadata, does not have this backup.",
+                 .takes_database = false,
                  .steps = &rke2_steps},
     Distribution{.name = "k3s",
                  .documentation = "https://docs.k3s.io/cli/etcd-snapshot",
                  .is_rehearsed = false,
                  .lacks = "A new machine also needs the token of the old cluster, "
                           "/var/lib/rancher/k3s/server/token.",
+                 .takes_database = false,
                  .steps = &k3s_steps},
     Distribution{.name = "talos",
                  .documentation = "https://docs.siderolabs.com/talos/v1.13/build-and-extend-talos/"
@@ -42,6 +45,7 @@ constexpr std::array kDistributions{
         .is_rehearsed = false,
         .lacks = "kOps runs several clusters, at least `main` and `events`. Restore all of them to "
                  "the same time.",
+        .takes_database = false,
         .steps = &kops_steps},
     Distribution{.name = "kubeadm",
                  .documentation = "https://kubernetes.io/docs/tasks/administer-cluster/"
@@ -49,24 +53,28 @@ constexpr std::array kDistributions{
                  .is_rehearsed = true,
                  .lacks = "A new machine also needs /etc/kubernetes of the old one, with the "
                           "certificates and manifests.",
-                 .steps = &kubeadm_steps},
+                 .steps = &kubeadm_steps,
+                 .rollback = &kubeadm_rollback},
     Distribution{.name = "docker",
                  .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
                  .is_rehearsed = false,
                  .lacks = "Run the commands in the folder of the Compose file. The services must "
                           "have the host names of the members.",
-                 .steps = &container_steps},
+                 .steps = &container_steps,
+                 .rollback = &container_rollback},
     Distribution{.name = "statefulset",
                  .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
                  .is_rehearsed = false,
                  .lacks = "All pods must exist, even if etcd does not start in them. Pause "
                           "operators and other programs that would scale the StatefulSet.",
-                 .steps = &container_steps},
+                 .steps = &container_steps,
+                 .rollback = &container_rollback},
     Distribution{.name = "systemd",
                  .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
                  .is_rehearsed = true,
                  .lacks = "",
-                 .steps = &systemd_steps}};
+                 .steps = &systemd_steps,
+                 .rollback = &systemd_rollback}};
 
 }  // namespace
 

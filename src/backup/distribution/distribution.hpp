@@ -19,11 +19,14 @@ struct PlanFacts {
   std::vector<std::string> learners{};       ///< names
   std::string backup{};                      ///< name of the snapshot file
   WallTime taken_at{};
-  std::string snapshot{};      ///< its path on the machine that runs the first commands
-  std::string download{};      ///< command that creates it; empty: it exists
-  std::string sha256{};        ///< empty: unknown
-  std::string data_dir{};      ///< of all members
-  std::string etcd_version{};  ///< of the programs on the hosts; empty: unknown
+  std::string snapshot{};  ///< its path on the machine that runs the first commands
+  std::string download{};  ///< command that creates it; empty: it exists
+  std::string sha256{};    ///< empty: unknown
+  std::uint64_t bytes = 0;
+  bool has_checksum = true;       ///< at its end, as a snapshot has
+  std::string data_dir{};         ///< of all members
+  std::string etcd_version{};     ///< of the programs on the hosts; empty: unknown
+  bool is_release_known = false;  ///< false: `etcd_version` is a guess
   bool is_kubernetes = false;
   /// It has the objects of Kubernetes, not only its events or leases. nullopt: unknown.
   std::optional<bool> is_main_etcd{};
@@ -46,7 +49,9 @@ struct Distribution {
   std::string_view documentation;  ///< URL of the procedure that the steps follow
   bool is_rehearsed;               ///< a test runs the commands
   std::string_view lacks;          ///< what the procedure needs besides the snapshot
+  bool takes_database = true;      ///< the procedure also accepts a member/snap/db
   PlanSteps (*steps)(const PlanFacts& facts);
+  std::vector<PlanStep> (*rollback)(const PlanFacts& facts) = nullptr;  ///< null: there is none
 };
 
 std::span<const Distribution> distributions();
@@ -69,8 +74,11 @@ class DistributionFinder {
 
 /// Needs `facts.run_by->containers`.
 PlanSteps container_steps(const PlanFacts& facts);
+std::vector<PlanStep> container_rollback(const PlanFacts& facts);
 PlanSteps systemd_steps(const PlanFacts& facts);
+std::vector<PlanStep> systemd_rollback(const PlanFacts& facts);
 PlanSteps kubeadm_steps(const PlanFacts& facts);
+std::vector<PlanStep> kubeadm_rollback(const PlanFacts& facts);
 PlanSteps k3s_steps(const PlanFacts& facts);
 PlanSteps rke2_steps(const PlanFacts& facts);
 PlanSteps talos_steps(const PlanFacts& facts);

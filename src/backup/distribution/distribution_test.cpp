@@ -48,8 +48,9 @@ std::string commands_of(const std::vector<PlanStep>& steps) {
   std::string text;
   for (const auto& step : steps) {
     EXPECT_FALSE(step.commands.empty()) << step.title;
-    for (const auto& [member, host, lines] : step.commands)
-      for (const auto& line : lines) text += fmt::format("{}: {}\n", member, line);
+    for (const auto& commands : step.commands)
+      for (const auto& line : typed_lines(commands))
+        text += fmt::format("{}: {}\n", commands.member, line);
   }
   return text;
 }
@@ -93,18 +94,18 @@ TEST(Distributions, FollowTheirDocumentation) {
         ": echo '{\"etcdVersion\": \"3.5.16\"}' | aws s3 cp - ", "/_etcd_backup.meta\"\n",
         " restore-backup 2026-12-22T10:00:00Z-000000\n", "infra2: pkill -f "}},
       {"kubeadm",
-       {"infra1: command -v etcdctl >/dev/null || cp ",
+       {"infra1: command -v etcdctl >/dev/null || { cp ", " ctr -n k8s.io images mount ",
         "infra3: ETCDCTL_API=3 etcdctl snapshot restore ",
-        "-name etcd.yaml -o -name kube-apiserver.yaml ", "infra2: while pgrep -f ",
-        "infra1: mv /etc/kubernetes/stopped/*.yaml /etc/kubernetes/manifests/\n",
-        "infra1: systemctl restart kubelet\n"}},
+        "-name etcd.yaml -o -name kube-apiserver.yaml ", "infra2: pkill -f ",
+        "infra1: find /etc/kubernetes/stopped ", "infra1: systemctl restart kubelet\n"}},
       {"docker",
        {": etcdutl snapshot restore /b/prod.db --name=infra1 ", ": docker run -d --name ",
-        "--name=infra3 ", ": docker compose stop ", "mv member member.before-",
+        "--name=infra3 ", ": docker compose stop ", "mv -T member member.before-",
         ": docker compose start "}},
       {"statefulset",
        {": etcdutl snapshot restore /b/prod.db --name=infra1 ", " --copy-to=", "--name=infra3 ",
-        " --replicas=0\n", " wait --for=delete ", "mv member member.before-", " --replicas=3\n"}},
+        " --replicas=0\n", " wait --for=delete ", "mv -T member member.before-",
+        " --replicas=3\n"}},
       {"systemd",
        {"infra3: etcdutl snapshot restore ", "infra1: systemctl stop etcd\n",
         "infra1: systemctl start --no-block etcd\n"}}};

@@ -35,9 +35,10 @@ PlanSteps talos_steps(const PlanFacts& facts) {
                                                        fmt::join(hosts, ","))}}}});
   steps.push_back({.title = "Restore " + facts.voters.front().name,
                    .why = "The other nodes join it by themselves.",
-                   .commands = {{.lines = {fmt::format("talosctl -n {} bootstrap --recover-from={}",
-                                                       shell_word(hosts.front()),
-                                                       shell_word(facts.snapshot))}}}});
+                   .commands = {{.lines = {fmt::format(
+                                     "talosctl -n {} bootstrap --recover-from={}{}",
+                                     shell_word(hosts.front()), shell_word(facts.snapshot),
+                                     facts.has_checksum ? "" : " --recover-skip-hash-check")}}}});
   steps.push_back(check_step(facts, {.revision = facts.revision},
                              "Talos does not raise the revision, so clients with caches may miss "
                              "changes: reboot the workers, or restart their kubelets and the "

@@ -1,0 +1,35 @@
+// backup/restore_scripts.hpp: a restore plan as shell scripts. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "backup/restore_plan.hpp"
+
+namespace etcdmon::backup {
+
+inline constexpr std::string_view kRestoreScript = "restore.sh";
+inline constexpr std::string_view kRollbackScript = "rollback.sh";
+
+struct ScriptOptions {
+  std::string cluster{};
+  std::string summary{};  ///< what is restored and what is lost; shown before the confirmation
+  /// Words of a shell, which get a host and a command line as ssh does.
+  std::string run_with = "ssh";
+  std::string program_directory{};  ///< searched for etcd-monitor after PATH; may be empty
+  /// The configuration of the monitor whose alerts are silenced during the switch; empty: none.
+  std::string config_file{};
+};
+
+struct Script {
+  std::string name{};  ///< of its file
+  std::string text{};
+};
+
+/// kRestoreScript and kRollbackScript, which run the steps in order, and a script with the commands
+/// of each host. They must be in one directory, in which they also record their progress.
+/// Errors: kFailedPrecondition: the plan has no rollback; kInvalidArgument: a host is not valid.
+Result<std::vector<Script>> restore_scripts(const RestorePlan& plan, const ScriptOptions& options);
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,72 @@
+#include "backup/restore_scripts.hpp"
+
+#include <algorithm>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "backup/distribution/distribution.hpp"
+
+namespace etcdmon::backup {
+namespace {
+
+RestorePlan plan_to_script(std::string_view distribution, const std::string& second_name = "m2",
+                           const std::string& second_host = "10.0.0.2") {
+  const BackupRecord backup{
+      .name = "prod.db",
+      .etcd_version = "3.6.1",
+      .members = {{.name = "m1", .peer_urls = {"http://10.0.0.1:2380"}},
+                  {.name = second_name, .peer_urls = {"http://" + second_host + ":2380"}}},
+      .has_kubernetes_keys = true,
+      .has_namespaces = true};
+  return restore_plan(backup, {.snapshot = "/b/prod.db",
+                               .data_dir = "/var/lib/etcd",
+                               .distribution = std::string(distribution)})
+      .value();
+}
+
+TEST(RestoreScripts, HaveEveryLineOfThePlanAndOfItsRollback) {
+  std::vector<std::string_view> scripted;
+  for (const auto& distribution : distributions()) {
+    const auto plan = plan_to_script(distribution.name);
+    const auto scripts = restore_scripts(plan, {});
+    if (!scripts) {
+      EXPECT_THAT(scripts.error().message, testing::HasSubstr("without --scripts"));
+      continue;
+    }
+    scripted.push_back(distribution.name);
+    std::string all;
+    for (const auto& script : *scripts) all += script.text;
+    for (const auto* const steps : {&plan.steps, &plan.rollback}) {
+      EXPECT_TRUE(std::ranges::is_sorted(*steps, {}, &PlanStep::phase))
+          << "the scripts run the steps in the printed order";
+      for (const auto& step : *steps)
+        for (const auto& commands : step.commands)
+          for (const auto& line : commands.lines) EXPECT_THAT(all, testing::HasSubstr(line));
+    }
+  }
+  EXPECT_THAT(scripted, testing::ElementsAre("kubeadm", "docker", "statefulset", "systemd"));
+}
+
+TEST(RestoreScripts, KeepTheNamesOfMembersOutOfPathsAndCommands) {
+  const auto scripts = restore_scripts(plan_to_script("systemd", "../$(id)"), {}).value();
+  std::vector<std::string> names;
+  for (const auto& script : scripts) names.push_back(script.name);
+  EXPECT_THAT(names, testing::UnorderedElementsAre("restore.sh", "rollback.sh", "host1-m1.sh",
+                                                   "host2-..___id_.sh"));
+  EXPECT_THAT(scripts.front().text, testing::HasSubstr("say '-- ../$(id) (10.0.0.2)'"));
+  EXPECT_FALSE(restore_scripts(plan_to_script("systemd", "m2", "-v"), {}));
+}
+
+TEST(RestoreScripts, SilenceOnlyTheMonitorOfTheConfigurationFile) {
+  const auto plan = plan_to_script("systemd");
+  const auto text_with = [&plan](const ScriptOptions& options) {
+    return restore_scripts(plan, options).value().front().text;
+  };
+  EXPECT_THAT(text_with({.cluster = "prod"}), testing::Not(testing::HasSubstr("alerts silence")));
+  EXPECT_THAT(text_with({.cluster = "prod", .config_file = "/c"}),
+              testing::HasSubstr("alerts silence add cluster=prod "));
+}
+
+}  // namespace
+}  // namespace etcdmon::backup

@@ -1,0 +1,334 @@
+// Chooses and checks the data of `backup restore-plan` and `backup fetch`.
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "app/demo/scratch_dir.hpp"
+#include "async/blocking_pool.hpp"
+#include "async/run_on.hpp"
+#include "backup/data_loss.hpp"
+#include "backup/directory_storage.hpp"
+#include "backup/encryption.hpp"
+#include "backup/restore_choice.hpp"
+#include "backup/snapshot_directory.hpp"
+#include "backup/work_directory.hpp"
+#include "cli/command.hpp"
+#include "cli/detail/backup_plan.hpp"
+#include "cli/detail/chosen_cluster.hpp"
+#include "cli/detail/interruptible.hpp"
+#include "cli/interrupt.hpp"
+#include "ctl/terminal/transfer_progress.hpp"
+#include "etcd/bolt_file.hpp"
+#include "etcd/kv.hpp"
+#include "etcd/snapshot.hpp"
+#include "wire/rpc.pb.h"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using app::demo::ScratchDir;
+using backup::BackupRecord;
+using backup::DatabaseFile;
+namespace fs = std::filesystem;
+
+// Reads the whole file, so that the plan does not begin with a damaged one. `known`: its record.
+Result<DatabaseFile> inspect_file(const std::string& path, const BackupRecord* known) {
+  ETCDMON_TRY(auto found, backup::read_database_file(path, backup::Accept::kAnyDatabase));
+  if (known == nullptr) return found;
+  if (!known->sha256.empty() && known->sha256 != found.record.sha256)
+    return Error{ErrorCode::kDataLoss, "it has changed since it was written: its SHA-256 differs"};
+  auto record = *known;
+  record.keys = found.record.keys;
+  record.has_kubernetes_keys = found.record.has_kubernetes_keys;
+  record.distribution = found.record.distribution;
+  record.has_namespaces = found.record.has_namespaces;
+  record.newest_entry = found.record.newest_entry;
+  found.record = std::move(record);
+  return found;
+}
+
+bool is_damage(const Error& error) {
+  return error.code == ErrorCode::kDataLoss || error.code == ErrorCode::kInvalidArgument;
+}
+
+Result<RestoreSource> use_file(const std::string& path) {
+  if (const auto plain = require_decrypted(path); !plain) return plain.error();
+  const auto record = backup::read_record_of(path);
+  if (record && record->is_bad()) {
+    return Error{ErrorCode::kDataLoss,
+                 fmt::format("{} is damaged: {}", path, record->verification.why)};
+  }
+  ETCDMON_TRY(auto found, inspect_file(path, record ? &*record : nullptr));
+  return RestoreSource{.contents = std::move(found),
+                       .file = fs::absolute(path).lexically_normal().string()};
+}
+
+// The backups of one cluster, with a temporary directory for those that are not plain local files.
+class StoredBackups {
+ public:
+  StoredBackups(const BackupRequest& request, backup::BackupStorage& storage,
+                const std::atomic<bool>& stop)
+      : request_(request), storage_(storage), stop_(stop) {}
+
+  /// A backup that proves to be damaged is marked, and the next one chosen. The file is encrypted
+  /// if the record says so. `parent`: of the temporary directory; empty: the usual one.
+  Result<RestoreSource> fetch_best(const std::string& parent) {
+    ETCDMON_TRY(auto backups, wait_for(storage_.list()));
+    while (true) {
+      auto choice = backup::choose_for_restore(backups, request_.backup);
+      if (!choice) return with_context(std::move(choice).error(), storage_.location());
+      ETCDMON_TRY(scratch_, make_scratch(parent));
+      auto source = fetch_and_inspect(choice->backup);
+      if (source) {
+        source->notes = std::move(choice->notes);
+        source->backups = std::move(backups);
+        return source;
+      }
+      if (!is_damage(source.error())) return source;
+      std::ranges::find(backups, choice->backup.name, &BackupRecord::name)->verification = {
+          .state = backup::Verification::State::kFailed, .why = source.error().message};
+    }
+  }
+
+ private:
+  template <class T>
+  Result<T> wait_for(Task<Result<T>> task) {
+    const auto deadline = std::chrono::steady_clock::now() + request_.settings.backup.timeout;
+    auto result = run_interruptible(request_.loop, std::move(task), stop_, deadline);
+    if (result) return *std::move(result);
+    return stop_ ? Error{ErrorCode::kCancelled, "interrupted"} : backup_timed_out(storage_);
+  }
+
+  // After a failure, the disk of the backups may be read-only.
+  Result<ScratchDir> make_scratch(std::string parent) const {
+    if (parent.empty()) parent = request_.settings.backup.scratch_directory;
+    if (parent.empty()) parent = storage_.work_directory();
+    if (backup::make_private_directory(parent)) {
+      if (auto made = ScratchDir::make(parent, ScratchDir::Fate::kRemove)) return made;
+    }
+    return ScratchDir::make({}, ScratchDir::Fate::kRemove);
+  }
+
+  Result<RestoreSource> fetch_and_inspect(const BackupRecord& record) {
+    const auto directory = scratch_->path().string();
+    if (!request_.settings.backup.s3.bucket.empty() && ::isatty(STDERR_FILENO) == 1)
+      fmt::print(stderr, "Downloading {} to check it.\n", record.name);
+    ETCDMON_TRY(const auto file, wait_for(storage_.fetch(record, directory)));
+    RestoreSource source{.contents = {.record = record},
+                         .file = fs::absolute(file).string(),
+                         .is_copy = file.starts_with(directory)};
+    if (record.encryption) {
+      if (const auto same = backup::check_encrypted_file(record, file); !same) return same.error();
+    } else {
+      ETCDMON_TRY(source.contents, inspect_file(file, &record));
+    }
+    return source;
+  }
+
+  const BackupRequest& request_;
+  backup::BackupStorage& storage_;
+  const std::atomic<bool>& stop_;
+  std::optional<ScratchDir> scratch_;
+};
+
+Result<RestoreSource> use_stored(const BackupRequest& request, const std::string& cluster,
+                                 const std::string& directory, const std::atomic<bool>& stop) {
+  ETCDMON_TRY(const auto storage, open_backup_storage(request, cluster));
+  StoredBackups stored(request, *storage, stop);
+  ETCDMON_TRY(auto source, stored.fetch_best(directory));
+  const auto& record = source.contents.record;
+  if (!source.is_copy && !record.encryption) return source;
+  const auto copy = (directory.empty() ? "/var/tmp" : directory) + "/" + record.name;
+  if (directory.empty() || record.encryption) {
+    source.download = storage->download_command(record, copy);
+    if (!request.settings.backup.s3.bucket.empty()) {
+      source.notes.emplace_back(
+          "The download needs the credentials of the bucket: set S3_KEY, S3_SECRET and, if they "
+          "are temporary, S3_TOKEN.");
+    }
+  } else {
+    std::error_code failure;
+    fs::rename(source.file, copy, failure);
+    if (failure)
+      return Error{ErrorCode::kPermissionDenied, fmt::format("{}: {}", copy, failure.message())};
+  }
+  source.file = copy;
+  return source;
+}
+
+// The newest valid snapshot of other programs.
+Result<RestoreSource> use_snapshot_directory(const std::string& directory) {
+  const auto found = backup::SnapshotDirectory(directory).scan(SystemClock{}.now().wall);
+  if (!found.last) return Error{ErrorCode::kNotFound, found.trouble};
+  ETCDMON_TRY(auto source, use_file(found.source));
+  source.contents.record.taken_at = *found.last;
+  if (!found.trouble.empty()) source.notes.push_back(found.trouble);
+  return source;
+}
+
+Result<RestoreSource> find_backup(const BackupRequest& request, const app::ClusterSettings& cluster,
+                                  const std::string& directory, const std::atomic<bool>& stop) {
+  if (request.backup.find('/') != std::string::npos) return use_file(request.backup);
+  auto stored = use_stored(request, cluster.name, directory, stop);
+  if (stored || stop || !request.backup.empty() || cluster.backup_directory.empty()) return stored;
+  auto other = use_snapshot_directory(cluster.backup_directory);
+  if (!other) {
+    return Error{stored.error().code,
+                 fmt::format("{}; {}", stored.error().message, other.error().message)};
+  }
+  other->notes.push_back(
+      fmt::format("This snapshot is from `backup_directory`, since {}.", stored.error().message));
+  return other;
+}
+
+// The read comes first, so that a login without a quorum fails within seconds.
+Task<Result<etcd::SavedSnapshot>> receive_from_survivor(etcd::ClusterConnection& connection,
+                                                        async::BlockingPool& pool,
+                                                        etcd::SaveSnapshotOptions options) {
+  etcd::Kv kv(connection);
+  etcd::GetOptions any{.range = etcd::KeyRange::one("health"),
+                       .consistency = etcd::Consistency::kSerializable};
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+  const auto read = co_await kv.get(std::move(any), deadline);
+  if (!read) co_return read.error();
+  co_return co_await etcd::save_snapshot(connection, pool, std::move(options));
+}
+
+Result<RestoreSource> save_survivor(const BackupRequest& request, app::ClusterSettings cluster,
+                                    const backup::SourceMember& member,
+                                    const std::string& directory, const std::atomic<bool>& stop) {
+  auto& loop = request.loop;
+  const auto now = SystemClock{}.now();
+  const auto path = directory + "/" + backup::backup_name(cluster.name, now.wall, member.revision);
+  cluster.endpoints = {member.endpoint};
+  ETCDMON_TRY(const auto options, root_connection(cluster));
+  net::Resolver resolver(loop.get_executor());
+  etcd::ClusterConnection connection(loop.get_executor(), resolver, options, Logger{});
+  async::BlockingPool pool({.name = "survivor", .threads = 1});
+  ctl::TransferProgress progress;
+  etcd::SaveSnapshotOptions save{.path = path};
+  if (::isatty(STDERR_FILENO) == 1) save.on_progress = std::ref(progress);
+  const auto saved =
+      run_interruptible(loop, receive_from_survivor(connection, pool, std::move(save)), stop,
+                        now.steady + request.settings.backup.timeout);
+  progress.clear();
+  run_on(loop, pool.close(std::chrono::steady_clock::now() + std::chrono::seconds(10)));
+  run_on(loop, connection.close());
+  if (!saved) return Error{ErrorCode::kDeadlineExceeded, "the snapshot did not arrive in time"};
+  if (!*saved) return saved->error();
+  ETCDMON_TRY(auto source, use_file(path));
+  auto& record = source.contents.record;
+  record.taken_at = now.wall;
+  record.member = member.name;
+  record.etcd_version = member.version;
+  source.is_copy = true;
+  source.is_survivor = true;
+  return source;
+}
+
+// `offer`: how to get the survivor's data.
+Error needs_decision(const Survivor& survivor, const Result<RestoreSource>& backup,
+                     const std::string& offer) {
+  auto text = fmt::format("the cluster has no quorum, but {} survives", survivor.name);
+  if (survivor.source) text += fmt::format(" with revision {}", survivor.source->revision);
+  text += ". " + offer + "\n";
+  if (!backup)
+    return {ErrorCode::kFailedPrecondition,
+            text + "No backup can be used: " + backup.error().message};
+  const auto& record = backup->contents.record;
+  // Only the monitor's own backups have names.
+  return {
+      ErrorCode::kFailedPrecondition,
+      text + fmt::format("To restore the backup with revision {} instead, and lose all later "
+                         "changes, name it: `backup restore-plan {}`",
+                         record.revision,
+                         backup::shell_word(backup->backups.empty() ? backup->file : record.name))};
+}
+
+std::string offer_database(const app::ClusterSettings& cluster, const std::string& why) {
+  return fmt::format(
+      "It cannot send a snapshot ({}). To restore its data, stop etcd there, copy "
+      "{}/member/snap/db "
+      "to this machine, and name that file: `backup restore-plan ./db`.",
+      why, cluster.data_dir);
+}
+
+}  // namespace
+
+Result<RestoreSource> choose_restore_source(const BackupRequest& request,
+                                            const app::ClusterSettings& cluster,
+                                            const CurrentMembers& current,
+                                            const std::string& directory,
+                                            const std::atomic<bool>& stop) {
+  auto stored = find_backup(request, cluster, directory, stop);
+  if (!request.backup.empty() || !current.survivor) return stored;
+  const auto& survivor = *current.survivor;
+  if (!survivor.source) {
+    return needs_decision(
+        survivor, stored,
+        offer_database(cluster,
+                       "it does not give its status; with authentication, a login needs a quorum"));
+  }
+  // A member that was started with an empty disk has revision 1.
+  if (survivor.source->revision <= (stored ? stored->contents.record.revision : 1)) return stored;
+  if (directory.empty()) {
+    return needs_decision(survivor, stored,
+                          "To restore its data, add --scripts=DIR. Or save it with `backup now`, "
+                          "and run this command again.");
+  }
+  auto saved = save_survivor(request, cluster, *survivor.source, directory, stop);
+  if (!saved)
+    return needs_decision(survivor, stored, offer_database(cluster, saved.error().message));
+  if (!stored) return saved;
+  const auto& newer = saved->contents.record;
+  if (backup::lacks_data_of(newer, stored->contents.record)) {
+    return needs_decision(
+        survivor, stored,
+        fmt::format("It has only {} of the backup's {} keys. To restore its data anyway, save it "
+                    "with `backup now`, and name that backup.",
+                    newer.keys, stored->contents.record.keys));
+  }
+  std::error_code ignored;
+  if (stored->is_copy && stored->file != saved->file) fs::remove(stored->file, ignored);
+  saved->backups = std::move(stored->backups);
+  return saved;
+}
+
+int fetch_backup(const BackupRequest& request) {
+  const auto& cluster = request.clusters.front()->name;
+  if (::isatty(STDOUT_FILENO) == 1) {
+    fmt::print(stderr,
+               "etcd-monitor backup: `fetch` writes a snapshot to standard output. Redirect "
+               "it to a file, and do not use -t with kubectl or docker.\n");
+    return kUsage;
+  }
+  Interrupt interrupt;
+  const auto storage = open_backup_storage(request, cluster);
+  if (!storage) return backup_failed(cluster, storage.error());
+  StoredBackups stored(request, **storage, interrupt.stop());
+  const auto source = stored.fetch_best({});
+  if (interrupt.stop()) return kInterrupted;
+  if (!source) return backup_failed(cluster, source.error());
+  const auto file = etcd::MappedFile::open(source->file);
+  if (!file) return backup_failed(cluster, file.error());
+  constexpr std::size_t kPiece = 1U << 20U;
+  for (auto rest = file->bytes(); !rest.empty() && !interrupt.stop();) {
+    const auto written = std::fwrite(rest.data(), 1, std::min(rest.size(), kPiece), stdout);
+    if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
+      return backup_failed(cluster, {ErrorCode::kUnavailable, "cannot write to standard output"});
+    rest.remove_prefix(written);
+  }
+  if (interrupt.stop()) return kInterrupted;
+  const auto& record = source->contents.record;
+  fmt::print(stderr, "{}: wrote {}, with revision {} and {} keys\n", cluster,
+             record.encryption ? record.file_name() + ", which is encrypted" : record.name,
+             record.revision, record.keys);
+  for (const auto& note : source->notes) fmt::print(stderr, "- {}\n", note);
+  return kOk;
+}
+
+}  // namespace etcdmon::cli
