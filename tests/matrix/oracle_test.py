@@ -106,6 +106,7 @@ WRONG = (
     ("no notification", sets(messages=[]), "complete: requests to b failed"),
     ("a late notification", first_message(215, "b of prod is down."), "complete: requests to b failed"),
     ("an outage without a page", clients_see(300, 360, error="timed out"), "complete: all writes failed"),
+    ("an outage that outlasts a restore", both(clients_see(300, 360, error="timed out"), sets(restores=[(290, 320)])), "complete: all writes failed"),
     ("slowness without a notification", clients_see(300, 500, seconds=0.3), "complete: .* were slow"),
     ("an invisible fault without a notification", lambda r: r.faults.append(Fault("watcher", ["c"], 300, 500, "watch", 180)), "complete: the fault"),
     ("no end", lambda record: record.messages.pop(), "complete: the end of MemberUnreachable"),

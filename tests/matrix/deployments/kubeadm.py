@@ -97,7 +97,7 @@ class MonitorPod(Monitor):
         self.host.file("/usr/local/lib/etcd-monitor").symlink_to(deployment.cell.program)
         self.host.write("/usr/local/bin/etcd-monitor", COMMAND, 0o755)
         self.host.write("/etc/resolv.conf", f"nameserver {network.dns.address}\nsearch cluster.local\n")
-        network.install_scp(self.host)
+        network.install_ssh(self.hosts)
 
     def pod(self):
         """For commands that are to be run in the pod, whose image has no other program."""

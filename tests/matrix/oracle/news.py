@@ -23,7 +23,8 @@ SETTLE = 300
 def due_news(record, truth):
     """Yields when something began, the seconds for its notification, a pattern for that, and a description."""
     for episode in episodes(truth.outage, 2):
-        if len(episode) >= OUTAGE:
+        is_intended = any(first <= episode[0] and episode[-1] <= until for first, until in record.restores)
+        if len(episode) >= OUTAGE and not is_intended:
             yield episode[0], OUTAGE, "(?i)critical", "all writes failed"
     for member in record.members:
         for episode in episodes(truth.failing[member] - truth.outage, 30):

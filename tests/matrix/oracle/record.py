@@ -80,6 +80,7 @@ class Record:
     followed: list = field(default_factory=list)
     restarts: list = field(default_factory=list)      # times at which the monitor was restarted
     rollbacks: list = field(default_factory=list)     # (from, until): writes that a restore announced it would lose
+    restores: list = field(default_factory=list)      # (from, until): a script of the product ran, which stops the cluster on purpose
     backups_made: list = field(default_factory=list)
     silences_made: list = field(default_factory=list)
     # The state at the end.

@@ -42,7 +42,7 @@ class Monitor:
         for host in self.hosts:
             host.install(*cell.etcd.programs)
             host.file("/usr/local/bin/etcd-monitor").symlink_to(cell.program)
-            network.install_scp(host)
+        network.install_ssh(self.hosts)
 
     @property
     def host(self):

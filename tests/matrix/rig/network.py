@@ -4,6 +4,7 @@ import signal
 import subprocess
 from contextlib import contextmanager
 
+from rig import stand_in
 from rig.host import run
 from rig.waiting import require
 
@@ -33,7 +34,7 @@ class Network:
     address = f"{PREFIX}.254"
 
     def __init__(self, folder):
-        self.folder, self.hosts = folder, []
+        self.folder, self.hosts, self._ssh_servers = folder, [], {}
         run("sh", "-ec", "ip link set lo up; ip link add name switch type bridge; ip link set switch address 02:ff:00:00:00:01 up")
         self.dns = NameServer(folder, self.address)
         (folder / "ssh").mkdir()
@@ -55,11 +56,22 @@ class Network:
             run("ip", "link", "set", self._port(host), "master", "switch")
 
     def accept_ssh(self, host):
-        """Lets scp copy to /var/tmp of this host."""
+        """Lets ssh run commands on this host, and scp copy to its /var/tmp."""
         for name in (host.name, host.address):
             (self.folder / "ssh" / name).symlink_to(host.folder / "files")
+            self._ssh_servers[name] = host
 
-    def install_scp(self, host):
+    def install_ssh(self, hosts):
+        def run_remotely(call, name, command):
+            if name not in self._ssh_servers:
+                raise stand_in.Refused(f"connect to host {name} port 22: Connection refused")
+            return call.run_on(self._ssh_servers[name], f"sh -c {command}")
+
+        stand_in.install(hosts, "ssh", {r"(\S+) (.+)": run_remotely})
+        for host in hosts:
+            self._install_scp(host)
+
+    def _install_scp(self, host):
         host.write("/usr/local/bin/scp", f"""#!/bin/sh
 target={self.folder}/ssh/${{2%%:*}}
 [ -d "$target" ] || {{ echo "ssh: connect to host ${{2%%:*}} port 22: Connection refused" >&2; exit 255; }}

@@ -19,13 +19,13 @@ class Operator:
     def __init__(self, deployment, record):
         self._deployment, self._record = deployment, record
 
-    def type(self, names, command, changes=True):
+    def type(self, names, command, changes=True, patience=PATIENCE):
         """`names` is "a and b" as the product prints it, or None for the operator's own host. True if the command succeeded everywhere."""
         succeeded = True
         for name in re.split(", | and ", names) if names else [None]:
             host = self._deployment.host_named(name) if name else self._deployment.monitor.host
             began = time.time()
-            code, output = self._in_terminal(host, command) if host else (None, f"there is no host {name}")
+            code, output = self._in_terminal(host, command, patience) if host else (None, f"there is no host {name}")
             self._record.typed.append(Typed(began, host.name if host else name, command, changes, code, output[-2000:]))
             succeeded &= code == 0
         return succeeded
@@ -35,11 +35,11 @@ class Operator:
             return self._deployment.passwords[prompt[1] or "root"]
         return "y" if output.endswith("[y/N] ") else None
 
-    def _in_terminal(self, host, command):
+    def _in_terminal(self, host, command, patience):
         terminal, device = pty.openpty()
         shell = subprocess.Popen([*host.enter, "env", f"--chdir={host.environment['HOME']}", f"PATH={host.path}", shutil.which("bash"), "-c", command],
                                  stdin=device, stdout=device, stderr=device, env=host.environment, start_new_session=True)
-        output, deadline = "", time.monotonic() + PATIENCE
+        output, deadline = "", time.monotonic() + patience
         while time.monotonic() < deadline:
             if select.select([terminal], [], [], 0.1)[0]:
                 output += os.read(terminal, 65536).decode(errors="replace").replace("\r", "")

@@ -8,8 +8,6 @@ import socket
 import subprocess
 import threading
 
-from rig.host import SYSTEM_PATH
-
 CLIENT = """#!/usr/bin/python3
 import json, os, socket, sys
 os.chdir({folder!r})
@@ -35,9 +33,9 @@ class Call:
         self.print("\n".join(member.log().splitlines()[-int(lines):]))
 
     def run_on(self, host, command):
-        """In a container that has the files of this host, and the usual tools."""
+        """With the files of this host and the usual tools, as in a login or a helper container."""
         stdin, stdout, stderr = self._files
-        return subprocess.run([*host.enter, *shlex.split(command)], stdin=stdin, stdout=stdout, stderr=stderr, env={"PATH": SYSTEM_PATH}).returncode
+        return subprocess.run([*host.enter, *shlex.split(command)], stdin=stdin, stdout=stdout, stderr=stderr, env=host.environment).returncode
 
 
 def install(hosts, program, commands):

@@ -1,17 +1,21 @@
 """Data is damaged, lost and restored."""
 
+import re
 import shutil
 import signal
 import time
 from typing import NamedTuple
 
 from rig.clients import Client
+from rig.versions import SOURCE
 from rig.waiting import RigError
 from stories import story
 from stories.operations import replace
 
 NO_SCHEDULE = {"backup": {"interval": "0s"}}
 DATABASE = "member/snap/db"
+# A restore of kubeadm's control plane waits for kubelets and API servers.
+RESTORE_SECONDS = 600
 
 
 class Backup(NamedTuple):
@@ -31,34 +35,49 @@ def back_up(stage):
     return Backup(file, began)
 
 
-def type_restore_plan(stage, backup, stop_at_error=True):
-    """True if every block of the plan succeeded."""
+def paste_restore_plan(stage, backup):
+    """Block by block, as an operator who does not read the errors."""
     plan = stage.command("backup", "restore-plan", str(backup.file))
-    if not plan:
-        return False
-    succeeded = True
-    for step in plan["steps"]:
+    for step in plan["steps"] if plan else ():
         stage.note(f"restore plan: {step['title']}")
         for block in step["run"]:
             # Release 0.3.0 prints only the lines.
-            succeeded &= stage.operator.type(block["host"], block.get("script") or "\n".join(block["commands"]), changes=stop_at_error)
-            if stop_at_error and not succeeded:
-                return False
-    return succeeded
+            stage.operator.type(block["host"], block.get("script") or "\n".join(block["commands"]), changes=False)
 
 
-def restore(stage, backup):
+def write_scripts(stage, *source):
+    """The paths of the scripts, or None."""
+    plan = stage.command("backup", "restore-plan", *map(str, source), f"--scripts=/var/tmp/restore-{time.time_ns()}")
+    return plan and plan["scripts"]
+
+
+def run_script(stage, script, began):
+    succeeded = stage.operator.type(None, script, patience=RESTORE_SECONDS)
+    stage.record.restores.append((began, time.time()))
+    return succeeded and stage.expect(script, stage.all_work, stage.deployment.start_seconds)
+
+
+def restore(stage, file, *source):
+    """Without `source`, the product chooses the data. If it fails, the rig restores `file`."""
     stage.wait_for_other_story()
-    if not (type_restore_plan(stage, backup) and stage.expect("the restore plan", stage.all_work, stage.deployment.start_seconds)):
+    scripts = write_scripts(stage, *source)
+    if not (scripts and run_script(stage, scripts["restore"], time.time())):
         stage.note("the cluster is restored without the product")
-        stage.deployment.restore(backup.file)
+        stage.deployment.restore(file)
         stage.deployment.wait_for_members()
 
 
-def roll_back(stage, backup):
+def roll_back(stage, backup, *source):
     with stage.fault("data"):
-        restore(stage, backup)
+        restore(stage, backup.file, *source)
         stage.record.rollbacks.append((backup.began, time.time()))
+
+
+def fetch_from_pod(stage):
+    """With the command of the documentation for an API server that is down. Returns the path of the file."""
+    command = re.search(r"^nsenter .* >(\S+)", (SOURCE / "docs/backups.md").read_text(), re.MULTILINE)
+    stage.operator.type(None, command[0])
+    return f"./{command[1]}"
 
 
 @story(settings={"monitoring": {"hash_check_interval": "20s"}})
@@ -92,7 +111,7 @@ def total_loss(stage):
             member.stop()
             member.lose_data()
         stage.wait_for_notification(fault)
-        roll_back(stage, backup)
+        roll_back(stage, backup, *([fetch_from_pod(stage)] if stage.deployment.name == "kubeadm" else []))
 
 
 @story(settings=NO_SCHEDULE)
@@ -102,7 +121,24 @@ def second_restore(stage):
     newer = back_up(stage)
     for backup in (newer, older):
         time.sleep(30)
-        roll_back(stage, backup)
+        roll_back(stage, backup, backup.file.name)
+
+
+@story(settings=NO_SCHEDULE)
+def aborted_restore(stage):
+    """The script is interrupted twice when the members are switched but not started. Its rollback loses no write."""
+    back_up(stage)
+    stage.wait_for_other_story()
+    scripts = write_scripts(stage)
+    if not scripts:
+        return
+    script = stage.monitor.host.file(scripts["restore"])
+    script.write_text(script.read_text().replace("  begin 'Start ", "  kill -INT $$\n  begin 'Start "))
+    with stage.fault("process"):
+        began = time.time()
+        for _ in range(2):
+            stage.operator.type(None, f"{scripts['restore']}; [ $? = 130 ]", patience=RESTORE_SECONDS)
+        run_script(stage, scripts["rollback"], began)
 
 
 @story(settings=NO_SCHEDULE)
@@ -114,15 +150,15 @@ def failed_restore(stage):
         for host in (stage.monitor.host, *(member.host for member in stage.members)):
             for program in ("etcdctl", "etcdutl"):
                 host.write(f"/usr/local/bin/{program}", "#!/bin/sh\necho 'Error: no space left on device' >&2\nexit 1\n", 0o755)
-        type_restore_plan(stage, backup, stop_at_error=False)
+        paste_restore_plan(stage, backup)
         for member in stage.members:
             member.start()
 
 
 @story(settings=NO_SCHEDULE)
 def one_survivor(stage):
-    """The runbook of QuorumLost: restore from the survivor's database, which is newer than any backup."""
-    back_up(stage)
+    """The runbook of QuorumLost: restore the survivor's data, which is newer than any backup."""
+    backup = back_up(stage)
     stage.wait_for_other_story()
     survivor = stage.deployment.leader()
     lost = [member for member in stage.members if member is not survivor]
@@ -132,5 +168,9 @@ def one_survivor(stage):
             member.lose_data()
         stage.wait_for_notification(fault)
         with stage.fault("data"):
-            survivor.stop(signal.SIGTERM)
-            restore(stage, Backup(shutil.copy(survivor.data / DATABASE, stage.network.folder / "survivor.db"), fault.began))
+            source = []
+            # A login needs a quorum, so the survivor cannot send a snapshot.
+            if "login" in stage.deployment.features:
+                survivor.stop(signal.SIGTERM)
+                source.append(shutil.copy(survivor.data / DATABASE, stage.network.folder / "survivor.db"))
+            restore(stage, backup.file, *source)
