@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -21,7 +22,7 @@ constexpr std::string_view kScriptStart = R"sh(#!/bin/sh
 set -e
 here=$(dirname "$0")
 PATH=$PATH:{program_directory}
-confirmed= only_prepare= silence= step=
+confirmed='' only_prepare='' silence='' step=''
 for argument; do
   case $argument in
     --yes) confirmed=yes ;;
@@ -121,7 +122,8 @@ class ScriptWriter {
            functions("restore", steps) + "\nif [ ! -e \"$here/.verified\" ]; then\n" +
            main_part(steps, options_.summary, ".switching", ".verified") +
            fmt::format(
-               "fi\nclean_up\nsay '' {} \"To return to the old data, run $here/rollback.sh\"\n",
+               "fi\nclean_up\nsay '' {} \"If the members had data before, $here/rollback.sh "
+               "returns to it.\"\n",
                text_word(options_.cluster + " is restored and verified."));
   }
 
@@ -169,11 +171,17 @@ class ScriptWriter {
         warnings.push_back(
             text_word(fmt::format("- {}.{}{}", step.title, step.why.empty() ? "" : " ", step.why)));
     }
-    return fmt::format(
-        "  prepare\n  confirm {}\n  : >\"$here/{}\"\n  silence=$(silence_for 15m)\n  switch\n  "
-        "verify\n"
-        "  : >\"$here/{}\"\n  [ -z \"$silence\" ] || silence_for 30s >/dev/null\n",
-        fmt::join(warnings, " \\\n    "), begun, ended);
+    return fmt::format(R"sh(  prepare
+  confirm {}
+  : >"$here/{}"
+  silence=$(silence_for 15m)
+  [ -n "$silence" ] || say 'No monitor has accepted a silence, so the switch may cause alerts.'
+  switch
+  verify
+  : >"$here/{}"
+  [ -z "$silence" ] || silence_for 30s >/dev/null
+)sh",
+                       fmt::join(warnings, " \\\n    "), begun, ended);
   }
 
   // A shell function for each phase.
@@ -232,6 +240,23 @@ class ScriptWriter {
   std::map<std::string, Script> hosts_;  ///< by member; the text has only the parts
 };
 
+Result<void> check_hosts(const PlanStep& step) {
+  std::set<std::string_view> hosts;
+  for (const auto& commands : step.commands) {
+    if (commands.member.empty()) continue;
+    // ssh would take it for an option.
+    const bool is_invalid = commands.host.starts_with('-');
+    if (!is_invalid && hosts.insert(commands.host).second) continue;
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("\"{}\" {}. Name the members and their hosts with --initial-cluster",
+                             printable_line(commands.host),
+                             is_invalid ? "is not a host name"
+                                        : "is the host of several members, but the scripts have "
+                                          "one data directory for each host")};
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::vector<Script>> restore_scripts(const RestorePlan& plan, const ScriptOptions& options) {
@@ -241,16 +266,8 @@ Result<std::vector<Script>> restore_scripts(const RestorePlan& plan, const Scrip
                              "run as a script. Print the plan without --scripts",
                              plan.distribution)};
   }
-  for (const auto& step : plan.steps) {
-    for (const auto& commands : step.commands) {
-      // ssh would take it for an option.
-      if (commands.host.starts_with('-'))
-        return Error{
-            ErrorCode::kInvalidArgument,
-            fmt::format("\"{}\" is not a host name; name the members with --initial-cluster",
-                        printable_line(commands.host))};
-    }
-  }
+  for (const auto& step : plan.steps)
+    if (const auto usable = check_hosts(step); !usable) return usable.error();
   ScriptWriter writer(options);
   std::vector<Script> scripts;
   scripts.push_back({std::string(kRestoreScript), writer.restore(plan.steps)});

@@ -56,6 +56,8 @@ TEST(RestoreScripts, KeepTheNamesOfMembersOutOfPathsAndCommands) {
                                                    "host2-..___id_.sh"));
   EXPECT_THAT(scripts.front().text, testing::HasSubstr("say '-- ../$(id) (10.0.0.2)'"));
   EXPECT_FALSE(restore_scripts(plan_to_script("systemd", "m2", "-v"), {}));
+  EXPECT_FALSE(restore_scripts(plan_to_script("systemd", "m2", "10.0.0.1"), {}))
+      << "the host of m1";
 }
 
 TEST(RestoreScripts, SilenceOnlyTheMonitorOfTheConfigurationFile) {

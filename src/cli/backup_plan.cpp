@@ -274,7 +274,7 @@ void print_choice(const PlannedRestore& planned) {
   for (const auto& note : plan.notes) fmt::print("- {}\n", note);
 }
 
-void print_steps(const backup::RestorePlan& plan) {
+void print_plan(const backup::RestorePlan& plan) {
   fmt::print(
       "Paste each block as a whole. It stops at its first error: fix that, and paste it again.\n"
       "Begin a step only when all blocks of the previous one have succeeded.\n");
@@ -326,7 +326,7 @@ int print_restore_plan(const BackupRequest& request) {
       all.push_back(to_json(*planned, directory));
     } else {
       print_choice(*planned);
-      directory.empty() ? print_steps(planned->plan) : print_scripts(directory);
+      directory.empty() ? print_plan(planned->plan) : print_scripts(directory);
     }
   }
   if (request.json && !all.empty()) {

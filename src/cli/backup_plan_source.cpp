@@ -230,6 +230,16 @@ Result<RestoreSource> save_survivor(const BackupRequest& request, app::ClusterSe
   return source;
 }
 
+bool may_have_newer_data(const backup::SourceMember& member, const Result<RestoreSource>& backup) {
+  // It was started with an empty disk.
+  if (member.revision <= 1) return false;
+  if (!backup) return true;
+  const auto& record = backup->contents.record;
+  // A restore since the backup has changed the id, and may have lowered the revision.
+  const bool is_same_cluster = record.cluster_id.value_or(member.cluster_id) == member.cluster_id;
+  return is_same_cluster ? member.revision > record.revision : member.revision != record.revision;
+}
+
 // `offer`: how to get the survivor's data.
 Error needs_decision(const Survivor& survivor, const Result<RestoreSource>& backup,
                      const std::string& offer) {
@@ -273,8 +283,7 @@ Result<RestoreSource> choose_restore_source(const BackupRequest& request,
         offer_database(cluster,
                        "it does not give its status; with authentication, a login needs a quorum"));
   }
-  // A member that was started with an empty disk has revision 1.
-  if (survivor.source->revision <= (stored ? stored->contents.record.revision : 1)) return stored;
+  if (!may_have_newer_data(*survivor.source, stored)) return stored;
   if (directory.empty()) {
     return needs_decision(survivor, stored,
                           "To restore its data, add --scripts=DIR. Or save it with `backup now`, "
@@ -288,8 +297,8 @@ Result<RestoreSource> choose_restore_source(const BackupRequest& request,
   if (backup::lacks_data_of(newer, stored->contents.record)) {
     return needs_decision(
         survivor, stored,
-        fmt::format("It has only {} of the backup's {} keys. To restore its data anyway, save it "
-                    "with `backup now`, and name that backup.",
+        fmt::format("It seems to have lost data: it has {} keys, and the backup {}. To restore its "
+                    "data anyway, save it with `backup now`, and name that backup.",
                     newer.keys, stored->contents.record.keys));
   }
   std::error_code ignored;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""restore_plan_test.py ETCD_MONITOR [--newest] [TEST...]: runs every command of `backup restore-plan` as it is printed, and its scripts, on hosts with directories of
+"""restore_plan_test.py ETCD_MONITOR [--newest | --nightly] [TEST...]: runs every command of `backup restore-plan` as it is printed, and its scripts, on hosts with directories of
 their own, in namespaces for the network and for processes. ssh, scp, systemctl, kubectl, k3s and the kubelet are stand-ins; etcd and all other commands are real."""
 
 import json
@@ -24,9 +24,7 @@ from driver import etcds  # noqa: E402
 from driver.machine import Http, wait_for  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
-NEWEST_ONLY = "--newest" in sys.argv
-if NEWEST_ONLY:
-    sys.argv.remove("--newest")
+SELECTION = sys.argv.pop(1) if sys.argv[1:2] in (["--newest"], ["--nightly"]) else ""
 
 # Each host has its own /var/lib, /var/tmp and /etc/kubernetes.
 ENTER_HOST = """
@@ -235,7 +233,7 @@ class PlanCase(unittest.TestCase):
         return f"set -e; cd {self.folder}\n" + commands.replace("/etc/etcd-monitor/config.yaml", str(self.config))
 
     def scripts(self, *arguments: str) -> Dict[str, str]:
-        return self.backup("restore-plan", *arguments, f"--scripts={self.folder}/scripts of {time.time_ns()}")["scripts"]
+        return self.backup("restore-plan", *arguments, "--run-with=env ssh", f"--scripts={self.folder}/scripts of {time.time_ns()}")["scripts"]
 
     def run_script(self, script: str, **environment: str) -> int:
         (self.hosts / "calls").write_text("")
@@ -435,18 +433,6 @@ class Scripts(PlanCase):
             self.assertIn("Done: 3 of 3 voters up", replacing.stdout.read())
         self.assertEqual(self.values("a"), ["1"] * 3)
 
-    def test_a_survivor_comes_before_the_backup(self) -> None:
-        self.start_with_backup()
-        self.assertEqual(self.values("a"), ["new"] * 3)
-        for each in self.members[1:]:
-            each.run("systemctl stop etcd; rm -rf /var/lib/etcd")
-        self.assertIn("m1 survives with revision 3", self.failure_of(self.backup_command("restore-plan")))
-        plan = self.backup("restore-plan", f"--scripts={self.folder}/restore")
-        self.assertEqual([(each["name"], each["chosen"]) for each in plan["candidates"]], [("m1", True), (self.saved, False)])
-        self.finish(plan["scripts"]["restore"])
-        self.assertEqual(self.values("a"), ["new"] * 3)
-        self.assertEqual(list((self.folder / "restore").glob("*.db")), [])
-
     def test_the_database_of_a_member_and_a_rollback(self) -> None:
         self.members = self.members[:1]
         self.start_with_backup()
@@ -470,6 +456,31 @@ class Scripts(PlanCase):
         self.assertEqual(self.values("a"), ["newer"])
         self.assertIn("was rolled back", self.failure_of([scripts["restore"]]))
 
+
+class ScriptsNightly(PlanCase):
+    def test_a_survivor_comes_before_the_backup(self) -> None:
+        self.start_with_backup()
+        self.assertEqual(self.values("a"), ["new"] * 3)
+        for each in self.members[1:]:
+            each.run("systemctl stop etcd; rm -rf /var/lib/etcd")
+        self.assertIn("m1 survives with revision 3", self.failure_of(self.backup_command("restore-plan")))
+        plan = self.backup("restore-plan", f"--scripts={self.folder}/restore")
+        self.assertEqual([(each["name"], each["chosen"]) for each in plan["candidates"]], [("m1", True), (self.saved, False)])
+        self.finish(plan["scripts"]["restore"])
+        self.assertEqual(self.values("a"), ["new"] * 3)
+        self.assertEqual(list((self.folder / "restore").glob("*.db")), [])
+
+    def test_a_survivor_that_needs_a_login_is_offered(self) -> None:
+        self.start_with_backup()
+        for words in ("user add root:secret", "user grant-role root root", "auth enable"):
+            self.ctl(*words.split())
+        self.write_config(user="root", password="secret")
+        for each in self.members[:2]:
+            each.run("systemctl stop etcd")
+        refusal = self.failure_of(self.backup_command("restore-plan", f"--scripts={self.folder}/restore"))
+        self.assertRegex(refusal, r"(?s)(m3|10.1.0.3:2379) survives.*member/snap/db.*" + self.saved)
+        self.assertEqual(self.backup("restore-plan", self.saved, f"--scripts={self.folder}/restore")["candidates"][0]["kind"], "member")
+
     def test_the_alarm_of_a_full_database_is_disarmed_or_reported(self) -> None:
         self.members = self.members[:1]
         self.write_config()
@@ -484,6 +495,16 @@ class Scripts(PlanCase):
         self.finish(self.scripts()["restore"])
         self.assertIn("The alarms that came with the backup are disarmed", self.output)
         self.ctl("put", "b", "1")
+
+    def test_alerts_are_silenced_until_the_switch_fails(self) -> None:
+        self.members = self.members[:1]
+        self.start_with_backup()
+        self.start_monitor()
+        wait_for(lambda: self.page("cluster/status", "healthy"), 30, "the monitor")
+        self.assertEqual(self.run_script(self.scripts()["restore"], FAIL_AT="4 before"), 255)
+        self.assertIn("Stopped at: Stop etcd", self.output)
+        silences = Http("127.0.0.1", 8080).json("/api/v2/silences")
+        self.assertEqual([(each["comment"], each["status"]["state"]) for each in silences], [("A restore is in progress.", "expired")])
 
     def test_the_check_finds_other_values(self) -> None:
         self.members = self.members[:1]
@@ -673,14 +694,15 @@ class Kubernetes(PlanCase):
 
 
 def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSuite:
-    """Every test on every installed version of etcd."""
+    """Tests run on every installed version of etcd. The interruptions take minutes, and do not depend on it."""
     suite = unittest.TestSuite()
-    for version in etcds.versions()[-1 if NEWEST_ONLY else 0:]:
-        for case in (Plain, Scripts, Secured, Kubernetes):
+    for version in etcds.versions()[-1 if SELECTION == "--newest" else 0:]:
+        cases: List[type] = [ScriptsNightly] if SELECTION == "--nightly" else [Plain, Scripts, Secured, Kubernetes]
+        if SELECTION == "--nightly" and version.name == etcds.versions()[-1].name:
+            cases.append(InterruptionsNightly)
+        for case in cases:
             name = f"{case.__name__}Etcd{version.minor.replace('.', '_')}"
             suite.addTests(loader.loadTestsFromTestCase(type(name, (case,), {"version": version})))
-    if not NEWEST_ONLY:
-        suite.addTests(loader.loadTestsFromTestCase(type("Interruptions", (InterruptionsNightly,), {"version": etcds.versions()[-1]})))
     return suite
 
 

@@ -88,6 +88,7 @@ class ContainerPlan {
             fmt::format("[ $(id -u) != 0 ] || chown -R $(stat -c %u:%g member 2>/dev/null || stat "
                         "-c %u:%g .) {}",
                         unfinished),
+            fmt::format("sync {}/member/*/*", unfinished),
             fmt::format("mv {} {}", unfinished, data_.prepared())};
   }
 

@@ -133,7 +133,7 @@ def aborted_restore(stage):
     if not scripts:
         return
     script = stage.monitor.host.file(scripts["restore"])
-    script.write_text(script.read_text().replace("  begin 'Start ", "  kill -INT $$\n  begin 'Start "))
+    script.write_text(script.read_text().replace("  begin 'Start ", "  kill -TERM $$\n  begin 'Start "))
     with stage.fault("process"):
         began = time.time()
         for _ in range(2):
