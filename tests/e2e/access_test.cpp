@@ -217,11 +217,11 @@ TEST_F(Access, BrowsersLogInWithAPassword) {
   EXPECT_FALSE(has_access());
   const auto logged_in = log_in(right);
   EXPECT_EQ(logged_in.status, 303);
-  EXPECT_THAT(logged_in.headers, HasSubstr("Location: /\r\n"));
+  EXPECT_THAT(logged_in.headers, HasSubstr("Location: ../\r\n"));
   EXPECT_TRUE(has_access());
   for (const auto* page : {"/auth/login", "/auth/logout"})
     EXPECT_THAT(kit::fetch(monitor.url(page), {"-b", jar, "-H", "Accept: text/html"}).body,
-                AllOf(HasSubstr("Logged in as ann"), HasSubstr("action=\"/auth/logout\"")));
+                AllOf(HasSubstr("Logged in as ann"), HasSubstr("action=\"logout\"")));
   EXPECT_TRUE(has_access()) << "a GET must not log out";
   EXPECT_EQ(kit::fetch(monitor.url("/auth/logout"), {"-b", jar, "-X", "POST"}).status, 303);
   EXPECT_FALSE(has_access()) << "although curl still sends the cookie";
@@ -380,7 +380,7 @@ TEST_F(OidcAccess, BrowsersLogInAtTheIssuer) {
   const auto out = kit::fetch(monitor.url("/auth/logout"), post);
   EXPECT_EQ(out.status, 303);
   // The issuer would log the user in again without a password.
-  EXPECT_THAT(out.headers, HasSubstr("Location: /auth/login?out\r\n"));
+  EXPECT_THAT(out.headers, HasSubstr("Location: ../auth/login?out\r\n"));
   EXPECT_THAT(browse(monitor, "/auth/login?out").body, HasSubstr("You are logged out."));
   EXPECT_EQ(browse(monitor, "/api/v1/clusters").status, 401);
 

@@ -92,7 +92,7 @@ Response Login::login_page(const Request& request, int status, std::string_view 
     if (!has_browser_login(i)) continue;
     has_issuer = true;
     body += fmt::format(
-        "<a class=\"button wide\" href=\"/auth/login?issuer={}&amp;next={}\">Continue with "
+        "<a class=\"button wide\" href=\"login?issuer={}&amp;next={}\">Continue with "
         "{}</a>\n",
         i, next, html_escaped(issuers_.all()[i].title));
   }
@@ -101,14 +101,15 @@ Response Login::login_page(const Request& request, int status, std::string_view 
   if (!authenticator.has_users()) {
     body += problem;
     if (!has_issuer)
-      body += "<p>No user can log in yet: <code>etcd-monitor user add</code> creates one.</p>\n";
+      body +=
+          "<p>There are no users yet. Create one with <code>etcd-monitor user add</code>.</p>\n";
   } else {
     if (has_issuer) body += "<hr>\n";
     body += fmt::format(
-        R"(<form method="post" action="/auth/login?next={}"><label>Name<input name="user" autocomplete="username" required autofocus></label>
+        R"(<form method="post" action="login?next={}"><label>Name<input name="user" autocomplete="username" required autofocus></label>
 <label>Password<input name="password" type="password" autocomplete="current-password" required></label>
 {}<button class="first wide">Log in</button></form>
-<p class="note">No account: the operator of this monitor creates one with <code>etcd-monitor user add</code>.</p>
+<p class="note">Need an account? An administrator can create one with <code>etcd-monitor user add</code>.</p>
 )",
         next, problem);
   }
@@ -196,13 +197,13 @@ Task<Response> Login::log_in_with_password(const Request& request) {
     }
     co_return response;
   }
-  co_return start_session(std::get<auth::Identity>(verdict), {},
-                          std::string(request.parameter("next").value_or("/")));
+  co_return start_session(request, std::get<auth::Identity>(verdict), {},
+                          request.parameter("next").value_or("/"));
 }
 
-Response Login::start_session(const auth::Identity& who, std::string_view issuer,
-                              std::string next) {
-  auto response = redirect(auth::is_local_path(next) ? std::move(next) : "/");
+Response Login::start_session(const Request& request, const auth::Identity& who,
+                              std::string_view issuer, std::string_view next) {
+  auto response = redirect(relative_link(request, auth::is_local_path(next) ? next : "/"));
   auto& authenticator = *access_.authenticator();
   response.headers.push_back({"Set-Cookie", authenticator.open_session(who, issuer, clock_.now())});
   return response;
@@ -229,7 +230,7 @@ Task<Response> Login::handle_callback(const Request& request) {
   access_.record_login(request, who ? who->subject : "", auth::Proof::kJwt, who ? 200 : 403,
                        who ? "" : who.error().message);
   if (!who) co_return refuse(request, 403, who.error().message);
-  auto response = start_session(*who, issuer, login->next());
+  auto response = start_session(request, *who, issuer, login->next());
   response.headers.push_back({"Set-Cookie", access_.authenticator()->sessions().cookie(
                                                 kLoginCookie, "", std::chrono::seconds(0))});
   co_return response;
@@ -304,7 +305,7 @@ Response Login::log_out(const Request& request, const Caller& caller) {
   if (*everywhere && (caller.identity() == nullptr ||
                       !sessions.close_all(request, *caller.identity(), clock_.now())))
     return refuse(request, 401, "Log in first: only then it is known whose sessions to end.");
-  auto response = redirect("/auth/login?out");
+  auto response = redirect(relative_link(request, "/auth/login?out"));
   response.headers.push_back({"Set-Cookie", sessions.close(request)});
   return response;
 }

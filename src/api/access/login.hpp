@@ -40,7 +40,8 @@ class Login {
                                       std::string id_token);
   Task<Result<auth::Identity>> redeem(const net::Request& request, const auth::OidcLogin& login);
   auth::OidcLogin::Client client_of(const net::Request& request, std::size_t issuer) const;
-  net::Response start_session(const auth::Identity& who, std::string_view issuer, std::string next);
+  net::Response start_session(const net::Request& request, const auth::Identity& who,
+                              std::string_view issuer, std::string_view next);
   /// With a button that logs out, if the browser has a session.
   net::Response login_page(const net::Request& request, int status, std::string_view alert) const;
   /// The login page for browsers, a problem document for programs.

@@ -7,6 +7,7 @@
 #include "api/http/gzip.hpp"
 #include "api/http/html_page.hpp"
 #include "api/http/parameters.hpp"
+#include "api/http/public_url.hpp"
 
 namespace etcdmon::api {
 
@@ -15,12 +16,21 @@ namespace {
 constexpr std::string_view kPage = "/ui/";
 constexpr std::string_view kAssets = "/ui/assets/";
 
-net::Response redirect_to_dashboard() {
+net::Response redirect_to_dashboard(const net::Request& request) {
   net::Response response;
   response.status = 303;
-  response.headers = {
-      {"Location", std::string(kPage)}, {"Cache-Control", "no-store"}, {"Vary", "Accept"}};
+  response.headers = {{"Location", relative_link(request, kPage)},
+                      {"Cache-Control", "no-store"},
+                      {"Vary", "Accept"}};
   return response;
+}
+
+std::string with_relative_assets(const net::Request& request, std::string page) {
+  const auto link = relative_link(request, kAssets);
+  for (auto at = page.find(kAssets); at != std::string::npos;
+       at = page.find(kAssets, at + link.size()))
+    page.replace(at, kAssets.size(), link);
+  return page;
 }
 
 net::Response file_response(const net::Request& request, const DashboardFile& file) {
@@ -34,6 +44,8 @@ net::Response file_response(const net::Request& request, const DashboardFile& fi
   const auto known = request.header("if-none-match");
   if (known && matches_etag(*known, file.etag)) {
     response.status = 304;
+  } else if (is_page) {
+    response.body = with_relative_assets(request, gunzip(file.gzip));
   } else if (takes_gzip(request)) {
     response.headers.push_back({"Content-Encoding", "gzip"});
     response.body = file.gzip;
@@ -60,10 +72,10 @@ std::string_view dashboard_stylesheet() {
 
 std::optional<net::Response> dashboard_response(const net::Request& request) {
   const bool reads = request.method == "GET" || request.method == "HEAD";
-  if (request.path == "/" && reads && accepts_html(request)) return redirect_to_dashboard();
+  if (request.path == "/" && reads && accepts_html(request)) return redirect_to_dashboard(request);
   if (request.path != "/ui" && !request.path.starts_with(kPage)) return std::nullopt;
   if (!reads) return refused(request, 405, "the dashboard supports GET and HEAD");
-  if (request.path == "/ui") return redirect_to_dashboard();
+  if (request.path == "/ui") return redirect_to_dashboard(request);
   const auto files = dashboard_files();
   if (!request.path.starts_with(kAssets)) return file_response(request, files.front());
   const auto found = std::ranges::find(files, request.path, &DashboardFile::path);

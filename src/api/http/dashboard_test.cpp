@@ -40,7 +40,7 @@ TEST(Dashboard, ThePageLoadsFilesThatBrowsersKeep) {
   const auto page = dashboard_response(request_for("/ui/"))->body;
   ASSERT_GE(dashboard_files().size(), 3U);
   for (const auto& file : dashboard_files().subspan(1)) {
-    EXPECT_THAT(page, HasSubstr('"' + std::string(file.path) + '"'));
+    EXPECT_THAT(page, HasSubstr("\".." + std::string(file.path) + '"'));
     const auto plain = dashboard_response(request_for(std::string(file.path)));
     const auto packed =
         dashboard_response(request_for(std::string(file.path), {{"Accept-Encoding", "gzip, br"}}));
@@ -50,6 +50,27 @@ TEST(Dashboard, ThePageLoadsFilesThatBrowsersKeep) {
     EXPECT_EQ(header_of(*packed, "Content-Encoding"), "gzip");
     EXPECT_THAT(header_of(*packed, "Cache-Control"), HasSubstr("immutable"));
   }
+}
+
+// A reverse proxy may serve the monitor below a path that the monitor does not know.
+TEST(Dashboard, LinksAreRelativeToTheRequestedPage) {
+  const struct {
+    const char* target;
+    const char* root;
+  } table[] = {{"/ui/", ".."},
+               {"/ui/alerts?next=/a/b", ".."},
+               {"/ui/c/prod", "../.."},
+               {"/ui/c/prod/", "../../.."},
+               {"/ui/alerts/a%2Fb", "../.."}};
+  for (const auto& [target, root] : table) {
+    auto request = request_for("");
+    request.target = target;
+    ASSERT_TRUE(net::parse_target(target, request.path, request.query));
+    const auto page = dashboard_response(request)->body;
+    EXPECT_THAT(page, HasSubstr(std::string("\"") + root + "/ui/assets/")) << target;
+    EXPECT_THAT(page, testing::Not(HasSubstr("=\"/"))) << target;
+  }
+  EXPECT_EQ(header_of(*dashboard_response(request_for("/ui")), "Location"), "./ui/");
 }
 
 TEST(Dashboard, OtherPagesCanUseItsStylesheet) {
@@ -69,7 +90,7 @@ TEST(Dashboard, OnlyBrowsersAreSentThere) {
   const auto browser = dashboard_response(request_for("/", {{"Accept", "text/html,*/*;q=0.8"}}));
   ASSERT_TRUE(browser);
   EXPECT_EQ(browser->status, 303);
-  EXPECT_EQ(header_of(*browser, "Location"), "/ui/");
+  EXPECT_EQ(header_of(*browser, "Location"), "./ui/");
   EXPECT_FALSE(dashboard_response(request_for("/", {{"Accept", "*/*"}})));
   EXPECT_FALSE(dashboard_response(request_for("/api/v1/clusters", {{"Accept", "text/html"}})));
   EXPECT_FALSE(dashboard_response(request_for("/uix")));

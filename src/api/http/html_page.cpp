@@ -19,7 +19,7 @@ net::Response html_page(int status, std::string_view title, std::string_view con
   response.body = fmt::format(
       R"(<!doctype html><html lang="en"><head><meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1"><title>{}</title>
-<link rel="icon" href="data:,"><link rel="stylesheet" href="{}"></head><body>
+<link rel="icon" href="data:,"><link rel="stylesheet" href="..{}"></head><body>
 {}</body></html>
 )",
       html_escaped(title), dashboard_stylesheet(), content);
@@ -28,9 +28,9 @@ net::Response html_page(int status, std::string_view title, std::string_view con
 
 std::string logout_form(std::string_view user) {
   return fmt::format(
-      "<form method=\"post\" action=\"/auth/logout\"><p>Logged in as {}</p>"
+      "<form method=\"post\" action=\"logout\"><p>Logged in as {}</p>"
       "<button class=\"wide\">Log out</button>"
-      "<button class=\"wide\" formaction=\"/auth/logout?everywhere=true\">Log out everywhere"
+      "<button class=\"wide\" formaction=\"logout?everywhere=true\">Log out everywhere"
       "</button></form>\n",
       html_escaped(user));
 }

@@ -1,4 +1,4 @@
-// api/http/html_page.hpp: the frame of the pages for browsers.
+// api/http/html_page.hpp: the frame of the pages below /auth/. Their links are relative.
 #pragma once
 
 #include <string>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "net/http_server_message.hpp"
 
@@ -14,5 +15,9 @@ struct PublicUrl {
   /// Without a slash at the end.
   std::string for_client(const net::Request& request) const;
 };
+
+/// A link from the requested page to `path`: "../ui/" from /auth/login to /ui/. Unlike `path`, it
+/// is also correct behind a reverse proxy that serves the monitor below a path of its own.
+std::string relative_link(const net::Request& request, std::string_view path);
 
 }  // namespace etcdmon::api
