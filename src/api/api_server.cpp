@@ -14,6 +14,7 @@
 #include "api/alerts/alerting.hpp"
 #include "api/alerts/dead_letters.hpp"
 #include "api/alerts/incidents.hpp"
+#include "api/alerts/metric_limits.hpp"
 #include "api/alerts/rules.hpp"
 #include "api/alerts/silences.hpp"
 #include "api/benchmark/benchmarks.hpp"
@@ -138,6 +139,7 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
   incidents.add_to(router);
   silences.add_to(router);
   rules.add_to(router);
+  add_metric_limits(router, server.parts_.rules, server.parts_.views);
   backups.add_to(router);
   dead_letters.add_to(router);
   metrics_history.add_to(router);

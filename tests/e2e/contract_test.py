@@ -32,6 +32,8 @@ METHODS = ("get", "post", "put", "delete", "patch")
 LOGIN_ROUTES = ("/auth/login", "/auth/callback", "/auth/logout")
 # Repairs are off; repairs_test.py tests them.
 REPAIR_ROUTES = ("/api/v1/repairs/{id}/approve", "/api/v1/repairs/{id}/reject")
+# Neither repairs nor backups are configured, so none can be started.
+TURNED_OFF = ("/api/v1/repairs", "/api/v1/backups")
 
 
 class Receiver(http.server.BaseHTTPRequestHandler):
@@ -189,7 +191,7 @@ class Contract(MonitorCase):
                 body = operation.get("requestBody", {}).get("content", {}).get("application/json", {}).get("example")
                 query = urllib.parse.urlencode(self.query(operation))
                 answer = self.ask(method, f"{self.with_id(path)}?{query}", body)
-                refused = path in LOGIN_ROUTES + REPAIR_ROUTES or (method, path) == ("post", "/api/v1/repairs")
+                refused = path in LOGIN_ROUTES + REPAIR_ROUTES or (method == "post" and path in TURNED_OFF)
                 self.assertEqual(answer[0] // 100, 4 if refused else 2, answer)
                 self.check(operation, answer)
                 if answer[0] in (201, 202) and method == "post":

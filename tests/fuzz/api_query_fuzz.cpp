@@ -67,6 +67,7 @@ struct Desk final : api::AlertService,
     co_return wire::RangeResponse{};
   }
   Task<Result<void>> report(std::string, WallTime) override { co_return none(); }
+  Result<void> request_backup(const std::string&) override { return none(); }
   std::string page(const std::string&, WallTime) const override { return "{}"; }
   std::vector<notify::ChannelHealth> channels() const override { return {}; }
   Task<Result<notify::TestMessageResult>> send_test_message(std::string) override {

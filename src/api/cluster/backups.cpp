@@ -17,11 +17,24 @@ void Backups::add_to(HttpRouter& router) {
                  return answered(*std::move(refused));
                return answered(json_response(200, service_.page(cluster, clock_.now().wall)));
              });
+  router.add({"POST", "/api/v1/backups", Access::cluster(auth::Action::kOperate), "back up now",
+              HttpRouter::Changes::kNothingSaved},
+             [this](const net::Request& request, const PathParameters&, const Caller& caller) {
+               return answered(start(request, caller));
+             });
   router.add({"POST", "/api/v1/cluster/backup", Access::cluster(auth::Action::kOperate),
               "report a successful backup"},
              [this](const net::Request& request, const PathParameters&, const Caller& caller) {
                return answer(request, caller);
              });
+}
+
+net::Response Backups::start(const net::Request& request, const Caller& caller) {
+  std::string cluster;
+  if (auto refused = choose_cluster(request, views_, caller, cluster)) return *std::move(refused);
+  if (const auto requested = service_.request_backup(cluster); !requested)
+    return net::problem(409, net::reason_phrase(409), requested.error().message, request.path);
+  return json_response(202, service_.page(cluster, clock_.now().wall));
 }
 
 Task<net::Response> Backups::answer(const net::Request& request, const Caller& caller) {

@@ -1,4 +1,4 @@
-// api/cluster/backups.hpp: GET /api/v1/backups: the backups of a cluster. POST
+// api/cluster/backups.hpp: /api/v1/backups: lists the backups of a cluster, and starts one. POST
 // /api/v1/cluster/backup: backup jobs report that they succeeded.
 #pragma once
 
@@ -19,6 +19,9 @@ class BackupService {
 
   /// Records a good backup that another program made. Errors: those of the store.
   virtual Task<Result<void>> report(std::string cluster, WallTime at) = 0;
+  /// Makes a backup as soon as possible, in the background. Errors: kFailedPrecondition: no storage
+  /// is configured, or a backup is in progress.
+  virtual Result<void> request_backup(const std::string& cluster) = 0;
   /// The backups that the monitor made of a cluster, as JSON.
   virtual std::string page(const std::string& cluster, WallTime now) const = 0;
 };
@@ -32,6 +35,7 @@ class Backups {
   void add_to(HttpRouter& router);
 
  private:
+  net::Response start(const net::Request& request, const Caller& caller);
   Task<net::Response> answer(const net::Request& request, const Caller& caller);
 
   BackupService& service_;

@@ -19,11 +19,17 @@ struct FakeBackups final : BackupService {
     reported.push_back(at);
     co_return Result<void>();
   }
+  Result<void> request_backup(const std::string& cluster) override {
+    if (!requested.empty()) return Error{ErrorCode::kFailedPrecondition, "in progress"};
+    requested = cluster;
+    return {};
+  }
   std::string page(const std::string& cluster, WallTime now) const override {
     return cluster + to_rfc3339(now);
   }
 
   std::vector<WallTime> reported;
+  std::string requested;
 };
 
 TEST(Backups, SavesTheTimeThatWasReported) {
@@ -59,6 +65,27 @@ TEST(Backups, SavesTheTimeThatWasReported) {
     const auto answer = test::answer_of(router.dispatch(request, Caller::unrestricted()));
     EXPECT_EQ(answer.status, saved ? 200 : 400) << body << answer.body;
     EXPECT_EQ(service.reported, saved ? std::vector{*saved} : std::vector<WallTime>()) << body;
+  }
+}
+
+TEST(Backups, StartsOneBackupAtATime) {
+  test::FakeViews views;
+  views.set("prod", nullptr);
+  test::FixedClock clock;
+  HttpRouter router{views};
+  FakeBackups service;
+  Backups backups(service, views, clock);
+  backups.add_to(router);
+  const struct {
+    const char* cluster;
+    int status;
+    const char* requested;
+  } table[] = {{"other", 404, ""}, {"prod", 202, "prod"}, {"prod", 409, "prod"}};
+  for (const auto& [cluster, status, requested] : table) {
+    const auto request =
+        test::request_to("POST", std::string("/api/v1/backups?cluster=") + cluster);
+    EXPECT_EQ(test::answer_of(router.dispatch(request, Caller::unrestricted())).status, status);
+    EXPECT_EQ(service.requested, requested);
   }
 }
 

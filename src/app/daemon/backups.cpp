@@ -104,14 +104,32 @@ Task<> Backups::stop() {
 
 std::string Backups::page(const std::string& cluster, WallTime now) const {
   const auto found = clusters_.find(cluster);
-  return found == clusters_.end() ? std::string() : to_json_text(found->second.page, now);
+  if (found == clusters_.end()) return {};
+  auto shown = found->second.page;
+  if (found->second.is_requested && shown.activity.empty()) shown.activity = "backup";
+  return to_json_text(shown, now);
+}
+
+Result<void> Backups::request_backup(const std::string& name) {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end() || !parts_.settings.backup.is_configured())
+    return Error{ErrorCode::kFailedPrecondition,
+                 "backups are not configured; set `backup.directory` or `backup.s3`"};
+  auto& cluster = found->second;
+  if (cluster.is_requested || cluster.page.activity == "backup")
+    return Error{ErrorCode::kFailedPrecondition, "a backup is already in progress"};
+  cluster.is_requested = true;
+  cluster.changed.set();
+  return {};
 }
 
 Task<> Backups::serve(std::string name) {
+  auto& changed = clusters_.at(name).changed;
   while (true) {
+    changed.reset();
     const auto next = co_await step(name);
     const auto wait = std::clamp<Duration>(next - SystemClock{}.now().wall, 1s, kReadInterval);
-    co_await changed_.wait_until(steady_clock::now() + wait);
+    co_await changed.wait_until(steady_clock::now() + wait);
   }
 }
 
@@ -120,6 +138,7 @@ Task<WallTime> Backups::step(std::string name) {
   const auto later = SystemClock{}.now().wall + kReadInterval;
   if (!parts_.settings.backup.is_configured()) {
     cluster.page = {.cluster = name};
+    cluster.is_requested = false;
     tracker_.forget_made(name);
     forget_failures(name, cluster);
     report_failures(name, {});
@@ -127,7 +146,10 @@ Task<WallTime> Backups::step(std::string name) {
   }
   const Duration interval = parts_.settings.backup.interval;
   if (interval == Duration(0)) forget_failures(name, cluster);
+  const bool is_requested = cluster.is_requested;
+  if (is_requested) co_await make_backup(name);
   const auto known = co_await read_backups(name);
+  if (is_requested) cluster.is_requested = false;
   if (!known) {
     if (interval == Duration(0)) co_return later;
     const auto now = SystemClock{}.now().wall;

@@ -52,11 +52,11 @@ class Backups final : public api::BackupService {
   Task<> stop();
   /// Applies changed settings soon.
   void reload() {
-    changed_.set();
-    changed_.reset();
+    for (auto& [name, cluster] : clusters_) cluster.changed.set();
   }
 
   Task<Result<void>> report(std::string cluster, WallTime at) override;
+  Result<void> request_backup(const std::string& name) override;
   /// Whether a backup is being made or verified.
   bool is_running(const std::string& cluster) const {
     const auto found = clusters_.find(cluster);
@@ -81,6 +81,8 @@ class Backups final : public api::BackupService {
     /// When the newest backup was made that needs no event any more; nullopt: not read yet.
     std::optional<WallTime> reported{};
     std::shared_ptr<async::Subprocess> child{};  ///< null: none runs
+    bool is_requested = false;  ///< by a user; until that backup is listed or has failed
+    async::Event changed{};     ///< another step is due
     std::unique_ptr<async::TaskScope> scope{};
   };
   /// The output of a child process, or why it failed.
@@ -110,7 +112,6 @@ class Backups final : public api::BackupService {
   backup::BackupTracker tracker_;
   std::map<std::string, Cluster> clusters_;
   async::Semaphore places_{2};
-  async::Event changed_;
 };
 
 }  // namespace etcdmon::app

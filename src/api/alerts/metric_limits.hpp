@@ -1,0 +1,22 @@
+// api/alerts/metric_limits.hpp: GET /api/v1/metrics/limits: the limits that rules set on metrics.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "alert/rule.hpp"
+
+namespace etcdmon::api {
+
+class HttpRouter;
+class RuleSource;
+class ViewSource;
+
+/// The upper limits of the enabled rules, in the units of their metrics. The dashboard and `top`
+/// mark the values that exceed them.
+std::string metric_limits_page(std::span<const alert::ActiveRule> rules);
+
+/// Lifetime: `rules` and `views` outlive the router.
+void add_metric_limits(HttpRouter& router, const RuleSource& rules, const ViewSource& views);
+
+}  // namespace etcdmon::api
