@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -25,14 +26,14 @@ struct Quorum {
 
 /// Short texts; empty if there is nothing to say.
 struct ClusterFacts {
-  std::string leader;        ///< "infra2 leads since 14 Dec"
+  std::string leader;        ///< "leader infra2 since 14 Dec"
   std::string version;       ///< "3.6.12"
-  std::string alarms;        ///< "no alarm, no alert"
+  std::string alarms;        ///< "no alarms, no alerts"
   std::string database;      ///< "38 % of quota"
-  std::string backup;        ///< "backup 3 h"
-  std::string certificates;  ///< "certificates 212 d"
-  std::string read;          ///< "a read through quorum succeeded 12 s ago"
-  std::string monitors{};    ///< "mon-1 watches, mon-2 can take over"; empty: there is one
+  std::string backup;        ///< "backup 3 h ago"
+  std::string certificates;  ///< "TLS 212 d left"
+  std::string read;          ///< "last linearizable read 12 s ago"
+  std::string monitors{};    ///< "mon-1 active, mon-2 standby"; empty: there is one
 };
 
 /// Sizes in bytes, times in seconds, `lag` in raft entries.
@@ -53,6 +54,8 @@ struct MemberRow {
   bool down = false;
   MemberValues values;
   std::vector<std::pair<std::string, std::string>> details;
+  /// The metrics that exceed a limit of the rules, with its severity; kNone: information.
+  std::map<std::string, Tone, std::less<>> above_limit{};
 };
 
 struct PeerCell {

@@ -1,5 +1,7 @@
 #include "top/detail/fields.hpp"
 
+#include <algorithm>
+
 #include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
 
@@ -22,6 +24,12 @@ const json& list_in(const json& object, const char* name) {
 std::string text_in(const json& object, const char* name) {
   const auto& field = field_in(object, name);
   return field.is_string() ? printable_line(field.get_ref<const std::string&>()) : std::string();
+}
+
+std::string sentence_in(const json& object, const char* name) {
+  auto text = text_in(object, name);
+  std::ranges::replace(text, '`', '"');
+  return text;
 }
 
 std::optional<double> number_in(const json& object, const char* name) {

@@ -11,6 +11,7 @@
 #include "top/lists.hpp"
 #include "top/maintenance.hpp"
 #include "top/member_table.hpp"
+#include "top/paragraphs.hpp"
 #include "top/selection.hpp"
 #include "top/verdict_rows.hpp"
 
@@ -112,7 +113,7 @@ void add_member(Rows& out, const Scene& scene, const State& state, const Size& s
   const auto member = std::ranges::find(members, state.member, &MemberRow::id);
   out.emplace_back(size.width);
   if (member == members.end()) {
-    out.emplace_back(size.width).put(1, "This member is not part of the cluster any more.");
+    out.emplace_back(size.width).put(1, "This member is no longer in the cluster.");
     return;
   }
   append_rows(out, member_table({&*member}, state, size, 1));
@@ -132,9 +133,9 @@ void add_peer_page(Rows& out, const Scene& scene, const Size& size) {
   out.emplace_back(size.width);
   const auto peers = peer_block(scene.cluster.peers, size.width);
   for (const auto& peer : peers) put_block(out.emplace_back(size.width), 0, peer);
-  const auto* const text =
-      peers.empty() ? "The screen is too narrow for these members, or there is only one."
-                    : "Mean round trip in ms, from the member of the row to that of the column.";
+  const auto* const text = peers.empty()
+                               ? "The terminal is too narrow, or the cluster has only one member."
+                               : "Mean round-trip time in ms, from each row to each column.";
   out.emplace_back(size.width);
   out.emplace_back(size.width).put(1, text, Style::kLabel);
 }
@@ -146,10 +147,10 @@ void add_command(Rows& out, const Scene& scene, const Size& size) {
   if (next.command.empty()) {
     out.emplace_back(size.width)
         .put(1, next.text.empty() ? "There is nothing to do." : "The next step has no command.");
-    if (!next.text.empty()) out.emplace_back(size.width).put(1, next.text);
+    if (!next.text.empty()) add_lines(out, size, 1, next.text, Style::kPlain);
     return;
   }
-  const auto* const copied = "Copied, if the terminal supports it. Else select it here:";
+  const auto* const copied = "Copied to the clipboard, if the terminal supports it:";
   out.emplace_back(size.width).put(1, copied, Style::kLabel);
   out.emplace_back(size.width);
   std::string_view rest = next.command;
@@ -161,7 +162,7 @@ void add_command(Rows& out, const Scene& scene, const Size& size) {
   }
   out.emplace_back(size.width);
   if (!next.host.empty()) out.emplace_back(size.width).put(1, "Run it on " + next.host + ".");
-  if (!next.touches.empty()) out.emplace_back(size.width).put(1, "It changes: " + next.touches);
+  if (!next.touches.empty()) add_lines(out, size, 1, "Effect: " + effect_text(next), Style::kPlain);
 }
 
 struct KeyHelp {
@@ -173,17 +174,17 @@ struct KeyHelp {
 };
 constexpr std::string_view kClustersKey = "0";
 constexpr std::array kKeyTable = std::to_array<KeyHelp>({
-    {"↑↓", "jk", "member", 4, "select a row, also with j and k, PageUp and PageDown"},
+    {"↑↓", "jk", "member", 4, "select a row (also j, k, PageUp, PageDown)"},
     {"↵", "Enter", "open", 5, "open the selected member or cluster"},
-    {"/", "/", "filter", 6, "show only rows that contain a text"},
-    {"s", "s", "sort", 7, "sort members by name, state, database size or read time"},
-    {"t", "t", "range", 9, "time of the charts: 15 min, 1 h, 6 h, 24 h"},
-    {"p", "p", "peers", 11, "round trips between the members"},
+    {"/", "/", "filter", 6, "filter the rows"},
+    {"s", "s", "sort", 7, "sort members by name, state, database size or read latency"},
+    {"t", "t", "range", 9, "chart range: 15 min, 1 h, 6 h, 24 h"},
+    {"p", "p", "peers", 11, "round-trip times between members"},
     {"i", "i", "incident", 13, "the worst open incident: its cause, next step and timeline"},
-    {"m", "m", "maintenance", 12, "planned work: whether the next member may be stopped"},
+    {"m", "m", "maintenance", 12, "maintenance: whether it is safe to stop the next member"},
     {"e", "e", "events", 8, "events of the last 24 hours"},
-    {kClustersKey, kClustersKey, "clusters", 10, "all clusters of the monitor"},
-    {"a", "a", "alerts", 2, "alerts, with what to do next"},
+    {kClustersKey, kClustersKey, "clusters", 10, "all clusters"},
+    {"a", "a", "alerts", 2, "alerts and their next steps"},
     {"c", "c", "copy command", 3, "copy the command of the next step"},
     {"?", "?", "keys", 1, "this list"},
     {"q", "q", "quit", 0, "quit"},
@@ -200,9 +201,9 @@ void add_keys(Rows& out, const Size& size, bool ascii) {
   out.back().put(8, "back");
   out.emplace_back(size.width);
   for (const auto* text :
-       {"READ FSYNC COMMIT PEER: 99th percentile in ms; of reads the median at first.",
-        "BEHIND: raft entries behind the others. CPU: cores. MEM: GB.",
-        "No key changes anything in etcd or in the monitor."})
+       {"READ FSYNC COMMIT PEER: p99 in ms. READ is the median until p99 is known.",
+        "LAG: raft entries. CPU: cores. MEM: GB. ▲: above the limit of a rule.",
+        "top is read-only: it changes nothing in etcd or in the monitor."})
     out.emplace_back(size.width).put(1, text, Style::kLabel);
 }
 
@@ -230,7 +231,7 @@ Row footer(const Scene& scene, const State& state, const Size& size, bool ascii)
   if (state.typing_filter) {
     auto at = row.put(1, "filter: ", Style::kLabel);
     at = row.put(at, state.filter + "_", Style::kStrong);
-    row.put(at + 3, "Enter keeps it, Esc shows all", Style::kLabel);
+    row.put(at + 3, "Enter: apply  Esc: clear", Style::kLabel);
     return row;
   }
   const auto others = state.page == Page::kClusters ? "clusters" : other_clusters(scene);

@@ -22,17 +22,17 @@ std::string text_of(const std::vector<Row>& rows) {
 
 constexpr std::string_view kHealthy80 =
     R"( ██│█ prod-eu  Healthy. One more member can fail.                 live 14:32:07
- infra2 leads since 14 Dec · 38 % of quota · backup 3 h · certificates 212 d
- no alarm, no alert · a read through quorum succeeded 12 s ago
+ leader infra2 since 14 Dec · 38 % of quota · backup 3 h ago · TLS 212 d left
+ no alarms, no alerts · last linearizable read 12 s ago
 
-   MEMBER  ROLE      STATE        DB GB  BEHIND  READ  FSYNC  COMMIT   CPU   MEM
+   MEMBER  ROLE      STATE        DB GB     LAG  READ  FSYNC  COMMIT   CPU   MEM
  ● infra1  follower  up 41 d       3.28       0   3.9    2.6     5.8  0.31  1.92
  ● infra2  LEADER    up 41 d       3.30       0   3.4    2.9     6.4  0.47  2.08
  ● infra3  follower  up 12 d       2.57       1   4.2    3.1     6.9  0.29  1.88
 
  LAST HOUR       13:32                                                    14:32
  infra1          ──────────────────────────────────────────────────────────────
- infra2 leads    ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━
+ infra2 leader   ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━
  infra3          ──────────────────────────────────────────────────────────────
  reads/s    1840 ▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄
  writes/s    312 ▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄
@@ -54,14 +54,14 @@ constexpr std::string_view kDown80 =
  next  Start infra3, and restart nothing else.
        sudo systemctl start etcd   on 10.20.3.14 · changes infra3 only
 
-   MEMBER  ROLE      STATE        DB GB  BEHIND  READ  FSYNC  COMMIT   CPU   MEM
+   MEMBER  ROLE      STATE        DB GB     LAG  READ  FSYNC  COMMIT   CPU   MEM
  ● infra1  follower  up 41 d       3.28       0   3.9    2.6     5.8  0.31  1.92
  ● infra2  LEADER    up 41 d       3.30       0   3.4    2.9     6.4  0.47  2.08
  ✗ infra3  follower  refused 17 m  2.57       —     —      —       —     —     —
 
  LAST HOUR       02:25                infra3 went down 03:08 ▼            03:25
  infra1          ────────────────────────────────────────────┼─────────────────
- infra2 leads    ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━╂━━━━━━━━━━━━━━━━━
+ infra2 leader   ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━╂━━━━━━━━━━━━━━━━━
  infra3          ────────────────────────────────────────────┤╴ ╴ ╴ ╴ ╴ ╴ ╴ ╴ ╴
  reads/s    1840 ▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄│▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄
  writes/s    312 ▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄│▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄
@@ -81,14 +81,14 @@ constexpr std::string_view kAscii80 =
  next  Start infra3, and restart nothing else.
        sudo systemctl start etcd   on 10.20.3.14 . changes infra3 only
 
-   MEMBER  ROLE      STATE        DB GB  BEHIND  READ  FSYNC  COMMIT   CPU   MEM
+   MEMBER  ROLE      STATE        DB GB     LAG  READ  FSYNC  COMMIT   CPU   MEM
  * infra1  follower  up 41 d       3.28       0   3.9    2.6     5.8  0.31  1.92
  * infra2  LEADER    up 41 d       3.30       0   3.4    2.9     6.4  0.47  2.08
  X infra3  follower  refused 17 m  2.57       -     -      -       -     -     -
 
  LAST HOUR       02:25                infra3 went down 03:08 v            03:25
  infra1          --------------------------------------------+-----------------
- infra2 leads    ============================================+=================
+ infra2 leader   ============================================+=================
  infra3          --------------------------------------------|. . . . . . . . .
  reads/s    1840 --------------------------------------------|-----------------
  writes/s    312 --------------------------------------------|-----------------
@@ -103,17 +103,17 @@ constexpr std::string_view kAscii80 =
 
 constexpr std::string_view kDown60 = R"( ██│░ prod-eu  One more failure stops the cluster.
  Applications work. infra3 has been down since 03:08.
- next  sudo systemctl start etcd   on 10.20.3.14
+ next  Start infra3, and restart nothing else.
+       sudo systemctl start etcd   on 10.20.3.14
 
-   MEMBER  ROLE      STATE        DB GB  BEHIND  READ  FSYNC
+   MEMBER  ROLE      STATE        DB GB     LAG  READ  FSYNC
  ● infra1  follower  up 41 d       3.28       0   3.9    2.6
  ● infra2  LEADER    up 41 d       3.30       0   3.4    2.9
  ✗ infra3  follower  refused 17 m  2.57       —     —      —
 
  LAST HOUR       02:25  infra3 went down 03:08 ▼      03:25
- infra1          ──────────────────────────────┼───────────
- infra2 leads    ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━╂━━━━━━━━━━━
- infra3          ──────────────────────────────┤╴ ╴ ╴ ╴ ╴ ╴
+ reads/s    1840 ▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄│▄▄▄▄▄▄▄▄▄▄▄
+ writes/s    312 ▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄│▄▄▄▄▄▄▄▄▄▄▄
 
  ↑↓ member  a alerts  c copy command  ? keys  q quit
 )";
@@ -123,25 +123,25 @@ constexpr std::string_view kDown120 =
  Not acknowledged.                                                                                             2 alerts
  next  Start infra3, and restart nothing else.
        sudo systemctl start etcd   on 10.20.3.14 · changes infra3 only
- also checked   infra2 leads since 14 Dec · 38 % of quota · backup 3 h · certificates 212 d
+ status leader infra2 since 14 Dec · 38 % of quota · backup 3 h ago · TLS 212 d left
 
-   MEMBER  ID               ROLE      STATE          VERSION DB GB  USED  BEHIND  READ  FSYNC  COMMIT  PEER   CPU   MEM
+   MEMBER  ID               ROLE      STATE          VERSION DB GB  USED     LAG  READ  FSYNC  COMMIT  PEER   CPU   MEM
  ● infra1  8211f1d0f64f3269 follower  up 41 d        3.6.12   3.28  72 %       0   3.9    2.6     5.8   1.1  0.31  1.92
  ● infra2  91bc3c398fb3c146 LEADER    up 41 d        3.6.12   3.30  71 %       0   3.4    2.9     6.4   1.2  0.47  2.08
  ✗ infra3  fd422379fda50e48 follower  refused 17 min 3.6.12   2.57  92 %       —     —      —       —     —     —     —
 
  LAST HOUR           02:25                                          infra3 went down 03:08 ▼                      03:25
  infra1              ──────────────────────────────────────────────────────────────────────┼───────────────────────────
- infra2 leads        ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━╂━━━━━━━━━━━━━━━━━━━━━━━━━━━
+ infra2 leader       ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━╂━━━━━━━━━━━━━━━━━━━━━━━━━━━
  infra3              ──────────────────────────────────────────────────────────────────────┤╴ ╴ ╴ ╴ ╴ ╴ ╴ ╴ ╴ ╴ ╴ ╴ ╴ ╴
  reads          1840                                                                       │
- a second            ██████████████████████████████████████████████████████████████████████│███████████████████████████
+ per second          ██████████████████████████████████████████████████████████████████████│███████████████████████████
  writes          312                                                                       │
- a second            ██████████████████████████████████████████████████████████████████████│███████████████████████████
+ per second          ██████████████████████████████████████████████████████████████████████│███████████████████████████
  read p99        4.4                                                                       │████
  ms, probe           ▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄│████▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄▄
  WAL fsync       3.1                                                                       │
- ms p99, good: < 10  ██████████████████████████████████████████████████████████████████████│███████████████████████████
+ ms, p99             ██████████████████████████████████████████████████████████████████████│███████████████████████████
 
  FROM \ TO  infra1  infra2  infra3      ALERTS
  infra1          ·     0.8    down      ✗ QuorumAtRisk       infra3 of prod-eu is down. One more failure stops…  17 min
@@ -263,6 +263,24 @@ TEST(TopFrame, HasTheTextsOfTheDashboardInTheirOrder) {
   for (std::size_t i = 0; i < expected.size(); ++i) EXPECT_EQ(rows[i].text(), expected[i]);
 }
 
+TEST(TopFrame, NeverShortensTheNextStep) {
+  auto scene = testing_scenes::member_down();
+  scene.cluster.next.text =
+      "Start infra2 and infra3, which brings back quorum with all data. Delete no data, and do not "
+      "restore a backup yet.";
+  for (const auto& size : {Size{60, 15}, Size{80, 24}})
+    EXPECT_THAT(text_of(frame(scene, {}, size)), testing::HasSubstr(" yet.\n")) << size.width;
+}
+
+TEST(TopFrame, MarksValuesAboveTheirLimit) {
+  auto scene = testing_scenes::healthy();
+  auto& member = scene.cluster.members.front();
+  member.values.fsync = 0.64;
+  member.above_limit = {{"wal_fsync_p99_seconds", Tone::kWarning}};
+  EXPECT_THAT(frame(scene, {}, {80, 24})[5].spans(),
+              testing::Contains(testing::FieldsAre("▲640", Style::kWarning)));
+}
+
 TEST(TopFrame, SaysWhoWasNotified) {
   auto scene = testing_scenes::member_down();
   scene.cluster.alerts.front().notified = {"Slack", "PagerDuty"};
@@ -291,7 +309,7 @@ TEST(TopFrame, OutOfDateDataHasNoColours) {
   scene.age = 42;
   const auto rows = frame(scene, {}, {80, 24});
   EXPECT_EQ(rows[0].text(),
-            " ██│█ prod-eu  Not known. 42 s ago it was healthy.                     42 s old");
+            " ██│█ prod-eu  Status unknown. 42 s ago: Healthy.                      42 s old");
   EXPECT_THAT(rows[0].spans(), Each(Field(&Row::Span::style, Style::kStaleBand)));
   for (std::size_t i = 1; i < rows.size(); ++i)
     EXPECT_THAT(rows[i].spans(), Each(Field(&Row::Span::style, Style::kLabel)));
@@ -307,13 +325,13 @@ constexpr std::string_view kMaintenance80 =
  Stop no other member. infra3 has not caught up yet. About 20 s left.
  by ann until 15:05: etcd 3.6.13. 1 of 2 members done.
 
- MEMBER  ROLE       STATE           STOPPED     DOWN   BEHIND  VERSION
+ MEMBER  ROLE       STATE           STOPPED     DOWN      LAG  VERSION
  infra1  follower   done           14:11:02    1 min        0  3.6.13
- infra3  follower   catches up     14:30:20    1 min    18204  3.6.13
+ infra3  follower   catching up    14:30:20    1 min    18204  3.6.13
 
  Wait until infra3 has caught up.
 
- NOT SENT
+ SUPPRESSED ALERTS
  infra1 of prod-eu is down.
 )";
 
@@ -323,7 +341,7 @@ TEST(MaintenancePage, SaysWhetherTheNextMemberMayStop) {
   const State state{.page = Page::kMaintenance};
   const Size size{80, 24};
   const auto shown = [&] { return text_of(frame(scene, state, size, {.interactive = false})); };
-  EXPECT_THAT(shown(), testing::HasSubstr("Not known: the monitor did not answer"));
+  EXPECT_THAT(shown(), testing::HasSubstr("unavailable: the monitor did not return"));
   auto& maintenance = scene.cluster.maintenance;
   maintenance.is_known = true;
   EXPECT_THAT(shown(), testing::HasSubstr("maintenance start --cluster=prod-eu --for=1h"));
@@ -333,7 +351,7 @@ TEST(MaintenancePage, SaysWhetherTheNextMemberMayStop) {
   maintenance.about = "by ann until 15:05: etcd 3.6.13. 1 of 2 members done.";
   maintenance.members = {
       {"infra1", "follower", "done", "14:11:02", "1 min", "0", "3.6.13"},
-      {"infra3", "follower", "catches up", "14:30:20", "1 min", "18204", "3.6.13"}};
+      {"infra3", "follower", "catching up", "14:30:20", "1 min", "18204", "3.6.13"}};
   maintenance.steps = {{.text = "Wait until infra3 has caught up."}};
   maintenance.unsent = {"infra1 of prod-eu is down."};
   EXPECT_EQ(shown(), kMaintenance80);
@@ -348,7 +366,7 @@ constexpr std::string_view kIncident80 =
 
  Start infra3, and restart nothing else.
    systemctl start etcd
-   on 10.40.2.13, changes: infra3 only
+   on 10.40.2.13, changes infra3 only
 
  MOST LIKELY CAUSE
  The disk of infra3 is full, so etcd stopped there.
@@ -365,10 +383,10 @@ TEST(IncidentPage, HasTheNextStepTheCauseAndTheTimeline) {
   const auto shown = [&] {
     return text_of(frame(scene, state, Size{80, 24}, {.interactive = false}));
   };
-  EXPECT_THAT(shown(), testing::HasSubstr("Not known: the monitor did not answer"));
+  EXPECT_THAT(shown(), testing::HasSubstr("unavailable: the monitor did not return"));
   auto& incident = scene.cluster.incident;
   incident.is_known = true;
-  EXPECT_THAT(shown(), testing::HasSubstr("No incident is open."));
+  EXPECT_THAT(shown(), testing::HasSubstr("No open incidents."));
   const auto at = scene.cluster.at;
   incident = {.is_known = true,
               .id = "9f3b-1772",

@@ -12,12 +12,12 @@ std::vector<Row> incident_page(const ClusterData& cluster, const Size& size) {
   std::vector<Row> rows;
   rows.emplace_back(size.width);
   if (!incident.is_known) {
-    add_lines(rows, size, 1, "Not known: the monitor did not answer whether there is an incident.",
+    add_lines(rows, size, 1, "Incidents are unavailable: the monitor did not return them.",
               Style::kPlain);
     return rows;
   }
   if (incident.id.empty()) {
-    add_lines(rows, size, 1, "No incident is open.", Style::kPlain);
+    add_lines(rows, size, 1, "No open incidents.", Style::kPlain);
     return rows;
   }
   add_lines(rows, size, 1, incident.headline, Style::kStrong);

@@ -110,7 +110,7 @@ void put_member_line(Row& row, const ClusterData& cluster, const MemberRow& memb
   const auto up = series("up");
   const auto leads = series("is_leader");
   const bool leader = member.role == "leader";
-  const std::string_view after = leader ? " leads" : "";
+  const std::string_view after = leader ? " leader" : "";
   const auto at = row.put(1, shorten(member.name, axis.start - 2 - after.size()));
   row.put(at, after);
   const auto is_up = [&](std::size_t i) { return i < up.size() && up[i].value_or(0) >= 0.5; };
@@ -137,10 +137,10 @@ struct Strip {
   double factor;  ///< from the metric's unit to the one shown
 };
 constexpr std::array<Strip, kStrips> kStripTable = {{
-    {"read_requests_per_second", "reads/s", "reads", "a second", 1},
-    {"write_requests_per_second", "writes/s", "writes", "a second", 1},
+    {"read_requests_per_second", "reads/s", "reads", "per second", 1},
+    {"write_requests_per_second", "writes/s", "writes", "per second", 1},
     {"probe_read_{}_seconds", "read {} ms", "read {}", "ms, probe", 1e3},
-    {"wal_fsync_p99_seconds", "fsync ms", "WAL fsync", "ms p99, good: < 10", 1e3},
+    {"wal_fsync_p99_seconds", "fsync ms", "WAL fsync", "ms, p99", 1e3},
 }};
 
 // The usual value is at half height or below, so that steady load looks calm.

@@ -52,7 +52,7 @@ void put_alert(Row& row, std::size_t at, const AlertRow& alert, const ClusterDat
   row.put(at, sign_of(alert.tone), style_of(alert.tone));
   row.put(at + 2, shorten(alert.rule, kLongestRule), Style::kStrong);
   at += width_of_rules(cluster.alerts) + 4;
-  const auto text = alert.is_planned ? "planned work: " + alert.summary
+  const auto text = alert.is_planned ? "maintenance: " + alert.summary
                     : alert.pending  ? "pending: " + alert.summary
                                      : alert.summary;
   if (end > at + since.size() + 2) row.put(at, shorten(text, end - at - since.size() - 2));
@@ -102,7 +102,8 @@ void add_alert_details(std::vector<Row>& rows, const AlertRow& alert, const Size
   if (!alert.summary.empty()) add(alert.summary, Style::kPlain);
   if (!alert.detail.empty()) add(alert.detail, Style::kLabel);
   if (!alert.next.text.empty())
-    add((alert.next.host.empty() ? "Do next: " : fmt::format("Do next on {}: ", alert.next.host)) +
+    add((alert.next.host.empty() ? "Next step: "
+                                 : fmt::format("Next step, on {}: ", alert.next.host)) +
             alert.next.text,
         Style::kPlain);
   if (!alert.next.command.empty()) {
@@ -180,7 +181,7 @@ std::vector<Row> alert_list(const Scene& scene, const State& state, const Size& 
   const auto alerts = shown_alerts(scene, state);
   if (alerts.empty()) {
     auto none = with_heading("ALERTS", size, {});
-    none.emplace_back(size.width).put(1, "No alert is pending or firing.");
+    none.emplace_back(size.width).put(1, "No alerts are pending or firing.");
     return none;
   }
   const auto selected = index_of_selected(scene, state);

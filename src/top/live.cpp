@@ -17,7 +17,7 @@ void set_age(Scene& scene, const Answers& answers, const Now& now) {
   scene.now = now.wall;
   scene.age = answers.age(now.steady);
   scene.problem = answers.problem.empty() && scene.age
-                      ? "The monitor answers late, or does not evaluate the cluster."
+                      ? "The monitor is responding slowly, or has stopped checking the cluster."
                       : answers.problem;
 }
 

@@ -16,8 +16,8 @@ using Rows = std::vector<Row>;
 
 Style style_of_state(const MaintainedRow& member) {
   if (member.state == "next") return Style::kStrong;
-  return member.state == "stopped" || member.state == "catches up" ? Style::kWarning
-                                                                   : Style::kPlain;
+  return member.state == "stopped" || member.state == "catching up" ? Style::kWarning
+                                                                    : Style::kPlain;
 }
 
 void add_members(Rows& rows, const Size& size, const std::vector<MaintainedRow>& members) {
@@ -36,7 +36,7 @@ void add_members(Rows& rows, const Size& size, const std::vector<MaintainedRow>&
     row.put_right(ends[5], member.behind, others);
     row.put(ends[5] + 2, member.version, others);
   };
-  put({"MEMBER", "ROLE", "STATE", "STOPPED", "DOWN", "BEHIND", "VERSION"}, Style::kLabel,
+  put({"MEMBER", "ROLE", "STATE", "STOPPED", "DOWN", "LAG", "VERSION"}, Style::kLabel,
       Style::kLabel, Style::kLabel);
   for (const auto& member : members)
     put(member, Style::kStrong, style_of_state(member), Style::kPlain);
@@ -49,12 +49,12 @@ Rows maintenance_page(const ClusterData& cluster, const Size& size) {
   Rows rows;
   rows.emplace_back(size.width);
   if (!maintenance.is_known) {
-    add_lines(rows, size, 1, "Not known: the monitor did not answer whether work is planned.",
+    add_lines(rows, size, 1, "Maintenance status is unavailable: the monitor did not return it.",
               Style::kPlain);
     return rows;
   }
   if (maintenance.members.empty()) {
-    add_lines(rows, size, 1, "No maintenance runs. To start one:", Style::kPlain);
+    add_lines(rows, size, 1, "No maintenance is in progress. To start one:", Style::kPlain);
     add_lines(rows, size, 3,
               fmt::format("etcd-monitor maintenance start --cluster={} --for=1h", cluster.name),
               Style::kGood);
@@ -72,7 +72,7 @@ Rows maintenance_page(const ClusterData& cluster, const Size& size) {
   }
   if (maintenance.unsent.empty()) return rows;
   rows.emplace_back(size.width);
-  rows.emplace_back(size.width).put(1, "NOT SENT", Style::kLabel);
+  rows.emplace_back(size.width).put(1, "SUPPRESSED ALERTS", Style::kLabel);
   for (const auto& text : maintenance.unsent) add_lines(rows, size, 1, text, Style::kPlain);
   return rows;
 }

@@ -8,6 +8,7 @@
 
 #include "base/printable_text.hpp"
 #include "top/detail/fields.hpp"
+#include "top/selection.hpp"
 #include "top/source.hpp"
 #include "top/values.hpp"
 
@@ -31,13 +32,13 @@ constexpr std::array kCauseWords = std::to_array<StateWord>({{"refused", "refuse
                                                              {"tls", "bad TLS"}});
 constexpr std::array kReachWords =
     std::to_array<StateWord>({{"suspect", "suspect", Tone::kWarning},
-                              {"hung", "hangs"},
+                              {"hung", "hung"},
                               {"backend_busy", "db busy", Tone::kWarning},
                               {"defragmenting", "defrag", Tone::kNone},
                               {"not_authorised", "denied", Tone::kWarning},
                               {"mis_addressed", "wrong id", Tone::kWarning},
                               {"unstarted", "unstarted", Tone::kWarning},
-                              {"unknown", "not known", Tone::kUnknown}});
+                              {"unknown", "unknown", Tone::kUnknown}});
 
 template <std::size_t N>
 const StateWord* word_of(const std::array<StateWord, N>& words, std::string_view key) {
@@ -71,10 +72,15 @@ void describe_state(const Pages& pages, const json& member, const json& metrics,
   }
   if (const auto* const known = word_of(kReachWords, reach)) return say(known->word, known->tone);
   if (is_cut_off(pages.status, row.name)) return say("cut off", Tone::kWarning);
-  if (flag_in(member, "healthy") == false) return say("problem", Tone::kWarning);
+  if (flag_in(pages.status, "has_leader") == false) {
+    // The time is that of its connection, not that of the lost leader.
+    row.state_since.reset();
+    return say("no leader", Tone::kWarning);
+  }
+  if (flag_in(member, "healthy") == false) return say("unhealthy", Tone::kWarning);
   const auto started = number_in(metrics, "process_start_time_seconds");
   const auto now = time_in(pages.status, "timestamp");
-  if (!started || !now) return say("answers", Tone::kGood);
+  if (!started || !now) return say("reachable", Tone::kGood);
   const std::chrono::duration<double> since_epoch = now->time_since_epoch();
   row.state_since = since_epoch.count() - *started;
   say("up", Tone::kGood);
@@ -93,6 +99,22 @@ MemberValues values_of(const json& member, const json& metrics, bool down,
   out.peer = number_in(metrics, "peer_rtt_p99_seconds");
   out.cpu = number_in(metrics, "cpu_cores");
   out.memory = number_in(metrics, "resident_memory_bytes");
+  return out;
+}
+
+std::map<std::string, Tone, std::less<>> exceeded_limits(const json& limits, const json& metrics) {
+  std::map<std::string, Tone, std::less<>> out;
+  for (const auto& limit : list_in(limits, "limits")) {
+    const auto metric = text_in(limit, "metric");
+    const auto share_of = text_in(limit, "share_of");
+    const auto value = number_in(metrics, metric.c_str());
+    const auto above = number_in(limit, "above");
+    const auto whole = share_of.empty() ? std::optional(1.0) : number_in(metrics, share_of.c_str());
+    if (!value || !above || !whole || *value <= *above * *whole) continue;
+    const auto tone = tone_of_severity(text_in(limit, "severity"));
+    auto& worst = out.try_emplace(metric, tone).first->second;
+    if (rank_of_tone(tone) < rank_of_tone(worst)) worst = tone;
+  }
   return out;
 }
 
@@ -166,6 +188,7 @@ std::vector<MemberRow> member_rows(const Pages& pages) {
     const auto& metrics = metrics_of(pages, row.id);
     describe_state(pages, member, metrics, row);
     row.values = values_of(member, metrics, row.down, read_metric);
+    if (!row.down) row.above_limit = exceeded_limits(pages.limits, metrics);
     row.details = details_of(member, metrics);
     // Nothing is known of a member that has not answered yet.
     if (row.id.empty()) row.id = row.name;

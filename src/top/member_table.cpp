@@ -29,6 +29,7 @@ struct TableColumn {
   bool right;         ///< aligned to the right
   int rank;           ///< of the columns that do not fit, those with the highest rank are left out
   std::string (*text)(const MemberRow&, const CellForm&);
+  std::string_view metric{};  ///< whose limits apply
 };
 
 std::string number_text(std::optional<double> value, std::string_view format) {
@@ -59,21 +60,23 @@ constexpr std::array kTableColumns = std::to_array<TableColumn>({
      [](const MemberRow& row, const CellForm&) {
        return row.version.empty() ? std::string(kUnknownValue) : row.version;
      }},
-    {kDatabase, 5, 2, true, 3, &db_text},
+    {kDatabase, 5, 2, true, 3, &db_text, "db_size_bytes"},
     {"USED", 4, 2, true, 11,
      [](const MemberRow& row, const CellForm&) {
        return percent_text(row.values.db_in_use, row.values.db_size);
      }},
-    {"BEHIND", 6, 2, true, 6,
+    {"LAG", 6, 2, true, 6,
      [](const MemberRow& row, const CellForm&) { return number_text(row.values.lag, "{:.0f}"); }},
     {"READ", 4, 2, true, 4,
-     [](const MemberRow& row, const CellForm&) { return milliseconds_text(row.values.read); }},
+     [](const MemberRow& row, const CellForm&) { return milliseconds_text(row.values.read); },
+     // The limit is on the median, and no higher percentile is below that.
+     "probe_read_p50_seconds"},
     {"FSYNC", 5, 2, true, 5,
-     [](const MemberRow& row, const CellForm&) { return milliseconds_text(row.values.fsync); }},
+     [](const MemberRow& row, const CellForm&) { return milliseconds_text(row.values.fsync); }, "wal_fsync_p99_seconds"},
     {"COMMIT", 6, 2, true, 7,
-     [](const MemberRow& row, const CellForm&) { return milliseconds_text(row.values.commit); }},
+     [](const MemberRow& row, const CellForm&) { return milliseconds_text(row.values.commit); }, "backend_commit_p99_seconds"},
     {"PEER", 4, 2, true, 10,
-     [](const MemberRow& row, const CellForm&) { return milliseconds_text(row.values.peer); }},
+     [](const MemberRow& row, const CellForm&) { return milliseconds_text(row.values.peer); }, "peer_rtt_p99_seconds"},
     {"CPU", 4, 2, true, 8,
      [](const MemberRow& row, const CellForm&) { return number_text(row.values.cpu, "{:.2f}"); }},
     {"MEM", 4, 0, true, 9,
@@ -110,7 +113,8 @@ std::vector<PlacedColumn> place_columns(const std::vector<const MemberRow*>& mem
     PlacedColumn placed{&column, std::string(column.heading), {}, column.width};
     if (column.heading == kDatabase) placed.heading += fmt::format(" {}", form.db_unit.name);
     for (const auto* member : members) {
-      placed.cells.push_back(column.text(*member, form));
+      const std::string mark = member->above_limit.contains(column.metric) ? "▲" : "";
+      placed.cells.push_back(mark + column.text(*member, form));
       placed.width = std::max(placed.width, ctl::display_width(placed.cells.back()));
     }
     out.push_back(std::move(placed));
@@ -129,16 +133,21 @@ std::string_view sorted_heading(Sort sort) {
   return kHeadings[static_cast<std::size_t>(sort)];
 }
 
+Style style_of_cell(const MemberRow& member, const TableColumn& column) {
+  if (column.heading == "MEMBER") return Style::kStrong;
+  if (column.heading == "ID") return Style::kLabel;
+  if (const auto above = member.above_limit.find(column.metric); above != member.above_limit.end())
+    return above->second == Tone::kNone ? Style::kStrong : style_of(above->second);
+  const bool fault = member.tone == Tone::kCritical || member.tone == Tone::kWarning;
+  return column.heading == "STATE" && fault ? style_of(member.tone) : Style::kPlain;
+}
+
 void put_member(Row& row, const MemberRow& member, const std::vector<PlacedColumn>& columns,
                 std::size_t index) {
   row.put(1, sign_of(member.tone), style_of(member.tone));
   std::size_t at = kBeforeName;
   for (const auto& [column, heading, cells, width] : columns) {
-    const bool fault = member.tone == Tone::kCritical || member.tone == Tone::kWarning;
-    const auto style = column->heading == "MEMBER"           ? Style::kStrong
-                       : column->heading == "ID"             ? Style::kLabel
-                       : column->heading == "STATE" && fault ? style_of(member.tone)
-                                                             : Style::kPlain;
+    const auto style = style_of_cell(member, *column);
     if (column->right)
       row.put_right(at + width, cells[index], style);
     else

@@ -12,12 +12,17 @@ void add_lines(std::vector<Row>& rows, const Size& size, std::size_t column, std
     rows.emplace_back(size.width).put(column, line, style);
 }
 
+std::string effect_text(const model::Advice& step) {
+  if (step.touches.empty()) return {};
+  return step.touches == "nothing" ? "read-only" : "changes " + step.touches;
+}
+
 void add_step(std::vector<Row>& rows, const Size& size, const model::Advice& step) {
   add_lines(rows, size, 1, step.text, Style::kPlain);
   if (step.command.empty()) return;
   add_lines(rows, size, 3, step.command, Style::kGood);
   const auto where = step.host.empty() ? std::string() : fmt::format("on {}, ", step.host);
-  add_lines(rows, size, 3, fmt::format("{}changes: {}", where, step.touches), Style::kLabel);
+  add_lines(rows, size, 3, where + effect_text(step), Style::kLabel);
 }
 
 }  // namespace etcdmon::top

@@ -94,6 +94,7 @@ Result<Pages> Poller::request_pages(const Choice& choice) {
   pages.leader = page("cluster/leader");
   pages.peers = page("cluster/peers");
   pages.metrics = page("metrics/current");
+  pages.limits = page("metrics/limits");
   pages.alerts = page("alerts");
   if (!list_in(pages.alerts, "alerts").empty()) {
     pages.acknowledgements = optional_page({.page = "alerts/acks"});

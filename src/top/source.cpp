@@ -21,11 +21,6 @@ namespace {
 
 using nlohmann::json;
 
-Tone tone_of_severity(const std::string& severity) {
-  if (severity == "critical") return Tone::kCritical;
-  return severity == "warning" ? Tone::kWarning : Tone::kNone;
-}
-
 Tone tone_of(model::Tone tone) {
   constexpr std::array kTones{Tone::kGood, Tone::kWarning, Tone::kWarning, Tone::kCritical,
                               Tone::kUnknown};
@@ -42,7 +37,7 @@ Quorum quorum_of(const Pages& pages, const std::vector<MemberRow>& members) {
 }
 
 model::Advice advice_in(const json& next) {
-  model::Advice advice{.text = text_in(next, "text"),
+  model::Advice advice{.text = sentence_in(next, "text"),
                        .host = text_in(next, "host"),
                        .touches = text_in(next, "touches")};
   // Its line breaks stay, since it is to be copied; the screen shows each line by itself.
@@ -73,12 +68,13 @@ std::string alarms_text(const Pages& pages) {
   const auto firing = static_cast<double>(std::ranges::count_if(
       alerts, [](const json& alert) { return text_in(alert, "state") == "firing"; }));
   const auto known = [](std::size_t count, const char* one) {
-    return count == 0 ? fmt::format("no {}", one) : count_text(static_cast<double>(count), one);
+    return count == 0 ? fmt::format("no {}s", one) : count_text(static_cast<double>(count), one);
   };
   const auto pending = static_cast<double>(alerts.size()) - firing;
   return fmt::format("{}, {}{}",
                      alarms.is_array() ? known(alarms.size(), "alarm") : "alarms unknown",
-                     firing == 0 ? "no alert" : count_text(firing, "alert"),
+                     pages.alerts.is_object() ? known(static_cast<std::size_t>(firing), "alert")
+                                              : "alerts unknown",
                      pending > 0 ? fmt::format(", {} pending", pending) : "");
 }
 
@@ -90,7 +86,7 @@ std::string certificates_text(const json& members) {
       if (days && (!least || *days < *least)) least = days;
     }
   }
-  return least ? fmt::format("certificates {:.0f} d", *least) : std::string();
+  return least ? fmt::format("TLS {:.0f} d left", *least) : std::string();
 }
 
 std::string read_text(const json& members, WallTime now) {
@@ -101,8 +97,7 @@ std::string read_text(const json& members, WallTime now) {
     if (flag_in(read, "ok") == true && at && (!newest || *at > *newest)) newest = at;
   }
   if (!newest) return {};
-  return fmt::format("a read through quorum succeeded {} ago",
-                     age_text(seconds_between(*newest, now)));
+  return fmt::format("last linearizable read {} ago", age_text(seconds_between(*newest, now)));
 }
 
 // Empty unless it is soon, because the line is short.
@@ -121,10 +116,10 @@ std::string monitors_text(const json& page) {
   for (const auto& monitor : monitors) {
     const auto state = text_in(monitor, "state");
     out += fmt::format("{}{} {}", out.empty() ? "" : ", ", text_in(monitor, "name"),
-                       state == "active"      ? "watches"
-                       : state == "standby"   ? "can take over"
-                       : state == "not ready" ? "cannot take over"
-                                              : "does not answer");
+                       state == "active"      ? "active"
+                       : state == "standby"   ? "standby"
+                       : state == "not ready" ? "not ready"
+                                              : "not responding");
   }
   return out;
 }
@@ -135,8 +130,8 @@ ClusterFacts facts_of(const Pages& pages, WallTime now) {
   const auto leader = text_in(pages.status, "leader");
   const auto since = time_in(pages.leader, "since");
   if (!leader.empty())
-    out.leader = since ? fmt::format("{} leads since {}", leader, since_text(*since, now))
-                       : fmt::format("{} leads", leader);
+    out.leader = since ? fmt::format("leader {} since {}", leader, since_text(*since, now))
+                       : fmt::format("leader {}", leader);
   const auto oldest = text_in(pages.status, "version_min");
   const auto newest = text_in(pages.status, "version_max");
   out.version = oldest == newest ? oldest : fmt::format("{} to {}", oldest, newest);
@@ -146,7 +141,8 @@ ClusterFacts facts_of(const Pages& pages, WallTime now) {
                        : "quota unknown";
   out.database += time_to_full_text(pages.metrics, now);
   const auto backup = time_in(field_in(pages.status, "backup"), "last");
-  out.backup = backup ? "backup " + age_text(seconds_between(*backup, now)) : "backups unknown";
+  out.backup =
+      backup ? "backup " + age_text(seconds_between(*backup, now)) + " ago" : "no known backup";
   out.certificates = certificates_text(pages.members);
   out.read = read_text(pages.members, now);
   return out;
@@ -218,8 +214,8 @@ std::vector<AlertRow> alert_rows(const Pages& pages) {
                  .incident = text_in(alert, "incident_id"),
                  .tone = tone_of_severity(text_in(alert, "severity")),
                  .rule = text_in(alert, "rule"),
-                 .summary = text_in(alert, "summary"),
-                 .detail = text_in(alert, "detail"),
+                 .summary = sentence_in(alert, "summary"),
+                 .detail = sentence_in(alert, "detail"),
                  .comment = text_in(field_in(alert, "acknowledgement"), "comment"),
                  .notified = names_in(alert, "notified"),
                  .pending = text_in(alert, "state") != "firing",
@@ -259,7 +255,7 @@ std::vector<EventRow> event_rows(const json& events) {
     const bool good = std::ranges::find(kGoodEvents, type) != kGoodEvents.end();
     EventRow row{.at = *at,
                  .tone = good ? Tone::kGood : tone_of_severity(text_in(event, "severity")),
-                 .text = text_in(event, "text")};
+                 .text = sentence_in(event, "text")};
     const auto mark = std::ranges::find(kMarkedEvents, type, &MarkedEvent::type);
     if (mark != kMarkedEvents.end()) {
       const auto member = text_in(event, "member");
@@ -333,7 +329,8 @@ std::vector<MaintainedRow> maintained_rows(const json& maintenance, WallTime now
     const auto down = number_in(member, "down_seconds");
     const auto behind = number_in(member, "behind");
     auto state = text_in(member, "state");
-    std::ranges::replace(state, '_', ' ');
+    if (state == "catches_up") state = "catching up";
+    if (state == "waits") state = "waiting";
     rows.push_back({.name = text_in(member, "name"),
                     .role = text_in(member, "role"),
                     .state = std::move(state),
@@ -381,7 +378,7 @@ model::Headline headline_in(const json& cluster) {
   const auto& found = field_in(cluster, "headline");
   const auto state = text_in(cluster, "state");
   if (found.is_null())
-    return {.text = state.empty() ? "Not known." : fmt::format("The state is {}.", state),
+    return {.text = state.empty() ? "Status unknown." : fmt::format("The state is {}.", state),
             .impact = {}};
   return headline_at(found, time_in(cluster, "timestamp").value_or(WallTime{}));
 }
@@ -401,6 +398,11 @@ std::tuple<int, double, WallTime> urgency_of(const json& cluster, const model::H
 }
 
 }  // namespace
+
+Tone tone_of_severity(const std::string& severity) {
+  if (severity == "critical") return Tone::kCritical;
+  return severity == "warning" ? Tone::kWarning : Tone::kNone;
+}
 
 ClusterData cluster_data(const Pages& pages) {
   ClusterData out;

@@ -13,6 +13,9 @@ ClusterData cluster_data(const Pages& pages);
 /// The clusters with problems come first.
 std::vector<ClusterRow> cluster_rows(const nlohmann::json& clusters);
 
+/// kNone for information.
+Tone tone_of_severity(const std::string& severity);
+
 /// Whether the member (of /cluster/members) does not work at all.
 bool is_down(const nlohmann::json& member);
 

@@ -29,10 +29,18 @@ TEST(ClusterFacts, SayWhenTheDatabaseIsFullIfThatIsSoon) {
   }
 }
 
+TEST(ClusterFacts, DoNotTakeUnknownAlertsForNone) {
+  Pages pages;
+  pages.status = {{"alarms", json::array()}};
+  EXPECT_EQ(cluster_data(pages).facts.alarms, "no alarms, alerts unknown");
+  pages.alerts = {{"alerts", json::array()}};
+  EXPECT_EQ(cluster_data(pages).facts.alarms, "no alarms, no alerts");
+}
+
 TEST(ClusterData, HasTheHeadlineOfTheMonitor) {
   testing_scenes::use_utc();
   Pages pages;
-  EXPECT_EQ(cluster_data(pages).headline.text, "Not known.");
+  EXPECT_EQ(cluster_data(pages).headline.text, "Status unknown.");
   pages.status = {{"state", "unhealthy"}};
   EXPECT_EQ(cluster_data(pages).headline.text, "The state is unhealthy.") << "of release 0.2.0";
   pages.status["timestamp"] = "2026-01-05T12:00:00Z";
@@ -77,10 +85,9 @@ TEST(MonitorsOfTheFleet, AreNamedIfThereAreSeveral) {
   Pages pages;
   pages.monitors = {{"monitors", {monitor("mon-1", "active")}}, {"problem", nullptr}};
   EXPECT_EQ(cluster_data(pages).facts.monitors, "");
-  for (const auto& [state, text] :
-       {std::pair("standby", "mon-1 watches, mon-2 can take over"),
-        std::pair("not ready", "mon-1 watches, mon-2 cannot take over"),
-        std::pair("no answer", "mon-1 watches, mon-2 does not answer")}) {
+  for (const auto& [state, text] : {std::pair("standby", "mon-1 active, mon-2 standby"),
+                                    std::pair("not ready", "mon-1 active, mon-2 not ready"),
+                                    std::pair("no answer", "mon-1 active, mon-2 not responding")}) {
     pages.monitors["monitors"] = {monitor("mon-1", "active"), monitor("mon-2", state)};
     EXPECT_EQ(cluster_data(pages).facts.monitors, text);
   }
@@ -145,11 +152,50 @@ TEST(MaintenanceOfTheCluster, IsTheOneThatHasNotEnded) {
   const auto found = cluster_data(pages).maintenance;
   EXPECT_EQ(found.about, "by ann until 15:05: new disks. 0 of 1 members done.");
   ASSERT_EQ(found.members.size(), 1U);
-  EXPECT_EQ(found.members[0].state, "catches up");
+  EXPECT_EQ(found.members[0].state, "catching up");
   EXPECT_EQ(found.members[0].behind, "18204");
   EXPECT_EQ(found.members[0].stopped, kUnknownValue);
   ASSERT_EQ(found.steps.size(), 1U);
   EXPECT_EQ(found.steps[0].text, "Wait until m1 has caught up.");
+}
+
+TEST(MemberRows, AreNotGreenWithoutALeader) {
+  Pages pages;
+  pages.members = {{"members", {{{"name", "m1"}, {"reach", "reachable"}}}}};
+  for (const auto& [has_leader, state, tone] : {std::tuple(true, "reachable", Tone::kGood),
+                                                std::tuple(false, "no leader", Tone::kWarning)}) {
+    pages.status = {{"has_leader", has_leader}};
+    EXPECT_EQ(member_rows(pages).at(0).state, state);
+    EXPECT_EQ(member_rows(pages).at(0).tone, tone);
+  }
+}
+
+TEST(MemberRows, HaveTheWorstLimitThatEachMetricExceeds) {
+  Pages pages;
+  pages.members = json::parse(R"({"members": [{"id_hex": "1", "reach": "reachable"}]})");
+  pages.limits = json::parse(R"({"limits": [
+      {"metric": "fsync", "severity": "critical", "above": 1, "share_of": null},
+      {"metric": "fsync", "severity": "info", "above": 0.01, "share_of": null},
+      {"metric": "size", "severity": "warning", "above": 0.75, "share_of": "quota"}]})");
+  const struct {
+    const char* metrics;
+    decltype(MemberRow::above_limit) above;
+  } table[] = {{R"({"fsync": 0.01, "size": 75, "quota": 100})", {}},
+               {R"({"fsync": null, "size": 80, "quota": null})", {}},
+               {R"({"fsync": 0.02})", {{"fsync", Tone::kNone}}},
+               {R"({"fsync": 2, "size": 80, "quota": 100})",
+                {{"fsync", Tone::kCritical}, {"size", Tone::kWarning}}}};
+  for (const auto& [metrics, above] : table) {
+    pages.metrics = {{"members", {{{"id_hex", "1"}, {"metrics", json::parse(metrics)}}}}};
+    EXPECT_EQ(member_rows(pages).at(0).above_limit, above) << metrics;
+  }
+}
+
+TEST(ClusterData, HasNoBackticksInSentences) {
+  Pages pages;
+  pages.status = {{"next", {{"text", "Run `alerts test`."}, {"command", "echo `date`"}}}};
+  EXPECT_EQ(cluster_data(pages).next.text, R"(Run "alerts test".)");
+  EXPECT_EQ(cluster_data(pages).next.command, "echo `date`");
 }
 
 TEST(NotableEvents, AreAllButTheRepeatedOnes) {

@@ -9,6 +9,7 @@
 
 #include "base/printable_text.hpp"
 #include "ctl/text/table.hpp"
+#include "top/paragraphs.hpp"
 #include "top/values.hpp"
 
 namespace etcdmon::top {
@@ -77,9 +78,8 @@ FirstRow first_row(const Scene& scene, const Size& size) {
   auto text = cluster.headline.text;
   auto impact = cluster.headline.impact;
   if (scene.age) {
-    const auto earlier = text == "Healthy." ? "it was healthy." : "it said: " + text;
-    impact = fmt::format("{} ago {}", age_text(*scene.age), earlier);
-    text = "Not known.";
+    impact = fmt::format("{} ago: {}", age_text(*scene.age), text);
+    text = "Status unknown.";
   }
   const bool is_notice = cluster.headline.tone == model::Tone::kNotice;
   const auto style = is_notice ? Style::kWarning : Style::kPlain;
@@ -190,7 +190,7 @@ constexpr std::size_t kIndent = 7;  // below "next" and "cause"
 // "on 10.20.3.14 · changes infra3 only"
 std::string place_text(const model::Advice& next) {
   const auto host = next.host.empty() ? "" : "on " + next.host;
-  return joined({host, next.touches.empty() ? "" : "changes " + next.touches});
+  return joined({host, effect_text(next)});
 }
 
 // The step, then its command, and where to run it: beside a short command, else below.
@@ -198,12 +198,12 @@ void add_next(std::vector<Row>& rows, const model::Advice& next, const Size& siz
   const auto width = size.width;
   const auto lines = lines_of(next.command);
   const bool is_small = size.height < kSmallHeight && !lines.empty();
-  rows.emplace_back(width).put(1, "next", Style::kStrong);
-  if (!is_small) {
-    rows.back().put(kIndent, shorten(next.text, width - kIndent - 1));
-    if (lines.empty()) return;
-    rows.emplace_back(width);
-  }
+  // Never shortened: its last sentence often says what must not be done.
+  const auto first = rows.size();
+  add_lines(rows, size, kIndent, next.text, Style::kPlain);
+  rows[first].put(1, "next", Style::kStrong);
+  if (lines.empty()) return;
+  if (!next.text.empty()) rows.emplace_back(width);
   std::vector<std::string> wrapped;
   for (const auto& line : lines) {
     for (auto& part : wrap(line, width - kIndent - 1)) wrapped.push_back(std::move(part));
@@ -267,14 +267,14 @@ Row fleet_row(const Scene& scene, const Size& size) {
     if (count > 0) parts.push_back(fmt::format("{} {}", count, text));
   };
   add(Tone::kCritical, "critical");
-  add(Tone::kUnknown, "not known");
-  add(Tone::kWarning, "with a warning");
+  add(Tone::kUnknown, "unknown");
+  add(Tone::kWarning, "with warnings");
   add(Tone::kGood, "healthy");
   Row row(size.width);
   const auto end = put_clock(row, scene, size, {}, 0);
   const auto at = row.put(1, count_text(static_cast<double>(clusters.size()), "cluster")) + 2;
   const auto text =
-      fmt::format("{}{}", scene.age ? "Not known. Before: " : "", fmt::join(parts, ", "));
+      fmt::format("{}{}", scene.age ? "Status unknown. Last known: " : "", fmt::join(parts, ", "));
   row.put(at, shorten(text, end > at + 1 ? end - at - 1 : 0), Style::kStrong);
   const bool is_critical = !clusters.empty() && clusters.front().tone == Tone::kCritical;
   if (scene.age || is_critical) row.restyle(scene.age ? Style::kStaleBand : Style::kCriticalBand);
@@ -291,7 +291,7 @@ std::vector<Row> verdict_rows(const Scene& scene, const Size& size) {
     return rows;
   }
   const bool advised = !cluster.next.text.empty() || !cluster.next.command.empty();
-  if (!first.left_out.empty()) add_text(rows, size.width, first.left_out, Style::kPlain);
+  if (!first.left_out.empty()) add_lines(rows, size, 1, first.left_out, Style::kPlain);
   if (size.height >= kSmallHeight) add_people(rows, cluster, size.width);
   if (advised) add_next(rows, cluster.next, size);
   if (!cluster.cause.empty()) add_cause(rows, cluster.cause, size.width);
@@ -300,8 +300,7 @@ std::vector<Row> verdict_rows(const Scene& scene, const Size& size) {
   } else if (size.is_tall()) {
     const auto& facts = cluster.facts;
     add_text(rows, size.width,
-             "also checked   " +
-                 joined({facts.leader, facts.database, facts.backup, facts.certificates}),
+             "status " + joined({facts.leader, facts.database, facts.backup, facts.certificates}),
              Style::kLabel);
   }
   return rows;

@@ -17,6 +17,8 @@ const nlohmann::json& field_in(const nlohmann::json& object, const char* name);
 const nlohmann::json& list_in(const nlohmann::json& object, const char* name);
 /// On one line, without control characters; empty if it is not known.
 std::string text_in(const nlohmann::json& object, const char* name);
+/// The same for sentences of the monitor: quotes replace the backticks around commands and keys.
+std::string sentence_in(const nlohmann::json& object, const char* name);
 std::optional<double> number_in(const nlohmann::json& object, const char* name);
 std::optional<bool> flag_in(const nlohmann::json& object, const char* name);
 std::optional<WallTime> time_in(const nlohmann::json& object, const char* name);

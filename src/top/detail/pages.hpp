@@ -17,6 +17,7 @@ struct Pages {
   nlohmann::json leader;
   nlohmann::json peers;
   nlohmann::json metrics;
+  nlohmann::json limits;  ///< of the metrics
   nlohmann::json alerts;
   nlohmann::json acknowledgements;
   nlohmann::json incidents;
