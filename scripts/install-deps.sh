@@ -71,7 +71,7 @@ test   faketime                                       steps the clock of the mon
 test   prometheus                                     promtool, and the peer of the scrape measurements
 test   nghttp2-client                                 h2load, the peer of the gRPC measurements
 test   wrk                                            HTTP load on the API
-test   nginx                                          the peer of the API measurements
+test   nginx                                          the reverse proxy of the dashboard tests, and the peer of the API measurements
 test   redis-server                                   the outbox that several monitors share
 test   postgresql                                     history in a database that others run
 test   prometheus-alertmanager                        takes the alerts of a channel, and says what it holds

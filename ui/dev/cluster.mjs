@@ -131,6 +131,7 @@ export async function quickAlerts() {
 export class Monitor {
   static binary = MONITOR;
   url = "";
+  folder = "";
   program = /** @type {Program | null} */ (null);
   /** @param {EtcdCluster[]} clusters; `more` is merged into the configuration. */
   static async start(clusters, more = {}, binary = MONITOR) {

@@ -11,6 +11,7 @@ test.each([
   ["/ui/c/a%2Fb%20c/keys", "a/b c", "keys", null],
   ["/ui/alerts/5761e02cb69d7087", null, "alerts", "5761e02cb69d7087"],
   ["/ui/settings", null, "settings", null],
+  ["/ui/audit", null, "audit", null],
   ["/ui/nowhere", null, "unknown", null],
   ["/ui/c/prod-eu/alerts/1/2", "prod-eu", "unknown", "1"],
   ["/ui/c/%E0%A4%A", "%E0%A4%A", "overview", null],

@@ -1,5 +1,6 @@
 // The address of the page holds the whole view, so that a link shows the same and Back works.
 import { useSyncExternalStore } from "react";
+import { currentPath, onMonitor } from "./data/root";
 
 const PAGES = [
   "overview",
@@ -14,7 +15,7 @@ const PAGES = [
   "maintenance",
   "members",
 ] as const;
-export type Page = (typeof PAGES)[number] | "settings" | "unknown";
+export type Page = (typeof PAGES)[number] | "settings" | "audit" | "unknown";
 
 export interface View {
   page: Page;
@@ -41,7 +42,7 @@ export function viewOf(path: string, search = ""): View {
     .map(decoded);
   const cluster = segments[0] === "c" && segments[1] !== undefined ? segments[1] : null;
   const [name = "overview", id = null, ...rest] = cluster === null ? segments : segments.slice(2);
-  const known = name === "settings" ? name : PAGES.find((page) => page === name);
+  const known = name === "settings" || name === "audit" ? name : PAGES.find((page) => page === name);
   const page = known === undefined || rest.length > 0 ? "unknown" : known;
   return { page, cluster, id, parameters: new URLSearchParams(search) };
 }
@@ -52,7 +53,7 @@ export function address(cluster: string | null, page: Page = "overview", id: str
     ...(page === "overview" ? [] : [page]),
     ...(id === null ? [] : [id]),
   ];
-  return `/ui/${parts.map(encodeURIComponent).join("/")}`;
+  return onMonitor(`/ui/${parts.map(encodeURIComponent).join("/")}`);
 }
 
 /** An alert has one address, whatever the cluster on the screen. */
@@ -60,6 +61,8 @@ export const alertAddress = (id: string) => address(null, "alerts", id);
 
 /** The same for an incident. */
 export const incidentAddress = (id: string) => address(null, "incidents", id);
+
+export const runbookAddress = (rule: string) => onMonitor(`/docs/runbooks/${encodeURIComponent(rule)}`);
 
 const CHANGED = "etcd-monitor:address";
 let view: View | undefined;
@@ -79,7 +82,7 @@ function subscribe(listener: () => void): () => void {
 
 export function useView(): View {
   return useSyncExternalStore(subscribe, () => {
-    view ??= viewOf(location.pathname, location.search);
+    view ??= viewOf(currentPath(), location.search);
     return view;
   });
 }

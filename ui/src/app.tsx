@@ -14,6 +14,7 @@ import { useConnection } from "./data/page";
 import type { ClusterSummary } from "./data/types";
 import { AlertScreen } from "./screens/alert";
 import { Alerts } from "./screens/alerts";
+import { AuditScreen } from "./screens/audit";
 import { BackupsScreen } from "./screens/backups";
 import { Benchmark } from "./screens/benchmark";
 import { Clusters } from "./screens/clusters";
@@ -34,7 +35,7 @@ function NotFound({ text }: { text: string }) {
       <div>
         <h1>{text}</h1>
         <p>
-          <a href="/ui/">All clusters</a>
+          <a href={address(null)}>All clusters</a>
         </p>
       </div>
     </div>
@@ -66,7 +67,7 @@ function ClusterScreen({ view, cluster }: { view: View; cluster: string }) {
     case "maintenance":
       return <MaintenanceScreen cluster={cluster} />;
     default:
-      return <NotFound text="This page does not exist." />;
+      return <NotFound text="Page not found." />;
   }
 }
 
@@ -86,8 +87,10 @@ function GlobalScreen({ view, clusters }: { view: View; clusters: ClusterSummary
       return view.id === null ? <MaintenanceScreen cluster={null} /> : <OneMaintenance id={view.id} />;
     case "settings":
       return <Settings />;
+    case "audit":
+      return <AuditScreen />;
     default:
-      return <NotFound text="This page does not exist." />;
+      return <NotFound text="Page not found." />;
   }
 }
 
@@ -97,7 +100,7 @@ function Screen({ view, clusters }: { view: View; clusters: ClusterSummary[] }) 
   return isKnown ? (
     <ClusterScreen view={view} cluster={view.cluster} />
   ) : (
-    <NotFound text={`There is no cluster ${view.cluster}.`} />
+    <NotFound text={`Cluster ${view.cluster} not found.`} />
   );
 }
 

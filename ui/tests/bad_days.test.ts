@@ -41,7 +41,7 @@ test("answers that take 2.5 s are no fault", async () => {
   faults.delay = 2500;
   for (let second = 0; second < 12; second += 1) {
     await page.waitForTimeout(1000);
-    expect(await page.getByText("Not known.").count()).toBe(0);
+    expect(await page.getByText("Status unknown.").count()).toBe(0);
   }
   await page.context().close();
 });
@@ -50,10 +50,10 @@ test("a monitor that takes 7 s for an answer is out of date until it is faster",
   const { page } = await openTab(browser, `${url}/ui/c/prod-eu`);
   await page.getByRole("heading", DOWN).waitFor();
   faults.delay = 7000;
-  await page.getByText("etcd-monitor answers too slowly").waitFor({ timeout: 20_000 });
+  await page.getByText("etcd-monitor has been responding slowly").waitFor({ timeout: 20_000 });
   for (let second = 0; second < 10; second += 1) {
     await page.waitForTimeout(1000);
-    expect(await page.getByRole("heading", { name: "Not known." }).count()).toBe(1);
+    expect(await page.getByRole("heading", { name: "Status unknown." }).count()).toBe(1);
   }
   faults.delay = 0;
   await page.getByRole("heading", DOWN).waitFor({ timeout: 20_000 });
@@ -64,7 +64,7 @@ test("errors are shown with their reason, and the page recovers by itself", asyn
   const { page } = await openTab(browser, `${url}/ui/c/prod-eu`);
   await page.getByRole("heading", DOWN).waitFor();
   faults.status = 503;
-  await page.getByText("etcd-monitor answers with an error").waitFor({ timeout: 10_000 });
+  await page.getByText("etcd-monitor has been returning errors").waitFor({ timeout: 10_000 });
   await page.getByText("the disk is full").first().waitFor();
   faults.status = 0;
   await page.getByRole("heading", DOWN).waitFor({ timeout: 20_000 });
@@ -75,9 +75,9 @@ test("without metrics the rest of the page lives", async () => {
   Object.assign(faults, { status: 503, path: "/api/v1/metrics" });
   const { page } = await openTab(browser, `${url}/ui/c/prod-eu`);
   await page.getByRole("heading", DOWN).waitFor();
-  await page.getByText("refuses connections, 17 min").waitFor();
+  await page.getByText("connection refused, 17 min").waitFor();
   await page.waitForTimeout(6000);
-  expect(await page.getByText("Not known.").count()).toBe(0);
+  expect(await page.getByText("Status unknown.").count()).toBe(0);
   await page.context().close();
 });
 
@@ -134,6 +134,7 @@ test("null is a dash on every screen", async () => {
     "/ui/alerts",
     `/ui/alerts/${alert}`,
     "/ui/settings",
+    "/ui/audit",
     ...PAGES.map((each) => `/ui/c/prod-eu${each}`),
   ];
   for (const path of paths) {
@@ -158,11 +159,11 @@ test.each(KINDS)("with a %s monitor, no screen says that all is well", async (ki
 
 test("a list that cannot be read again says that it is old", async () => {
   const { page } = await openTab(browser, `${url}/ui/c/edge-011/alerts`);
-  await page.getByText("Nothing fires.").waitFor();
+  await page.getByText("No alerts are firing.").waitFor();
   Object.assign(faults, { status: 503, path: "/api/v1/alerts" });
-  await page.getByText("This is old. The newest values cannot be read: the disk is full").waitFor();
+  await page.getByText("This data is stale. The latest values could not be loaded: the disk is full").waitFor();
   await page.getByRole("link", { name: "Overview" }).click();
-  await page.getByRole("heading", { name: "Not known. The alerts cannot be read." }).waitFor();
+  await page.getByRole("heading", { name: "Status unknown. The alerts could not be loaded." }).waitFor();
   await page.context().close();
 });
 

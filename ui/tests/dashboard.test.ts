@@ -26,11 +26,11 @@ test("benchmarks are started, followed, and compared with one of choice", async 
     await page.getByRole("button", { name: "Start", exact: true }).click();
     await page.getByText("A benchmark is running.").waitFor();
     await page.getByText("Latency by percentile").waitFor({ timeout: 30_000 });
-    await page.getByRole("heading", { name: "operations a second" }).waitFor();
+    await page.getByRole("heading", { name: "operations per second" }).waitFor();
   }
-  await page.getByText("grey: 1 run before with the same load").waitFor();
+  await page.getByText("grey: 1 previous run with the same load").waitFor();
   await page.getByLabel("Compare with").selectOption({ index: 1 });
-  await page.getByText("Against the run of").waitFor();
+  await page.getByText("Compared with the run of").waitFor();
   await page.getByRole("cell", { name: "throughput" }).waitFor();
   await saveScreenshot(page, "benchmark");
   expect(errors()).toEqual([]);
@@ -65,7 +65,7 @@ test("a dead member is seen within 3 s, and its alert can be acknowledged and si
   // After a minute, it is a hidden consequence of MemberUnreachable.
   const quorumAtRisk = await page.getByRole("link", { name: "QuorumAtRisk" }).getAttribute("href");
   await page.getByRole("button", { name: "Silence", exact: true }).first().click();
-  await page.getByLabel("Why").fill("maintenance");
+  await page.getByLabel("Reason").fill("maintenance");
   await page.getByText(/^\d+ messages?$/).waitFor();
   await saveScreenshot(page, "silence");
   expect(await accessibilityFaults(page)).toEqual([]);
@@ -96,8 +96,10 @@ test("without a connection nothing is green, and the page recovers by itself", a
   const { page } = await world.open("/ui/c/prod-eu");
   await page.getByRole("heading", { name: "Healthy." }).waitFor();
   await world.monitor.program?.stop();
-  await page.getByRole("heading", { name: "Not known. etcd-monitor does not respond." }).waitFor({ timeout: 8000 });
-  await page.getByText(/At \d+:\d+ it was: Healthy\./).waitFor();
+  await page
+    .getByRole("heading", { name: "Status unknown. etcd-monitor is not responding." })
+    .waitFor({ timeout: 8000 });
+  await page.getByText(/Last known state, at \d+:\d+: Healthy\./).waitFor();
   await page.getByText("No connection to etcd-monitor for").waitFor();
   await saveScreenshot(page, "stale");
   await world.monitor.restart();
@@ -126,7 +128,7 @@ test("pages and rows are reached by keys", async () => {
   await page.goBack();
   await page.goBack();
   await page.keyboard.press("?");
-  await page.getByRole("heading", { name: "Keys" }).waitFor();
+  await page.getByRole("heading", { name: "Keyboard shortcuts" }).waitFor();
   await page.keyboard.press("Escape");
   await page.goBack();
   await page.getByRole("heading", { name: "infra1" }).first().waitFor();

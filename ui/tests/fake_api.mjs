@@ -1067,6 +1067,33 @@ export function serveFake(clusters, port = 0) {
     "/api/v1/alerts/acks": () => ({ acknowledgements: [...acknowledgements.values()] }),
     "/api/v1/alerts/channels": () => ({ channels: [], state_db: null }),
     "/api/v1/silences": () => ({ silences: [], next_cursor: null }),
+    "/api/v1/audit": () => ({
+      entries: [
+        {
+          id: 2,
+          at: ago(HOUR),
+          who: "ann",
+          how: "session",
+          remote: "10.2.0.7:51210",
+          what: "POST",
+          target: "/api/v1/silences",
+          status: 201,
+          why: null,
+        },
+        {
+          id: 1,
+          at: ago(2 * HOUR),
+          who: "bob",
+          how: "password",
+          remote: "10.2.0.9:40112",
+          what: "login",
+          target: "/auth/login",
+          status: 401,
+          why: "bad_password",
+        },
+      ],
+      next_cursor: null,
+    }),
     "/api/v1/rules": () => ({ rules: [] }),
     "/api/v1/alerts/history": () => ({
       history: all().map((alert) => ({ what: "firing", at: alert.firing_since, alert })),
@@ -1110,6 +1137,12 @@ export function serveFake(clusters, port = 0) {
     },
     "cluster/peers": peers,
     "metrics/current": current,
+    "metrics/limits": (each) => {
+      const above = each.name === "edge-012" ? 0.002 : 0.01;
+      return {
+        limits: [{ metric: "wal_fsync_p99_seconds", rule: "FsyncSlow", severity: "warning", above, share_of: null }],
+      };
+    },
     "metrics/history": history,
     alerts: (each) => ({ cluster: each.name, view_version: 1, timestamp: ago(0), alerts: listed(each) }),
     backups,

@@ -45,9 +45,9 @@ test("the settings of a standby list both monitors", async () => {
     const { page, errors } = await openTab(browser, `${standby}/ui/settings`, options);
     const monitors = page.locator("table.monitors tbody tr");
     await expect.poll(() => monitors.count(), { timeout: 20_000 }).toBe(2);
-    expect(await monitors.nth(0).innerText()).toContain("watches the clusters");
+    expect(await monitors.nth(0).innerText()).toContain("active");
     expect(await monitors.nth(1).innerText()).toContain("this one");
-    expect(await monitors.nth(1).innerText()).toContain("can take over");
+    expect(await monitors.nth(1).innerText()).toContain("ready to take over");
     await expectNoSidewaysScrolling(page);
     expect(await accessibilityFaults(page)).toEqual([]);
     await saveScreenshot(page, `fleet-${name}`);

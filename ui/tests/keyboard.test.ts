@@ -62,16 +62,16 @@ test("acknowledge an alert", async () => {
 
 test("find the slow member", async () => {
   const { page, errors } = await openTab(browser, `${url}/ui/`);
-  await page.getByText("with a warning").waitFor();
+  await page.getByText("with warnings").waitFor();
   await page.keyboard.press("/");
   await page.keyboard.type("slow");
   await page.getByText("1 of 40 clusters matches").waitFor();
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: "Writes are slow." }).waitFor();
-  await page.getByText("FsyncSlow, 17 min").waitFor();
+  await page.getByText("Writes are slow, 17 min").waitFor();
   await pressUntil(page, "j", "infra2");
   await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: "infra2 leads. The disk of infra2 of edge-012 is slow." }).waitFor();
+  await page.getByRole("heading", { name: "infra2 is the leader. The disk of infra2 of edge-012 is slow." }).waitFor();
   expect(errors()).toEqual([]);
   await page.context().close();
 });
@@ -88,7 +88,7 @@ test("plan work on one member", async () => {
   }
   await pressUntil(page, "Tab", "2 h");
   await page.keyboard.press("Enter");
-  await pressUntil(page, "Tab", "Why");
+  await pressUntil(page, "Tab", "Reason");
   await page.keyboard.type("new kernel");
   await page.keyboard.press("Tab");
   await page.keyboard.type("ann");
@@ -98,9 +98,9 @@ test("plan work on one member", async () => {
   await page.getByText("Maintenance by ann since").waitFor();
   await pressUntil(page, "Tab", "End now");
   await page.keyboard.press("Enter");
-  await pressUntil(page, "Tab", "End it");
+  await pressUntil(page, "Tab", "End maintenance");
   await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: "Start maintenance of edge-011" }).waitFor();
+  await page.getByRole("heading", { name: "Start maintenance on edge-011" }).waitFor();
   await page.getByRole("link", { name: "Maintenance has ended." }).waitFor();
   expect(errors()).toEqual([]);
   await page.context().close();

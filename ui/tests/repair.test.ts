@@ -51,13 +51,13 @@ afterAll(async () => {
 
 test("an operator approves a defragmentation on the page and sees its result", async () => {
   const { page, errors } = await openTab(browser, `${await pageUrl(monitor.url)}/ui/c/prod-eu`);
-  await page.getByText("Defragmentation waits for your approval.").waitFor({ timeout: 60_000 });
-  await page.getByText("2 of 3 up meanwhile, 2 needed").first().waitFor();
+  await page.getByText("Defragmentation is waiting for your approval.").waitFor({ timeout: 60_000 });
+  await page.getByText("2 of 3 up during this step, 2 needed").first().waitFor();
   await saveScreenshot(page, "repair-proposed");
   expect(await accessibilityFaults(page)).toEqual([]);
   await page.getByRole("button", { name: "Approve" }).click();
   await page.getByRole("button", { name: "Start the repair" }).click();
-  await page.getByText("Defragmentation runs.").waitFor();
+  await page.getByText("Defragmentation is in progress.").waitFor();
   await openMore(page, "Repairs");
   await page.getByRole("cell", { name: /All members are defragmented/ }).waitFor({ timeout: 120_000 });
   await page.getByText("4 steps").click();

@@ -33,7 +33,7 @@ afterAll(async () => {
 const DOWN = cluster("prod-eu", "down");
 const LOST = cluster("ledger", "lost");
 const SCREENS = [
-  ["clusters", "/ui/", "with a warning"],
+  ["clusters", "/ui/", "with warnings"],
   ["healthy", "/ui/c/edge-010", "2 more members can fail."],
   ["notice", "/ui/c/vault-09", "A certificate is valid only until"],
   ["member-down", "/ui/c/prod-eu", "One more failure stops the cluster."],
@@ -43,16 +43,16 @@ const SCREENS = [
   ["all-alerts", "/ui/alerts", "MonitorIsolated"],
   ["one-alert", `/ui/alerts/${alerts(DOWN)[0]?.id}`, "What to do"],
   ["incident", `/ui/incidents/${incidentId("ledger")}`, "The host needs 10 min more."],
-  ["incident-ended", `/ui/incidents/${endedId(alerts(LOST)[0]?.id ?? "")}`, "What ended it"],
+  ["incident-ended", `/ui/incidents/${endedId(alerts(LOST)[0]?.id ?? "")}`, "Resolution"],
   ["incidents", "/ui/incidents", "Quorum was lost."],
   ["one-member", "/ui/c/prod-eu/members/infra1", "Linearizable read"],
   ["all-metrics", "/ui/c/prod-eu/metrics?from=6h", "latest values"],
   ["compared-metrics", "/ui/c/prod-eu/metrics?range=6h&compare=1", "Choose A and B"],
   ["all-events", "/ui/c/prod-eu/events", "infra3 is unreachable"],
-  ["prefixes", "/ui/c/prod-eu/keys", "/registry/events/ takes 49 %"],
-  ["backups", "/ui/c/prod-eu/backups", "A restore loses the last 3 h."],
+  ["prefixes", "/ui/c/prod-eu/keys", "/registry/events/ holds 49 %"],
+  ["backups", "/ui/c/prod-eu/backups", "A restore would lose the last 3 h of writes."],
   ["backups-not-verified", "/ui/c/ledger/backups", "The newest backup is not verified."],
-  ["repairs", "/ui/c/edge-010/repairs", "Defragmentation waits for your approval."],
+  ["repairs", "/ui/c/edge-010/repairs", "Defragmentation is waiting for your approval."],
   ["maintenance-choose", "/ui/c/edge-011/maintenance", "Safe to start now."],
   ["maintenance-safe", "/ui/c/edge-013/maintenance", "Safe to restart infra4."],
   ["maintenance-waits", "/ui/c/edge-014/maintenance", "Stop no other member."],
@@ -63,7 +63,9 @@ const SCREENS = [
     "/ui/c/prod-eu/events?before=2026-12-20T03:12:04Z",
     "Most likely first cause: the disk of infra3 became slow",
   ],
-  ["benchmarks", "/ui/c/prod-eu/benchmark?against=3", "Against the run of"],
+  ["benchmarks", "/ui/c/prod-eu/benchmark?against=3", "Compared with the run of"],
+  ["above-limit", "/ui/c/edge-012", "exceeded: warning limit 2 ms"],
+  ["audit", "/ui/audit", "refused (401)"],
   ["monitor", "/ui/settings", "This monitor"],
 ] as const;
 
@@ -86,6 +88,7 @@ test.each(SCREENS)("%s is right in light, dark and on a phone", async (name, pat
   for (const width of [320, 720]) {
     await page.setViewportSize({ width, height: 900 });
     await expectNoSidewaysScrolling(page);
+    expect((await page.getByRole("navigation", { name: "Pages" }).boundingBox())?.height, "one row").toBeLessThan(50);
   }
   expect(errors()).toEqual([]);
   await page.context().close();
@@ -93,7 +96,7 @@ test.each(SCREENS)("%s is right in light, dark and on a phone", async (name, pat
 
 test("an incident that has ended fits on one page of paper", async () => {
   const { page } = await openTab(browser, `${url}/ui/incidents/${endedId(alerts(LOST)[0]?.id ?? "")}`);
-  await page.getByText("What ended it").waitFor();
+  await page.getByText("Resolution").waitFor();
   const paper = await page.pdf({ preferCSSPageSize: true });
   expect(paper.toString("latin1").match(/\/Type\s*\/Page\b/g)).toHaveLength(1);
   await page.context().close();
@@ -149,7 +152,7 @@ test("a range is marked, compared with any other one, and linked", async () => {
 test("lines of a log are explained", async () => {
   const { page, errors } = await openTab(browser, `${url}/ui/c/prod-eu/events`);
   await page.getByRole("button", { name: "Explain a log" }).click();
-  await page.getByLabel("Lines of etcd's log").fill("mvcc: database space exceeded");
+  await page.getByLabel("etcd log lines").fill("mvcc: database space exceeded");
   await page.getByRole("button", { name: "Explain", exact: true }).click();
   await page.getByText("led to: Requests take long.").waitFor();
   await saveScreenshot(page, "log-lines");
@@ -175,7 +178,7 @@ test("the leader is moved off a member before its restart", async () => {
 test("an unusual series is muted and unmuted", async () => {
   const { page, errors } = await openTab(browser, `${url}/ui/c/prod-eu/metrics`);
   await page.getByRole("button", { name: "Mute" }).click();
-  await page.getByLabel("For how long").selectOption("a day");
+  await page.getByLabel("Duration").selectOption("a day");
   await saveScreenshot(page, "mute");
   expect(await accessibilityFaults(page)).toEqual([]);
   await page.getByRole("dialog").getByRole("button", { name: "Mute" }).click();
@@ -206,7 +209,7 @@ test("another cluster is chosen from the bar", async () => {
 });
 
 test.each([
-  ["200 clusters", "/ui/", "with a warning"],
+  ["200 clusters", "/ui/", "with warnings"],
   ["all their alerts", "/ui/alerts", "MonitorIsolated"],
   ["one cluster", "/ui/c/prod-eu", "One more failure stops the cluster."],
 ])("an update of %s takes less than 4 ms of scripting", async (_, path, text) => {

@@ -6,14 +6,14 @@ import { saveScreenshot } from "./browser";
 export const KINDS = ["slow", "failing", "dying"] as const;
 
 const TEXTS = {
-  slow: /Loading\.|did not answer/,
+  slow: /Loading\.|did not respond/,
   // The event stream reports its failure after some seconds.
-  failing: /cannot be read/,
-  dying: /etcd-monitor did not answer|etcd-monitor does not respond|is interrupted/,
+  failing: /could not be loaded/,
+  dying: /etcd-monitor did not respond|etcd-monitor is not responding|is interrupted/,
 };
 // The clusters, and the state of this one, are known. All else is slow, or fails.
 const OTHERS = /\/api\/v1\/(?!clusters|cluster\/(status|members)\?)/;
-const CLAIMS = /Healthy\.|\b(no|none|nothing) (?!TLS|connection)\w+|\b0 alerts?|All channels deliver/gi;
+const CLAIMS = /Healthy\.|\b(no|none|nothing) (?!TLS|connection)\w+|\b0 alerts?|All channels are working/gi;
 
 /** What is green on the screen. */
 function greenThings(): string[] {

@@ -1,6 +1,5 @@
-// The charts of metrics: names, units and limits.
+// The charts of metrics: names and units.
 import { digits, size } from "../text/units";
-import type { Limit } from "./plot";
 
 export interface Chart {
   metric: string;
@@ -11,7 +10,6 @@ export interface Chart {
   factor: number;
   text: (value: number) => string;
   tick?: (value: number) => string;
-  limits?: readonly Limit[];
 }
 
 const ms = { factor: 1000, text: (value: number) => digits(value, value < 10 ? 2 : 3) };
@@ -22,30 +20,18 @@ const bytes = { factor: 1, text: (value: number) => size(value), tick: (value: n
 export const CHARTS = {
   reads: { metric: "probe_read_p99_seconds", name: "Reads, p99", unit: "ms, probe", ...ms },
   writes: { metric: "server_write_p99_seconds", name: "Writes, p99", unit: "ms, server", ...ms },
-  requests: { metric: "requests_per_second", name: "Requests", unit: "a second", ...plain },
-  fsync: {
-    metric: "wal_fsync_p99_seconds",
-    name: "WAL fsync, p99",
-    unit: "ms, server",
-    ...ms,
-    limits: [{ at: 10, text: "a good disk: below 10 ms" }],
-  },
-  commit: {
-    metric: "backend_commit_p99_seconds",
-    name: "Commit, p99",
-    unit: "ms, server",
-    ...ms,
-    limits: [{ at: 25, text: "a good disk: below 25 ms" }],
-  },
-  behind: { metric: "apply_lag_entries", name: "Behind", unit: "entries", ...plain },
+  requests: { metric: "requests_per_second", name: "Requests", unit: "per second", ...plain },
+  fsync: { metric: "wal_fsync_p99_seconds", name: "WAL fsync, p99", unit: "ms, server", ...ms },
+  commit: { metric: "backend_commit_p99_seconds", name: "Commit, p99", unit: "ms, server", ...ms },
+  behind: { metric: "apply_lag_entries", name: "Apply lag", unit: "entries", ...plain },
   cpu: { metric: "cpu_cores", name: "CPU", unit: "cores", ...plain },
   memory: { metric: "resident_memory_bytes", name: "Memory", unit: "resident", ...bytes },
 } satisfies Record<string, Chart>;
 
 // The name of a metric ends with its unit.
 const UNITS: [string, Pick<Chart, "unit" | "factor" | "text" | "tick">][] = [
-  ["_bytes_per_second", { unit: "a second", ...bytes }],
-  ["_per_second", { unit: "a second", ...plain }],
+  ["_bytes_per_second", { unit: "per second", ...bytes }],
+  ["_per_second", { unit: "per second", ...plain }],
   ["_seconds", { unit: "ms", ...ms }],
   ["_bytes", { unit: "", ...bytes }],
   ["_ratio", { unit: "%", factor: 100, text: short }],

@@ -41,7 +41,7 @@ export function AcknowledgeButton({ alerts, children, className }: Props) {
     <Question
       text={children}
       title={children}
-      effect={`No reminders and no escalation until ${alerts.length === 1 ? "it ends" : "they end"}.`}
+      effect={`Stops reminders and escalation until ${alerts.length === 1 ? "the alert is" : "the alerts are"} resolved.`}
       confirm="Acknowledge"
       onConfirm={send}
       className={className}

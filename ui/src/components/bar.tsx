@@ -3,6 +3,7 @@ import { address, type Page, useView } from "../address";
 import { useClusters } from "../data/cluster";
 import { useConnection, useNow } from "../data/page";
 import { useRights } from "../data/rights";
+import { onMonitor } from "../data/root";
 import { useAlertsAreKnown, useAllAlerts } from "../data/stream";
 import { CONDITIONS, shownTone } from "../judge/fleet";
 import { seriousOf } from "../judge/severity";
@@ -58,6 +59,7 @@ function Pages({ shown }: { shown: string | null }) {
   const pages = PAGES.filter((each) => shown !== null || !each.onlyCluster);
   const more = [
     ...pages.flatMap(({ page, text, width }) => (width ? [{ href: address(shown, page), text, width }] : [])),
+    { href: address(null, "audit"), text: "Audit log", width: "never" },
     { href: address(null, "settings"), text: "Settings", width: "wide" },
   ];
   return (
@@ -68,7 +70,7 @@ function Pages({ shown }: { shown: string | null }) {
         .map(({ page, text, width }) => (
           <Link
             key={page}
-            className={page === current ? undefined : width}
+            className={page === current ? width && "in-more" : width}
             href={address(shown, page)}
             aria-current={page === current ? "page" : undefined}
           >
@@ -76,7 +78,7 @@ function Pages({ shown }: { shown: string | null }) {
             {page === "incidents" && <IncidentCount alerts={own} isOld={problem !== undefined} />}
           </Link>
         ))}
-      <More pages={more} />
+      <More pages={more} current={pages.find(({ page, width }) => page === current && width)?.text} />
     </nav>
   );
 }
@@ -126,11 +128,11 @@ export function Bar({ shown }: { shown: string | null }) {
           Settings
         </Link>
         {name !== null && (
-          <a className="medium" href="/auth/logout">
+          <a className="medium" href={onMonitor("/auth/logout")}>
             {name}
           </a>
         )}
-        <button type="button" className="help" onClick={openShortcuts} aria-label="All keys" data-key="?">
+        <button type="button" className="help" onClick={openShortcuts} aria-label="Keyboard shortcuts" data-key="?">
           ?
         </button>
       </div>

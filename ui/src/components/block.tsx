@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { useConnection } from "../data/page";
 import type { Resource } from "../data/resources";
 import { tryAgain } from "../data/stream";
+import { Prose } from "./prose";
 import { Sign } from "./sign";
 
 const WIDTHS = ["long", "", "short"];
@@ -29,7 +30,7 @@ export function ProblemText({ problem }: { problem: Error | undefined }) {
   return (
     <p className="problem" role="alert">
       <Sign tone="crit" />
-      {problem.message}
+      <Prose text={problem.message} />
     </p>
   );
 }
@@ -41,8 +42,10 @@ interface UnreadableProps {
 }
 
 /** Stands for what could not be read. */
-export const Unreadable = ({ problem, name = "This" }: UnreadableProps) => (
-  <ProblemText problem={problem && new Error(`${name} cannot be read: ${problem.message.replace(/([^.])$/, "$1.")}`)} />
+export const Unreadable = ({ problem, name = "The data" }: UnreadableProps) => (
+  <ProblemText
+    problem={problem && new Error(`${name} could not be loaded: ${problem.message.replace(/([^.])$/, "$1.")}`)}
+  />
 );
 
 export const TryAgain = () => (
@@ -71,7 +74,7 @@ export function Block<T>({ of, name, quiet = false, unknown, children }: BlockPr
         {isOld && (
           <p className="why">
             <Sign tone="unknown" />
-            This is old. The newest values cannot be read: {of.problem?.message}
+            This data is stale. The latest values could not be loaded: {of.problem?.message}
           </p>
         )}
         {children(of.data)}

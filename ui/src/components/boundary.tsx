@@ -13,12 +13,12 @@ export class Boundary extends Component<{ children: ReactNode }, { error: Error 
     return (
       <div className="title" role="alert">
         <div>
-          <h1>This page failed.</h1>
+          <h1>This page failed to render.</h1>
           <p>{this.state.error.message}</p>
         </div>
         <div className="push">
           <button type="button" onClick={() => location.reload()}>
-            Load it again
+            Reload
           </button>
         </div>
       </div>

@@ -18,7 +18,7 @@ interface Props {
 function Values({ lines, text }: Pick<Props, "lines" | "text">) {
   const now = useNow(MINUTE);
   const rows = useMemo(() => tableOf(lines), [lines]);
-  if (rows.length === 0) return <p className="second">No value is known for this time.</p>;
+  if (rows.length === 0) return <p className="second">No data in this time range.</p>;
   return (
     <table>
       <thead>

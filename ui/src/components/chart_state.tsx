@@ -15,7 +15,7 @@ export function ChartState({ of: series, children }: { of: Series; children?: st
   return (
     <span className="problem" role="alert">
       <Sign tone="crit" />
-      The charts cannot be read: {series.problem.message} <TryAgain />
+      The charts could not be loaded: {series.problem.message} <TryAgain />
     </span>
   );
 }

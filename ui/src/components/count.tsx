@@ -7,7 +7,7 @@ import { count } from "../text/units";
 export function IncidentCount({ alerts, isOld }: { alerts: readonly Alert[] | undefined; isOld: boolean }) {
   if (isOld) {
     return (
-      <span className="count unknown" title="The incidents cannot be read">
+      <span className="count unknown" title="The incidents could not be loaded">
         ?
       </span>
     );

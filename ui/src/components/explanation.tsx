@@ -7,6 +7,7 @@ import { moment, parse } from "../text/time";
 import { Block } from "./block";
 import { Link } from "./link";
 import { Moment } from "./moment";
+import { Prose } from "./prose";
 import { Sign } from "./sign";
 
 const HALF_HOUR = 1_800_000;
@@ -53,7 +54,7 @@ export function Explanation({ cluster, at, now }: Props) {
       <h2>
         What happened before {moment(parse(at) ?? now, now)}{" "}
         <small>
-          <Link href={query(address(cluster), { at })}>The cluster at this time</Link>
+          <Link href={query(address(cluster), { at })}>View the cluster at this time</Link>
         </small>
       </h2>
       <Block of={answer}>
@@ -67,8 +68,12 @@ export function Explanation({ cluster, at, now }: Props) {
                 ))}
               </ol>
             )}
-            {missing && <p className="note">{missing}</p>}
-            {since && <p className="note">The history begins at {moment(parse(since) ?? now, now)}.</p>}
+            {missing && (
+              <p className="note">
+                <Prose text={missing} />
+              </p>
+            )}
+            {since && <p className="note">History starts at {moment(parse(since) ?? now, now)}.</p>}
           </>
         )}
       </Block>

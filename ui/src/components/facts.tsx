@@ -27,8 +27,8 @@ interface Fact {
 
 function leaderFact({ status, leader, now }: FactSources): Fact {
   const from = parse(leader?.since);
-  const more = !leader ? "" : from === undefined ? "since before this monitor" : `since ${since(from, now)}`;
-  return { value: status.leader ?? UNKNOWN, more: status.leader ? more : "no leader is known" };
+  const more = !leader ? "" : from === undefined ? "elected before monitoring started" : `since ${since(from, now)}`;
+  return { value: status.leader ?? UNKNOWN, more: status.leader ? more : "no leader" };
 }
 
 function electionsFact({ leader, now }: FactSources): Fact {
@@ -36,7 +36,7 @@ function electionsFact({ leader, now }: FactSources): Fact {
   const today = leader.history.filter((each) => sameDay(parse(each.at) ?? 0, now)).length;
   const last = leader.history.at(-1);
   const reason = last?.reason ? `, ${last.reason}` : "";
-  const more = last ? `last ${age(secondsSince(last.at, now))} ago${reason}` : "none since this monitor started";
+  const more = last ? `last ${age(secondsSince(last.at, now))} ago${reason}` : "none since monitoring started";
   return { value: `${today} today`, more };
 }
 
@@ -57,14 +57,14 @@ function latencyFact({ metrics }: FactSources): Fact {
   if (read == null && write == null && metrics?.read_latency_p50 != null) {
     const more = missing > 0 ? `median; p99 after ${missing} more probes` : "median";
     return {
-      value: `${ms(metrics.read_latency_p50)} and ${ms(metrics.write_latency_p50)} ms`,
+      value: `${ms(metrics.read_latency_p50)} / ${ms(metrics.write_latency_p50)} ms`,
       more,
     };
   }
-  const title = `reads: ${metrics?.sources.read_latency ?? "not known"}; writes: ${metrics?.sources.write_latency ?? "not known"}`;
+  const title = `reads: ${metrics?.sources.read_latency ?? "unknown"}; writes: ${metrics?.sources.write_latency ?? "unknown"}`;
   const known = read != null || write != null;
   return {
-    value: known ? `${ms(read)} and ${ms(write)} ms` : UNKNOWN,
+    value: known ? `${ms(read)} / ${ms(write)} ms` : UNKNOWN,
     more: "p99, last 10 minutes",
     title,
   };
@@ -75,14 +75,14 @@ function versionsFact({ status }: FactSources): Fact {
   const same = least === most;
   return {
     value: least === null ? UNKNOWN : same ? least : `${least} – ${most}`,
-    more: least === null ? "" : same ? "all members" : "members differ",
+    more: least === null ? "" : same ? "all members" : "mixed versions",
   };
 }
 
 function backupFact({ status, now }: FactSources): Fact {
   const { last, source, trouble, verification } = status.backup;
   const href = address(status.cluster, "backups");
-  if (last === null) return { value: UNKNOWN, more: trouble ?? "backups are not reported", href };
+  if (last === null) return { value: UNKNOWN, more: trouble ?? "not reported", href };
   const value = `${age(secondsSince(last, now))} ago`;
   const { text, isVerified } = restoreText(status.backup);
   const title = [source, verification].filter(Boolean).join(", ");
@@ -105,7 +105,7 @@ const FACTS: readonly [string, (sources: FactSources) => Fact][] = [
   ["Leader", leaderFact],
   ["Elections", electionsFact],
   ["Database", databaseFact],
-  ["Reads and writes", latencyFact],
+  ["Read / write latency", latencyFact],
   ["Versions", versionsFact],
   ["Backup", backupFact],
   ["Certificates", certificatesFact],
@@ -160,7 +160,7 @@ export function AlsoChecked(sources: FactSources): ReactNode {
   if (known.length === 0) return null;
   return (
     <p className="note also">
-      <b>Also checked:</b> {known.join(" · ")}
+      <b>Status:</b> {known.join(" · ")}
     </p>
   );
 }

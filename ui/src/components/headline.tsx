@@ -72,7 +72,7 @@ export function HeadlineSection({ headline, at = null, quorum, note, children }:
         {note && <p>{note}</p>}
         {earlier && before && (
           <p title={before.inUtc}>
-            At <Moment at={earlier.at} now={now} text={since} /> it was: {before.text} {before.impact}
+            Last known state, at <Moment at={earlier.at} now={now} text={since} />: {before.text} {before.impact}
           </p>
         )}
       </div>

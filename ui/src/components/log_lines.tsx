@@ -1,16 +1,19 @@
 // A field for lines of etcd's log, with what they mean.
 import { type FormEvent, useState } from "react";
 import { read, send } from "../data/client";
+import { onMonitor } from "../data/root";
 import type { ExplainedLog, LogFinding } from "../data/types";
 import { ProblemText } from "./block";
 import { Command } from "./command";
 import { Moment } from "./moment";
+import { Prose } from "./prose";
 import { Sign, toneOf } from "./sign";
 
 async function explain(text: string): Promise<ExplainedLog> {
   const init = { method: "POST", body: JSON.stringify({ text }), headers: { "Content-Type": "application/json" } };
   const response = await send("/api/v1/explain-log", init);
-  if (response.status === 413) throw new Error("These are too many lines. Run: etcd-monitor explain-log FILE");
+  if (response.status === 413)
+    throw new Error("Too many lines. Use the command line instead: etcd-monitor explain-log FILE");
   return read(response);
 }
 
@@ -26,9 +29,12 @@ function Finding({ finding, now }: { finding: LogFinding; now: number }) {
         {facts && <span className="second"> · {facts}</span>}
         {(finding.cause === null || finding.severity === "critical") && (
           <>
-            <p className="second">{finding.meaning}</p>
+            <p className="second">
+              <Prose text={finding.meaning} />
+            </p>
             <p>
-              {next.text} {runbook && <a href={`/${runbook.replace(/\.md$/, "")}`}>Runbook</a>}
+              <Prose text={next.text} />{" "}
+              {runbook && <a href={onMonitor(`/${runbook.replace(/\.md$/, "")}`)}>Runbook</a>}
             </p>
             {next.command && <Command text={next.command} />}
           </>
@@ -41,13 +47,13 @@ function Finding({ finding, now }: { finding: LogFinding; now: number }) {
 function summaryOf({ findings, lines }: ExplainedLog): string {
   if (findings.length === 0) {
     return lines.unknown === 0
-      ? "No known problem is in these lines."
-      : `No known problem is in these lines, but ${lines.unknown} of them are unknown warnings or errors.`;
+      ? "No known problems found."
+      : `No known problems found, but ${lines.unknown} of the lines are unrecognized warnings or errors.`;
   }
   const rest = lines.total - lines.explained;
   return rest === 0
     ? ""
-    : `${rest} of ${lines.total} lines are left out: ${lines.unknown} of them are unknown warnings.`;
+    : `${rest} of ${lines.total} lines are not shown, including ${lines.unknown} unrecognized warnings.`;
 }
 
 export function LogLines({ now }: { now: number }) {
@@ -63,7 +69,7 @@ export function LogLines({ now }: { now: number }) {
     <section className="explanation" aria-label="Explain a log">
       <form onSubmit={submit}>
         <label>
-          Lines of etcd's log, or an error of a client
+          etcd log lines, or a client error message
           <textarea name="lines" rows={5} required spellCheck={false} />
         </label>
         <p className="actions">

@@ -1,9 +1,13 @@
 // One row for each member.
 import { memo } from "react";
 import { address } from "../address";
-import type { Alert, CurrentMetrics, Member } from "../data/types";
+import { useLimits } from "../data/cluster";
+import type { Alert, CurrentMetrics, Member, MetricLimit } from "../data/types";
+import { exceededBy } from "../judge/limits";
 import { byName, isDown, memberState, nameOf } from "../judge/member";
+import { bySeverity } from "../judge/severity";
 import { integer, milliseconds, number, size, UNKNOWN } from "../text/units";
+import { AboveLimit } from "./above_limit";
 import { Wait } from "./block";
 import { DatabaseBar } from "./database_bar";
 import { Link } from "./link";
@@ -21,7 +25,7 @@ interface Props {
 }
 
 const HEADINGS: [string, string][] = [
-  ["Behind", "entries"],
+  ["Lag", "entries"],
   ["Read p99", "ms"],
   ["WAL fsync p99", "ms"],
   ["Commit p99", "ms"],
@@ -31,7 +35,7 @@ const HEADINGS: [string, string][] = [
   ["Certificate", "days left"],
 ];
 
-function Head({ quota }: { quota: number | null | undefined }) {
+function Head({ quota, isMedian = false }: { quota: number | null | undefined; isMedian?: boolean }) {
   return (
     <thead>
       <tr>
@@ -39,10 +43,10 @@ function Head({ quota }: { quota: number | null | undefined }) {
         <th>Role</th>
         <th>State</th>
         <th>Version</th>
-        <th>Database {quota ? `of ${size(quota, 2)} quota` : ""}</th>
+        <th>Database {quota ? `(quota ${size(quota, 2)})` : ""}</th>
         {HEADINGS.map(([name, unit]) => (
           <th key={name} className="num">
-            {name}
+            {isMedian && name === "Read p99" ? "Read p50" : name}
             <br />
             {unit}
           </th>
@@ -76,35 +80,60 @@ export const NoMembers = () => (
 );
 
 export const MemberTable = memo(function MemberTable({ members, cut, ...common }: Props) {
+  const limits = useLimits(common.cluster);
+  // The 99th percentile needs ten minutes of probes.
+  const isMedian = common.metrics?.totals.probe_read_p99_seconds === null;
   return (
     <table className="members">
-      <Head quota={members.find((member) => member.db_quota !== null)?.db_quota} />
+      <Head quota={members.find((member) => member.db_quota !== null)?.db_quota} isMedian={isMedian} />
       <tbody>
         {byName(members).map((member) => (
-          <Row key={member.id_hex ?? member.name} {...common} member={member} cutFor={cut.get(member.name)} />
+          <Row
+            key={member.id_hex ?? member.name}
+            {...common}
+            {...{ member, limits, isMedian }}
+            cutFor={cut.get(member.name)}
+          />
         ))}
       </tbody>
     </table>
   );
 });
 
-type RowProps = Omit<Props, "members" | "cut"> & { member: Member; cutFor: number | null | undefined };
+type RowProps = Omit<Props, "members" | "cut"> & {
+  member: Member;
+  cutFor: number | null | undefined;
+  limits: readonly MetricLimit[];
+  isMedian: boolean;
+};
 
-function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now }: RowProps) {
+/** For values that are no metric: the limit of the worst pending or firing alert of these rules. */
+function alerted(alerts: readonly Alert[] | undefined, rules: RegExp, member: string) {
+  const [worst] = (alerts ?? [])
+    .filter(({ rule, subject }) => rules.test(rule) && `${subject} `.startsWith(`${member} `))
+    .sort(bySeverity);
+  return worst && { severity: worst.severity, text: `${worst.severity} limit` };
+}
+
+function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits, isMedian }: RowProps) {
   const values = metrics?.members.find((each) => each.id_hex === member.id_hex)?.metrics ?? {};
   const state = memberState(member, { cutFor, hasLeader, startedAt: values.process_start_time_seconds, alerts }, now);
   const down = isDown(member);
   const days = member.certificates.map((each) => each.days_left);
   const name = nameOf(member);
+  const above = (metric: string) => exceededBy(limits, metric, values);
+  const latency = (metric: string) => [milliseconds(values[metric]), above(metric)] as const;
+  const read = values[isMedian ? "probe_read_p50_seconds" : "probe_read_p99_seconds"];
   const numbers = [
-    integer(down ? null : member.lag),
-    milliseconds(values.probe_read_p99_seconds),
-    milliseconds(values.wal_fsync_p99_seconds),
-    milliseconds(values.backend_commit_p99_seconds),
-    milliseconds(values.peer_rtt_p99_seconds),
-    number(values.cpu_cores),
-    number(values.resident_memory_bytes == null ? null : values.resident_memory_bytes / 1e9),
-  ];
+    [integer(member.lag), alerted(alerts, /^(RevisionStall|LearnerLagging)$/, name)],
+    // The limit is on the median, and no higher percentile is below that.
+    [milliseconds(read), above("probe_read_p50_seconds")],
+    latency("wal_fsync_p99_seconds"),
+    latency("backend_commit_p99_seconds"),
+    latency("peer_rtt_p99_seconds"),
+    [number(values.cpu_cores), undefined],
+    [number(values.resident_memory_bytes == null ? null : values.resident_memory_bytes / 1e9), undefined],
+  ] as const;
   return (
     <tr className={state.fault ? `tint-${state.tone}` : undefined}>
       <td>
@@ -119,14 +148,18 @@ function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now }: RowPr
       <td>{member.version ?? UNKNOWN}</td>
       <td>
         <DatabaseBar size={member.db_size} used={member.db_size_in_use} quota={member.db_quota} />
-        {size(member.db_size)}
+        <AboveLimit limit={above("db_size_bytes")}>{size(member.db_size)}</AboveLimit>
       </td>
-      {numbers.map((text, index) => (
+      {numbers.map(([text, limit], index) => (
         <td key={HEADINGS[index]?.[0]} className="num">
-          {down ? UNKNOWN : text}
+          {down ? UNKNOWN : <AboveLimit limit={limit}>{text}</AboveLimit>}
         </td>
       ))}
-      <td className="num">{days.length > 0 ? Math.floor(Math.min(...days)) : UNKNOWN}</td>
+      <td className="num">
+        <AboveLimit limit={alerted(alerts, /^CertificateExpir/, name)}>
+          {days.length > 0 ? Math.floor(Math.min(...days)) : UNKNOWN}
+        </AboveLimit>
+      </td>
     </tr>
   );
 }

@@ -14,15 +14,15 @@ const ORDER: Monitor["state"][] = ["no answer", "not ready", "active", "standby"
 function State({ monitor, now }: { monitor: Monitor; now: number }) {
   switch (monitor.state) {
     case "active":
-      return <>watches the clusters</>;
+      return <>active</>;
     case "standby":
-      return <>standby, can take over</>;
+      return <>standby, ready to take over</>;
     case "not ready":
-      return <>cannot take over: {monitor.detail ?? "it starts"}</>;
+      return <>not ready: {monitor.detail ?? "starting"}</>;
     default:
       return (
         <b className="crit">
-          No message since <Moment at={monitor.last_seen} now={now} />.
+          No heartbeat since <Moment at={monitor.last_seen} now={now} />.
         </b>
       );
   }
@@ -45,7 +45,7 @@ export function Monitors() {
           <tr>
             <th>Monitor</th>
             <th>State</th>
-            <th className="num">Last message</th>
+            <th className="num">Last heartbeat</th>
             <th>Version</th>
           </tr>
         </thead>

@@ -9,7 +9,8 @@ export interface MorePage {
   width: string | undefined;
 }
 
-export function More({ pages }: { pages: readonly MorePage[] }) {
+/** `current`: the name of the page, if it is one of these. On a phone, the button shows it instead of a link. */
+export function More({ pages, current }: { pages: readonly MorePage[]; current: string | undefined }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [open, setOpen] = useState(false);
   const show = (button: HTMLElement) => {
@@ -22,8 +23,14 @@ export function More({ pages }: { pages: readonly MorePage[] }) {
   };
   return (
     <>
-      <button type="button" className="more" aria-haspopup="dialog" onClick={(event) => show(event.currentTarget)}>
-        More
+      <button
+        type="button"
+        className={current ? "more current" : "more"}
+        aria-haspopup="dialog"
+        onClick={(event) => show(event.currentTarget)}
+      >
+        <span>More</span>
+        {current && <b>{current}</b>}
         <svg width="10" height="7" aria-hidden="true">
           <path d="M0 0H10L5 7z" />
         </svg>

@@ -15,9 +15,9 @@ interface Asked {
 
 function resultText(repair: Repair | undefined, member: string, waitingFor: string | null | undefined): string {
   if (!repair || repair.state === "running")
-    return `The leader is moved off ${member}${waitingFor ? `. It waits: ${waitingFor}` : ""}.`;
+    return `Moving leadership off ${member}${waitingFor ? `. Waiting: ${waitingFor}` : ""}.`;
   if (repair.state === "done") return `${repair.result ?? "Done."} You can restart ${member} now.`;
-  return `The leader was not moved: ${repair.result ?? repair.state}`;
+  return `Leadership was not moved: ${repair.result ?? repair.state}`;
 }
 
 /** `member`: id in hex; the button is shown only while this member leads. */
@@ -43,7 +43,7 @@ export function MoveLeader({ cluster, member }: { cluster: string; member?: stri
         <Question
           text={`Move the leader off ${leader}`}
           title={`Move the leader of ${cluster} off ${leader}?`}
-          effect={`Another member leads then, and ${leader} can be restarted without an election. Requests may take a moment longer meanwhile.`}
+          effect={`Another member takes over, so that ${leader} can be restarted without an election. Requests may be delayed briefly.`}
           confirm="Move the leader"
           onConfirm={move}
         />

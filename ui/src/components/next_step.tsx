@@ -1,8 +1,8 @@
 // What to do next: the command with its host, and what it changes.
+import { runbookAddress } from "../address";
 import type { Advice, Verdict } from "../data/types";
 import { Command } from "./command";
-
-const runbookOf = (rule: string) => `/docs/runbooks/${encodeURIComponent(rule)}`;
+import { Prose } from "./prose";
 
 interface Props {
   advice: Advice | null | undefined;
@@ -17,10 +17,10 @@ export function NextStep({ advice, finding, title = "Next step" }: Props) {
         <h2>{title}</h2>
         {finding ? (
           <p className="second">
-            The <a href={runbookOf(finding.check)}>runbook of {finding.check}</a> says what to look at and what to do.
+            See the <a href={runbookAddress(finding.check)}>runbook</a> for what to check and what to do.
           </p>
         ) : (
-          <p className="second">No step is known for this.</p>
+          <p className="second">No next step is known.</p>
         )}
       </div>
     );
@@ -28,20 +28,23 @@ export function NextStep({ advice, finding, title = "Next step" }: Props) {
   return (
     <div>
       <h2>{title}</h2>
-      <p className="second">{advice.text}</p>
+      <p className="second">
+        <Prose text={advice.text} />
+      </p>
       {advice.command && (
         <>
-          {advice.host && <p className="second">On {advice.host}:</p>}
+          {advice.host && <p className="second">Run on {advice.host}:</p>}
           <Command text={advice.command} />
         </>
       )}
       <p className="second">
-        {advice.touches && (
+        {advice.touches === "nothing" && "Read-only. "}
+        {advice.touches && advice.touches !== "nothing" && (
           <>
-            <b>Changes:</b> {advice.touches === "nothing" ? "nothing, it only looks" : advice.touches}.{" "}
+            <b>Changes:</b> {advice.touches}.{" "}
           </>
         )}
-        {finding && <a href={runbookOf(finding.check)}>If that does not help</a>}
+        {finding && <a href={runbookAddress(finding.check)}>Open the runbook</a>}
       </p>
     </div>
   );

@@ -10,8 +10,8 @@ import { Sign } from "./sign";
 
 const FAULTS = {
   silent: "No connection to etcd-monitor",
-  error: "etcd-monitor answers with an error",
-  late: "etcd-monitor answers too slowly",
+  error: "etcd-monitor has been returning errors",
+  late: "etcd-monitor has been responding slowly",
 };
 
 /** The headline is up to date, and other parts of the page are missing or old. */
@@ -22,10 +22,9 @@ function Partial({ problem }: { problem: Error }) {
     return (
       <div className="notice" role="status">
         <Sign tone="unknown" />
-        <b>Alerts are not known.</b>
+        <b>Live alert updates have stopped.</b>
         <span>
-          {sentence(problem.message)} Those of all clusters are as they were at {clock(at)}, {age((now - at) / 1000)}{" "}
-          ago.
+          {sentence(problem.message)} Alerts were last updated at {clock(at)}, {age((now - at) / 1000)} ago.
         </span>
         <TryAgain />
       </div>
@@ -34,8 +33,8 @@ function Partial({ problem }: { problem: Error }) {
   return (
     <div className="notice" role="status">
       <Sign tone="unknown" />
-      <b>A part of this page cannot be read.</b>
-      <span>{sentence(problem.message)} Its values are missing or old.</span>
+      <b>Part of this page could not be loaded.</b>
+      <span>{sentence(problem.message)} Some values are missing or stale.</span>
       <TryAgain />
     </div>
   );
@@ -59,10 +58,10 @@ export function Notice() {
         {reason ? `${reason}. ` : ""}
         {old === undefined
           ? "This page has no data yet."
-          : `All below is as it was at ${clock(serverClock.now() - old)}. Whether etcd is well now, this page cannot say.`}
+          : `Showing data from ${clock(serverClock.now() - old)}. The current state of etcd is unknown.`}
       </span>
       <button type="button" onClick={tryAgain}>
-        Try now {next > 0 && <span className="muted">next in {age(next / 1000)}</span>}
+        Retry now {next > 0 && <span className="muted">next in {age(next / 1000)}</span>}
       </button>
     </div>
   );

@@ -32,7 +32,7 @@ export function usePages<T>(path: string, list: string, parameters: Parameters):
       const before = added?.rows ?? (data?.[list] as T[]);
       setOlder({ of: first, rows: [...before, ...(answer[list] as T[])], next: answer.next_cursor as string | null });
     } catch (error) {
-      setFailure(error instanceof Problem ? error : new Error("etcd-monitor did not answer"));
+      setFailure(error instanceof Problem ? error : new Error("etcd-monitor did not respond"));
     }
   };
   return {

@@ -4,6 +4,7 @@ import type { Alert, Severity, Verdict } from "../data/types";
 import { bySeverity } from "../judge/severity";
 import { Age } from "./age";
 import { Link } from "./link";
+import { Prose } from "./prose";
 import { Sign, toneOf } from "./sign";
 
 const SHOWN = 4;
@@ -64,7 +65,9 @@ export function Problems({ rows, more }: { rows: readonly Problem[]; more: strin
                 <b>{row.rule}</b>
               )}
             </td>
-            <td className="wrap">{row.summary}</td>
+            <td className="wrap">
+              <Prose text={row.summary} />
+            </td>
             <td className="num muted">
               <Age since={row.since} />
             </td>

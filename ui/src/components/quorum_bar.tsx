@@ -27,13 +27,13 @@ export type BarSize = keyof typeof SIZES;
 
 function wordsOf({ voters, up, unknown }: Quorum): string {
   const needed = Math.floor(voters / 2) + 1;
-  return unknown ? "members are not known" : `${up} of ${voters} voters up, ${needed} needed`;
+  return unknown ? "members unknown" : `${up} of ${voters} voters up, ${needed} needed`;
 }
 
 export function spareText({ voters, up, unknown }: Quorum): string {
   const needed = Math.floor(voters / 2) + 1;
   const spare = up - needed;
-  if (unknown) return "not known";
+  if (unknown) return "unknown";
   return `${needed} needed, ${spare > 0 ? `${spare} to spare` : spare === 0 ? "none to spare" : `${-spare} missing`}`;
 }
 

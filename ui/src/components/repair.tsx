@@ -5,13 +5,14 @@ import { resources } from "../data/page";
 import { useRights } from "../data/rights";
 import type { ClusterRepairs, Repair } from "../data/types";
 import { decisionOf, type PlannedStep, stepsOf, titleOf, toneOfRepair } from "../judge/repair";
+import { Prose } from "./prose";
 import { Question } from "./question";
 import { QuorumBar } from "./quorum_bar";
 import { ReadOnly } from "./read_only";
 import { Sign } from "./sign";
 
 const TONES = { done: "ok", running: "info", failed: "crit" } as const;
-const WORDS: Record<PlannedStep["state"], string> = { done: "done", running: "runs", failed: "failed", next: "" };
+const WORDS: Record<PlannedStep["state"], string> = { done: "done", running: "running", failed: "failed", next: "" };
 
 function Step({ step, place, voters }: { step: PlannedStep; place: number; voters: number | null }) {
   const { text, state, note, up } = step;
@@ -24,7 +25,7 @@ function Step({ step, place, voters }: { step: PlannedStep; place: number; voter
       {up !== null && voters !== null && (
         <span className={`during ${up > needed ? "well" : "risk"}`}>
           <QuorumBar quorum={{ voters, up }} />
-          {up} of {voters} up meanwhile, {needed} needed
+          {up} of {voters} up during this step, {needed} needed
         </span>
       )}
     </li>
@@ -67,7 +68,7 @@ function Decision({ repair, decision, effect, children }: DecisionProps) {
   return (
     <Question
       text={children}
-      title={`${children}: ${titleOf(repair)} of ${repair.cluster}`}
+      title={`${children}: ${titleOf(repair)} on ${repair.cluster}`}
       effect={effect}
       confirm={isApproval ? "Start the repair" : children}
       onConfirm={send}
@@ -85,7 +86,7 @@ export function OpenRepair({ repair, plan }: { repair: Repair; plan: ClusterRepa
   const { may } = useRights();
   const isProposed = repair.state === "proposed";
   const isOnlyShown = isProposed && plan?.mode === "observe";
-  const state = isOnlyShown ? "would help." : isProposed ? "waits for your approval." : "runs.";
+  const state = isOnlyShown ? "is recommended." : isProposed ? "is waiting for your approval." : "is in progress.";
   return (
     <section className="repair" aria-label="Repair">
       <div>
@@ -93,17 +94,23 @@ export function OpenRepair({ repair, plan }: { repair: Repair; plan: ClusterRepa
           <Sign tone={toneOfRepair(repair)} />
           {titleOf(repair)} {state}
         </h2>
-        <p className="second">{[repair.reason, decisionOf(repair)].filter(Boolean).join(" ")}</p>
-        {plan?.waiting_for && !isProposed && <p className="second">It waits: {plan.waiting_for}.</p>}
+        <p className="second">
+          <Prose text={repair.reason} /> {decisionOf(repair)}
+        </p>
+        {plan?.waiting_for && !isProposed && (
+          <p className="second">
+            Waiting: <Prose text={plan.waiting_for} />.
+          </p>
+        )}
         {isOnlyShown ? (
-          <p className="second">This monitor only shows repairs, and changes nothing.</p>
+          <p className="second">Repairs are in observe mode, so the monitor will not run it.</p>
         ) : may("operate", repair.cluster) ? (
           <p className="actions">
             {isProposed && (
               <Decision
                 repair={repair}
                 decision="approve"
-                effect="It begins at once, and ends by itself if a step fails. Each step first checks that the cluster can bear it."
+                effect="The repair starts immediately and stops if a step fails. Before each step, the monitor checks that it is safe."
               >
                 Approve
               </Decision>
@@ -113,8 +120,8 @@ export function OpenRepair({ repair, plan }: { repair: Repair; plan: ClusterRepa
               decision="reject"
               effect={
                 isProposed
-                  ? "No repair of this cluster is proposed for a day, that of a full database for an hour."
-                  : "The current step is completed, and no other follows."
+                  ? "No repairs are proposed for this cluster for a day, or for an hour if its database is full."
+                  : "The current step finishes, and the remaining steps are skipped."
               }
             >
               {isProposed ? "Reject" : "Stop"}

@@ -1,6 +1,8 @@
 // A runbook with its commands filled in for a cluster.
 import { Fragment, useEffect, useState } from "react";
+import { runbookAddress } from "../address";
 import { read, send } from "../data/client";
+import { onMonitor } from "../data/root";
 import type { Member } from "../data/types";
 import { filledIn } from "../text/commands";
 import { type Inline, markdown, type Part } from "../text/markdown";
@@ -11,7 +13,7 @@ import { Command } from "./command";
 function addressOf(to: string): string | undefined {
   if (/^https?:\/\//.test(to)) return to;
   const name = /^([\w-]+)\.md/.exec(to)?.[1];
-  return name ? `/docs/runbooks/${name}` : undefined;
+  return name ? runbookAddress(name) : undefined;
 }
 
 function Text({ parts }: { parts: readonly Inline[] }) {
@@ -112,12 +114,12 @@ export function Runbook({ rule, cluster, members }: Props) {
   if (problem) return <p className="second">{problem}</p>;
   if (text === undefined) return <Loading />;
   // The title and the line of conditions stand in the alert itself.
-  const parts = markdown(filledIn(text, cluster, members, location.origin));
+  const parts = markdown(filledIn(text, cluster, members, location.origin + onMonitor("")));
   const start = parts.findIndex((part) => part.kind === "heading" && part.level === 2);
   return (
     <article className="runbook">
       <Blocks parts={parts.slice(Math.max(0, start))} />
-      {members.length > 0 && <p className="note section">Members and URLs in the commands are those of now.</p>}
+      {members.length > 0 && <p className="note section">The commands use the current members and URLs.</p>}
     </article>
   );
 }

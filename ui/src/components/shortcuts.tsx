@@ -17,7 +17,7 @@ const PAGES: Record<string, Page> = {
 };
 const KEYS: [string, string][] = [
   ["g then o i m a e k b s r", "Overview, Incidents, Metrics, Alerts, Events, Keys, Benchmark, Backups, Repairs"],
-  ["g then p", "Maintenance: planned work"],
+  ["g then p", "Maintenance"],
   ["g then c", "all clusters"],
   ["s", "choose a cluster"],
   ["/", "find"],
@@ -27,7 +27,7 @@ const KEYS: [string, string][] = [
   ["Esc", "back"],
   ["c", "copy the command"],
   ["a", "acknowledge"],
-  ["i", "the incident of this cluster"],
+  ["i", "open the incident of this cluster"],
   ["n", "write a note on the incident"],
   ["y", "copy the link"],
   ["[ ]", "earlier, later"],
@@ -100,7 +100,7 @@ export function useShortcuts(cluster: string | null): void {
 export function Shortcuts() {
   return (
     <dialog id={DIALOG} aria-labelledby="shortcuts-title">
-      <h2 id="shortcuts-title">Keys</h2>
+      <h2 id="shortcuts-title">Keyboard shortcuts</h2>
       <dl className="pairs line">
         {KEYS.map(([keys, text]) => (
           <div key={keys}>

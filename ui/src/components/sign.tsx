@@ -10,11 +10,11 @@ const SHAPES: Record<Tone, JSX.Element> = {
   unknown: <circle cx="6" cy="6" r="4.2" fill="none" strokeWidth="1.6" strokeDasharray="2 2" />,
 };
 const WORDS: Record<Tone, string> = {
-  ok: "well",
+  ok: "OK",
   warn: "warning",
   crit: "critical",
   info: "information",
-  unknown: "not known",
+  unknown: "unknown",
 };
 const TONES: Record<Severity | Headline["tone"], Tone> = {
   ok: "ok",

@@ -14,7 +14,7 @@ const TIMES = [
   { value: "24h", text: "a day" },
   { value: "168h", text: "a week" },
   { value: "720h", text: "30 days" },
-  { value: "", text: "until it is unmuted" },
+  { value: "", text: "until unmuted" },
 ];
 
 async function send(cluster: string, what: "mute" | "unmute", body: Record<string, string>): Promise<void> {
@@ -40,14 +40,14 @@ function MuteButton({ cluster, row: { name, series } }: { cluster: string; row: 
     <Question
       text="Mute"
       title={`Mute ${name}?`}
-      effect="Its unusual values are not reported. The monitor continues to learn them, and all other alerts stay."
+      effect="Unusual values of this series are no longer reported. Its baseline is still updated, and other alerts are not affected."
       confirm="Mute"
       onConfirm={mute}
       className="plain"
     >
       <label>
-        For how long
-        <select name="duration" defaultValue="168h" aria-label="For how long">
+        Duration
+        <select name="duration" defaultValue="168h" aria-label="Duration">
           {TIMES.map(({ value, text }) => (
             <option key={value} value={value}>
               {text}
@@ -80,7 +80,7 @@ function UnmuteButton({ cluster, row: { name, series } }: { cluster: string; row
     <Question
       text="Unmute"
       title={`Unmute ${name}?`}
-      effect="Its unusual values are reported again. If the metric was muted for all members, this ends for all of them."
+      effect="Unusual values are reported again. If the metric was muted for all members, it is unmuted for all of them."
       confirm="Unmute"
       onConfirm={unmute}
       className="plain"

@@ -104,9 +104,9 @@ export function WhatChanged({ cluster, charts, marks: own }: Props) {
         <h2>
           What changed <small>since {minute(from)}</small>
         </h2>
-        <span className="note">thick: leads · thin: follows · dotted: down</span>
+        <span className="note">thick: leader · thin: follower · dotted: down</span>
         <Link className="push" href={query(address(cluster, "metrics"), shown)}>
-          All metrics of this time
+          All metrics for this period
         </Link>
       </div>
       <div className="strips">

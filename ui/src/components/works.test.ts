@@ -11,8 +11,8 @@ const states = (...[data, members]: Parameters<typeof worksOf>) =>
 test("without quorum, only old reads work", () => {
   expect(states(answer(false, false, true), [memberOf("ledger-1")])).toEqual([
     "Writes, leases, locks and elections: fail",
-    "Linearizable reads, the default of clients: fail",
-    "Serializable reads from ledger-1: work, may be out of date",
+    "Linearizable reads (the client default): fail",
+    "Serializable reads from ledger-1: work, but may be stale",
     "Watches: receive no events",
   ]);
   expect(states(answer(false, false, false), []).slice(2)).toEqual([

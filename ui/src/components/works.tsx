@@ -30,9 +30,9 @@ export function worksOf(answer: WhatIf, members: readonly Member[]): Row[] {
   const names = members.length > 0 ? ` from ${namesOf(members)}` : "";
   return [
     row(writes, "Writes, leases, locks and elections"),
-    row(current, "Linearizable reads, the default of clients"),
+    row(current, "Linearizable reads (the client default)"),
     old && !current
-      ? { tone: "warn", what: `Serializable reads${names}`, state: "work, may be out of date" }
+      ? { tone: "warn", what: `Serializable reads${names}`, state: "work, but may be stale" }
       : row(old, "Serializable reads"),
     ...(writes ? [] : [{ tone: old ? "warn" : "crit", what: "Watches", state: "receive no events" } as const]),
   ];
@@ -45,7 +45,7 @@ export function Works({ cluster, members }: { cluster: string; members: readonly
   });
   return (
     <section>
-      <h2>For applications</h2>
+      <h2>Impact on applications</h2>
       <Block of={answer}>
         {(data) => (
           <table className="works">

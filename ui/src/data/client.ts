@@ -1,5 +1,6 @@
 // Requests to the API of the server that this page comes from.
 import { serverClock } from "./clock";
+import { onMonitor } from "./root";
 
 const TIMEOUT = 10_000;
 
@@ -22,7 +23,7 @@ async function problemOf(response: Response): Promise<Problem> {
 /** Also learns the server's time. Fails with a TypeError or a DOMException if there is no answer. */
 export async function send(path: string, init: RequestInit = {}): Promise<Response> {
   const sent = Date.now();
-  const response = await fetch(path, { cache: "no-store", signal: AbortSignal.timeout(TIMEOUT), ...init });
+  const response = await fetch(onMonitor(path), { cache: "no-store", signal: AbortSignal.timeout(TIMEOUT), ...init });
   serverClock.learn(response.headers.get("date"), sent, Date.now());
   return response;
 }
@@ -39,7 +40,7 @@ export async function change<T>(method: "POST" | "PATCH" | "DELETE", path: strin
     method,
     ...(body === undefined ? {} : { body: JSON.stringify(body), headers: { "Content-Type": "application/json" } }),
   }).catch(() => {
-    throw new Error("etcd-monitor did not answer. Look whether the change was made before you try again.");
+    throw new Error("etcd-monitor did not respond. Check whether the change was applied before you try again.");
   });
   return read(response);
 }

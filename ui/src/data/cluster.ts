@@ -16,6 +16,7 @@ import type {
   Leader,
   Me,
   Members,
+  MetricLimit,
   Monitors,
   Peers,
   Repairs,
@@ -52,6 +53,9 @@ export const useLeader = (cluster: string | null) =>
   useResource<Leader>(of("cluster/leader", cluster), { every: 30_000, topics: ["status"] });
 export const useCurrentMetrics = (cluster: string | null) =>
   useResource<CurrentMetrics>(of("metrics/current", cluster), { every: 10_000 });
+const NO_LIMITS: readonly MetricLimit[] = [];
+export const useLimits = (cluster: string): readonly MetricLimit[] =>
+  useResource<{ limits: MetricLimit[] }>(of("metrics/limits", cluster), { every: 300_000 }).data?.limits ?? NO_LIMITS;
 export const useAlerts = (cluster: string | null) =>
   useResource<Alerts>(of("alerts", cluster), { every: 15_000, topics: ["alert"], urgent: true });
 export const useAlertStory = (id: string | null) =>
@@ -76,6 +80,9 @@ export function useRepairs(): Resource<Repairs> {
 }
 
 export const useMonitors = () => useResource<Monitors>("/api/v1/monitors", { every: 20_000, topics: ["alert"] });
+/** The effective configuration; only for users who may read it. */
+export const useConfiguration = (allowed: boolean) =>
+  useResource<{ file: string | null; text: string }>(allowed ? "/api/v1/config" : null, {});
 export const useMe = () => useResource<Me>("/auth/me", { every: 300_000 });
 
 export function useEvents(parameters: Record<string, string | number | null>) {

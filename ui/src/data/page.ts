@@ -2,10 +2,11 @@
 import { useCallback, useSyncExternalStore } from "react";
 import { serverClock } from "./clock";
 import { type Fault, LATE, type Options, type Resource, Resources } from "./resources";
+import { currentPath, onMonitor } from "./root";
 
 function goToLogin(): void {
-  const here = location.pathname + location.search;
-  location.assign(`/auth/login?next=${encodeURIComponent(here)}`);
+  const here = currentPath() + location.search;
+  location.assign(onMonitor(`/auth/login?next=${encodeURIComponent(here)}`));
 }
 
 export const resources = new Resources(undefined, (status) => {

@@ -144,7 +144,7 @@ test("a page that cannot be read says so, and one lost answer of many does not m
   resources.subscribe(PATH, page, () => {});
   resources.refresh(known);
   await wait(500);
-  const problem = { message: "etcd-monitor did not answer" };
+  const problem = { message: "etcd-monitor did not respond" };
   expect(resources.get(PATH)).toMatchObject({ data: undefined, problem });
   expect(resources.get(known).problem).toBeUndefined();
   expect(resources.problem()).toBeUndefined();

@@ -27,9 +27,9 @@ export function useRights(): Rights {
   };
   const why = (action: Action) =>
     !me
-      ? "Your permissions are not known yet."
+      ? "Loading your permissions."
       : authentication
         ? `Your roles do not include the permission “${action}”.`
-        : "Authentication is off, so this is possible only on the monitor’s own machine, at http://localhost.";
+        : "Authentication is off, so this is only available on the monitor’s host, at http://localhost.";
   return { known: me !== undefined, may, why, name: me?.name ?? null, authentication };
 }

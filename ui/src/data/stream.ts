@@ -4,6 +4,7 @@ import { serverClock } from "./clock";
 import { updateClusters } from "./cluster";
 import { resources } from "./page";
 import { LATE, type Resource } from "./resources";
+import { onMonitor } from "./root";
 import type { Alert, ClusterSummary } from "./types";
 
 const REOPEN_AFTER = 10_000;
@@ -13,7 +14,7 @@ const FIRST_CONTENT = 1500;
 /** The alerts are as they were at `at`, by the clock of the server. */
 export class Interruption extends Error {
   constructor(readonly at: number) {
-    super("the connection that reports alerts is interrupted");
+    super("the event stream is interrupted");
   }
 }
 
@@ -95,7 +96,7 @@ function showRow({ view_version: _, ...row }: ClusterSummary & { view_version: n
 
 function open(): void {
   close();
-  const stream = new EventSource("/api/v1/stream");
+  const stream = new EventSource(onMonitor("/api/v1/stream"));
   source = stream;
   stream.onopen = () => book.connected();
   stream.addEventListener("status", (message) => {

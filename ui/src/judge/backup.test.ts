@@ -8,19 +8,24 @@ const pageOf = (changes: Partial<Backups>) =>
   ({ rpo_seconds: 3 * 3600, rto_seconds: 42, backups: [recordOf("restored")], ...changes }) as Backups;
 
 test("the title says what is lost and how long it takes", () => {
-  expect(restoreTitle(pageOf({})).join(" ")).toBe("A restore loses the last 3 h. It takes 42 s.");
+  expect(restoreTitle(pageOf({})).join(" ")).toBe(
+    "A restore would lose the last 3 h of writes. A test restore of one member took 42 s.",
+  );
+  expect(restoreTitle(pageOf({ rto_seconds: 0.675 }))[1]).toBe("A test restore of one member took 675 ms.");
   expect(restoreTitle(pageOf({ rto_seconds: null })).join(" ")).toContain("was not measured");
-  expect(restoreTitle(pageOf({ rpo_seconds: null }))[0]).toBe("Nothing can be restored.");
+  expect(restoreTitle(pageOf({ rpo_seconds: null }))[0]).toBe("No usable backup is known.");
 });
 
 test("a backup that was not restored in a test is never called good", () => {
   for (const state of ["not_verified", "pending"] as const)
     expect(restoreTitle(pageOf({ backups: [recordOf(state)] }))[1]).toContain("not verified");
   // A damaged backup is not used.
-  expect(restoreTitle(pageOf({ backups: [recordOf("failed"), recordOf("restored")] }))[1]).toBe("It takes 42 s.");
+  expect(restoreTitle(pageOf({ backups: [recordOf("failed"), recordOf("restored")] }))[1]).toBe(
+    "A test restore of one member took 42 s.",
+  );
   const backup = { state: "known", last: null, source: null, trouble: null, restore_seconds: 42 } as const;
   expect(restoreText({ ...backup, verification: "restored" })).toEqual({
-    text: "verified, restores in 42 s",
+    text: "verified in 42 s",
     isVerified: true,
   });
   for (const verification of [null, "not verified: needs etcd 3.5"])

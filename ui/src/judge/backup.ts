@@ -1,6 +1,6 @@
 // What a restore would lose, how long it takes, and whether that was tried.
 import type { BackupRecord, Backups, ClusterStatus } from "../data/types";
-import { age } from "../text/units";
+import { age, duration } from "../text/units";
 import type { Tone } from "./member";
 
 type Verification = BackupRecord["verification"];
@@ -13,8 +13,8 @@ export const TONES: Record<Verification["state"], Tone> = {
 };
 
 const WORDS: Record<Verification["state"], string> = {
-  restored: "restored in a test",
-  failed: "damaged",
+  restored: "verified by a test restore",
+  failed: "corrupt",
   not_verified: "not verified",
   pending: "not verified yet",
 };
@@ -28,14 +28,18 @@ export function verificationText({ state, why }: Verification): string {
 export function restoreText(backup: ClusterStatus["backup"]): { text: string; isVerified: boolean } {
   const { restore_seconds: seconds, verification } = backup;
   if (verification !== "restored") return { text: "not verified", isVerified: false };
-  return { text: seconds == null ? "verified" : `verified, restores in ${age(seconds)}`, isVerified: true };
+  return { text: seconds == null ? "verified" : `verified in ${duration(seconds)}`, isVerified: true };
 }
 
-/** The title of the screen: what is lost, then how long it takes. */
+/** The title of the screen: what is lost, then the time of a test, which lacks the copying and restarts of a real restore. */
 export function restoreTitle({ rpo_seconds: lost, rto_seconds: takes, backups }: Backups): [string, string] {
-  if (lost === null) return ["Nothing can be restored.", "No usable backup is known."];
+  if (lost === null) return ["No usable backup is known.", ""];
   const newest = backups.find((each) => each.verification.state !== "failed");
   const isVerified = newest?.verification.state === "restored";
-  const rest = takes === null ? "How long it takes was not measured." : `It takes ${age(takes)}.`;
-  return [`A restore loses the last ${age(lost)}.`, isVerified ? rest : `${rest} The newest backup is not verified.`];
+  const rest =
+    takes === null ? "Restore time was not measured." : `A test restore of one member took ${duration(takes)}.`;
+  return [
+    `A restore would lose the last ${age(Math.max(1, lost))} of writes.`,
+    isVerified ? rest : `${rest} The newest backup is not verified.`,
+  ];
 }

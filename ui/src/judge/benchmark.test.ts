@@ -59,7 +59,7 @@ test("the band lies between the fastest and the slowest run, as far as all have 
 });
 
 test.each([
-  [run({}), "326 operations a second.  P99 is 35.9 ms."],
+  [run({}), "326 operations per second.  P99 is 35.9 ms."],
   [run({ state: "cancelled" }), "The benchmark was cancelled. "],
   [
     run({
@@ -70,7 +70,7 @@ test.each([
         values: [{ name: "P99", unit: "ms", before: 21.4, after: 28.1, low: 1, high: 2, verdict: "worse" }],
       },
     }),
-    "It is slower than before. P99 went from 21.4 to 28.1 ms.",
+    "Latency is higher than before. P99 went from 21.4 to 28.1 ms.",
   ],
 ])("headline %#", (given, text) => {
   expect(headlineOf(given).join(" ")).toBe(text);

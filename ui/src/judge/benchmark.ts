@@ -73,14 +73,17 @@ export function headlineOf(run: Run): [string, string] {
   const worse = run.comparison?.values.find((value) => value.verdict === "worse");
   if (worse) {
     const change = `${worse.name} went from ${digits(worse.before)} to ${digits(worse.after)} ${worse.unit}.`;
-    return [worse.name === "throughput" ? "It does less than before." : "It is slower than before.", change];
+    return [
+      worse.name === "throughput" ? "Throughput is lower than before." : "Latency is higher than before.",
+      change,
+    ];
   }
-  if (!run.result) return ["Finished.", "Its result is in the events."];
+  if (!run.result) return ["Finished.", "See Events for the result."];
   const { throughput, latency } = run.result;
   const p99 = latency.p99_ms === null ? "" : ` P99 is ${digits(latency.p99_ms)} ms.`;
   return [
-    `${digits(throughput)} operations a second.`,
-    `${run.comparison ? "No difference to the runs before." : ""}${p99}`,
+    `${digits(throughput)} operations per second.`,
+    `${run.comparison ? "No change from previous runs." : ""}${p99}`,
   ];
 }
 

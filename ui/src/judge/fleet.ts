@@ -1,5 +1,6 @@
 // All clusters, those that need attention first.
 import type { ClusterSummary, Headline } from "../data/types";
+import { UNKNOWN } from "../text/units";
 
 const ORDER: Record<Headline["tone"], number> = { critical: 0, unknown: 1, warning: 2, notice: 3, ok: 4 };
 
@@ -15,6 +16,11 @@ export const CONDITIONS: Record<Headline["tone"], string> = {
 /** A cluster looks well only if its alerts are known. */
 export const shownTone = ({ headline }: ClusterSummary, alertsAreKnown: boolean): Headline["tone"] =>
   headline.tone === "ok" && !alertsAreKnown ? "unknown" : headline.tone;
+
+export function versionOf({ version_min: least, version_max: most }: ClusterSummary): string {
+  if (least === null) return UNKNOWN;
+  return least === most ? least : `${least} – ${most}`;
+}
 
 /** How many more members may fail; less than 0 without quorum. */
 function spareOf({ has_quorum: hasQuorum, failures_tolerated: spare }: ClusterSummary): number {

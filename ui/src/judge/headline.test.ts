@@ -19,7 +19,7 @@ const FAILED = { ...answerOf(), problem: new Error("the disk is full") };
 test.each([
   ["a healthy cluster", statusOf().headline, answerOf(), "Healthy. One more member can fail."],
   ["alerts that were not read yet", statusOf().headline, NOT_READ, "Loading. The state of prod-eu is not known yet."],
-  ["alerts that cannot be read", noticed, FAILED, "Not known. The alerts cannot be read."],
+  ["alerts that cannot be read", noticed, FAILED, "Status unknown. The alerts could not be loaded."],
   ["a warning, before the alerts were read", slow, NOT_READ, "Writes are slow. Applications work."],
   ["a warning without the alerts", slow, FAILED, "Writes are slow. Applications work."],
   [
@@ -55,7 +55,7 @@ test.each([
 test("a monitor that does not evaluate is not trusted", () => {
   const at = (time: string) => headlineOf(statusOf(), undefined, answerOf(), Date.parse(time)).text;
   expect(at("2026-12-08T14:33:00Z")).toBe("Healthy.");
-  expect(at("2026-12-08T14:35:00Z")).toBe("Not known.");
+  expect(at("2026-12-08T14:35:00Z")).toBe("Status unknown.");
 });
 
 test("the newest judgement is shown", () => {
@@ -79,5 +79,5 @@ test("times are local, and in UTC for the tooltip", () => {
 test("the title of the page has the headline", () => {
   const status = statusOf({ available: 1 });
   expect(pageTitle(status, lost, NOW)).toBe("1/3 prod-eu: Quorum is lost.");
-  expect(pageTitle(status, headlineOf(status, undefined, FAILED, NOW), NOW)).toBe("prod-eu: Not known.");
+  expect(pageTitle(status, headlineOf(status, undefined, FAILED, NOW), NOW)).toBe("prod-eu: Status unknown.");
 });

@@ -17,13 +17,13 @@ export const unknown = (text: string, impact: string, since: string | null = nul
 const MAX_AGE = 75;
 
 const FAULTS: Record<Fault, string> = {
-  silent: "etcd-monitor does not respond.",
-  error: "etcd-monitor responds with an error.",
-  late: "etcd-monitor responds too slowly.",
+  silent: "etcd-monitor is not responding.",
+  error: "etcd-monitor is returning errors.",
+  late: "etcd-monitor is responding too slowly.",
 };
 
 export const loading = (cluster: string) => unknown("Loading.", `The state of ${cluster} is not known yet.`);
-export const outOfDate = (fault: Fault) => unknown("Not known.", FAULTS[fault]);
+export const outOfDate = (fault: Fault) => unknown("Status unknown.", FAULTS[fault]);
 
 type Judged = Pick<ClusterSummary, "headline" | "timestamp">;
 
@@ -41,9 +41,9 @@ export function headlineOf(
   const newest = summary && timeOf(summary) > timeOf(status) ? summary : status;
   const { headline, timestamp } = newest;
   if (status.monitor.pulse_on && (secondsSince(timestamp, now) ?? 0) > MAX_AGE)
-    return unknown("Not known.", "etcd-monitor has not checked the cluster since {since}.", timestamp);
+    return unknown("Status unknown.", "etcd-monitor has not checked the cluster since {since}.", timestamp);
   if (headline.tone !== "ok" && headline.tone !== "notice") return headline;
-  if (alerts.problem) return unknown("Not known.", "The alerts cannot be read.");
+  if (alerts.problem) return unknown("Status unknown.", "The alerts could not be loaded.");
   if (!alerts.data) return loading(status.cluster);
   // The server has judged all alerts that are older than this.
   const newer = seriousOf(alerts.data.alerts).filter((alert) => (parse(alert.firing_since) ?? 0) > timeOf(newest));

@@ -4,17 +4,18 @@ import { type MemberContext, memberState } from "./member";
 import { alertOf, memberOf } from "./testing";
 
 const NOW = Date.parse("2026-12-08T14:32:07Z");
-const slow = alertOf({ rule: "FsyncSlow", subject: "infra2", firing_since: "2026-12-08T14:20:07Z" });
+const headline = { text: "A disk is slow.", impact: "", tone: "warning", since: null, until: null } as const;
+const slow = alertOf({ rule: "FsyncSlow", headline, subject: "infra2", firing_since: "2026-12-08T14:20:07Z" });
 const started = NOW / 1000 - 41 * 86_400;
 
 test.each<[string, Partial<Member>, Partial<MemberContext>, string]>([
   ["is well", {}, {}, "ok: up for 41 d"],
   ["is not well before the alerts are known", {}, { alerts: undefined }, "unknown: up for 41 d"],
-  ["is slow", {}, { alerts: [slow] }, "warn: FsyncSlow, 12 min"],
+  ["is slow", {}, { alerts: [slow] }, "warn: A disk is slow, 12 min"],
   ["is not concerned by the alert of another", {}, { alerts: [{ ...slow, subject: "infra1" }] }, "ok: up for 41 d"],
   ["is not concerned by a pending alert", {}, { alerts: [{ ...slow, state: "pending" }] }, "ok: up for 41 d"],
-  ["is down", { reach: "unreachable", cause: "refused" }, { alerts: [slow] }, "crit: refuses connections, 60 s"],
-  ["has no leader", {}, { hasLeader: false }, "warn: up, knows no leader"],
+  ["is down", { reach: "unreachable", cause: "refused" }, { alerts: [slow] }, "crit: connection refused, 60 s"],
+  ["has no leader", {}, { hasLeader: false }, "warn: up, but no leader"],
   ["is cut off", {}, { cutFor: 180 }, "warn: cut off for 3 min"],
 ])("a member %s", (_, changes, context, expected) => {
   const usual = { cutFor: undefined, startedAt: started, alerts: [] };

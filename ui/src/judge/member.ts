@@ -2,6 +2,7 @@
 import type { Alert, ClusterStatus, Member } from "../data/types";
 import { secondsSince } from "../text/time";
 import { age, UNKNOWN } from "../text/units";
+import { wordsOf } from "./headline";
 import { bySeverity, seriousOf } from "./severity";
 
 export type Tone = "ok" | "warn" | "crit" | "info" | "unknown";
@@ -14,24 +15,24 @@ export interface MemberState {
 }
 
 const CAUSES: Record<string, string> = {
-  refused: "refuses connections",
-  timeout: "does not answer",
-  unreachable: "host is unreachable",
-  dns: "name is not found",
-  reset: "closes connections",
-  goaway: "closes connections",
-  tls: "TLS handshake fails",
+  refused: "connection refused",
+  timeout: "timeout",
+  unreachable: "host unreachable",
+  dns: "DNS lookup failed",
+  reset: "connection reset",
+  goaway: "connection reset",
+  tls: "TLS handshake failed",
 };
 
 const REACHES: Partial<Record<Member["reach"], [Tone, string]>> = {
-  suspect: ["warn", "missed an answer"],
-  hung: ["crit", "hangs"],
-  backend_busy: ["warn", "database is busy"],
-  defragmenting: ["info", "defragments"],
-  not_authorised: ["warn", "refuses the monitor’s user"],
-  mis_addressed: ["warn", "another member answers"],
+  suspect: ["warn", "missed a health check"],
+  hung: ["crit", "hung"],
+  backend_busy: ["warn", "database busy"],
+  defragmenting: ["info", "defragmenting"],
+  not_authorised: ["warn", "access denied"],
+  mis_addressed: ["warn", "wrong member at this address"],
   unstarted: ["warn", "never started"],
-  unknown: ["unknown", "not known yet"],
+  unknown: ["unknown", "unknown"],
 };
 
 /** Members on the side of a partition that has no leader, and for how many seconds. */
@@ -65,7 +66,7 @@ export function memberState(member: Member, context: MemberContext, now: number)
   const { cutFor, hasLeader, startedAt, alerts } = context;
   const lasted = member.since_seconds === null ? "" : `, ${age(member.since_seconds)}`;
   if (member.reach === "unreachable") {
-    return { tone: "crit", text: `${CAUSES[member.cause ?? ""] ?? "is unreachable"}${lasted}`, fault: true };
+    return { tone: "crit", text: `${CAUSES[member.cause ?? ""] ?? "unreachable"}${lasted}`, fault: true };
   }
   const known = REACHES[member.reach];
   if (known) return { tone: known[0], text: known[1] + lasted, fault: known[0] !== "info" && known[0] !== "unknown" };
@@ -76,17 +77,17 @@ export function memberState(member: Member, context: MemberContext, now: number)
       fault: true,
     };
   }
-  if (hasLeader === false) return { tone: "warn", text: "up, knows no leader", fault: true };
+  if (hasLeader === false) return { tone: "warn", text: "up, but no leader", fault: true };
   const [worst] = seriousOf(alerts ?? [])
     .filter((alert) => alert.subject === member.name)
     .sort(bySeverity);
   if (worst) {
-    const text = `${worst.rule}, ${age(secondsSince(worst.firing_since, now))}`;
+    const text = `${wordsOf(worst.headline, now).text.replace(/\.$/, "")}, ${age(secondsSince(worst.firing_since, now))}`;
     return { tone: worst.severity === "critical" ? "crit" : "warn", text, fault: true };
   }
-  if (member.healthy === false) return { tone: "warn", text: "has a problem", fault: true };
+  if (member.healthy === false) return { tone: "warn", text: "unhealthy", fault: true };
   const up = startedAt ? now / 1000 - startedAt : member.since_seconds;
-  const text = startedAt ? `up for ${age(up)}` : `answers for ${age(up)}`;
+  const text = startedAt ? `up for ${age(up)}` : `reachable for ${age(up)}`;
   return { tone: alerts ? "ok" : "unknown", text, fault: false };
 }
 

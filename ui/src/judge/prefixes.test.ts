@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type PrefixRow, sorted } from "./prefixes";
+import { largestText, type PrefixRow, sorted } from "./prefixes";
 
 const rowOf = (name: string, bytes: number, growth: number | null): PrefixRow => ({
   key: name,
@@ -15,4 +15,15 @@ test("prefixes are sorted by size or by growth, and unknown growth comes last", 
   const rows = [rowOf("old", 900, null), rowOf("pods", 400, 7), rowOf("events", 950, -3), rowOf("leases", 10, 30)];
   expect(sorted(rows, "size").map((row) => row.name)).toEqual(["events", "old", "pods", "leases"]);
   expect(sorted(rows, "growth").map((row) => row.name)).toEqual(["leases", "pods", "events", "old"]);
+});
+
+test.each([
+  [[rowOf("/app/", 600, null), rowOf("/b/", 400, null)], "/app/ holds 60 % of the data."],
+  [[rowOf("/app/", 5, null)], "No single prefix stands out."],
+  [
+    [rowOf("/app/", 5, null), { ...rowOf("keys without a slash", 990, null), prefix: null }],
+    "The largest part is in keys without a slash: 99 % of the data.",
+  ],
+])("the title names only what is really the largest: %#", (rows, text) => {
+  expect(largestText({ rows, bytes: 1000 })).toBe(text);
 });

@@ -1,6 +1,6 @@
 // How much each prefix takes and how fast it grows, from the monitor's own measurements or from a reading of etcd.
 import type { Prefixes, PrefixHistory } from "../data/types";
-import { UNKNOWN } from "../text/units";
+import { percent, UNKNOWN } from "../text/units";
 
 export interface PrefixRow {
   key: string;
@@ -25,7 +25,7 @@ export function measured(answer: PrefixHistory): PrefixUse {
   const rows = answer.prefixes.map((each) => ({
     key: each.prefix ?? "smaller",
     prefix: each.prefix || null,
-    name: each.prefix === null ? "smaller prefixes" : each.prefix || "keys without a slash",
+    name: each.prefix === null ? "other prefixes" : each.prefix || "keys without a slash",
     keys: each.keys,
     bytes: each.bytes,
     growth: each.growth_bytes_per_day,
@@ -53,4 +53,17 @@ export type Order = "size" | "growth";
 export function sorted(rows: readonly PrefixRow[], order: Order): PrefixRow[] {
   const value = (row: PrefixRow) => (order === "size" ? row.bytes : (row.growth ?? Number.NEGATIVE_INFINITY));
   return [...rows].sort((a, b) => value(b) - value(a) || b.bytes - a.bytes);
+}
+
+// Below this share, naming the largest prefix would suggest that it matters.
+const NOTABLE_SHARE = 0.1;
+
+/** "/registry/events/ holds 49 % of the data." */
+export function largestText({ rows, bytes }: Pick<PrefixUse, "rows" | "bytes">): string {
+  const [largest] = sorted(rows, "size");
+  if (!largest || largest.bytes < bytes * NOTABLE_SHARE) return "No single prefix stands out.";
+  const share = `${percent(largest.bytes, bytes)} of the data.`;
+  return largest.prefix === null
+    ? `The largest part is in ${largest.name}: ${share}`
+    : `${largest.name} holds ${share}`;
 }

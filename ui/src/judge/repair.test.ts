@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Repair, RepairStep } from "../data/types";
-import { decisionOf, stepsOf } from "./repair";
+import { decisionOf, repairsTitle, stepsOf } from "./repair";
 import { memberOf, statusOf } from "./testing";
 
 const stepOf = (text: string, changes: Partial<RepairStep> = {}): RepairStep => ({
@@ -53,4 +53,20 @@ test.each([
   [{ approved_by: "ann", started_at: "2026-12-08T02:00:00Z", rejected_by: "bob" }, "Approved by ann. Stopped by bob."],
 ])("%j is shown as %s", (changes, text) => {
   expect(decisionOf({ ...repairOf("rejected"), ...changes } as Repair)).toBe(text);
+});
+
+test.each([
+  ["approve", [], "No repairs are pending."],
+  ["approve", ["done"], "No repairs are pending."],
+  ["approve", ["proposed"], "A repair needs your approval."],
+  ["observe", ["proposed"], "A repair is recommended."],
+  ["auto", ["running"], "A repair is in progress."],
+  ["off", [], "Repairs are off."],
+] as const)("the title in the mode %s with %j", (mode, states, title) => {
+  expect(
+    repairsTitle(
+      mode,
+      states.map((state) => ({ state })),
+    ),
+  ).toBe(title);
 });

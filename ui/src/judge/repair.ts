@@ -1,5 +1,5 @@
 // The steps of a repair, and how many members are up during each.
-import type { ClusterStatus, Member, Repair, RepairStep } from "../data/types";
+import type { ClusterRepairs, ClusterStatus, Member, Repair, RepairStep } from "../data/types";
 import { parse } from "../text/time";
 import { duration } from "../text/units";
 import type { Tone } from "./member";
@@ -16,10 +16,10 @@ export interface PlannedStep {
 const KINDS: Record<string, string> = {
   defragment: "Defragmentation",
   recover_space: "Recovery from a full database",
-  move_leader: "Move of the leader",
+  move_leader: "Leadership transfer",
   compact: "Compaction",
-  promote: "Promotion of a learner",
-  disarm: "End of an alarm",
+  promote: "Learner promotion",
+  disarm: "Alarm disarm",
 };
 export const titleOf = ({ kind }: Repair): string => KINDS[kind] ?? kind;
 
@@ -32,6 +32,15 @@ const TONES: Record<Repair["state"], Tone> = {
   rejected: "unknown",
 };
 export const toneOfRepair = ({ state }: Repair): Tone => TONES[state];
+
+/** What is going on, and not how repairs are configured. `repairs`: those of one cluster. */
+export function repairsTitle(mode: ClusterRepairs["mode"], repairs: readonly Pick<Repair, "state">[]): string {
+  const has = (state: Repair["state"]) => repairs.some((repair) => repair.state === state);
+  if (has("running")) return "A repair is in progress.";
+  if (mode === "off") return "Repairs are off.";
+  if (!has("proposed")) return "No repairs are pending.";
+  return mode === "observe" ? "A repair is recommended." : "A repair needs your approval.";
+}
 
 /** Who approved, requested, rejected or stopped it, and why. */
 export function decisionOf(repair: Repair): string {

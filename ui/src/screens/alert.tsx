@@ -6,6 +6,7 @@ import { CopyLink } from "../components/copy_link";
 import { Explanation } from "../components/explanation";
 import { Moment } from "../components/moment";
 import { NextStep } from "../components/next_step";
+import { Prose } from "../components/prose";
 import { ReadOnly } from "../components/read_only";
 import { CurrentRepair } from "../components/repair";
 import { Runbook } from "../components/runbook";
@@ -17,7 +18,9 @@ import { HOUR } from "../data/history";
 import { useNow } from "../data/page";
 import { useRights } from "../data/rights";
 import type { AlertStory } from "../data/types";
+import { wordsOf } from "../judge/headline";
 import type { Tone } from "../judge/member";
+import { matchersOf } from "../judge/silence";
 import { sentence } from "../text/sentence";
 import { secondsSince, since } from "../text/time";
 import { age } from "../text/units";
@@ -34,11 +37,10 @@ interface Step {
 }
 
 function stepsOf({ transitions, deliveries }: AlertStory): Step[] {
-  const words = { pending: "pending", firing: "fires", changed: "changed", resolved: "resolved" };
   const steps: Step[] = transitions.map((each) => ({
     at: each.at,
     tone: each.what === "resolved" ? "ok" : each.what === "pending" ? "info" : toneOf(each.severity),
-    text: each.what === "resolved" ? each.summary : `${words[each.what]} (${each.severity}): ${each.summary}`,
+    text: each.what === "resolved" ? each.summary : `${each.what} (${each.severity}): ${each.summary}`,
   }));
   for (const each of deliveries) {
     const delivered = each.result === "delivered";
@@ -59,7 +61,7 @@ function Upcoming({ story, now }: { story: AlertStory; now: number }) {
   if (rows.length === 0) return null;
   return (
     <>
-      <h2>Next</h2>
+      <h2>Upcoming notifications</h2>
       <table className="brief">
         <tbody>
           {rows.map(([text, at]) => (
@@ -87,12 +89,13 @@ function Content({ story }: { story: AlertStory }) {
   const rule = useRules(alert.cluster).data?.rules.find((each) => each.name === alert.rule);
   const fresh = alerts?.find((each) => each.id === alert.id) ?? alert;
   const steps = useMemo(() => stepsOf(story), [story]);
-  const subject = alert.subject && alert.subject !== alert.cluster ? ` of ${alert.subject}` : "";
+  const subject = alert.subject && alert.subject !== alert.cluster ? ` · ${alert.subject}` : "";
   const begun = alert.firing_since ?? alert.pending_since;
-  const state = { pending: "is pending", firing: "fires", resolved: "fired" }[alert.state];
+  const state = { pending: "Pending", firing: "Firing", resolved: "Resolved" }[alert.state];
+  const title = wordsOf(fresh.headline, now).text;
   const lasted =
     alert.state === "resolved"
-      ? `until ${since(Date.parse(alert.resolved_at ?? ""), now)}`
+      ? `at ${since(Date.parse(alert.resolved_at ?? ""), now)}`
       : `for ${age(secondsSince(begun, now))}`;
   usePageTitle(`${alert.rule}${subject} · ${alert.cluster}`);
   return (
@@ -101,13 +104,14 @@ function Content({ story }: { story: AlertStory }) {
         <div>
           <h1>
             <Sign tone={alert.state === "resolved" ? "ok" : toneOf(alert.severity)} />
-            {alert.rule}{" "}
+            {title}{" "}
             <span>
-              {subject} {state} {lasted}.
+              {state} {lasted}.
             </span>
           </h1>
           <p>
-            {sentence(fresh.summary)} {sentence(fresh.detail)}
+            <Prose text={`${sentence(fresh.summary)} ${sentence(fresh.detail)}`} />{" "}
+            <span className="chip">{alert.rule}</span>
           </p>
           {story.acknowledgement && (
             <p>
@@ -144,7 +148,9 @@ function Content({ story }: { story: AlertStory }) {
           <Runbook rule={alert.rule} cluster={alert.cluster} members={members} />
         </div>
         <div className="aside">
-          {silencing && <SilenceForm alert={alert} alerts={alerts} onClose={() => setSilencing(false)} />}
+          {silencing && (
+            <SilenceForm matchers={matchersOf(alert)} alerts={alerts ?? [alert]} onClose={() => setSilencing(false)} />
+          )}
           {fresh.metric && <AlertChart alert={fresh} metric={fresh.metric} rule={rule} members={members} />}
           <h2>Timeline</h2>
           <ol className="tape">
@@ -152,7 +158,9 @@ function Content({ story }: { story: AlertStory }) {
               <li key={`${step.at} ${index}`}>
                 <Moment at={step.at} now={now} />
                 <Sign tone={step.tone} />
-                <span>{step.text}</span>
+                <span>
+                  <Prose text={step.text} />
+                </span>
               </li>
             ))}
           </ol>

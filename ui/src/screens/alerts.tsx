@@ -7,9 +7,13 @@ import { ReadOnly } from "../components/read_only";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { useListedAlerts } from "../data/alerts";
-import { useChannels, useClusters } from "../data/cluster";
+import { useChannels, useClusters, useMembers } from "../data/cluster";
+import { useRights } from "../data/rights";
 import type { Alert } from "../data/types";
+import { channelsSummary } from "../judge/channel";
+import { byName, nameOf } from "../judge/member";
 import { seriousOf } from "../judge/severity";
+import { matchersOf } from "../judge/silence";
 import { count } from "../text/units";
 import { Channels } from "./alerts/channels";
 import { AlertHistory } from "./alerts/history";
@@ -21,7 +25,7 @@ import { Silences } from "./alerts/silences";
 const NO_ALERTS: readonly Alert[] = [];
 
 const TABS = [
-  { value: "now", text: "Now" },
+  { value: "now", text: "Active" },
   { value: "history", text: "History" },
   { value: "rules", text: "Rules" },
   { value: "silences", text: "Silences" },
@@ -30,34 +34,44 @@ const TABS = [
 
 function ChannelState() {
   const { data, problem } = useChannels();
-  if (problem) return <span className="second">Whether the channels deliver is not known.</span>;
+  if (problem) return <span className="second">Channel status is unavailable.</span>;
   if (!data) return null;
-  const { channels } = data;
-  const broken = channels.filter((channel) => channel.broken || channel.failing_since !== null);
-  if (channels.length === 0)
-    return <span className="second">No channel is configured: alerts are only shown here.</span>;
-  if (broken.length === 0) return <span className="second">All channels deliver</span>;
+  const { fails, text } = channelsSummary(data.channels);
   return (
-    <span className="crit">
-      <Sign tone="crit" />
-      {broken.map((channel) => channel.channel).join(", ")}: cannot deliver
+    <span className={fails ? "crit" : "second"}>
+      {fails && <Sign tone="crit" />}
+      {text}
     </span>
   );
 }
 
+/** What the form begins with: the alert to silence, or nothing but matchers. */
+interface Draft {
+  matchers: string[];
+  alert?: Alert;
+}
+
 export function Alerts({ cluster }: { cluster: string | null }) {
   const { parameters } = useView();
+  const { may } = useRights();
   const tab = parameters.get("tab") ?? "now";
   const answer = useListedAlerts(cluster);
   const alerts = answer.data ?? NO_ALERTS;
-  const first = useClusters().data?.clusters[0]?.name ?? null;
-  const ruleAnswer = useRules(cluster ?? first);
+  const clusters = useClusters().data?.clusters.map((each) => each.name) ?? [];
+  const ruleAnswer = useRules(cluster ?? clusters[0] ?? null);
   const rules = ruleAnswer.data?.rules ?? [];
-  const [silenced, setSilenced] = useState<Alert>();
-  const withoutData = rules.filter((rule) => !rule.has_data && rule.state !== "off").length;
+  const [draft, setDraft] = useState<Draft>();
+  const members = useMembers(draft ? cluster : null).data?.members ?? [];
+  // Some rules have no data on a healthy cluster, and say why.
+  const withoutData = rules.filter((rule) => !rule.has_data && rule.state !== "off" && !rule.no_data_because).length;
   const firing = seriousOf(alerts).length;
   const isKnown = answer.data !== undefined && !answer.problem;
-  usePageTitle(`${isKnown ? count(firing, "alert fires", "alerts fire") : "Alerts"}${cluster ? ` · ${cluster}` : ""}`);
+  usePageTitle(`${isKnown ? `${count(firing, "alert")} firing` : "Alerts"}${cluster ? ` · ${cluster}` : ""}`);
+  const choices = {
+    cluster: cluster === null ? clusters : [],
+    rule: [...new Set(rules.map((rule) => rule.name))].sort((a, b) => a.localeCompare(b, "en")),
+    subject: byName(members).map(nameOf),
+  };
   return (
     <>
       <h1 className="hidden">Alerts</h1>
@@ -68,32 +82,46 @@ export function Alerts({ cluster }: { cluster: string | null }) {
           value={tab}
           onPick={(value) => setParameters({ tab: value === "now" ? null : value })}
         />
-        {withoutData > 0 && (
-          <span className="second">
-            {withoutData} of {count(rules.length, "rule")} have no data
-          </span>
+        {may("alert", cluster) && (
+          <button type="button" onClick={() => setDraft({ matchers: matchersOf({ cluster: cluster ?? "" }) })}>
+            New silence
+          </button>
         )}
+        {withoutData > 0 && <span className="second">{count(withoutData, "rule")} without data</span>}
         <span className="push">
           <ChannelState />
         </span>
       </div>
       {(tab === "now" || tab === "silences") && <ReadOnly action="alert" cluster={cluster} />}
-      {tab === "now" && (
-        <div className={silenced ? "with-aside" : undefined}>
-          <Block of={answer}>
-            {() => (
-              <Now cluster={cluster} alerts={alerts} rules={rules} selected={silenced?.id} onSilence={setSilenced} />
-            )}
-          </Block>
-          {silenced && (
-            <SilenceForm key={silenced.id} alert={silenced} alerts={alerts} onClose={() => setSilenced(undefined)} />
+      <div className={draft ? "with-aside" : undefined}>
+        <div>
+          {tab === "now" && (
+            <Block of={answer}>
+              {() => (
+                <Now
+                  {...{ cluster, alerts, rules }}
+                  selected={draft?.alert?.id}
+                  onSilence={(alert) => setDraft({ matchers: matchersOf(alert), alert })}
+                />
+              )}
+            </Block>
           )}
+          {tab === "history" && <AlertHistory cluster={cluster} />}
+          {tab === "rules" && <Block of={ruleAnswer}>{() => <Rules rules={rules} />}</Block>}
+          {tab === "silences" && <Silences />}
+          {tab === "channels" && <Channels />}
         </div>
-      )}
-      {tab === "history" && <AlertHistory cluster={cluster} />}
-      {tab === "rules" && <Block of={ruleAnswer}>{() => <Rules rules={rules} />}</Block>}
-      {tab === "silences" && <Silences />}
-      {tab === "channels" && <Channels />}
+        {draft && (
+          <SilenceForm
+            key={draft.matchers.join()}
+            matchers={draft.matchers}
+            choices={draft.alert ? undefined : choices}
+            alerts={alerts}
+            onClose={() => setDraft(undefined)}
+            onCreated={draft.alert ? undefined : () => setParameters({ tab: "silences" })}
+          />
+        )}
+      </div>
     </>
   );
 }

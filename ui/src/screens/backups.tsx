@@ -1,16 +1,24 @@
 // Backups of a cluster: what a restore would lose, how long it takes, and which backups were tried.
+import { useEffect } from "react";
 import { Block } from "../components/block";
 import { Command } from "../components/command";
 import { Moment } from "../components/moment";
+import { Prose } from "../components/prose";
+import { Question } from "../components/question";
+import { ReadOnly } from "../components/read_only";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
-import { query } from "../data/client";
-import { MINUTE, useNow, useResource } from "../data/page";
+import { change, query } from "../data/client";
+import { useConfiguration } from "../data/cluster";
+import { MINUTE, resources, useNow, useResource } from "../data/page";
+import { useRights } from "../data/rights";
 import type { BackupRecord, Backups } from "../data/types";
 import { restoreTitle, TONES, verificationText } from "../judge/backup";
 import { quoted } from "../text/shell";
 import { since } from "../text/time";
 import { duration, integer, size } from "../text/units";
+
+const PATH = "/api/v1/backups";
 
 function Row({ backup, now }: { backup: BackupRecord; now: number }) {
   const { verification } = backup;
@@ -21,7 +29,7 @@ function Row({ backup, now }: { backup: BackupRecord; now: number }) {
       </td>
       <td className="wrap">
         <Sign tone={TONES[verification.state]} />
-        {verificationText(verification)}
+        <Prose text={verificationText(verification)} />
       </td>
       <td className="num">{duration(verification.restore_seconds)}</td>
       <td className="num">{size(backup.bytes)}</td>
@@ -43,10 +51,10 @@ function Schedule({ page, now }: { page: Backups; now: number }) {
           Stored in <code>{page.location}</code>.{" "}
         </>
       ) : (
-        "This monitor makes no backups: the section “backup” of the configuration turns them on. "
+        <Prose text="Backups are off. To turn them on, set `backup.directory` or `backup.s3` in the configuration. " />
       )}
-      {page.activity === "backup" && "A backup is being made. "}
-      {page.activity === "verification" && "A backup is being restored for a test. "}
+      {page.activity === "backup" && "A backup is in progress. "}
+      {page.activity === "verification" && "A test restore is in progress. "}
       {!page.activity && page.next && (
         <>
           Next backup: <Moment at={page.next} now={now} text={since} />.
@@ -56,9 +64,51 @@ function Schedule({ page, now }: { page: Backups; now: number }) {
   );
 }
 
+function BackUpNow({ page: { cluster, location, activity } }: { page: Backups }) {
+  const { may } = useRights();
+  useEffect(() => {
+    if (!activity) return;
+    const timer = setInterval(() => resources.refresh(PATH), 1000);
+    return () => clearInterval(timer);
+  }, [activity]);
+  if (!location || activity === "backup") return null;
+  if (!may("operate", cluster)) return <ReadOnly action="operate" cluster={cluster} />;
+  const start = async () => {
+    await change("POST", query(PATH, { cluster }));
+    resources.refresh(PATH);
+  };
+  return (
+    <Question
+      text="Back up now"
+      title={`Back up ${cluster} now?`}
+      effect="The monitor takes a snapshot from one member. Retention applies as usual, so the oldest backup may be deleted."
+      confirm="Start the backup"
+      onConfirm={start}
+      className="first"
+    />
+  );
+}
+
+function Restore({ cluster }: { cluster: string }) {
+  const { data } = useConfiguration(useRights().may("admin"));
+  const config = data?.file ? ` --config=${quoted(data.file)}` : "";
+  return (
+    <section className="section half">
+      <h2>Restore</h2>
+      <p className="second">
+        Run this on the monitor’s host{data ? "" : ", with the monitor’s configuration"}. It writes the restore scripts
+        to a directory, and does not change the cluster.
+      </p>
+      <Command
+        text={`etcd-monitor backup restore-plan${config} --cluster=${quoted(cluster)} --scripts=${quoted(`restore-${cluster}`)}`}
+      />
+    </section>
+  );
+}
+
 export function BackupsScreen({ cluster }: { cluster: string }) {
   const now = useNow(MINUTE);
-  const answer = useResource<Backups>(query("/api/v1/backups", { cluster }), { every: 30_000, topics: ["event"] });
+  const answer = useResource<Backups>(query(PATH, { cluster }), { every: 30_000, topics: ["event"] });
   usePageTitle(`Backups · ${cluster}`);
   return (
     <Block of={answer}>
@@ -75,26 +125,23 @@ export function BackupsScreen({ cluster }: { cluster: string }) {
                 {page.last_error && (
                   <p className="crit">
                     <Sign tone="crit" />
-                    The last backup failed: {page.last_error}
+                    The last backup failed: <Prose text={page.last_error} />
                   </p>
                 )}
+              </div>
+              <div className="push">
+                <BackUpNow page={page} />
               </div>
             </div>
             {page.backups.length > 0 && (
               <>
-                <section className="section half">
-                  <h2>Restore</h2>
-                  <p className="second">This prints every command of a restore, for each member. It changes nothing.</p>
-                  <Command
-                    text={`etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml --cluster=${quoted(cluster)}`}
-                  />
-                </section>
+                <Restore cluster={cluster} />
                 <table className="section backups">
                   <thead>
                     <tr>
                       <th>Taken</th>
                       <th>Verification</th>
-                      <th className="num">Restored in</th>
+                      <th className="num">Test restore</th>
                       <th className="num">Size</th>
                       <th className="num">Keys</th>
                       <th className="num">Revision</th>

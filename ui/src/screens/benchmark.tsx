@@ -8,6 +8,7 @@ import { usePageTitle } from "../components/title";
 import { change, query } from "../data/client";
 import { MINUTE, resources, useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
+import { onMonitor } from "../data/root";
 import { baselineOf, countsOf, headlineOf, type Result, type Run, toneOf } from "../judge/benchmark";
 import { sentence } from "../text/sentence";
 import { parse, since } from "../text/time";
@@ -32,8 +33,8 @@ function Running({ run }: { run: Run }) {
       <progress max={1} value={progress?.done ?? 0} aria-label="Progress" />
       <p>
         {progress
-          ? `${progress.phase}, ${percent(progress.done, 1)}, ${age(progress.elapsed_seconds)}: ${digits(progress.rate)} a second, P99 ${progress.p99_ms === null ? UNKNOWN : digits(progress.p99_ms)} ms, ${progress.failed} failed`
-          : "It is being prepared."}
+          ? `${progress.phase}, ${percent(progress.done, 1)}, ${age(progress.elapsed_seconds)}: ${digits(progress.rate)} per second, P99 ${progress.p99_ms === null ? UNKNOWN : digits(progress.p99_ms)} ms, ${progress.failed} failed`
+          : "Preparing."}
       </p>
       {may("operate", run.cluster) && (
         <button type="button" onClick={cancel}>
@@ -52,7 +53,7 @@ function Targets({ result }: { result: Result }) {
       <thead>
         <tr>
           <th>Target</th>
-          <th className="num">Wanted</th>
+          <th className="num">Goal</th>
           <th className="num">Measured</th>
           <th />
         </tr>
@@ -79,7 +80,7 @@ function Compared({ run, against }: { run: Run; against: Run | undefined }) {
   const now = useNow(MINUTE);
   const path = against && query(`${BENCHMARKS}/${encodeURIComponent(run.id)}`, { against: against.id });
   const chosen = useResource<Run>(path ?? null);
-  if (!against) return run.comparison && <Comparison comparison={run.comparison} against="the runs before" />;
+  if (!against) return run.comparison && <Comparison comparison={run.comparison} against="previous runs" />;
   const name = `the run of ${since(parse(against.started_at) ?? 0, now)}`;
   return (
     <Block of={chosen}>{({ comparison }) => comparison && <Comparison comparison={comparison} against={name} />}</Block>
@@ -106,7 +107,7 @@ function RunDetails({ run, cluster }: { run: Run; cluster: string | null }) {
             {title} <span>{rest}</span>
           </h1>
           <p>
-            {run.scheduled ? "A scheduled run" : "A run"} of <Moment at={run.started_at} now={now} text={since} />:{" "}
+            {run.scheduled ? "Scheduled run" : "Run"} started at <Moment at={run.started_at} now={now} text={since} />:{" "}
             {how}.{result ? ` ${countsOf(result)}` : ""}
           </p>
         </div>
@@ -118,7 +119,7 @@ function RunDetails({ run, cluster }: { run: Run; cluster: string | null }) {
           />
           {result && <Against run={run} earlier={earlier} chosen={against?.id ?? null} />}
           {result && (
-            <a className="button" href={`${BENCHMARKS}/${encodeURIComponent(run.id)}`}>
+            <a className="button" href={onMonitor(`${BENCHMARKS}/${encodeURIComponent(run.id)}`)}>
               JSON
             </a>
           )}
@@ -153,9 +154,9 @@ function NoRun({ cluster }: { cluster: string | null }) {
       <div className="title">
         <div>
           <h1>
-            Benchmark <span>{cluster ? `of ${cluster}` : "of all clusters"}</span>
+            Benchmark <span>{cluster ? cluster : "all clusters"}</span>
           </h1>
-          <p>It writes keys below a prefix of its own, measures, and deletes them.</p>
+          <p>A benchmark measures throughput and latency. It uses its own key prefix and cleans up afterwards.</p>
         </div>
         <div className="push">{cluster && <StartButton cluster={cluster} text="Run a benchmark" settings={{}} />}</div>
       </div>

@@ -16,16 +16,15 @@ import { useAcknowledgements } from "../data/cluster";
 import { MINUTE, useNow } from "../data/page";
 import { useAlertsAreKnown, useAllAlerts } from "../data/stream";
 import type { ClusterSummary, Headline } from "../data/types";
-import { CONDITIONS, fleetOf, type Order, shownTone } from "../judge/fleet";
+import { CONDITIONS, fleetOf, type Order, shownTone, versionOf } from "../judge/fleet";
 import { wordsOf } from "../judge/headline";
 import { peopleByCluster } from "../judge/incidents";
 import type { Tone } from "../judge/member";
 import { count, integer, UNKNOWN } from "../text/units";
+import { ClusterCard, RecentEvents } from "./clusters/cards";
 
-function versionOf({ version_min: least, version_max: most }: ClusterSummary): string {
-  if (least === null) return UNKNOWN;
-  return least === most ? least : `${least} – ${most}`;
-}
+// More clusters are a table of problems and a field of healthy ones.
+const MAX_CARDS = 12;
 
 const isFound = (cluster: ClusterSummary, people: string | undefined, text: string) =>
   [cluster.name, cluster.leader, versionOf(cluster), cluster.headline.text, cluster.headline.impact, people].some(
@@ -95,8 +94,8 @@ function HealthyField({ clusters, text, areKnown }: FieldProps) {
   return (
     <section className="section">
       <h2>
-        {areKnown ? "Healthy" : "Not known"}{" "}
-        <small>{areKnown ? `${all}, by name` : `${all} without known alerts`}</small>
+        {areKnown ? "Healthy" : "Unknown"}{" "}
+        <small>{areKnown ? `${all}, by name` : `${all} whose alerts are unknown`}</small>
       </h2>
       {!open && text === "" && (
         <button type="button" className="phone" onClick={() => setOpen(true)}>
@@ -117,8 +116,8 @@ const nameOf = (cluster: ClusterSummary) => cluster.name;
 
 const TALLY: [Tone, string][] = [
   ["crit", "critical"],
-  ["unknown", "not known"],
-  ["warn", "with a warning"],
+  ["unknown", "unknown"],
+  ["warn", "with warnings"],
   ["ok", "healthy"],
 ];
 
@@ -152,10 +151,8 @@ export function Clusters({ clusters }: { clusters: ClusterSummary[] }) {
   const found =
     text === "" ? sorted : sorted.filter((each) => isFound(each, people.get(each.name), text.toLowerCase()));
   const isHealthy = ({ headline }: ClusterSummary) => headline.tone === "ok";
-  const problems = useHeldOrder(
-    found.filter((cluster) => !isHealthy(cluster)),
-    nameOf,
-  );
+  const isFew = clusters.length <= MAX_CARDS;
+  const listed = useHeldOrder(isFew ? found : found.filter((cluster) => !isHealthy(cluster)), nameOf);
   const healthy = found.filter(isHealthy);
   const tones = clusters.map((each) => shownTone(each, areKnown));
   const critical = tones.filter((tone) => tone === "critical").length;
@@ -165,9 +162,10 @@ export function Clusters({ clusters }: { clusters: ClusterSummary[] }) {
       ? `${critical} of ${all}: critical`
       : `${tones.filter((tone) => tone === "ok").length} of ${all}: healthy`,
   );
-  if (clusters.length === 0) return <p className="section">No cluster is configured, or your roles show none.</p>;
+  if (clusters.length === 0)
+    return <p className="section">No clusters are configured, or your roles do not allow you to see any.</p>;
   const press = (event: KeyboardEvent) => {
-    const first = problems.shown[0] ?? healthy[0];
+    const first = listed.shown[0] ?? healthy[0];
     if (event.key === "Escape") setText("");
     if (event.key === "Enter" && text !== "" && first) go(address(first.name));
   };
@@ -196,32 +194,43 @@ export function Clusters({ clusters }: { clusters: ClusterSummary[] }) {
             value={typed}
             onChange={(event) => setText(event.target.value)}
             onKeyDown={press}
-            placeholder="Find a cluster, member or version"
+            placeholder="Find a cluster, leader or version"
             aria-label="Find a cluster"
           />
         </div>
       </section>
-      {problems.shown.length > 0 && (
-        <table className="worst" {...problems.handlers}>
+      {isFew && (
+        <div className="cards" {...listed.handlers}>
+          {listed.shown.map((cluster) => (
+            <ClusterCard key={cluster.name} cluster={cluster} areKnown={areKnown} people={people.get(cluster.name)} />
+          ))}
+        </div>
+      )}
+      {!isFew && listed.shown.length > 0 && (
+        <table className="worst" {...listed.handlers}>
           <thead>
             <tr>
               <th>Quorum</th>
               <th>Cluster</th>
               <th>Problem</th>
-              <th className="num">May still fail</th>
-              <th className="num">For</th>
-              <th>Acknowledged</th>
+              <th className="num">Failures tolerated</th>
+              <th className="num">Duration</th>
+              <th>Acknowledged by</th>
               <th>Leader</th>
               <th>Version</th>
             </tr>
           </thead>
-          <Rows rows={problems.shown} columns={8} height={29} keyOf={nameOf}>
+          <Rows rows={listed.shown} columns={8} height={29} keyOf={nameOf}>
             {(cluster) => <Problem cluster={cluster} people={people.get(cluster.name)} text={text} />}
           </Rows>
         </table>
       )}
       <Monitors />
-      {healthy.length > 0 && <HealthyField clusters={healthy} text={text} areKnown={areKnown} />}
+      {isFew ? (
+        <RecentEvents />
+      ) : (
+        healthy.length > 0 && <HealthyField clusters={healthy} text={text} areKnown={areKnown} />
+      )}
     </>
   );
 }

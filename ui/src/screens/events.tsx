@@ -7,6 +7,7 @@ import { LogLines } from "../components/log_lines";
 import { Moment } from "../components/moment";
 import { MoreButton, usePages } from "../components/pages";
 import { Pick } from "../components/pick";
+import { Prose } from "../components/prose";
 import { Rows } from "../components/rows";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
@@ -50,7 +51,7 @@ export function EventsScreen({ cluster }: { cluster: string | null }) {
       <h1 className="hidden">Events</h1>
       <div className="tools">
         <Pick
-          label="Kind of events"
+          label="Event type"
           choices={KINDS}
           value={type}
           onPick={(value) => setParameters({ type: value === "notable" ? null : value })}
@@ -78,7 +79,7 @@ export function EventsScreen({ cluster }: { cluster: string | null }) {
       {cluster !== null && before !== null && (
         <>
           <Explanation cluster={cluster} at={before} now={now} />
-          <p className="note">Choose the time of an event to see what happened before it.</p>
+          <p className="note">Click the time of an event to see what happened before it.</p>
         </>
       )}
       <table className="history">
@@ -111,17 +112,17 @@ export function EventsScreen({ cluster }: { cluster: string | null }) {
                 <Sign tone={row.tone} />
                 {row.alert ? (
                   <Link className="quiet" href={alertAddress(row.alert)} data-row>
-                    {row.text}
+                    <Prose text={row.text} />
                   </Link>
                 ) : (
-                  row.text
+                  <Prose text={row.text} />
                 )}
               </td>
             </tr>
           )}
         </Rows>
       </table>
-      <MoreButton pages={pages} empty="No such event is in the kept history." />
+      <MoreButton pages={pages} empty="No matching events in the retention period." />
     </>
   );
 }

@@ -12,6 +12,7 @@ import { useIncident } from "../data/incidents";
 import { MINUTE, useConnection, useNow } from "../data/page";
 import type { IncidentStory } from "../data/types";
 import { outOfDate, unknown } from "../judge/headline";
+import { matchersOf } from "../judge/silence";
 import { tasksOf, turningMarks } from "../judge/timeline";
 import { firstLine } from "../text/incident";
 import { sentence } from "../text/sentence";
@@ -22,8 +23,8 @@ import { Timeline } from "./incident/timeline";
 import { Times } from "./incident/times";
 import { EndedTop, OpenTop } from "./incident/top";
 
-const LOADING = unknown("Loading.", "The incident is not known yet.");
-const MISSING = unknown("There is no such incident.", "It may have been deleted: the last 1000 are kept.");
+const LOADING = unknown("Loading.", "");
+const MISSING = unknown("Incident not found.", "It may have been deleted: only the last 1000 are kept.");
 
 /** Stands for an incident that was not read. */
 function NotRead({ problem }: { problem: Error | undefined }) {
@@ -31,7 +32,7 @@ function NotRead({ problem }: { problem: Error | undefined }) {
   const isMissing = problem instanceof Problem && problem.status === 404;
   const isLoading = live && !problem;
   const headline = isMissing ? MISSING : isLoading ? LOADING : outOfDate(problem instanceof Problem ? "error" : fault);
-  const why = problem && sentence(`The incident cannot be read: ${problem.message}`);
+  const why = problem && sentence(`The incident could not be loaded: ${problem.message}`);
   usePageTitle(headline.text);
   return (
     <div aria-busy={isLoading}>
@@ -52,8 +53,8 @@ function End({ story }: { story: IncidentStory }) {
   const tasks = useMemo(() => tasksOf(story), [story]);
   return (
     <div>
-      <h2>What ended it</h2>
-      <p>{story.ended_by ?? "This is not known."}</p>
+      <h2>Resolution</h2>
+      <p>{story.ended_by ?? "Unknown."}</p>
       {tasks.length > 0 && (
         <>
           <h2 className="section">To do</h2>
@@ -97,7 +98,7 @@ function Incident({ story }: { story: IncidentStory }) {
         {story.charts.length > 0 && <WhatChanged cluster={story.cluster} charts={story.charts} marks={marks} />}
         <div>
           {silencing && firing[0] && (
-            <SilenceForm alert={firing[0]} alerts={firing} onClose={() => setSilencing(false)} />
+            <SilenceForm matchers={matchersOf(firing[0])} alerts={firing} onClose={() => setSilencing(false)} />
           )}
           <Timeline story={story} />
         </div>

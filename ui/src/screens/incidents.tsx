@@ -11,7 +11,6 @@ import { Pick } from "../components/pick";
 import { Rows } from "../components/rows";
 import { Sign, toneOf } from "../components/sign";
 import { usePageTitle } from "../components/title";
-import { query } from "../data/client";
 import { useIncidents } from "../data/incidents";
 import { MINUTE, useNow } from "../data/page";
 import type { Incident } from "../data/types";
@@ -19,6 +18,7 @@ import { wordsOf } from "../judge/headline";
 import { byUrgency, monthsOf } from "../judge/incident_list";
 import { month, since } from "../text/time";
 import { count, exact } from "../text/units";
+import { ReportButton } from "./incidents/report";
 
 const CHOICES = [
   { value: "all", text: "All" },
@@ -52,7 +52,7 @@ function Row({ incident, now }: { incident: Incident; now: number }) {
       </td>
       <td className="num">{lasted === null ? <Age since={began} /> : exact(lasted)}</td>
       <td className="num">
-        {without === null ? "not known" : without === 0 ? <span className="muted">0</span> : exact(without)}
+        {without === null ? "unknown" : without === 0 ? <span className="muted">0</span> : exact(without)}
       </td>
       <td>{acknowledgement?.by ?? <span className="muted">not acknowledged</span>}</td>
     </tr>
@@ -97,17 +97,16 @@ function Table({ incidents, isSearch }: { incidents: readonly Incident[]; isSear
     [incidents],
   );
   const order = useHeldOrder(open, idOf);
-  if (incidents.length === 0)
-    return <p className="section">{isSearch ? "No incident matches." : "There were no incidents."}</p>;
+  if (incidents.length === 0) return <p className="section">{isSearch ? "No matching incidents." : "No incidents."}</p>;
   return (
     <table className="incidents" {...order.handlers}>
       <thead>
         <tr>
           <th>Cluster</th>
           <th>What happened</th>
-          <th>Began</th>
-          <th className="num">Open for</th>
-          <th className="num">No writes for</th>
+          <th>Started</th>
+          <th className="num">Duration</th>
+          <th className="num">Write outage</th>
           <th>Acknowledged by</th>
         </tr>
       </thead>
@@ -125,16 +124,7 @@ function Table({ incidents, isSearch }: { incidents: readonly Incident[]; isSear
   );
 }
 
-/** The report of the present month, as a page. */
-function reportAddress(cluster: string | null, now: number): string {
-  const from = new Date(now);
-  from.setUTCDate(1);
-  from.setUTCHours(0, 0, 0, 0);
-  return query("/api/v1/report", { format: "html", cluster, from: from.toISOString() });
-}
-
 export function IncidentsScreen({ cluster }: { cluster: string | null }) {
-  const now = useNow(MINUTE);
   const { parameters } = useView();
   const state = CHOICES.find((each) => each.value === parameters.get("state"))?.value ?? "all";
   const [words, setWords] = useState("");
@@ -163,13 +153,11 @@ export function IncidentsScreen({ cluster }: { cluster: string | null }) {
             type="search"
             className="find"
             aria-label="Find"
-            placeholder="Find a cluster, a person, a word"
+            placeholder="Search incidents"
             data-key="/"
             onChange={(event) => setWords(event.target.value.trim())}
           />
-          <a className="button" href={reportAddress(cluster, now)}>
-            Report for {month(now)}
-          </a>
+          <ReportButton cluster={cluster} />
         </span>
       </div>
       <Block of={answer}>
@@ -183,10 +171,10 @@ export function IncidentsScreen({ cluster }: { cluster: string | null }) {
               <p className="section">
                 {limit < MOST ? (
                   <button type="button" onClick={() => setLimit(MOST)}>
-                    Show older ones
+                    Show older incidents
                   </button>
                 ) : (
-                  <span className="second">Older ones are found by a search.</span>
+                  <span className="second">Search to find older incidents.</span>
                 )}
               </p>
             )}

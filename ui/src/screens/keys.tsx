@@ -5,15 +5,16 @@ import { Block } from "../components/block";
 import { Moment } from "../components/moment";
 import { MoreButton, usePages } from "../components/pages";
 import { Pick } from "../components/pick";
+import { Prose } from "../components/prose";
 import { Rows } from "../components/rows";
 import { usePageTitle } from "../components/title";
 import { Problem, query } from "../data/client";
 import { MINUTE, useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import type { Key, Keys, Prefixes, PrefixHistory } from "../data/types";
-import { measured, type PrefixUse, read, sorted } from "../judge/prefixes";
+import { largestText, measured, type PrefixUse, read, sorted } from "../judge/prefixes";
 import { since } from "../text/time";
-import { duration, integer, percent, size, UNKNOWN } from "../text/units";
+import { count, duration, integer, size, UNKNOWN } from "../text/units";
 import { growthText, PrefixTable } from "./keys/prefixes";
 
 const nameOf = (key: Key) => key.key ?? `base64:${key.key_base64 ?? UNKNOWN}`;
@@ -34,7 +35,7 @@ function Value({ cluster, name, onClose }: { cluster: string; name: string; onCl
               </p>
               <pre>
                 {key.redacted
-                  ? "The value is secret."
+                  ? "The value is redacted."
                   : (key.value ?? (key.object ? JSON.stringify(key.object, null, 2) : `base64:${key.value_base64}`))}
               </pre>
             </>
@@ -54,7 +55,7 @@ function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
   const pages = usePages<Key>("/api/v1/kv", "keys", { cluster, prefix, keys_only: "true", limit: 100 });
   const [open, setOpen] = useState<string>();
   if (pages.problem || pages.rows.length === 0)
-    return <MoreButton pages={pages} empty={prefix ? "No key has this prefix." : "The cluster has no keys."} />;
+    return <MoreButton pages={pages} empty={prefix ? "No keys match this prefix." : "The cluster has no keys."} />;
   return (
     <div className={open === undefined ? "section" : "with-aside section"}>
       <div>
@@ -63,7 +64,7 @@ function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
             <tr>
               <th>Key</th>
               <th className="num">Version</th>
-              <th className="num">Changed at revision</th>
+              <th className="num">Modified at revision</th>
               <th>Lease</th>
             </tr>
           </thead>
@@ -86,7 +87,7 @@ function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
             )}
           </Rows>
         </table>
-        <MoreButton pages={pages} empty={prefix ? "No key has this prefix." : "The cluster has no keys."} />
+        <MoreButton pages={pages} empty={prefix ? "No keys match this prefix." : "The cluster has no keys."} />
       </div>
       {open !== undefined && <Value key={open} cluster={cluster} name={open} onClose={() => setOpen(undefined)} />}
     </div>
@@ -127,33 +128,29 @@ function Source({ history, answer }: { history: PrefixHistory | undefined; answe
     return (
       <p className="second">
         At revision {answer.revision}
-        {from} in {duration(answer.took_seconds)}. Older revisions and free pages take more.
+        {from} in {duration(answer.took_seconds)}. Sizes exclude old revisions and free pages.
       </p>
     );
   }
   return (
     <p className="second">
-      Measured at <Moment at={history?.measured_at ?? null} now={now} text={since} />. Older revisions and free pages
-      take more.
+      Measured at <Moment at={history?.measured_at ?? null} now={now} text={since} />. Sizes exclude old revisions and
+      free pages.
     </p>
   );
 }
 
-/** "Keys are being counted: 420,000 of 1,000,000." */
+/** "Counting keys: 420,000 of 1,000,000." */
 function countText({ progress, problem }: PrefixHistory): string | null {
-  if (!progress) return problem && `Growth is not known: ${problem}.`;
+  if (!progress) return problem && `Growth is unknown: ${problem}.`;
   const all = progress.expected_keys === null ? "" : ` of ${integer(progress.expected_keys)}`;
-  const pause = problem ? ` The count pauses: ${problem}.` : "";
-  return `Keys are being counted: ${integer(progress.keys)}${all}.${pause}`;
+  const pause = problem ? ` Paused: ${problem}.` : "";
+  return `Counting keys: ${integer(progress.keys)}${all}.${pause}`;
 }
 
-function titleOf({ rows, bytes, keys, growth }: PrefixUse): [string, string] {
-  const largest = sorted(rows, "size").find((row) => row.prefix !== null);
-  const grows = growth === null ? "" : `, ${growthText(growth)} a day`;
-  return [
-    largest ? `${largest.name} takes ${percent(largest.bytes, bytes)}.` : "Keys",
-    `${size(bytes)} in ${integer(keys)} keys${grows}.`,
-  ];
+function titleOf(use: PrefixUse): [string, string] {
+  const grows = use.growth === null ? "" : `, ${growthText(use.growth)} per day`;
+  return [`${size(use.bytes)} in ${count(use.keys, "key")}${grows}.`, largestText(use)];
 }
 
 export function KeysScreen({ cluster }: { cluster: string }) {
@@ -164,8 +161,8 @@ export function KeysScreen({ cluster }: { cluster: string }) {
   const rights = useRights();
   const may = rights.may("keys", cluster);
   const { use, now, history } = usePrefixes(cluster, prefix, from, may);
-  const count = history && countText(history);
-  const [title, rest] = use && use.rows.length > 0 ? titleOf(use) : ["Keys", `of ${cluster}`];
+  const counting = history && countText(history);
+  const [title, rest] = use && use.rows.length > 0 ? titleOf(use) : ["Keys", `in ${cluster}`];
   usePageTitle(`Keys · ${cluster}`);
   const find = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
@@ -179,7 +176,11 @@ export function KeysScreen({ cluster }: { cluster: string }) {
             {title} <span>{rest}</span>
           </h1>
           <p>{may ? "Values are read when a key is opened." : rights.why("keys")}</p>
-          {count && <p>{count}</p>}
+          {counting && (
+            <p>
+              <Prose text={counting} />
+            </p>
+          )}
         </div>
         {may && (
           <form className="push" onSubmit={find}>
@@ -192,7 +193,7 @@ export function KeysScreen({ cluster }: { cluster: string }) {
               aria-label="Prefix"
               className="find"
             />
-            <button type="submit">Read</button>
+            <button type="submit">Browse</button>
           </form>
         )}
       </div>
@@ -202,7 +203,7 @@ export function KeysScreen({ cluster }: { cluster: string }) {
             <Pick label="Order" choices={ORDERS} value={order} onPick={(sort) => setParameters({ sort }, true)} />
             {!now && (
               <Pick
-                label="Growth of"
+                label="Growth period"
                 choices={RANGES}
                 value={from}
                 onPick={(value) => setParameters({ from: value }, true)}

@@ -2,9 +2,11 @@
 import { memo, type ReactNode, useMemo } from "react";
 import { address } from "../address";
 import { Axis, MarkLabels } from "../charts/axis";
+import { useLimitedScale } from "../charts/limited_scale";
 import { type Limit, Plot } from "../charts/plot";
 import { largestOf, type Point, type Range, type Scale, scaleOf, valueAt } from "../charts/scale";
 import { Tenure } from "../charts/tenure";
+import { AboveLimit } from "../components/above_limit";
 import { ChartName } from "../components/chart_name";
 import { ChartState } from "../components/chart_state";
 import type { Column } from "../components/columns";
@@ -12,11 +14,12 @@ import { Link } from "../components/link";
 import { UnusualText } from "../components/unusual";
 import { useUnusualOf, useUnusualValues } from "../data/anomalies";
 import { query } from "../data/client";
-import { useEvents } from "../data/cluster";
+import { useEvents, useLimits } from "../data/cluster";
 import { HOUR, lengthWithData, type Series, timesOf, useHistory } from "../data/history";
 import { MINUTE, useNow } from "../data/page";
 import type { CurrentMetrics, UnusualValue } from "../data/types";
 import { MARKED, type Mark, marksOf } from "../judge/events";
+import { exceededBy } from "../judge/limits";
 import { digits, integer, milliseconds, size } from "../text/units";
 
 const OF_MEMBERS = ["up", "is_leader"];
@@ -50,7 +53,7 @@ function Load({ range, marks, reads, writes, children }: StripProps & { reads: S
   return (
     <>
       <div>
-        <ChartName name="Requests" unit="a second" lines={lines} text={digits}>
+        <ChartName name="Requests" unit="per second" lines={lines} text={digits}>
           {children}
         </ChartName>
       </div>
@@ -60,30 +63,22 @@ function Load({ range, marks, reads, writes, children }: StripProps & { reads: S
 }
 
 const NO_LIMITS: Limit[] = [];
-const GOOD_DISK: Limit[] = [{ at: 10, text: "a good disk: below 10 ms" }];
 
 interface LatencyProps extends StripProps {
+  cluster: string;
   name: string;
   metric: string;
   series: Series;
   unusual: readonly UnusualValue[];
-  limits?: Limit[];
 }
 
-function Latency({ range, marks, name, metric, series, unusual, limits = NO_LIMITS, children }: LatencyProps) {
+function Latency({ cluster, range, marks, name, metric, series, unusual, children }: LatencyProps) {
   const strange = useUnusualOf(unusual, metric);
   const lines = useMemo(
     () => [{ name: "Cluster", tone: "", points: series.cluster.map(([at, value]): Point => [at, value * 1000]) }],
     [series],
   );
-  const scale = useMemo(
-    () =>
-      scaleOf(
-        largestOf(lines.map((line) => line.points)),
-        limits.map((limit) => limit.at),
-      ),
-    [lines, limits],
-  );
+  const { scale, limits } = useLimitedScale(cluster, { metric, factor: 1000 }, lines);
   return (
     <>
       <div>
@@ -188,13 +183,17 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
   const probe = `probe_read_${quantile}_seconds`;
   const length = end === null ? lengthWithData(window, up, now) : HOUR;
   const range = useMemo(() => ({ from: now - length, to: now }), [now, length]);
+  const limits = useLimits(cluster);
+  const marked = (metric: string, text: string) => (
+    <AboveLimit limit={exceededBy(limits, metric, totals)}>{text}</AboveLimit>
+  );
   const common = { range, marks };
   const title = length === HOUR ? "Last hour" : `Last ${length / MINUTE} minutes`;
   return (
     <>
       <div className="head">
-        <h2>{end === null ? title : "The hour before"}</h2>
-        <ChartState of={up}>thick: leads · thin: follows · dotted: down</ChartState>
+        <h2>{end === null ? title : "Preceding hour"}</h2>
+        <ChartState of={up}>thick: leader · thin: follower · dotted: down</ChartState>
         <Link className="push" href={query(address(cluster, "metrics"), end === null ? {} : timesOf(window))}>
           All metrics
         </Link>
@@ -213,27 +212,28 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
         </Load>
         <Latency
           {...common}
+          cluster={cluster}
           name={quantile === "p50" ? "Reads, median" : "Reads, p99"}
           metric={probe}
           series={quantiles[quantile]}
           unusual={unusual}
         >
-          <b>{milliseconds(totals[probe])} ms read</b>
+          <b>{marked("probe_read_p50_seconds", milliseconds(totals[probe]))} ms read</b>
           <span className="muted">{quantile === "p50" ? "median" : "p99"}, probe</span>
         </Latency>
         <Latency
           {...common}
+          cluster={cluster}
           name="WAL fsync, p99"
           metric="wal_fsync_p99_seconds"
           series={fsync}
           unusual={unusual}
-          limits={GOOD_DISK}
         >
-          <b>{milliseconds(totals.wal_fsync_p99_seconds)} ms WAL fsync</b>
-          <span className="muted">p99, slowest disk</span>
+          <b>{marked("wal_fsync_p99_seconds", milliseconds(totals.wal_fsync_p99_seconds))} ms fsync</b>
+          <span className="muted">WAL p99, slowest disk</span>
         </Latency>
         <Database {...common} series={database} quota={metrics?.db_quota ?? null}>
-          <b>{size(metrics?.db_size ?? totals.db_size_bytes)} database</b>
+          <b>{marked("db_size_bytes", size(metrics?.db_size ?? totals.db_size_bytes))} database</b>
           <span className="muted">quota {size(metrics?.db_quota, 2)}</span>
         </Database>
       </div>

@@ -35,8 +35,8 @@ function List({ rows, title, withCluster }: ListProps) {
             <th>End</th>
             {withCluster && <th>Cluster</th>}
             <th>Result</th>
-            <th>By</th>
-            <th>Why</th>
+            <th>Started by</th>
+            <th>Reason</th>
           </tr>
         </thead>
         <tbody>
@@ -77,7 +77,7 @@ function OfCluster({ cluster, rows }: { cluster: string; rows: readonly Maintena
   return (
     <>
       {current ? <RunningMaintenance work={current} /> : <ChooseMaintenance cluster={cluster} />}
-      <List rows={earlier} title="Earlier" withCluster={false} />
+      <List rows={earlier} title="Past maintenance" withCluster={false} />
     </>
   );
 }
@@ -89,12 +89,12 @@ function OfAll({ rows }: { rows: readonly Maintenance[] }) {
       <div className="title">
         <div>
           <h1>Maintenance</h1>
-          <p>Planned work on clusters. To start one, choose a cluster first.</p>
+          <p>Planned work on clusters. To start a maintenance, choose a cluster first.</p>
         </div>
       </div>
-      {rows.length === 0 && <p className="section">No maintenance was planned yet.</p>}
-      <List rows={rows.filter(isOpen)} title="Now" withCluster />
-      <List rows={rows.filter((work) => !isOpen(work))} title="Earlier" withCluster />
+      {rows.length === 0 && <p className="section">No maintenance has been scheduled yet.</p>}
+      <List rows={rows.filter(isOpen)} title="Active and scheduled" withCluster />
+      <List rows={rows.filter((work) => !isOpen(work))} title="Past maintenance" withCluster />
     </>
   );
 }

@@ -1,24 +1,29 @@
 // One member: its answers, raft, database and clients, and its last six hours beside the others.
 import { type ReactNode, useMemo } from "react";
-import { address, alertAddress } from "../address";
+import { address } from "../address";
 import { Axis, MarkLabels } from "../charts/axis";
+import { useLimitedScale } from "../charts/limited_scale";
 import { CHARTS, type Chart } from "../charts/metrics";
 import { Plot } from "../charts/plot";
-import { largestOf, type Point, type Range, scaleOf } from "../charts/scale";
+import type { Point, Range } from "../charts/scale";
 import { Tenure } from "../charts/tenure";
+import { AboveLimit } from "../components/above_limit";
 import { Block } from "../components/block";
 import { ChartName } from "../components/chart_name";
 import { ChartState } from "../components/chart_state";
 import { DatabaseBar } from "../components/database_bar";
 import { Link } from "../components/link";
 import { MoveLeader } from "../components/move_leader";
+import { Prose } from "../components/prose";
+import { RuleTag } from "../components/rule_tag";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
-import { useAlerts, useCurrentMetrics, useEvents, useMembers, usePeers, useStatus } from "../data/cluster";
+import { useAlerts, useCurrentMetrics, useEvents, useLimits, useMembers, usePeers, useStatus } from "../data/cluster";
 import { HOUR, lengthWithData, useHistory } from "../data/history";
 import { MINUTE, useNow } from "../data/page";
-import type { CurrentMetrics, Member, Members, Peers } from "../data/types";
+import type { CurrentMetrics, Member, Members, MetricLimit, Peers } from "../data/types";
 import { MARKED, type Mark, marksOf } from "../judge/events";
+import { exceeded, exceededBy } from "../judge/limits";
 import { byName, cutOff, isDown, memberState, nameOf } from "../judge/member";
 import { sentence } from "../text/sentence";
 import { date, secondsSince, since } from "../text/time";
@@ -62,11 +67,13 @@ function linkText(member: Member, peers: Peers | undefined): string {
 function Details({
   member,
   values,
+  limits,
   peers,
   now,
 }: {
   member: Member;
   values: Values;
+  limits: readonly MetricLimit[];
   peers: Peers | undefined;
   now: number;
 }) {
@@ -81,7 +88,7 @@ function Details({
   return (
     <div>
       <Pairs
-        title="Answers"
+        title="Health checks"
         pairs={[
           ["Status", answerText(member.last_pulse, now)],
           ["Linearizable read", answerText(member.reads.linearizable, now)],
@@ -97,7 +104,7 @@ function Details({
           ["Index", integer(member.raft_index)],
           ["Applied index", `${integer(member.raft_applied_index)}${member.lag ? `, ${member.lag} behind` : ""}`],
           ["Revision", integer(member.revision)],
-          ["Links", linkText(member, peers)],
+          ["Peer links", linkText(member, peers)],
           ["Restarts", member.restarts_15m === 0 ? "none in 15 min" : `${member.restarts_15m} in 15 min`],
         ]}
       />
@@ -105,14 +112,15 @@ function Details({
         title="Database"
         pairs={[
           [
-            "File",
+            "File size",
             <>
               <DatabaseBar size={member.db_size} used={member.db_size_in_use} quota={member.db_quota} />
-              {size(member.db_size)} of {size(member.db_quota, 2)}
+              <AboveLimit limit={exceededBy(limits, "db_size_bytes", values)}>{size(member.db_size)}</AboveLimit> of{" "}
+              {size(member.db_quota, 2)}
             </>,
           ],
           ["In use", `${size(member.db_size_in_use)}; ${percent(unused, member.db_size)} free pages`],
-          ["Growth", growth == null ? UNKNOWN : `${size(growth * 3600, 2)} an hour`],
+          ["Growth", growth == null ? UNKNOWN : `${size(growth * 3600, 2)} per hour`],
           ["Keys", integer(values.keys)],
           [
             "Disk",
@@ -127,7 +135,13 @@ function Details({
         pairs={[
           ["Watchers", values.watchers == null ? UNKNOWN : `${integer(values.watchers)}, ${slow}`],
           ["Leases", integer(values.leases)],
-          ["File descriptors", `${integer(values.open_fds)} of ${integer(values.max_fds)}`],
+          [
+            "File descriptors",
+            <>
+              <AboveLimit limit={exceededBy(limits, "open_fds", values)}>{integer(values.open_fds)}</AboveLimit> of{" "}
+              {integer(values.max_fds)}
+            </>,
+          ],
         ]}
       />
       {member.certificates.length > 0 && (
@@ -178,25 +192,21 @@ function Strip({
     return scaled.sort((a, b) => b.tone.length - a.tone.length);
   }, [history, id, name, chart]);
   const own = useMemo(() => lines.filter((line) => line.tone === ""), [lines]);
-  const scale = useMemo(
-    () =>
-      scaleOf(
-        largestOf(lines.map((line) => line.points)),
-        chart.limits?.map((limit) => limit.at),
-      ),
-    [lines, chart],
-  );
+  const { scale, limits, thresholds } = useLimitedScale(cluster, chart, lines);
   return (
     <>
       <div>
         <ChartName name={chart.name} unit={chart.unit} lines={own} text={chart.text}>
           <b>{chart.name}</b>
           <span className="muted">
-            {value == null ? UNKNOWN : chart.text(value * chart.factor)} {chart.unit}
+            <AboveLimit limit={exceeded(thresholds, value)}>
+              {value == null ? UNKNOWN : chart.text(value * chart.factor)}
+            </AboveLimit>{" "}
+            {chart.unit}
           </span>
         </ChartName>
       </div>
-      <Plot {...{ range, marks, scale, lines }} limits={chart.limits} gap={history.gap} tick={chart.tick} />
+      <Plot {...{ range, marks, scale, lines, limits }} gap={history.gap} tick={chart.tick} />
     </>
   );
 }
@@ -213,7 +223,7 @@ function Charts({ values, ...common }: Omit<StripProps, "range" | "marks"> & { v
     <div className="grow member-charts">
       <div className="head">
         <h2>Last {length < 2 * HOUR ? `${length / 60_000} minutes` : "6 hours"}</h2>
-        <ChartState of={up}>{`dark: ${common.name} · grey: the others`}</ChartState>
+        <ChartState of={up}>{`dark: ${common.name} · grey: other members`}</ChartState>
         <Link className="push" href={`${address(common.cluster, "metrics")}?range=6h`}>
           Compare members
         </Link>
@@ -247,13 +257,14 @@ function Content({ members, id }: { members: Members; id: string }) {
   const { cluster } = members;
   const now = useNow();
   const metrics = useCurrentMetrics(cluster).data;
+  const limits = useLimits(cluster);
   const peers = usePeers(cluster).data;
   const status = useStatus(cluster).data;
   const answer = useAlerts(cluster);
   const alerts = answer.problem ? undefined : answer.data?.alerts;
   const member = members.members.find((each) => each.id_hex === id || each.name === id);
   usePageTitle(`${member?.name ?? id} · ${cluster}`);
-  if (!member) return <p className="section">There is no member {id} in this cluster now.</p>;
+  if (!member) return <p className="section">This cluster has no member {id}.</p>;
   const cut = cutOff(status);
   const valuesOf = (each: Member) => metrics?.members.find((row) => row.id_hex === each.id_hex)?.metrics ?? {};
   const stateOf = (each: Member) =>
@@ -277,11 +288,11 @@ function Content({ members, id }: { members: Members; id: string }) {
   );
   const role =
     member.role === "leader"
-      ? "leads"
+      ? "is the leader"
       : member.role === "learner"
         ? "is a learner"
-        : status
-          ? `follows ${status.leader ?? "no leader"}`
+        : status?.has_leader === false
+          ? "has no leader"
           : "is a follower";
   return (
     <>
@@ -291,17 +302,16 @@ function Content({ members, id }: { members: Members; id: string }) {
             <Sign tone={state.tone} />
             {nameOf(member)}{" "}
             <span>
-              {isDown(member) ? `${state.text}.` : `${role}.`} {sentence(finding?.summary)}
+              {isDown(member) ? "is down." : `${role}.`} <Prose text={sentence(finding?.summary)} />
             </span>
           </h1>
           <p>
-            <span className="mono">{member.id_hex}</span> · {state.text} · etcd {member.version ?? UNKNOWN} · asked at{" "}
+            <span className="mono">{member.id_hex}</span> · {state.text} · etcd {member.version ?? UNKNOWN} ·{" "}
             {member.endpoint}
             {firing.map((alert) => (
               <span key={alert.id}>
                 {" · "}
-                <Link href={alertAddress(alert.id)}>{alert.rule}</Link> fires for{" "}
-                {age(secondsSince(alert.firing_since, now))}
+                <RuleTag alert={alert} /> {age(secondsSince(alert.firing_since, now))}
               </span>
             ))}
           </p>
@@ -321,7 +331,7 @@ function Content({ members, id }: { members: Members; id: string }) {
         </nav>
       </div>
       <div className="sheet">
-        <Details member={member} values={valuesOf(member)} peers={peers} now={now} />
+        <Details member={member} values={valuesOf(member)} limits={limits} peers={peers} now={now} />
         <Charts cluster={cluster} id={member.id_hex ?? ""} name={nameOf(member)} values={valuesOf(member)} />
       </div>
     </>

@@ -51,7 +51,7 @@ function Links({ peers, members, status }: LinksProps) {
   return (
     <section>
       <h2>
-        Peer links <small>round trip in ms{groups.length > 1 ? "; sides stand together" : ""}</small>
+        Peer links <small>round trip in ms{groups.length > 1 ? "; grouped by partition" : ""}</small>
       </h2>
       <Block of={peers} name="The links" quiet>
         {(data) => <PeerMatrix {...{ peers: data, members, groups }} />}
@@ -68,14 +68,14 @@ function NoAlerts({ cluster, problem }: { cluster: string; problem: Error }) {
         <h2>Alerts</h2>
         <p className="second">{sentence(problem.message)}</p>
         <p className="second section">
-          It is not known whether notifications are sent.{" "}
+          Notifications may not be going out.{" "}
           <Link href={`${address(cluster, "alerts")}?tab=channels`}>Test a channel</Link>
         </p>
       </div>
       <NextStep
         advice={{
-          text: "Read the log of etcd-monitor.",
-          host: "its host",
+          text: "Check the log of etcd-monitor.",
+          host: "the monitor’s host",
           command: "journalctl -u etcd-monitor -n 50 --no-pager",
           touches: "nothing",
           runbook: null,
@@ -174,7 +174,7 @@ function Content({ status }: { status: ClusterStatus }) {
               </Link>
             </div>
             <Block of={events} name="The events">
-              {(data) => <EventList events={data.events} now={now} limit={7} empty="No event is known." />}
+              {(data) => <EventList events={data.events} now={now} limit={7} empty="No recent events." />}
             </Block>
           </section>
         </div>

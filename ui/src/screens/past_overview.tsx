@@ -81,7 +81,7 @@ function Members({ cluster, at }: { cluster: string; at: number }) {
           <th>Role</th>
           <th>State</th>
           <th className="num">Database</th>
-          <th className="num">Behind</th>
+          <th className="num">Apply lag</th>
           <th className="num">WAL fsync p99, ms</th>
         </tr>
       </thead>
@@ -91,7 +91,7 @@ function Members({ cluster, at }: { cluster: string; at: number }) {
             <td>
               <b>{name}</b>
             </td>
-            <td>{(value(leads, id) ?? 0) > 0.5 ? <b>leader</b> : "follower"}</td>
+            <td>{stateOf(id) !== "up" ? UNKNOWN : (value(leads, id) ?? 0) > 0.5 ? <b>leader</b> : "follower"}</td>
             <td>{stateOf(id) === "down" ? <b className="crit">down</b> : stateOf(id)}</td>
             <td className="num">{size(value(sizes, id))}</td>
             <td className="num">{integer(value(lags, id))}</td>
@@ -117,7 +117,7 @@ export function PastOverview({ cluster, at }: { cluster: string; at: number }) {
           {cluster} as it was at {shown}
         </h1>
         <button type="button" onClick={() => setParameters({ at: null })}>
-          Show now
+          Back to live
         </button>
       </div>
       <Incidents cluster={cluster} at={at} now={now} />
@@ -128,13 +128,13 @@ export function PastOverview({ cluster, at }: { cluster: string; at: number }) {
         </section>
         <section>
           <div className="head">
-            <h2>Events before</h2>
+            <h2>Earlier events</h2>
             <Link className="push" href={query(address(cluster, "events"), { before: time })}>
               What happened before?
             </Link>
           </div>
           <Block of={events} name="The events">
-            {(data) => <EventList events={data.events} now={now} limit={12} empty="No event is known." />}
+            {(data) => <EventList events={data.events} now={now} limit={12} empty="No recent events." />}
           </Block>
         </section>
       </div>

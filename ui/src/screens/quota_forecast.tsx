@@ -23,8 +23,8 @@ function Words({ metrics }: { metrics: CurrentMetrics }) {
       <b>{full ? capital(full.text) : `${percent(metrics.db_size, metrics.db_quota)} of quota`}</b>
       <span className="muted">
         {!full && "A forecast needs more history. "}
-        {full && dates && `Full ${dates}, 8 times of 10. `}
-        {full && `From ${age(full.based_on_seconds)} of history. `}
+        {full && dates && `Full ${dates} (80 % confidence). `}
+        {full && `Based on ${age(full.based_on_seconds)} of history. `}
         {disk && `Disk: ${disk.text}. `}
         {files && `File descriptors: ${files.text}.`}
       </span>
@@ -54,7 +54,7 @@ export function QuotaForecast({ cluster }: { cluster: string }) {
     <>
       <div className="chart forecast">
         <div>
-          <b>Database to quota</b>
+          <b>Quota forecast</b>
           <span className="muted">{full?.member ?? "largest member"}</span>
         </div>
         <svg className="plots" aria-hidden="true">
@@ -73,7 +73,7 @@ export function QuotaForecast({ cluster }: { cluster: string }) {
             {expected !== undefined && <path className="plot dash" d={`M${start}L${x(expected)} ${limit}`} />}
           </svg>
           <text className="halo" x="0" dx="3" dy="13" y={`${limit}%`}>
-            quota {size(quota, 2)}: at it, etcd refuses writes
+            quota {size(quota, 2)}: etcd rejects writes above this
           </text>
           <line className="cursor" x1={`${xOf(now, range)}%`} x2={`${xOf(now, range)}%`} y1="0" y2="100%" />
           <text

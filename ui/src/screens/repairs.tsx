@@ -2,20 +2,21 @@
 import { Block } from "../components/block";
 import { Moment } from "../components/moment";
 import { MoveLeader } from "../components/move_leader";
+import { Prose } from "../components/prose";
 import { isOpen, OpenRepair, RepairSteps } from "../components/repair";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { useRepairs } from "../data/cluster";
 import { MINUTE, useNow } from "../data/page";
 import type { ClusterRepairs, Repair } from "../data/types";
-import { decisionOf, resultOf, titleOf, toneOfRepair } from "../judge/repair";
+import { decisionOf, repairsTitle, resultOf, titleOf, toneOfRepair } from "../judge/repair";
 import { count } from "../text/units";
 
-const MODES: Record<ClusterRepairs["mode"], [string, string]> = {
-  off: ["Repairs are off.", "clusters[].remediation.mode in the configuration turns them on."],
-  observe: ["Repairs are only shown.", "The monitor shows what it would repair, and changes nothing."],
-  approve: ["Repairs need an approval.", "The monitor proposes them here, and notifies the channels."],
-  auto: ["Repairs begin by themselves.", "The monitor checks the cluster before each step."],
+const MODES: Record<ClusterRepairs["mode"], string> = {
+  off: "To turn them on, set `remediation.mode` for this cluster in the configuration.",
+  observe: "Mode `observe`: the monitor shows what it would repair, but changes nothing.",
+  approve: "Mode `approve`: the monitor proposes repairs here and in notifications, and runs them once you approve.",
+  auto: "Mode `auto`: the monitor starts repairs automatically, and checks the cluster before each step.",
 };
 
 function Ended({ repair, now }: { repair: Repair; now: number }) {
@@ -30,7 +31,7 @@ function Ended({ repair, now }: { repair: Repair; now: number }) {
       </td>
       <td>{repair.state}</td>
       <td className="wrap">
-        {[repair.reason, resultOf(repair)].filter(Boolean).join(" ")}{" "}
+        <Prose text={[repair.reason, resultOf(repair)].filter(Boolean).join(" ")} />{" "}
         <span className="second">{decisionOf(repair)}</span>
         {repair.steps.length > 0 && (
           <details>
@@ -52,26 +53,30 @@ export function RepairsScreen({ cluster }: { cluster: string }) {
         const plan = answer.clusters.find((each) => each.cluster === cluster);
         const own = answer.repairs.filter((each) => each.cluster === cluster);
         const ended = own.filter((each) => !isOpen(each));
-        const [title, text] = MODES[plan?.mode ?? "off"];
+        const mode = plan?.mode ?? "off";
         return (
           <>
             <div className="title">
               <div>
-                <h1>
-                  {title} <span>{cluster}</span>
-                </h1>
-                <p>{text}</p>
+                <h1>{repairsTitle(mode, own)}</h1>
+                <p>
+                  <Prose text={MODES[mode]} />
+                </p>
                 {plan?.repaired_by && (
-                  <p>The monitor {plan.repaired_by} repairs this cluster. Decisions made here reach it.</p>
+                  <p>This cluster is repaired by the monitor {plan.repaired_by}. Your decisions are forwarded to it.</p>
                 )}
-                {plan?.waiting_for && <p>The next repair waits: {plan.waiting_for}.</p>}
+                {plan?.waiting_for && (
+                  <p>
+                    The next repair is on hold: <Prose text={plan.waiting_for} />.
+                  </p>
+                )}
               </div>
               <MoveLeader cluster={cluster} />
             </div>
             {own.filter(isOpen).map((repair) => (
               <OpenRepair key={repair.id} repair={repair} plan={plan} />
             ))}
-            {ended.length === 0 && <p className="section">No repair has ended yet.</p>}
+            {ended.length === 0 && <p className="section">No past repairs.</p>}
             {ended.length > 0 && (
               <table className="section top repairs">
                 <thead>

@@ -1,13 +1,16 @@
 // The monitor itself, the user of this page, the channels, and the configuration.
 import { useState } from "react";
+import { address } from "../address";
 import { Block } from "../components/block";
+import { Link } from "../components/link";
 import { Monitors } from "../components/monitors";
 import { setShortcutsOff, shortcutsAreOff } from "../components/shortcuts";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
-import { useMe } from "../data/cluster";
+import { useConfiguration, useMe } from "../data/cluster";
 import { useResource } from "../data/page";
 import { useRights } from "../data/rights";
+import { onMonitor } from "../data/root";
 import { setTimesUtc, timesAreUtc } from "../data/settings";
 import type { Health, HistoryStatus } from "../data/types";
 import { age, count, UNKNOWN } from "../text/units";
@@ -26,7 +29,7 @@ function Monitor() {
               <dt>State</dt>
               <dd>
                 <Sign tone={data.problems.length === 0 ? "ok" : "warn"} />
-                {data.problems.join(" ") || (data.status === "standby" ? "standby" : "works")}
+                {data.problems.join(" ") || (data.status === "standby" ? "standby" : "healthy")}
               </dd>
             </div>
             <div>
@@ -36,11 +39,11 @@ function Monitor() {
               </dd>
             </div>
             <div>
-              <dt>Runs for</dt>
+              <dt>Uptime</dt>
               <dd>{age(data.uptime_seconds)}</dd>
             </div>
             <div>
-              <dt>Watches</dt>
+              <dt>Monitoring</dt>
               <dd>{count(data.clusters.length, "cluster")}</dd>
             </div>
             <div>
@@ -49,8 +52,8 @@ function Monitor() {
                 {history === undefined
                   ? UNKNOWN
                   : history.kept
-                    ? `kept, in ${history.in}`
-                    : "not kept: charts begin when this page was opened"}
+                    ? `stored in ${history.in}`
+                    : "off: charts start when this page is opened"}
               </dd>
             </div>
           </dl>
@@ -64,7 +67,7 @@ function User() {
   const me = useMe();
   return (
     <section>
-      <h2>You</h2>
+      <h2>Account</h2>
       <Block of={me}>
         {(data) =>
           data.authentication ? (
@@ -79,21 +82,21 @@ function User() {
                   <dd>{data.roles.join(", ")}</dd>
                 </div>
                 <div>
-                  <dt>You may</dt>
+                  <dt>Permissions</dt>
                   <dd>{data.may.join(", ")}</dd>
                 </div>
               </dl>
-              <form method="post" action="/auth/logout" className="actions">
+              <form method="post" action={onMonitor("/auth/logout")} className="actions">
                 <button type="submit">Log out</button>
-                <button type="submit" formAction="/auth/logout?everywhere=true">
+                <button type="submit" formAction={onMonitor("/auth/logout?everywhere=true")}>
                   Log out everywhere
                 </button>
               </form>
             </>
           ) : (
             <p className="second">
-              Authentication is off: all who reach this page may read, and changes are accepted from the monitor’s own
-              machine only. The section “api.auth” of the configuration turns it on.
+              Authentication is off. Anyone who can reach this page can read it, but changes are accepted only from the
+              monitor’s host. To turn it on, set <code>api.auth</code> in the configuration.
             </p>
           )
         }
@@ -113,7 +116,7 @@ function Shortcuts() {
       <h2>Keyboard</h2>
       <label>
         <input type="checkbox" checked={!off} onChange={change} />
-        Single keys open pages and acknowledge alerts
+        Enable keyboard shortcuts
       </label>
     </section>
   );
@@ -127,7 +130,7 @@ function Times() {
   };
   return (
     <section>
-      <h2>Times</h2>
+      <h2>Time zone</h2>
       <label>
         <input type="checkbox" checked={inUtc} onChange={change} />
         Show times in UTC
@@ -139,7 +142,7 @@ function Times() {
 function Configuration() {
   const { may, why } = useRights();
   const allowed = may("admin");
-  const configuration = useResource<{ file: string | null; text: string }>(allowed ? "/api/v1/config" : null, {});
+  const configuration = useConfiguration(allowed);
   return (
     <section className="section">
       <h2>
@@ -160,6 +163,11 @@ export function Settings() {
     <>
       <div className="title">
         <h1>Settings</h1>
+        <div className="push">
+          <Link className="button" href={address(null, "audit")}>
+            Audit log
+          </Link>
+        </div>
       </div>
       <div className="columns section">
         <Monitor />

@@ -36,7 +36,7 @@ test("after the end, it says what ended it", () => {
   const ended = { ...STORY, headline, ended_at: "2026-12-22T00:51:07Z", ended_by: "ledger-2 answers again." };
   expect(incidentText(ended, "LINK", NOW).split("\n")).toEqual([
     "ledger: Quorum was lost. It lasted 3 min.",
-    "What ended it: ledger-2 answers again.",
+    "Resolution: ledger-2 answers again.",
     "LINK",
   ]);
 });

@@ -29,7 +29,7 @@ export function incidentText(incident: IncidentStory, link: string, now: number)
   const lines = [
     firstLine(incident, now),
     cause && `Most likely cause: ${cause.text}`,
-    ended ? end && `What ended it: ${end}` : next && `Next step: ${next.text}`,
+    ended ? end && `Resolution: ${end}` : next && `Next step: ${next.text}`,
     !ended && people,
     link,
   ];

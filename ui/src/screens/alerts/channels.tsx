@@ -2,12 +2,14 @@
 import { useState } from "react";
 import { Block, ProblemText } from "../../components/block";
 import { Moment } from "../../components/moment";
+import { Prose } from "../../components/prose";
 import { Sign } from "../../components/sign";
 import { change } from "../../data/client";
 import { useChannels } from "../../data/cluster";
 import { MINUTE, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { Channel, Trial } from "../../data/types";
+import { channelState } from "../../judge/channel";
 import { integer } from "../../text/units";
 
 function TestButton({ channel }: { channel: string }) {
@@ -39,14 +41,16 @@ function TestButton({ channel }: { channel: string }) {
 }
 
 function Row({ channel, now }: { channel: Channel; now: number }) {
-  const fails = channel.broken || channel.failing_since !== null;
+  const { tone, text } = channelState(channel);
   return (
     <tr>
       <td>
-        <Sign tone={fails ? "crit" : "ok"} />
+        <Sign tone={tone} />
         {channel.channel}
       </td>
-      <td className="wrap">{fails ? (channel.last_error ?? "cannot deliver") : "delivers"}</td>
+      <td className="wrap">
+        <Prose text={text} />
+      </td>
       <td>
         <Moment at={channel.last_delivered} now={now} />
       </td>
@@ -67,13 +71,15 @@ export function Channels() {
       {({ channels, state_db }) => (
         <>
           {state_db && (
-            <p className="problem">state.db cannot be written, so notifications wait in memory: {state_db.why}</p>
+            <p className="problem">state.db cannot be written, so notifications are queued in memory: {state_db.why}</p>
           )}
           {channels.length === 0 && (
-            <p className="section">No channel is configured. The section “alerts” of the configuration has them.</p>
+            <p className="section">
+              No notification channels are configured. Add one under <code>alerts</code> in the configuration.
+            </p>
           )}
           {channels.length > 0 && (
-            <table>
+            <table className="channels">
               <thead>
                 <tr>
                   <th>Channel</th>
@@ -81,7 +87,7 @@ export function Channels() {
                   <th>Last delivered</th>
                   <th className="num">Delivered</th>
                   <th className="num">Failed attempts</th>
-                  <th className="num">Given up</th>
+                  <th className="num">Undelivered</th>
                   <th />
                 </tr>
               </thead>

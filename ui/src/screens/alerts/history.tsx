@@ -3,6 +3,7 @@ import { alertAddress } from "../../address";
 import { Link } from "../../components/link";
 import { Moment } from "../../components/moment";
 import { MoreButton, usePages } from "../../components/pages";
+import { Prose } from "../../components/prose";
 import { Rows } from "../../components/rows";
 import { Sign, toneOf } from "../../components/sign";
 import { MINUTE, useNow } from "../../data/page";
@@ -13,8 +14,6 @@ interface Change {
   at: string;
   alert: Alert;
 }
-
-const WORDS: Record<string, string> = { pending: "pending", firing: "fires", changed: "changed", resolved: "resolved" };
 
 export function AlertHistory({ cluster }: { cluster: string | null }) {
   const now = useNow(MINUTE);
@@ -46,13 +45,13 @@ export function AlertHistory({ cluster }: { cluster: string | null }) {
               {cluster === null && <td>{alert.cluster}</td>}
               <td>{alert.subject === alert.cluster ? "" : alert.subject}</td>
               <td className="wrap">
-                {WORDS[what] ?? what}: {alert.summary}
+                {what}: <Prose text={alert.summary} />
               </td>
             </tr>
           )}
         </Rows>
       </table>
-      <MoreButton pages={pages} empty="No alert has changed in the kept history." />
+      <MoreButton pages={pages} empty="No alert changes in the retention period." />
     </>
   );
 }

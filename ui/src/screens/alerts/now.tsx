@@ -8,7 +8,9 @@ import { useHeldOrder } from "../../components/held_order";
 import { Progress } from "../../components/level";
 import { Link } from "../../components/link";
 import { Name } from "../../components/name";
+import { Prose } from "../../components/prose";
 import { Rows } from "../../components/rows";
+import { RuleTag } from "../../components/rule_tag";
 import { Sign, toneOf } from "../../components/sign";
 import { useIncidents } from "../../data/incidents";
 import { MINUTE, useNow } from "../../data/page";
@@ -43,14 +45,18 @@ export function Now({ cluster, alerts, rules, selected, onSilence }: Props) {
   const firing = shown.length - pending.length;
   return (
     <div>
-      {incidents.length === 0 && <p className="section">Nothing fires.</p>}
+      {incidents.length === 0 && (
+        <p className="section">
+          {infos > 0 && !withInfo ? "No warning or critical alerts are firing." : "No alerts are firing."}
+        </p>
+      )}
       {shown.length > 0 && (
         <table className="firing" {...order.handlers}>
           <thead>
             <tr>
               <th>Cluster</th>
               <th>Problem</th>
-              <th className="num">For</th>
+              <th className="num">Duration</th>
               <th className="num">Notified</th>
             </tr>
           </thead>
@@ -79,7 +85,7 @@ export function Now({ cluster, alerts, rules, selected, onSilence }: Props) {
       {infos > 0 && (
         <p className="section">
           <button type="button" className="plain" onClick={() => setWithInfo(!withInfo)}>
-            {withInfo ? "Hide information" : `Show ${count(infos, "alert")} for information`}
+            {withInfo ? "Hide informational alerts" : `Show ${count(infos, "informational alert")}`}
           </button>
         </p>
       )}
@@ -146,7 +152,7 @@ function IncidentRows({ incident, selected, onSilence }: RowProps) {
   const channels = namesOf(alerts);
   const unacknowledged = known?.acknowledgement ? [] : alerts.filter((alert) => !alert.acknowledgement);
   const marked = alerts.some((alert) => alert.id === selected) ? "selected" : "";
-  const cause = known?.likely_cause ? `cause: ${known.likely_cause.text}` : first.rule;
+  const cause = known?.likely_cause ? `cause: ${known.likely_cause.text}` : <code>{first.rule}</code>;
   return (
     <>
       <tr className={`row ${marked}`}>
@@ -195,7 +201,7 @@ function Symptom({ alert }: { alert: Alert }) {
     <tr className="symptom">
       <td>{subject !== cluster && <Name text={subject} />}</td>
       <td className="wrap">
-        {alert.summary} <Link href={alertAddress(alert.id)}>{alert.rule}</Link>
+        <Prose text={alert.summary} /> <RuleTag alert={alert} />
         {measured}
       </td>
       <td className="num">
@@ -226,10 +232,7 @@ function Pending({
           <Name text={alert.cluster} />
         </td>
         <td className="wrap">
-          {alert.summary}{" "}
-          <Link href={alertAddress(alert.id)} data-row>
-            {alert.rule}
-          </Link>
+          <Prose text={alert.summary} /> <RuleTag alert={alert} isRow />
         </td>
         <td className="num">{age(waited)}</td>
         <td className="num">{UNKNOWN}</td>

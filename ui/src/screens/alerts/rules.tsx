@@ -1,5 +1,7 @@
 // Every rule with its last value and its limits.
 import { useState } from "react";
+import { runbookAddress } from "../../address";
+import { Prose } from "../../components/prose";
 import { Sign } from "../../components/sign";
 import { query } from "../../data/client";
 import { useResource } from "../../data/page";
@@ -17,6 +19,7 @@ export const useRules = (cluster: string | null) =>
 function toneOf(rule: Rule): Tone {
   if (rule.fault) return "crit";
   if (rule.state === "firing") return "warn";
+  if (rule.state === "pending") return "info";
   return rule.has_data && rule.state !== "off" ? "ok" : "unknown";
 }
 
@@ -30,8 +33,8 @@ function limitsOf({ limits, unit, threshold }: Rule): string {
 
 const whyOf = (rule: Rule) =>
   rule.fault ??
-  rule.no_data_because ??
-  (rule.missing.length > 0 ? `no data: ${rule.missing.join(", ")}` : (rule.help ?? rule.expr ?? ""));
+  (rule.no_data_because ? `No data: ${rule.no_data_because}.` : null) ??
+  (rule.missing.length > 0 ? `No data: ${rule.missing.join(", ")}` : (rule.help ?? rule.expr ?? ""));
 
 export function Rules({ rules }: { rules: readonly Rule[] }) {
   const [text, setText] = useState("");
@@ -46,15 +49,15 @@ export function Rules({ rules }: { rules: readonly Rule[] }) {
         placeholder="Find a rule"
         aria-label="Find a rule"
       />
-      <table>
+      <table className="rules">
         <thead>
           <tr>
             <th>Rule</th>
             <th>State</th>
             <th className="num">Value</th>
-            <th>Limits</th>
+            <th>Thresholds</th>
             <th className="num">Fires after</th>
-            <th>Meaning</th>
+            <th>Description</th>
           </tr>
         </thead>
         <tbody>
@@ -62,15 +65,15 @@ export function Rules({ rules }: { rules: readonly Rule[] }) {
             <tr key={`${rule.cluster} ${rule.name}`}>
               <td>
                 <Sign tone={toneOf(rule)} />
-                <a href={rule.kind === "built_in" ? `/docs/runbooks/${encodeURIComponent(rule.name)}` : undefined}>
-                  {rule.name}
-                </a>
+                <a href={rule.kind === "built_in" ? runbookAddress(rule.name) : undefined}>{rule.name}</a>
               </td>
               <td>{rule.state}</td>
               <td className="num">{rule.value === null ? UNKNOWN : valueText(rule.value, rule.unit)}</td>
               <td>{limitsOf(rule)}</td>
-              <td className="num">{rule.for_seconds === 0 ? "at once" : age(rule.for_seconds)}</td>
-              <td className="wrap second">{whyOf(rule)}</td>
+              <td className="num">{rule.for_seconds === 0 ? "immediately" : age(rule.for_seconds)}</td>
+              <td className="wrap second">
+                {rule.expr && whyOf(rule) === rule.expr ? <code>{rule.expr}</code> : <Prose text={whyOf(rule)} />}
+              </td>
             </tr>
           ))}
         </tbody>

@@ -1,4 +1,4 @@
-// A silence for an alert, with the alerts and messages that it mutes.
+// A new silence, with the alerts and messages that it mutes.
 import { type FormEvent, type KeyboardEvent, useEffect, useState } from "react";
 import { savedName, saveName } from "../../components/acknowledge";
 import { ProblemText } from "../../components/block";
@@ -7,8 +7,8 @@ import { change } from "../../data/client";
 import { MINUTE, resources, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { Alert, SilencePreview } from "../../data/types";
-import { matchersOf } from "../../judge/silence";
-import { since } from "../../text/time";
+import { type Label, withLabel } from "../../judge/silence";
+import { fieldText, fieldTime, since } from "../../text/time";
 import { count, UNKNOWN } from "../../text/units";
 
 const PATH = "/api/v1/silences";
@@ -30,6 +30,7 @@ function useEffectOf(matchers: readonly string[]): Effect {
   useEffect(() => {
     let shown = true;
     const show = (next: Partial<Effect>) => shown && setEffect({ preview: undefined, problem: undefined, ...next });
+    if (key === "[]") return void show({});
     const body = { matchers: JSON.parse(key), for: "1h" };
     change<SilencePreview>("POST", `${PATH}?dry_run=true`, body).then(
       (preview) => show({ preview }),
@@ -46,24 +47,24 @@ function Preview({ effect, firing }: { effect: Effect; firing: number | undefine
   const { preview, problem } = effect;
   return (
     <>
-      <h2 className="section">This mutes</h2>
+      <h2 className="section">Effect</h2>
       <ProblemText problem={problem} />
       <table className="brief">
         <tbody>
           <tr>
-            <td>Firing now</td>
+            <td>Firing alerts that match</td>
             <td className="num">
               <b>{preview?.alerts.length ?? UNKNOWN}</b> of {firing === undefined ? UNKNOWN : count(firing, "alert")}
             </td>
           </tr>
           <tr>
-            <td className="wrap">In the last 7 days, it would have muted</td>
+            <td className="wrap">Would have muted in the last 7 days</td>
             <td className="num">
               <b>{preview?.notifications_7d ?? UNKNOWN}</b> {preview?.notifications_7d === 1 ? "message" : "messages"}
             </td>
           </tr>
           <tr>
-            <td className="second">critical ones of these</td>
+            <td className="second">of which critical</td>
             <td className="num">
               <b className={preview?.critical_7d ? "crit" : undefined}>{preview?.critical_7d ?? UNKNOWN}</b>
             </td>
@@ -85,16 +86,20 @@ interface MatchersProps {
 }
 
 function Matchers({ matchers, onChange }: MatchersProps) {
-  const add = (event: KeyboardEvent<HTMLInputElement>) => {
-    const text = event.currentTarget.value.trim();
+  // Also when the focus leaves: without a matcher that was typed, the silence would mute too much.
+  const add = ({ currentTarget: field }: { currentTarget: HTMLInputElement }) => {
+    const text = field.value.trim();
+    if (text !== "" && !matchers.includes(text)) onChange([...matchers, text]);
+    field.value = "";
+  };
+  const press = (event: KeyboardEvent<HTMLInputElement>) => {
     if (event.key !== "Enter") return;
     event.preventDefault();
-    if (text !== "" && !matchers.includes(text)) onChange([...matchers, text]);
-    event.currentTarget.value = "";
+    add(event);
   };
   return (
     <>
-      <p className="label">What</p>
+      <p className="label">Matchers</p>
       <div className="input">
         {matchers.map((matcher) => (
           <span key={matcher} className="chip">
@@ -111,21 +116,57 @@ function Matchers({ matchers, onChange }: MatchersProps) {
             )}
           </span>
         ))}
-        <input aria-label="Add a matcher" placeholder="add one, such as subject=~infra.*, with Enter" onKeyDown={add} />
+        <input
+          aria-label="Add a matcher"
+          placeholder="Add a matcher, such as subject=~infra.*"
+          onKeyDown={press}
+          onBlur={add}
+        />
       </div>
     </>
   );
 }
 
-interface Props {
-  alert: Alert;
-  /** Of now; undefined: not known. */
-  alerts: readonly Alert[] | undefined;
-  onClose: () => void;
+type Choices = Record<Label, readonly string[]>;
+
+const LABELS = [
+  ["cluster", "Cluster"],
+  ["rule", "Rule"],
+  ["subject", "Member"],
+] as const;
+
+/** For alerts that do not fire yet, and so cannot provide their labels. */
+function Choose({ choices, matchers, onChange }: MatchersProps & { choices: Choices }) {
+  return LABELS.filter(([label]) => choices[label].length > 0).map(([label, text]) => (
+    <label key={label}>
+      {text}
+      <select
+        aria-label={text}
+        value={choices[label].find((value) => matchers.includes(withLabel([], label, value).join())) ?? ""}
+        onChange={(event) => onChange(withLabel(matchers, label, event.target.value))}
+      >
+        <option value="">any</option>
+        {choices[label].map((value) => (
+          <option key={value}>{value}</option>
+        ))}
+      </select>
+    </label>
+  ));
 }
 
-export function SilenceForm({ alert, alerts, onClose }: Props) {
-  const [matchers, setMatchers] = useState(() => matchersOf(alert));
+interface Props {
+  /** To begin with. */
+  matchers: string[];
+  choices?: Choices | undefined;
+  /** Those that are active; undefined: not known. */
+  alerts: readonly Alert[] | undefined;
+  onClose: () => void;
+  onCreated?: (() => void) | undefined;
+}
+
+export function SilenceForm({ matchers: initial, choices, alerts, onClose, onCreated }: Props) {
+  const [matchers, setMatchers] = useState(initial);
+  const [start, setStart] = useState(Number.NaN);
   const [length, setLength] = useState("4h");
   const [problem, setProblem] = useState<Error>();
   const [asked, setAsked] = useState(false);
@@ -134,10 +175,8 @@ export function SilenceForm({ alert, alerts, onClose }: Props) {
   const now = useNow(MINUTE);
   const chosen = LENGTHS.find((each) => each.value === length);
   const firing = alerts?.filter((each) => each.state === "firing");
-  // The alert of this form is known also without the list.
-  const isCritical = (firing ?? [alert]).some(
-    (each) => each.severity === "critical" && effect.preview?.alerts.includes(each.id),
-  );
+  const isCritical = firing?.some((each) => each.severity === "critical" && effect.preview?.alerts.includes(each.id));
+  const isLater = start > now;
   const send = async (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     if (isCritical && !asked) return setAsked(true);
@@ -146,9 +185,16 @@ export function SilenceForm({ alert, alerts, onClose }: Props) {
     if (by) saveName(by);
     const comment = String(form.get("comment"));
     try {
-      await change("POST", PATH, { matchers, for: length, comment, ...(by ? { created_by: by } : {}) });
+      await change("POST", PATH, {
+        matchers,
+        for: length,
+        comment,
+        ...(isLater ? { starts_at: new Date(start).toISOString() } : {}),
+        ...(by ? { created_by: by } : {}),
+      });
       resources.refresh("/api/v1/");
       onClose();
+      onCreated?.();
     } catch (error) {
       setProblem(error as Error);
     }
@@ -156,12 +202,23 @@ export function SilenceForm({ alert, alerts, onClose }: Props) {
   return (
     <form className="aside" onSubmit={send} aria-label="Silence">
       <h2>Silence</h2>
+      {choices && <Choose choices={choices} matchers={matchers} onChange={setMatchers} />}
       <Matchers matchers={matchers} onChange={setMatchers} />
-      <p className="label">For how long</p>
-      <Pick label="For how long" choices={LENGTHS} value={length} onPick={setLength} />
-      <span className="note"> ends {since(now + (chosen?.hours ?? 0) * 3_600_000, now)}</span>
+      {choices && (
+        <label>
+          Start <span className="muted">(empty: now)</span>
+          <input
+            type="datetime-local"
+            min={fieldText(now)}
+            onChange={(event) => setStart(fieldTime(event.target.value))}
+          />
+        </label>
+      )}
+      <p className="label">Duration</p>
+      <Pick label="Duration" choices={LENGTHS} value={length} onPick={setLength} />
+      <span className="note"> ends {since((isLater ? start : now) + (chosen?.hours ?? 0) * 3_600_000, now)}</span>
       <label>
-        Why
+        Reason
         <input name="comment" required />
       </label>
       {!authentication && (
@@ -171,15 +228,17 @@ export function SilenceForm({ alert, alerts, onClose }: Props) {
         </label>
       )}
       <Preview effect={effect} firing={firing?.length} />
-      <p className="note section">All other alerts are still sent. If this alert becomes critical, it stays muted.</p>
+      <p className="note section">
+        Matching alerts stay muted even if they become critical. All others are still sent.
+      </p>
       <ProblemText problem={problem} />
       {asked && (
         <p className="problem" role="alert">
-          A critical alert is firing that this mutes. Press the button again to silence it.
+          This silence mutes a critical alert that is firing. Press the button again to confirm.
         </p>
       )}
       <p className="actions">
-        <button className="first" type="submit">
+        <button className="first" type="submit" disabled={matchers.length === 0}>
           {asked ? "Silence the critical alert" : `Silence for ${chosen?.text}`}
         </button>
         <button className="plain" type="button" onClick={onClose}>

@@ -53,17 +53,17 @@ export function Silences() {
     <Block of={answer}>
       {({ silences }) =>
         silences.length === 0 ? (
-          <p className="section">No silence applies. To create one, choose Silence at an alert.</p>
+          <p className="section">No silences.</p>
         ) : (
           <table>
             <thead>
               <tr>
                 <th>State</th>
-                <th>Matches</th>
+                <th>Matchers</th>
                 <th>From</th>
                 <th>Until</th>
-                <th>By</th>
-                <th>Why</th>
+                <th>Created by</th>
+                <th>Reason</th>
                 <th />
               </tr>
             </thead>

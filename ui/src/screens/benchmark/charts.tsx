@@ -30,7 +30,7 @@ export function LatencyCurve({ result, before, other }: CurveProps) {
   const legend = [
     "thick: this run",
     other && "blue: the chosen run",
-    band.length > 0 && `grey: ${count(before.length, "run")} before with the same load`,
+    band.length > 0 && `grey: ${count(before.length, "previous run")} with the same load`,
   ];
   return (
     <>
@@ -85,7 +85,7 @@ export function Seconds({ result }: { result: Result }) {
   const rates = whole.map((each): Point => [each.at * 1000, each.successful / each.length]);
   const latencies = whole.flatMap((each): Point[] => (each.p99_ms === null ? [] : [[each.at * 1000, each.p99_ms]]));
   const strips = [
-    { name: `${digits(result.throughput)} a second`, unit: "operations", points: rates },
+    { name: `${digits(result.throughput)} per second`, unit: "operations", points: rates },
     {
       name: `${result.latency.p99_ms === null ? "—" : digits(result.latency.p99_ms)} ms`,
       unit: "P99 of each second",

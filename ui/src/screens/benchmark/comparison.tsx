@@ -28,7 +28,7 @@ export function Comparison({ comparison, against }: { comparison: Values; agains
   return (
     <>
       <h2>
-        Against {against} <small>bar: 95 % interval, −60 to +60 %</small>
+        Compared with {against} <small>bar: 95 % interval, −60 to +60 %</small>
       </h2>
       <table className="compared">
         <thead>

@@ -64,7 +64,7 @@ export function EarlierRuns({ cluster, runs }: { cluster: string | null; runs: R
 function RunTable({ cluster, rows }: { cluster: string | null; rows: readonly Run[] }) {
   const now = useNow(MINUTE);
   const slowest = Math.max(1, ...rows.map((run) => run.result?.latency.p99_ms ?? 0));
-  if (rows.length === 0) return <p className="second">No benchmark has ended yet.</p>;
+  if (rows.length === 0) return <p className="second">No benchmark results yet.</p>;
   return (
     <table className="runs">
       <thead>
@@ -73,7 +73,7 @@ function RunTable({ cluster, rows }: { cluster: string | null; rows: readonly Ru
           {cluster === null && <th>Cluster</th>}
           <th>Type</th>
           <th>Verdict</th>
-          <th className="num">A second</th>
+          <th className="num">Ops/s</th>
           <th className="num">P99, ms</th>
           <th />
         </tr>

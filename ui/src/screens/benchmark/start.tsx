@@ -49,7 +49,9 @@ export function StartButton({
       <dialog ref={dialog} aria-label="Run a benchmark">
         <form onSubmit={start}>
           <h2>Run a benchmark on {cluster}</h2>
-          <p className="second">It puts load on the cluster, on keys of its own, which it deletes afterwards.</p>
+          <p className="second">
+            This puts load on the cluster. The benchmark uses its own keys and deletes them afterwards.
+          </p>
           <label>
             Workload
             <select name="type" defaultValue={settings.type ?? "write"}>
@@ -67,7 +69,7 @@ export function StartButton({
             <input name="duration" defaultValue={settings.duration ?? "30s"} required />
           </label>
           <label>
-            Operations a second <span className="muted">(empty: as many as possible)</span>
+            Operations per second <span className="muted">(empty: unlimited)</span>
             <input name="rate" inputMode="numeric" defaultValue={settings.rate ?? "200"} />
           </label>
           <ProblemText problem={problem} />

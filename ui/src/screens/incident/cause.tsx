@@ -11,11 +11,11 @@ function valueText(value: number, unit: IncidentEvidence["unit"]): string {
     case "bytes":
       return size(value);
     case "bytes_per_second":
-      return `${size(value)} a second`;
+      return `${size(value)} per second`;
     case "seconds":
       return duration(value);
     case "per_second":
-      return `${digits(value)} a second`;
+      return `${digits(value)} per second`;
     case "ratio":
       return `${digits(value * 100, 2)} %`;
     default:

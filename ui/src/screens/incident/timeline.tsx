@@ -1,12 +1,12 @@
 // What happened in an incident, and what people wrote about it.
 import { type FormEvent, useRef, useState } from "react";
-import { alertAddress } from "../../address";
 import { savedName, saveName } from "../../components/acknowledge";
 import { ProblemText } from "../../components/block";
 import { Fold } from "../../components/fold";
-import { Link } from "../../components/link";
 import { Moment } from "../../components/moment";
+import { Prose } from "../../components/prose";
 import { ReadOnly } from "../../components/read_only";
+import { RuleTag } from "../../components/rule_tag";
 import { Sign, toneOf } from "../../components/sign";
 import { change } from "../../data/client";
 import { resources } from "../../data/page";
@@ -18,7 +18,7 @@ import { count } from "../../text/units";
 
 function Words({ entry }: { entry: TimelineEntry }) {
   if (isTurningPoint(entry)) return <b>{entry.text}</b>;
-  if (entry.by === null) return entry.text;
+  if (entry.by === null) return <Prose text={entry.text} />;
   const quote = entry.text && `“${entry.text}”`;
   return (
     <>
@@ -94,7 +94,7 @@ function AlertList({ story }: { story: IncidentStory }) {
         <li key={alert.id}>
           <Sign tone={alert.state === "firing" ? toneOf(alert.severity) : "ok"} />
           <span>
-            {alert.summary} <Link href={alertAddress(alert.id)}>{alert.rule}</Link>
+            <Prose text={alert.summary} /> <RuleTag alert={alert} />
           </span>
         </li>
       ))}

@@ -32,7 +32,7 @@ function Share({ story }: Props) {
 
 function peopleText({ acknowledgement: known, notified, notified_at: at }: IncidentStory, now: number): string {
   if (known) return `${known.by} is working on it${known.comment ? `: “${known.comment}”` : "."}`;
-  if (notified.length === 0) return "Not acknowledged. No channel was notified.";
+  if (notified.length === 0) return "Not acknowledged. No notification was sent.";
   const verb = notified.length === 1 ? "was" : "were";
   return `Not acknowledged. ${list(notified)} ${verb} notified at ${since(parse(at) ?? now, now)}.`;
 }
@@ -79,7 +79,7 @@ export function EndedTop({ story }: Props) {
   return (
     <HeadlineSection
       headline={story.headline}
-      note={`${shortId(story)} of ${story.cluster}, ${from} to ${to}. It has ended.`}
+      note={`${shortId(story)} of ${story.cluster}, ${from} to ${to}. Resolved.`}
     >
       <div className="buttons">
         <Share story={story} />

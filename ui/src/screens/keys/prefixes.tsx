@@ -93,10 +93,10 @@ export function PrefixTable({ use, canOpen, children }: Props) {
             <th className="bar-cell" />
             <th className="num">Size</th>
             <th className="num">Share</th>
-            <th className="num">Grows a day</th>
-            <th className="num">Writes a second</th>
+            <th className="num">Daily growth</th>
+            <th className="num">Writes/s</th>
             <th className="num">Keys</th>
-            <th className="num">On average</th>
+            <th className="num">Average size</th>
           </tr>
         </thead>
         <tbody>

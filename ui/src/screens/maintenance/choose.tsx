@@ -8,10 +8,13 @@ import { QuorumBar } from "../../components/quorum_bar";
 import { ReadOnly } from "../../components/read_only";
 import { Sign } from "../../components/sign";
 import { usePageTitle } from "../../components/title";
+import { useAlerts } from "../../data/cluster";
 import { type NewMaintenance, startMaintenance, useMaintenancePlan } from "../../data/maintenance";
 import { MINUTE, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
-import type { MaintenancePlan } from "../../data/types";
+import type { Alert, MaintenancePlan } from "../../data/types";
+import type { Tone } from "../../judge/member";
+import { seriousOf } from "../../judge/severity";
 import { fieldText, fieldTime, since } from "../../text/time";
 import { UNKNOWN } from "../../text/units";
 import { StillSent } from "./parts";
@@ -81,7 +84,7 @@ function Members({ plan, chosen, onChoose }: MembersProps) {
               <td className="num">{chosen.has(id) ? order.indexOf(member) + 1 : ""}</td>
               <td>{bar(outlook?.available ?? null)}</td>
               <td className="wrap" id={`outlook-${id}`}>
-                {outlook?.text ?? "Not known."}
+                {outlook?.text ?? "Unknown."}
               </td>
             </tr>
           );
@@ -91,19 +94,28 @@ function Members({ plan, chosen, onChoose }: MembersProps) {
           <td />
           <td />
           <td>{bar(all.available)}</td>
-          <td className="wrap">{all.text ?? "Not known."}</td>
+          <td className="wrap">{all.text ?? "Unknown."}</td>
         </tr>
       </tbody>
     </table>
   );
 }
 
-function Safety({ plan }: { plan: MaintenancePlan }) {
-  const { now, reason } = plan.safe;
+/** The monitor judges quorum only. Alerts may be a reason to wait that it cannot judge. */
+export function safetyOf(isSafe: boolean, alerts: readonly Alert[] | undefined): [Tone, string] {
+  if (!isSafe) return ["warn", "Not safe to start now."];
+  if (!alerts) return ["unknown", "Quorum allows a restart, but the alerts are unknown."];
+  if (seriousOf(alerts).length > 0) return ["warn", "Quorum allows a restart, but check the alerts first."];
+  return ["ok", "Safe to start now."];
+}
+
+function Safety({ cluster, plan }: { cluster: string; plan: MaintenancePlan }) {
+  const { data, problem } = useAlerts(cluster);
+  const [tone, text] = safetyOf(plan.safe.now, problem ? undefined : data?.alerts);
   return (
     <p className="safety" role="status">
-      <Sign tone={now ? "ok" : "warn"} />
-      <b>{now ? "Safe to start now." : "Not safe now."}</b> {reason}
+      <Sign tone={tone} />
+      <b>{text}</b> {plan.safe.reason}
     </p>
   );
 }
@@ -112,12 +124,11 @@ function Effect({ plan, end }: { plan: MaintenancePlan; end: string }) {
   return (
     <>
       <section className="section">
-        <h2>Not sent until {end}</h2>
+        <h2>Suppressed until {end}</h2>
         <ul className="lines">
           {plan.not_sent.map(({ rule, text }) => (
-            <li key={rule}>
+            <li key={rule} title={rule}>
               <span>{text}</span>
-              <span className="muted">{rule}</span>
             </li>
           ))}
         </ul>
@@ -127,13 +138,13 @@ function Effect({ plan, end }: { plan: MaintenancePlan; end: string }) {
         <h2>In the last 7 days</h2>
         <ul className="lines">
           <li>
-            <span>It would have stopped</span>
+            <span>Would have suppressed</span>
             <span>
               {plan.notifications_7d} {plan.notifications_7d === 1 ? "notification" : "notifications"}
             </span>
           </li>
           <li>
-            <span>critical ones of these</span>
+            <span>of which critical</span>
             <span className={plan.critical_7d > 0 ? "crit" : undefined}>{plan.critical_7d}</span>
           </li>
         </ul>
@@ -193,8 +204,8 @@ export function ChooseMaintenance({ cluster }: { cluster: string }) {
     <>
       <div className="title">
         <div>
-          <h1>Start maintenance of {cluster}</h1>
-          <p>Alerts that your work causes are not sent. All others are.</p>
+          <h1>Start maintenance on {cluster}</h1>
+          <p>Alerts caused by the maintenance are suppressed. All others are still sent.</p>
           <ReadOnly action="alert" cluster={cluster} />
         </div>
       </div>
@@ -211,8 +222,8 @@ export function ChooseMaintenance({ cluster }: { cluster: string }) {
                   {!all.problem && <Loading />}
                 </>
               )}
-              {plan && members.length > 0 && <Safety plan={plan} />}
-              {all.plan && members.length === 0 && <p className="safety">Choose a member.</p>}
+              {plan && members.length > 0 && <Safety cluster={cluster} plan={plan} />}
+              {all.plan && members.length === 0 && <p className="safety">Select at least one member.</p>}
             </section>
             <div className="fields">
               <div>
@@ -221,12 +232,12 @@ export function ChooseMaintenance({ cluster }: { cluster: string }) {
               </div>
               {isLater && time("start", "Start at")}
               <div>
-                <p className="label">For at most</p>
-                <Pick label="For at most" choices={LENGTHS} value={length} onPick={setLength} />
+                <p className="label">Maximum duration</p>
+                <Pick label="Maximum duration" choices={LENGTHS} value={length} onPick={setLength} />
               </div>
               {length === "" && time("end", "End at")}
               <label className="long">
-                Why
+                Reason
                 <input name="reason" placeholder="etcd 3.6.12 to 3.6.13" />
               </label>
               {!rights.authentication && (
@@ -239,7 +250,7 @@ export function ChooseMaintenance({ cluster }: { cluster: string }) {
             <ProblemText problem={problem ?? refusal} />
             <p className="actions">
               <button type="submit" className="first" disabled={!plan || members.length === 0}>
-                {isLater ? `Plan maintenance until ${end}` : `Start maintenance until ${end}`}
+                {isLater ? `Schedule maintenance until ${end}` : `Start maintenance until ${end}`}
               </button>
             </p>
           </form>

@@ -27,7 +27,7 @@ export function versionText({ members }: Pick<Maintenance, "members">): string {
 
 /** "0.9 s" */
 function pauseText(seconds: number | null): string {
-  if (seconds === null) return "none seen";
+  if (seconds === null) return "none";
   return seconds < 60 ? `${digits(seconds, 2)} s` : exact(seconds);
 }
 
@@ -41,18 +41,18 @@ function factsOf(work: Maintenance, now: number): [string, string, string][] {
       !work.suppressed.slice(index).some((later) => later.resolved && later.alert_id === each.alert_id),
   ).length;
   return [
-    ["Lasted", exact((to - from) / 1000), `${span(from, to, now)}, by ${work.by}`],
+    ["Duration", exact((to - from) / 1000), `${span(from, to, now)}, by ${work.by}`],
     ["Restarted", `${restarted} of ${count(work.members.length, "member")}`, work.reason ?? ""],
     [
-      "Longest pause in writes",
+      "Longest write pause",
       pauseText(work.longest_write_pause_seconds),
       pause === undefined ? "" : `at ${clock(pause)}`,
     ],
     ["Version", versionText(work), ""],
     [
-      "Not sent",
-      count(work.suppressed.length, "change of an alert", "changes of alerts"),
-      work.suppressed.length === 0 ? "" : open === 0 ? "none still fired at the end" : `${open} still fired at the end`,
+      "Suppressed",
+      count(work.suppressed.length, "alert update"),
+      work.suppressed.length === 0 ? "" : open === 0 ? "all resolved by the end" : `${open} still firing at the end`,
     ],
   ];
 }
@@ -88,7 +88,7 @@ export function FinishedMaintenance({ work }: { work: Maintenance }) {
       <HeadlineSection
         headline={work.headline}
         quorum={quorumOf(status)}
-        note={`Alerts of ${work.cluster} are sent again.`}
+        note={`Alerts for ${work.cluster} are no longer suppressed.`}
       >
         <CopyLink />
         <CopyText text={() => maintenanceText(work, location.href, now)}>Copy as text</CopyText>
@@ -111,7 +111,7 @@ export function FinishedMaintenance({ work }: { work: Maintenance }) {
             </div>
           )}
         </div>
-        <Suppressed work={work} title="Not sent" now={now} />
+        <Suppressed work={work} title="Suppressed alerts" now={now} />
       </div>
     </>
   );

@@ -3,16 +3,17 @@ import { address } from "../../address";
 import { Link } from "../../components/link";
 import { Moment } from "../../components/moment";
 import { Name } from "../../components/name";
+import { Prose } from "../../components/prose";
 import { Sign } from "../../components/sign";
 import type { MaintainedMember, Maintenance } from "../../data/types";
 import type { Tone } from "../../judge/member";
 import { exact, integer, UNKNOWN } from "../../text/units";
 
 const STATES: Record<MaintainedMember["state"], [Tone, string]> = {
-  waits: ["info", "waits"],
+  waits: ["info", "waiting"],
   next: ["info", "next"],
   stopped: ["warn", "stopped"],
-  catches_up: ["warn", "catches up"],
+  catches_up: ["warn", "catching up"],
   done: ["ok", "done"],
 };
 
@@ -47,7 +48,7 @@ export function WorkTable({ work, now }: { work: Maintenance; now: number }) {
   return (
     <section className="section">
       <h2>
-        Members <small>in the order of the work</small>
+        Members <small>in restart order</small>
       </h2>
       <table className="work">
         <thead>
@@ -58,7 +59,7 @@ export function WorkTable({ work, now }: { work: Maintenance; now: number }) {
             <th className="num">Stopped at</th>
             <th className="num">Down for</th>
             <th className="num">
-              Behind
+              Lag
               <br />
               entries
             </th>
@@ -82,13 +83,15 @@ export function Suppressed({ work, title, now }: { work: Maintenance; title: str
       <h2>
         {title} <small>{work.suppressed.length}</small>
       </h2>
-      {work.suppressed.length === 0 && <p className="second">All alerts were sent.</p>}
+      {work.suppressed.length === 0 && <p className="second">No alerts were suppressed.</p>}
       <ol className="tape">
         {[...work.suppressed].reverse().map(({ at, alert_id: id, resolved, text }) => (
           <li key={`${at} ${id} ${resolved}`}>
             <Moment at={at} now={now} />
             <Sign tone={resolved ? "ok" : "info"} />
-            <span>{text}</span>
+            <span>
+              <Prose text={text} />
+            </span>
           </li>
         ))}
       </ol>

@@ -45,17 +45,17 @@ function Time({ work, now }: { work: Maintenance; now: number }) {
           <Question
             text="End now"
             title="End the maintenance now?"
-            effect="All alerts are sent again. Those that still fire are sent now."
-            confirm="End it"
+            effect="Suppression stops. Alerts that are still firing are sent immediately."
+            confirm="End maintenance"
             onConfirm={async () => {
               await endMaintenance(id);
             }}
           />
           <Question
-            text="30 min longer"
-            title="30 minutes longer?"
-            effect={`It ends at ${since(to + LONGER, now)} then.`}
-            confirm="Extend it"
+            text="Extend by 30 min"
+            title="Extend the maintenance by 30 minutes?"
+            effect={`It will end at ${since(to + LONGER, now)}.`}
+            confirm="Extend"
             onConfirm={async () => {
               await moveEnd(id, to + LONGER);
             }}
@@ -84,7 +84,7 @@ export function RunningMaintenance({ work }: { work: Maintenance }) {
         <WorkTable work={work} now={now} />
         <div>
           <Time work={work} now={now} />
-          <Suppressed work={work} title="Not sent so far" now={now} />
+          <Suppressed work={work} title="Suppressed so far" now={now} />
           <StillSent work={work} />
         </div>
       </div>

@@ -1,8 +1,10 @@
 // One chart of the metrics: a line for each member, and the values under the pointer.
 import { useMemo } from "react";
+import { useLimitedScale } from "../../charts/limited_scale";
 import type { Chart } from "../../charts/metrics";
 import { Plot } from "../../charts/plot";
-import { largestOf, type Point, type Range, scaleOf, valueAt } from "../../charts/scale";
+import { type Point, type Range, valueAt } from "../../charts/scale";
+import { AboveLimit } from "../../components/above_limit";
 import { ChartName } from "../../components/chart_name";
 import type { Column } from "../../components/columns";
 import { UnusualText } from "../../components/unusual";
@@ -10,6 +12,7 @@ import { useUnusualOf } from "../../data/anomalies";
 import { NO_SERIES, useHistory, type Window } from "../../data/history";
 import type { UnusualValue } from "../../data/types";
 import type { Mark } from "../../judge/events";
+import { exceeded } from "../../judge/limits";
 import { UNKNOWN } from "../../text/units";
 
 const TONES = ["m1", "m2", "m3", "m4", "m5"];
@@ -40,22 +43,16 @@ export function Row({ chart, ...props }: RowProps & { chart: Chart }) {
       }),
     [history, columns, hidden, chart],
   );
-  const scale = useMemo(
-    () =>
-      scaleOf(
-        largestOf(lines.map((line) => line.points)),
-        chart.limits?.map((limit) => limit.at),
-      ),
-    [lines, chart],
-  );
+  const { scale, limits, thresholds } = useLimitedScale(cluster, chart, lines);
   const shown = useMemo(() => new Set(lines.map((line) => line.id)), [lines]);
   const strange = useUnusualOf(unusual, chart.metric, shown);
   const isEmpty = lines.every((line) => line.points.length === 0);
-  const why = history.problem ? "cannot be read" : history === NO_SERIES ? "loading" : "no data";
+  const why = history.problem ? "unavailable" : history === NO_SERIES ? "loading" : "no data";
   const textAtCursor = (id: string) => {
     const points = lines.find((line) => line.id === id)?.points ?? [];
     const value = valueAt(points, cursor ?? range.to, history.gap * 2);
-    return value === null ? UNKNOWN : chart.text(value);
+    if (value === null) return UNKNOWN;
+    return <AboveLimit limit={exceeded(thresholds, value / chart.factor)}>{chart.text(value)}</AboveLimit>;
   };
   return (
     <>
@@ -67,9 +64,8 @@ export function Row({ chart, ...props }: RowProps & { chart: Chart }) {
         </ChartName>
       </div>
       <Plot
-        {...{ range, marks, scale, lines, cursor, picked }}
+        {...{ range, marks, scale, lines, limits, cursor, picked }}
         unusual={strange}
-        limits={chart.limits}
         gap={history.gap}
         tick={chart.tick}
       />

@@ -98,7 +98,7 @@ interface AreaProps {
 export const ChartArea = ({ selection, onZoomOut, children }: AreaProps) => (
   <section
     className="chart rows"
-    aria-label="Charts: the arrows move the time, with Shift they mark a range, and Enter zooms"
+    aria-label="Charts: arrow keys move the cursor, Shift and an arrow key select a range, Enter zooms in"
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the arrow keys choose a time
     tabIndex={0}
     {...selection.handlers}

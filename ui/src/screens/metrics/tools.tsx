@@ -7,6 +7,7 @@ import { Pick } from "../../components/pick";
 import { Question } from "../../components/question";
 import { query } from "../../data/client";
 import { HOUR, timesOf } from "../../data/history";
+import { onMonitor } from "../../data/root";
 import { clock, fieldText, fieldTime, since, span, utc, zone } from "../../text/time";
 import { LENGTHS, offsetOf, parametersOf, type Ranges, windowOf, zoomed } from "./ranges";
 
@@ -45,15 +46,15 @@ function OtherTimes({ ranges, range, now, show }: Omit<Props, "cluster" | "chart
   );
   return (
     <Question
-      text="From … to …"
-      title="Times of the charts"
-      effect={`In ${zone(now)}. The second range is as long as the first one.`}
+      text="Custom range"
+      title="Time range"
+      effect={`Times are in ${zone(now)}. Both ranges have the same length.`}
       confirm="Show"
       onConfirm={send}
     >
       {field("from", "From", range.from, true)}
       {field("to", "To", range.to, true)}
-      {field("other", "Compare with a range from", ranges.other ? start : null, false)}
+      {field("other", "Compare with the range starting at", ranges.other ? start : null, false)}
     </Question>
   );
 }
@@ -71,7 +72,7 @@ export function Tools(props: Props) {
     show({ ...ranges, window: windowOf({ from: range.from + by, to: Math.min(now, range.to + by) }, now) });
   const link = () => location.origin + query(address(cluster, "metrics"), parametersOf(ranges, now, true));
   const csv = (chart: Chart) =>
-    query("/api/v1/metrics/history", {
+    query(onMonitor("/api/v1/metrics/history"), {
       cluster,
       metric: chart.metric,
       ...timesOf({ ...window, end: range.to }),
@@ -138,7 +139,7 @@ export function PickedRange({ picked, range, now, actions }: PickedProps) {
   const isRight = xOf((picked.from + picked.to) / 2, range) > 50;
   const text = (time: number) => (range.to - range.from <= HOUR ? clock(time) : since(time, now));
   return (
-    <div className={isRight ? "picked-range right" : "picked-range"} role="toolbar" aria-label="The marked range">
+    <div className={isRight ? "picked-range right" : "picked-range"} role="toolbar" aria-label="Selected range">
       <span aria-live="polite">
         {text(picked.from)} to {text(picked.to)}
       </span>

@@ -30,7 +30,7 @@ export function Why({ facts, problems, alerts, links }: Props) {
   const story = useIncident(incidentOf(alerts)).data;
   const isStopped = status.has_quorum === false || !status.has_leader;
   const more = address(status.cluster, "alerts");
-  const title = alerts.length ? count(alerts.length, "alert fires", "alerts fire") : count(problems.length, "problem");
+  const title = alerts.length ? `${count(alerts.length, "alert")} firing` : count(problems.length, "problem");
   const reason = isStopped ? (
     <Works cluster={status.cluster} members={members} />
   ) : (

@@ -1,0 +1,21 @@
+// Whether notifications arrive. A channel that has not sent anything has proved nothing.
+import type { Channel } from "../data/types";
+import { list } from "../text/units";
+import type { Tone } from "./member";
+
+export function channelState(channel: Channel): { tone: Tone; text: string } {
+  if (channel.broken || channel.failing_since !== null) return { tone: "crit", text: channel.last_error ?? "failing" };
+  if (channel.last_delivered === null) return { tone: "unknown", text: "no alerts sent since the monitor started" };
+  return { tone: "ok", text: "last delivery succeeded" };
+}
+
+export function channelsSummary(channels: readonly Channel[]): { fails: boolean; text: string } {
+  const names = (tone: Tone) =>
+    list(channels.filter((each) => channelState(each).tone === tone).map((each) => each.channel));
+  if (channels.length === 0) return { fails: false, text: "No notification channels are configured." };
+  if (names("crit")) return { fails: true, text: `Delivery to ${names("crit")} is failing.` };
+  return {
+    fails: false,
+    text: names("unknown") ? `No alerts sent to ${names("unknown")} yet.` : "All channels are working.",
+  };
+}

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import type { MetricLimit } from "../data/types";
+import { exceededBy, thresholdsOf, toDraw } from "./limits";
+
+const FSYNC = "wal_fsync_p99_seconds";
+const LIMITS: MetricLimit[] = [
+  { metric: FSYNC, rule: "High", severity: "warning", above: 0.5, share_of: null },
+  { metric: FSYNC, rule: "Slow", severity: "info", above: 0.01, share_of: null },
+  { metric: "db_size_bytes", rule: "Quota", severity: "critical", above: 0.85, share_of: "db_quota_bytes" },
+];
+
+test.each([
+  [FSYNC, { [FSYNC]: 0.01 }, undefined],
+  [FSYNC, { [FSYNC]: null }, undefined],
+  [FSYNC, { [FSYNC]: 0.02 }, "limit 10 ms"],
+  [FSYNC, { [FSYNC]: 0.64 }, "warning limit 500 ms"],
+  ["db_size_bytes", { db_size_bytes: 1.8e9, db_quota_bytes: 2e9 }, "critical limit 1.70 GB"],
+  ["db_size_bytes", { db_size_bytes: 1.8e9, db_quota_bytes: null }, undefined],
+  ["cpu_cores", { cpu_cores: 64 }, undefined],
+])("%s of %j exceeds: %s", (metric, values, text) => {
+  expect(exceededBy(LIMITS, metric, values)?.text).toBe(text);
+});
+
+test.each([
+  [0.0001, undefined],
+  [0.003, 0.01],
+  [0.2, 0.01],
+  [0.64, 0.5],
+])("a chart up to %d s draws the limit %s", (largest, at) => {
+  expect(toDraw(thresholdsOf(LIMITS, FSYNC), largest)?.at).toBe(at);
+});

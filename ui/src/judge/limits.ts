@@ -1,0 +1,45 @@
+// Values against the limits of the monitor's alert rules.
+import type { CurrentMetrics, MetricLimit, Severity } from "../data/types";
+import { digits, size } from "../text/units";
+import { bySeverity } from "./severity";
+
+export type Values = Partial<CurrentMetrics["totals"]>;
+
+export interface Threshold {
+  /** In the unit of the metric. */
+  at: number;
+  severity: Severity;
+  /** "limit 10 ms" */
+  text: string;
+}
+
+function amountText(metric: string, value: number): string {
+  if (metric.endsWith("_seconds")) return `${Number(digits(value * 1000))} ms`;
+  return metric.endsWith("_bytes") ? size(value) : String(Number(digits(value)));
+}
+
+/** The lowest first. `values`: of the same member, for limits that are a share of another metric. */
+export function thresholdsOf(limits: readonly MetricLimit[], metric: string, values: Values = {}): Threshold[] {
+  return limits
+    .flatMap(({ metric: name, severity, above, share_of: share }) => {
+      const whole = share === null ? 1 : values[share];
+      if (name !== metric || whole == null) return [];
+      const kind = severity === "info" ? "limit" : `${severity} limit`;
+      return [{ at: above * whole, severity, text: `${kind} ${amountText(metric, above * whole)}` }];
+    })
+    .sort((a, b) => a.at - b.at);
+}
+
+/** The most severe one that the value exceeds. */
+export const exceeded = (thresholds: readonly Threshold[], value: number | null | undefined): Threshold | undefined =>
+  thresholds.filter(({ at }) => value != null && value > at).sort(bySeverity)[0];
+
+export const exceededBy = (limits: readonly MetricLimit[], metric: string, values: Values): Threshold | undefined =>
+  exceeded(thresholdsOf(limits, metric, values), values[metric]);
+
+// A limit far above the values would flatten their line.
+const NEAR = 10;
+
+/** A chart has room for one line: the limit that is exceeded, else the lowest one if it is near. */
+export const toDraw = (thresholds: readonly Threshold[], largest: number): Threshold | undefined =>
+  exceeded(thresholds, largest) ?? thresholds.find(({ at }) => at <= largest * NEAR);

@@ -1,0 +1,104 @@
+// The audit log: who logged in, changed something or was refused.
+import type { FormEvent } from "react";
+import { setParameters, useView } from "../address";
+import { Moment } from "../components/moment";
+import { MoreButton, usePages } from "../components/pages";
+import { Rows } from "../components/rows";
+import { Sign } from "../components/sign";
+import { usePageTitle } from "../components/title";
+import { MINUTE, useNow } from "../data/page";
+import { useRights } from "../data/rights";
+import type { AuditEntry } from "../data/types";
+import { UNKNOWN } from "../text/units";
+
+// These answer 201 if they create something, and 200 to the dry runs with which the forms show their effect.
+const WITH_DRY_RUN = ["/api/v1/silences", "/api/v1/maintenance"];
+
+function Result({ entry: { what, target, status, why } }: { entry: AuditEntry }) {
+  if (what === "POST" && status === 200 && WITH_DRY_RUN.includes(target)) return <span className="muted">dry run</span>;
+  // Changes from the command line have no status.
+  if (status === null || status < 400) return <>succeeded</>;
+  return (
+    <>
+      <Sign tone="warn" />
+      {status < 500 ? "refused" : "failed"} ({status}){why && `: ${why}`}
+    </>
+  );
+}
+
+function Entries({ who }: { who: string | null }) {
+  const now = useNow(MINUTE);
+  const pages = usePages<AuditEntry>("/api/v1/audit", "entries", { who, limit: 100 });
+  return (
+    <>
+      <table className="audit">
+        <thead>
+          <tr>
+            <th>Time</th>
+            <th>User</th>
+            <th>Action</th>
+            <th>Result</th>
+            <th>Client address</th>
+          </tr>
+        </thead>
+        <Rows rows={pages.rows} columns={5} height={33} keyOf={(entry) => entry.id}>
+          {(entry) => (
+            <tr>
+              <td className="muted">
+                <Moment at={entry.at} now={now} />
+              </td>
+              <td title={entry.how ?? undefined}>{entry.who ?? <span className="muted">anonymous</span>}</td>
+              <td className="wrap">
+                {entry.what} <code>{entry.target}</code>
+              </td>
+              <td className="wrap">
+                <Result entry={entry} />
+              </td>
+              <td>{entry.remote || UNKNOWN}</td>
+            </tr>
+          )}
+        </Rows>
+      </table>
+      <MoreButton pages={pages} empty="No matching entries in the retention period." />
+    </>
+  );
+}
+
+export function AuditScreen() {
+  const { may, why } = useRights();
+  const who = useView().parameters.get("who");
+  usePageTitle("Audit log · etcd-monitor");
+  const find = (event: FormEvent<HTMLFormElement>) => {
+    event.preventDefault();
+    setParameters({ who: String(new FormData(event.currentTarget).get("who")).trim() || null });
+  };
+  return (
+    <>
+      <div className="title">
+        <div>
+          <h1>Audit log</h1>
+          <p>
+            {may("admin")
+              ? "Logins, changes and refused requests, newest first. Dry runs change nothing."
+              : why("admin")}
+          </p>
+        </div>
+        {may("admin") && (
+          <form className="push" onSubmit={find}>
+            <input
+              name="who"
+              key={who}
+              data-key="/"
+              defaultValue={who ?? ""}
+              placeholder="User"
+              aria-label="User"
+              className="find"
+            />
+            <button type="submit">Filter</button>
+          </form>
+        )}
+      </div>
+      {may("admin") && <Entries who={who} />}
+    </>
+  );
+}
