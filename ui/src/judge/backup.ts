@@ -13,8 +13,8 @@ export const TONES: Record<Verification["state"], Tone> = {
 };
 
 const WORDS: Record<Verification["state"], string> = {
-  restored: "restored in a test",
-  failed: "damaged",
+  restored: "verified by a test restore",
+  failed: "corrupt",
   not_verified: "not verified",
   pending: "not verified yet",
 };
@@ -33,10 +33,13 @@ export function restoreText(backup: ClusterStatus["backup"]): { text: string; is
 
 /** The title of the screen: what is lost, then the time of a test, which lacks the copying and restarts of a real restore. */
 export function restoreTitle({ rpo_seconds: lost, rto_seconds: takes, backups }: Backups): [string, string] {
-  if (lost === null) return ["Nothing can be restored.", "No usable backup is known."];
+  if (lost === null) return ["No usable backup is known.", ""];
   const newest = backups.find((each) => each.verification.state !== "failed");
   const isVerified = newest?.verification.state === "restored";
   const rest =
-    takes === null ? "How long it takes was not measured." : `A test restore of one member took ${duration(takes)}.`;
-  return [`A restore loses the last ${age(lost)}.`, isVerified ? rest : `${rest} The newest backup is not verified.`];
+    takes === null ? "Restore time was not measured." : `A test restore of one member took ${duration(takes)}.`;
+  return [
+    `A restore would lose the last ${age(Math.max(1, lost))} of writes.`,
+    isVerified ? rest : `${rest} The newest backup is not verified.`,
+  ];
 }
