@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <sys/file.h>
 #include <unistd.h>
+#include <utility>
 
 #include "backup/detail/digest.hpp"
 #include "backup/distribution/distribution.hpp"
@@ -60,8 +61,10 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept) 
   });
   if (!contents) return with_context(std::move(contents).error(), path);
   const auto checksum = etcd::checksum_of(file.bytes(), contents->size);
-  if (checksum == etcd::Checksum::kInvalid ||
-      (checksum == etcd::Checksum::kMissing && accept == Accept::kSnapshot)) {
+  // A member's file does not always have free space after its pages.
+  const bool is_bare =
+      checksum == etcd::Checksum::kMissing || std::cmp_equal(file.bytes().size(), contents->size);
+  if (checksum != etcd::Checksum::kValid && !(is_bare && accept == Accept::kAnyDatabase)) {
     return Error{ErrorCode::kDataLoss,
                  path + ": the SHA-256 at its end is missing or does not match the content",
                  Cause::kLocal};

@@ -30,6 +30,8 @@ std::string config_file_of(const StartUp& start) {
 
 CurrentMembers members_of(const model::ClusterView& view) {
   CurrentMembers current{.members = view.observation.membership.members};
+  // Without a login, members are known only from /metrics, which has no URLs.
+  std::erase_if(current.members, [](const auto& member) { return member.peer_urls.empty(); });
   std::optional<model::Release> oldest;
   for (const auto& member : view.observation.members) {
     if (member.status) current.revision = std::max(current.revision, member.status->revision);

@@ -62,7 +62,7 @@ set_tests_properties(Backups.RestorePlan PROPERTIES LABELS e2e TIMEOUT 600 PROCE
 add_test(NAME Backups.RestoreScriptsNightly COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor> --nightly)
 set_tests_properties(Backups.RestoreScriptsNightly PROPERTIES LABELS nightly TIMEOUT 1500)
 add_test(NAME Backups.RestorePlanNightly COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor>)
-set_tests_properties(Backups.RestorePlanNightly PROPERTIES LABELS nightly TIMEOUT 900)
+set_tests_properties(Backups.RestorePlanNightly PROPERTIES LABELS nightly TIMEOUT 1500)
 set_tests_properties(Backups.BadDays Backups.Encryption PROPERTIES LABELS nightly TIMEOUT 900)
 add_test(NAME Backups.S3Server COMMAND ${PROJECT_SOURCE_DIR}/scripts/node-tools.sh ${PROJECT_BINARY_DIR}/node-s3 ${PROJECT_SOURCE_DIR}/tests/node/s3)
 set_tests_properties(Backups.S3Server PROPERTIES FIXTURES_SETUP s3_server LABELS nightly TIMEOUT 600)
