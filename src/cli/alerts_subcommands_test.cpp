@@ -75,10 +75,10 @@ TEST(AlertsText, HasALineAndASummaryEach) {
                         {"pending_since", "2026-03-02T03:12:44Z"},
                         {"firing_since", nullptr}}};
   EXPECT_EQ(alerts_text(alerts, kAlertsNow),
-            "ID                SEVERITY  STATE    SINCE           CLUSTER  RULE\n"
-            "9f3b7a12c04d5e66  critical  firing   10 min ago      prod     NoLeader\n"
+            "ID                SEVERITY  STATE    SINCE       CLUSTER  RULE\n"
+            "9f3b7a12c04d5e66  critical  firing   10 min ago  prod     NoLeader\n"
             "    no leader for 3 s\n"
-            "1                 info      pending  10 min 3 s ago  prod     FsyncSlow\n"
+            "1                 info      pending  10 min ago  prod     FsyncSlow\n"
             "    slow\n");
   EXPECT_EQ(alerts_text(json::array(), kAlertsNow), "no alert is pending or firing\n");
 }

@@ -60,7 +60,7 @@ TABLE: Dict[str, Row] = {
     "bench compare": Row("a.json b.json", runs=False),
     "check": Row(cluster=True),
     "check *": Row(cluster=True, runs=False),
-    "completion *": Row(no_json="prints a shell script"),
+    "completion": Row(no_json="prints a shell script"),
     "config check": Row(),
     "config docs": Row(no_json="prints Markdown"),
     "config schema": Row(no_json="always prints JSON"),
@@ -172,7 +172,8 @@ class Case(unittest.TestCase):
     def paths(self) -> List[str]:
         """Everything that can be run, from the completion. `ctl` has etcdctl's conventions."""
         def below(path: str) -> List[str]:
-            found = [each for word in self.output(f"complete 'etcd-monitor {path} '").split() for each in below(f"{path} {word}")]
+            words = [] if path == "completion" else self.output(f"complete 'etcd-monitor {path} '").split()
+            found = [each for word in words for each in below(f"{path} {word}")]
             return found + [path] if not found or path in TABLE else found
         return [path for command in self.commands() if command != "ctl" for path in below(command)]
 
@@ -201,7 +202,7 @@ class Case(unittest.TestCase):
     def test_every_subcommand_has_its_own_help(self):
         documented = re.findall(r"^\| (\d+) \|", (Path(__file__).parents[2] / "docs/cli.md").read_text(), re.M)
         for path in self.paths():
-            if path == "help" or path.startswith("completion"):
+            if path in ("help", "completion"):
                 continue
             with self.subTest(path):
                 text = self.output(f"{path} --help")
