@@ -226,7 +226,8 @@ class Case(unittest.TestCase):
                 text = self.output(f"{line} -o json")
                 for document in text.splitlines() if path == "history events" else [text]:
                     json.loads(document)
-                if path not in ("history export", "rules show", "config show", "silence expire"):
+                # These print data or documents, and a silence ends only once.
+                if path not in ("history export", "rules show", "config show", "report", "silence expire"):
                     self.assertNotRegex(self.output(line), f"{ISO_TIME}|{INTERNALS}|\x1b")
 
     def test_an_unknown_cluster_has_one_message(self):
