@@ -49,8 +49,8 @@ Plan plan_for(std::size_t height, std::size_t members) {
   plan.chart.strips = std::min(left, kStrips);
   left -= plan.chart.strips;
   const auto peers = block(rows_beside_peers(members));
-  // The links and events are worth more than the last two charts.
-  if (peers > left && peers <= left + 2 && plan.chart.strips == kStrips) {
+  // The links and events are worth more than the charts of load and latency.
+  if (peers > left && peers <= left + kStrips && plan.chart.strips == kStrips) {
     plan.chart.strips -= peers - left;
     left = peers;
   }
