@@ -114,7 +114,8 @@ void print_suggestions(app::demo::LocalEtcd& etcd, const app::Daemon& daemon) {
       "      etcd-monitor demo hang {2}     it stops answering\n"
       "      etcd-monitor demo start {2}    it works again\n"
       "      etcd-monitor demo fill        the database runs out of space\n"
-      "      etcd-monitor demo ctl get --prefix /shop/config/\n"
+      "      etcd-monitor demo ctl del --prefix /shop/config/\n"
+      "      etcd-monitor demo ctl undelete /shop/config/\n"
       "      etcd-monitor top              the dashboard in the terminal\n"
       "Members:\n",
       daemon.api_url(), shell_word(this_program().string()), etcd.member(last).name,

@@ -197,7 +197,8 @@ class Files(CtlCase):
         directory = {"directory": str(self.folder / "backups")}
         bucket = {"s3": {"bucket": "backups", "endpoint": service.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"}}
         self.environment["ETCD_MONITOR_CONFIG"] = str(config)
-        for number, backup in enumerate((directory, bucket, directory | encrypted, bucket | encrypted)):
+        compressed = directory | {"compression": "gzip"}
+        for number, backup in enumerate((directory, bucket, directory | encrypted, bucket | encrypted, compressed, compressed | encrypted)):
             with self.subTest(backup):
                 self.put({"/k": str(number)})
                 config.write_text(json.dumps({"clusters": [{"name": "prod", "endpoints": [self.cluster.urls]}],
