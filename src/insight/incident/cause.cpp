@@ -134,9 +134,8 @@ CauseEvidence evidence_of(const Occurrence& occurrence) {
 // A cause precedes its effect, and is not the effect itself.
 bool can_be_cause(const Occurrence& occurrence, const IncidentPast& past) {
   // Values are read only once in a while, and a diagnosis needs a minute of them.
-  const auto seen_late = occurrence.deviation || occurrence.event_type == kCauseFound
-                             ? seconds(75)
-                             : kOutageSeenWithin;
+  const auto seen_late =
+      occurrence.deviation || occurrence.event_type == kCauseFound ? seconds(75) : seconds(0);
   const bool is_outage = occurrence.cause == CauseKind::kMember;
   return occurrence.at <= past.recorded.at + seen_late && !is_outage &&
          !is_of_monitor(occurrence) && !model::is_symptom(occurrence.cause) &&
