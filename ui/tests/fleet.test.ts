@@ -44,7 +44,8 @@ test("the settings of a standby list both monitors", async () => {
   })) {
     const { page, errors } = await openTab(browser, `${standby}/ui/settings`, options);
     const monitors = page.locator("table.monitors tbody tr");
-    await expect.poll(() => monitors.count(), { timeout: 20_000 }).toBe(2);
+    // The page asks for the monitors every 20 s, and the first answer may come before the standby has registered.
+    await expect.poll(() => monitors.count(), { timeout: 45_000 }).toBe(2);
     expect(await monitors.nth(0).innerText()).toContain("active");
     expect(await monitors.nth(1).innerText()).toContain("this one");
     expect(await monitors.nth(1).innerText()).toContain("ready to take over");
