@@ -18,6 +18,7 @@
 #include "cli/command.hpp"
 #include "cli/detail/alerts_subcommands.hpp"
 #include "cli/detail/backup_plan.hpp"
+#include "cli/detail/target.hpp"
 #include "cli/start_up.hpp"
 
 namespace etcdmon::cli {
@@ -268,20 +269,13 @@ int run_backup(const std::vector<std::string>& arguments) {
   if (const auto* const bump = flags.last("bump-revision"))
     request.bump_revision = parse_bump(*bump);
   const auto* const name = flags.last("cluster");
-  std::vector<std::string> names;
   for (const auto& cluster : settings.clusters) {
-    names.push_back(cluster.name);
     if (name == nullptr || cluster.name == *name) request.clusters.push_back(&cluster);
   }
   const bool needs_one =
       !request.backup.empty() || words[0] == "fetch" || flags.last("scripts") != nullptr;
-  const bool one_only = needs_one && request.clusters.size() > 1;
-  if (request.clusters.empty() || one_only) {
-    fmt::print(
-        stderr, "etcd-monitor backup: {}; configured clusters: {}\n",
-        one_only ? "choose one with --cluster" : fmt::format("unknown cluster \"{}\"", *name),
-        fmt::join(names, ", "));
-    return kUsage;
+  if (needs_one || request.clusters.empty()) {
+    if (const auto one = select_cluster(settings, name); !one) return report_failure(one.error());
   }
   return subcommand->run(request);
 }

@@ -15,6 +15,7 @@
 #include "base/version.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/monitor_client.hpp"
+#include "cli/detail/output_flag.hpp"
 #include "cli/start_up.hpp"
 #include "config/yaml.hpp"
 #include "model/metric.hpp"
@@ -53,14 +54,13 @@ std::vector<config::FlagSpec> bundle_flags() {
        "Bundle"},
       {"cluster", "name", "Only this cluster. Default: all.", "", "", "Bundle"},
       {"from", "duration", "How far back events and metrics go, at most 30d.", "6h", "", "Bundle"},
-      {"w", "format", "Output format: simple or json.", "simple", "", "Bundle"},
-      {"write-out", "format", "Same as -w.", "simple", "", "Bundle"}};
+      output_flag("Bundle")};
   std::ranges::move(monitor_client_flags(), std::back_inserter(flags));
   return flags;
 }
 
 std::vector<config::Issue> check_bundle_flags(const config::ParsedFlags& flags) {
-  std::vector<config::Issue> issues;
+  auto issues = check_output_flag(flags);
   for (const auto& [name, value] : flags.values) {
     std::string_view expected;
     if (name == "from") {
@@ -68,8 +68,6 @@ std::vector<config::Issue> check_bundle_flags(const config::ParsedFlags& flags) 
       if (!period || *period < std::chrono::minutes(1) || *period > kMaxBundlePeriod)
         expected = "a duration from 1m to 30d";
     }
-    if ((name == "w" || name == "write-out") && value != "simple" && value != "json")
-      expected = "simple or json";
     if (name == "file" && value.empty()) expected = "a path";
     if (!expected.empty())
       issues.push_back({{"--" + name, 0}, {}, fmt::format("\"{}\" is not {}", value, expected)});
@@ -307,8 +305,7 @@ int run_bundle(const std::vector<std::string>& arguments) {
     return manifest.error().code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
   }
   const auto& flags = start->loaded.flags;
-  const auto* const format = flags.last("w") != nullptr ? flags.last("w") : flags.last("write-out");
-  if (format != nullptr && *format == "json") {
+  if (wants_json(flags)) {
     fmt::print("{}\n", manifest->dump(2, ' ', false, json::error_handler_t::replace));
     return kOk;
   }

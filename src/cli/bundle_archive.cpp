@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#define ZLIB_CONST
 #include <zlib.h>
 
 #include "cli/detail/bundle.hpp"

@@ -15,6 +15,7 @@
 #include "base/shell_word.hpp"
 #include "cli/check.hpp"
 #include "cli/command.hpp"
+#include "cli/detail/output_flag.hpp"
 #include "cli/start_up.hpp"
 #include "config/describe.hpp"
 
@@ -67,7 +68,8 @@ const Usage& config_init_usage() {
 
 std::vector<config::FlagSpec> config_init_flags() {
   std::vector<config::FlagSpec> flags{
-      {"force", "", "Write the file even if it exists, or if the test fails.", "", "", "Init"}};
+      {"force", "", "Write the file even if it exists, or if the test fails.", "", "", "Init"},
+      output_flag("Init")};
   for (const auto& channel : kSimpleChannels)
     flags.push_back({channel.name, channel.value, channel.doc, "", "", "Channels"});
   return flags;
@@ -206,7 +208,8 @@ int run_config_init(const std::vector<std::string>& arguments) {
   // The file is written, not read.
   auto words = arguments;
   words.emplace_back("--config=/dev/null");
-  const auto [start, exit] = start_up(words, config_init_usage(), config_init_flags(), true);
+  const auto [start, exit] =
+      start_up(words, config_init_usage(), config_init_flags(), true, &check_output_flag);
   if (!start) return exit;
   const auto& flags = start->loaded.flags;
   if (flags.arguments.size() > 1) return report_subcommand("config", flags.arguments, {"init"});
@@ -225,13 +228,14 @@ int run_config_init(const std::vector<std::string>& arguments) {
     return config_init_failed(
         fmt::format("{} exists; use --force to replace it, or --config=FILE for another", path));
   }
-  if (check_permissions(loaded.settings, {}) != kOk && !flags.is_on("force")) {
+  if (check_permissions(loaded.settings, {.json_output = wants_json(flags)}) != kOk &&
+      !flags.is_on("force")) {
     return config_init_failed(
         fmt::format("the test failed, so {} was not written; --force writes it anyway", path));
   }
   if (const auto written = write_private_file(path, text); !written)
     return config_init_failed(written.error().message);
-  print_steps_after_init(path, channels);
+  if (!wants_json(flags)) print_steps_after_init(path, channels);
   return kOk;
 }
 

@@ -28,7 +28,7 @@ constexpr std::array kCommandGroups{
     CommandGroup{"Respond to alerts", "incident, alerts, silence, rules"},
     CommandGroup{"Find the cause", "explain, explain-log, history, anomalies, report"},
     CommandGroup{"Work on a cluster", "member, maintenance, repair, backup, bench, ctl"},
-    CommandGroup{"Manage the monitor", "health, user, token, fleet, state"},
+    CommandGroup{"Manage the monitor", "health, user, token, fleet, state, bundle"},
     CommandGroup{"Other", "completion, version, help"}};
 
 constexpr std::string_view kProgramIntroduction =

@@ -136,7 +136,7 @@ class Maintenance(RepairCase):
             if turn == 0:
                 self.monitor.stop()
                 self.start()
-                self.wait("the first judgement", lambda: self.status()["headline"]["text"] != "Not known.")
+                self.wait("the first judgement", lambda: self.status()["headline"]["text"] != "Status unknown.")
                 self.assertEqual(self.status()["headline"]["text"], "Stop no other member.")
             self.start_member(name)
         ended = self.maintenance("end", "--wait-safe", "--wait-timeout=90s", f"--after={stopped[-1]}")

@@ -114,7 +114,7 @@ WRONG = (
     ("the same end twice", sends(260, "Resolved.", "resolved"), "quiet: the end .* without a new fact"),
     ("news after the fact", sends(400, "b restarts."), "quiet: .* although everything works"),
     ("an alert stays open", sets(open_alerts=[{"id": "2", "rule": "CrashLoop"}]), "quiet: CrashLoop is still open"),
-    ("the state stays unknown", shows(ENDS - 1, "Not known.", "", healthy=None), "quiet: .* the headline is"),
+    ("the state stays unknown", shows(ENDS - 1, "Status unknown.", "", healthy=None), "quiet: .* the headline is"),
     ("check disagrees", sets(comparisons=[Comparison(180, B_IS_DOWN, status(), "One member is down", B_IS_DOWN)]), "consistent: .* `check` says"),
     ("check has another cause", sets(comparisons=[Comparison(9, status(), status(cause=cause("disk")), "Healthy", status())]), "consistent: `check` has"),
     ("top disagrees", sets(comparisons=[Comparison(180, B_IS_DOWN, B_IS_DOWN, "Healthy", B_IS_DOWN)]), "consistent: .* `top`"),

@@ -177,7 +177,7 @@ function headline(each) {
     case "slow":
       return of("Writes are slow.", "1 write in 100 has taken over 0.14 s since {since}.", "warning");
     case "unknown":
-      return of("Not known.", "No member has responded since {since}. Applications may still work.", "unknown");
+      return of("Status unknown.", "No member has responded since {since}. Applications may still work.", "unknown");
     case "expiring":
       return of(
         "A certificate is valid only until {until}.",

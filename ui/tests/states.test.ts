@@ -39,7 +39,7 @@ const SCREENS = [
   ["member-down", "/ui/c/prod-eu", "One more failure stops the cluster."],
   ["partition", "/ui/c/payments", "The network splits the cluster."],
   ["quorum-lost", "/ui/c/ledger", "Quorum is lost."],
-  ["unknown", "/ui/c/ship-14", "Not known."],
+  ["unknown", "/ui/c/ship-14", "Status unknown."],
   ["all-alerts", "/ui/alerts", "MonitorIsolated"],
   ["one-alert", `/ui/alerts/${alerts(DOWN)[0]?.id}`, "What to do"],
   ["incident", `/ui/incidents/${incidentId("ledger")}`, "The host needs 10 min more."],

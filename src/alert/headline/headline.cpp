@@ -334,7 +334,7 @@ void add_verdicts(const ClusterView& cluster, const std::vector<bool>& reported,
 }
 
 Headline not_known(const ClusterView& cluster) {
-  Headline out{.text = "Not known.", .impact = {}};
+  Headline out{.text = "Status unknown.", .impact = {}};
   const auto& seen = cluster.observation;
   const bool responds = std::ranges::any_of(cluster.assessment.members, model::is_alive,
                                             &model::MemberAssessment::reach);
@@ -359,7 +359,7 @@ Headline not_known(const ClusterView& cluster) {
 Headline healthy(const ClusterView& cluster) {
   const int spare = cluster.assessment.quorum.failures_tolerated;
   return {.text = "Healthy.",
-          .impact = spare == 0   ? "Any failure stops it."
+          .impact = spare == 0   ? "It cannot survive the loss of a member."
                     : spare == 1 ? "One more member can fail."
                                  : fmt::format("{} more members can fail.", spare),
           .tone = Tone::kOk};

@@ -149,7 +149,7 @@ constexpr auto kOneDown = "Applications work. infra3 has been down since {since}
 INSTANTIATE_TEST_SUITE_P(
     Table, ClusterHeadline,
     testing::Values(
-        ClusterCase{"NoMemberResponds", &silence, "Not known.",
+        ClusterCase{"NoMemberResponds", &silence, "Status unknown.",
                     "No member has responded since {since}. Applications may still work.",
                     Tone::kUnknown, Impact::kNone, 2min},
         ClusterCase{"BeforeTheFirstHealthCheck",
@@ -157,21 +157,21 @@ INSTANTIATE_TEST_SUITE_P(
                       c.view.assessment.healthy.reset();
                       c.view.observation.last_health_check.reset();
                     },
-                    "Not known.", "The first health check has not finished.", Tone::kUnknown,
+                    "Status unknown.", "The first health check has not finished.", Tone::kUnknown,
                     Impact::kNone, std::nullopt},
         ClusterCase{"BehindAProxy",
                     [](ClusterState& c) {
                       c.view.assessment.healthy.reset();
                       c.view.assessment.quorum = {};
                     },
-                    "Not known.", "No endpoint of the monitor names the members.", Tone::kUnknown,
-                    Impact::kNone, std::nullopt},
+                    "Status unknown.", "No endpoint of the monitor names the members.",
+                    Tone::kUnknown, Impact::kNone, std::nullopt},
         ClusterCase{"AMemberIsDownAndQuorumIsNotKnown",
                     [](ClusterState& c) {
                       c.finds(Check::kMemberUnreachable, kWarning, "infra3");
                       c.view.assessment.quorum.has_quorum.reset();
                     },
-                    "Not known.", "It is not known yet whether writes work.", Tone::kUnknown,
+                    "Status unknown.", "It is not known yet whether writes work.", Tone::kUnknown,
                     Impact::kNone, std::nullopt},
         ClusterCase{"QuorumIsLost", [](ClusterState& c) { c.loses_quorum(); }, "Quorum is lost.",
                     kNoWrites, Tone::kCritical, Impact::kWritesFail},
@@ -215,7 +215,7 @@ INSTANTIATE_TEST_SUITE_P(
                           .finds(Check::kMemberUnreachable, kWarning, "infra3");
                       c.view.assessment.quorum.available = 1;
                     },
-                    "Not known.", "It is not known yet whether writes work.", Tone::kUnknown,
+                    "Status unknown.", "It is not known yet whether writes work.", Tone::kUnknown,
                     Impact::kNone, std::nullopt, 3},
         ClusterCase{"NoLeader", [](ClusterState& c) { c.finds(Check::kNoLeader, kCritical); },
                     "The cluster has no leader.", kNoWrites, Tone::kCritical, Impact::kWritesFail},
@@ -292,8 +292,8 @@ INSTANTIATE_TEST_SUITE_P(
                     Tone::kOk, Impact::kNone, std::nullopt},
         ClusterCase{"InfoAlertsDoNotCount",
                     [](ClusterState& c) { c.tolerates(0).fires("QuorumAtRisk", Severity::kInfo); },
-                    "Healthy.", "Any failure stops it.", Tone::kOk, Impact::kNone, std::nullopt,
-                    1}),
+                    "Healthy.", "It cannot survive the loss of a member.", Tone::kOk, Impact::kNone,
+                    std::nullopt, 1}),
     testing::PrintToStringParamName());
 
 INSTANTIATE_TEST_SUITE_P(
