@@ -7,6 +7,8 @@
 #include <utility>
 
 #include <fmt/format.h>
+// Another source of this folder needs const input pointers.
+// NOLINTNEXTLINE(readability-identifier-naming): zlib's name
 #define ZLIB_CONST
 #include <zlib.h>
 

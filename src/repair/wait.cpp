@@ -7,7 +7,7 @@ namespace etcdmon::repair {
 namespace {
 
 constexpr WaitDefinition kWaitDefinitions[] = {
-#define WAIT(enumerator, name, routine, full, notice, fix) \
+#define ETCDMON_WAIT(enumerator, name, routine, full, notice, fix) \
   {Wait::enumerator, name, Effect::routine, Effect::full, Notice::notice, fix},
 #include "repair/waits.def"
 };

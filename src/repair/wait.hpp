@@ -12,7 +12,7 @@
 namespace etcdmon::repair {
 
 enum class Wait : std::uint8_t {
-#define WAIT(enumerator, ...) enumerator,
+#define ETCDMON_WAIT(enumerator, ...) enumerator,
 #include "repair/waits.def"
 };
 

@@ -11,7 +11,7 @@
 #include "base/result.hpp"
 #include "config/node.hpp"
 
-struct gzFile_s;
+struct gzFile_s;  // NOLINT(readability-identifier-naming): zlib's name
 
 namespace etcdmon::cli {
 
