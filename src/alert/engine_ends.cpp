@@ -148,6 +148,10 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     return true;
   });
   for (const auto& id : ended) state_.erase(id);
+  // The headline of the view says whether the problem is over.
+  for (auto* const record : slot.records) {
+    if (record->shown && record->shown->evidence != record->alert.evidence) touch(*record);
+  }
 }
 
 }  // namespace etcdmon::alert

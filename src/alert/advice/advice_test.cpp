@@ -310,7 +310,8 @@ const std::vector<StepCase> kSteps = {
        cluster.facts.filling.repair = {"The monitor is repairing the database.", "",
                                        "etcd-monitor repair list", "nothing"};
      },
-     "The monitor is repairing the database.\n$ etcd-monitor repair list\n(nothing)"},
+     "The monitor is repairing the database.\n$ etcd-monitor repair list "
+     "--cluster=shop\n(nothing)"},
     {"AlarmNospace", "s2", [](AdvisedCluster& cluster) { cluster.facts.corrupt = true; },
      "Do not disarm: CORRUPT is active too, and disarming clears both alarms. First find the "
      "member "

@@ -131,8 +131,9 @@ std::optional<Advice> end_cause(const AdviceCase& about) {
   const bool is_same = member != nullptr && member->name == cause.member && member->runs;
   const bool is_blocked = topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
                           topic == kCutOffMember || (topic == kLostMember && is_same);
-  const bool explains =
-      topic == kSymptom || (topic == kDisk && is_same) || (cause.blocks && is_blocked);
+  const bool explains = topic == kSymptom ||
+                        (topic == kDisk && is_same && cause.kind != CauseKind::kNetwork) ||
+                        (cause.blocks && is_blocked);
   return explains ? std::optional(step_for_cause(about)) : std::nullopt;
 }
 

@@ -98,7 +98,8 @@ Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_
     // A slow member still answers.
     const bool suffices = of_requests.blocks || topic != kLostMember ||
                           of_requests.kind == CauseKind::kCpu || points_to == CauseKind::kDisk;
-    if (is_effect && suffices && of_requests.is_known()) return of_requests;
+    const bool is_unrelated = topic == kDisk && of_requests.kind == CauseKind::kNetwork;
+    if (is_effect && suffices && !is_unrelated && of_requests.is_known()) return of_requests;
   }
   const bool concerns_raft = topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
                              topic == kCutOffMember || topic == kSymptom;

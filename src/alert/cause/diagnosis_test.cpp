@@ -46,6 +46,7 @@ Scene scene_of(const std::vector<Times>& times) {
     if (handshake > 0) facts.path.round_trip = of_ms(handshake);
     scene.members[i].read_probe_median_1m_ms = read;
     scene.members[i].metrics_time_1m = metrics / 1e3;
+    scene.members[i].recent.cpu_cores = 0.02;
     scene.members[i].recent.syncs = recent_times(60, usual_sync > 0 ? usual_sync : sync, sync);
     scene.assessment.members[i].since = now - 1h;
     peers.members.push_back(scene.assessment.members[i].id);
@@ -249,6 +250,13 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
          s.seen.members[2].path.silent_at = s.assessment.at.steady - 20s;
        },
        "network likely infra3"},
+      {"it loses packets, measured",
+       {{}, {}, {.read = 400, .metrics = 240, .handshake = 0.03}},
+       [](Scene& s) {
+         slow_links_of_third(s);
+         s.members[2].values.set(Metric::kProbeStatusP50, 0.001);
+       },
+       "cpu|network possible infra3"},
       {"round trips are high after an outage", kWell, slow_links_of_third, ""},
       {"a member has just hung", third_reads_slowly,
        [](Scene& s) {
@@ -286,6 +294,10 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
   expect_causes({
       {"large reads", second_is_slow, reads(12), "large_reads likely infra2",
        "infra2 sends 120 MB per second, 10 MB for an average read"},
+      {"its work is not known yet",
+       {{}, {.read = 160, .metrics = 300}, {}},
+       [](Scene& s) { s.members[1].recent = {}; },
+       ""},
       {"large reads that slow nothing", kWell, reads(12), ""},
       {"many small reads", kWell, reads(60'000), ""},
       {"many watchers", second_is_slow, reads(12, 50'000), "cpu likely infra2"},
@@ -309,6 +321,13 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
        "compaction likely ",
        "infra1 had 488 more commits than syncs"},
       {"a compaction that slows nothing", kWell, commits(548, 9), ""},
+      {"only commits are slow",
+       {{.read = 300}, {}, {}},
+       [](Scene& s) {
+         for (auto& member : s.members) member.recent.commits = recent_times(60, 2, 2);
+         s.members[0].recent.commits = recent_times(60, 400, 500);
+       },
+       "disk possible infra1"},
       {"a slow disk with usual commits",
        {{.sync = 480}, {}, {}},
        commits(60, 500),

@@ -17,6 +17,7 @@ using model::Metric;
 
 // Seconds in which nine of ten syncs or commits end, beyond which they are slow.
 constexpr double kSlowSync = 0.05;
+constexpr double kSlowCommit = 0.1;
 // Only some syncs of a member without CPU are delayed.
 constexpr double kDelayedSync = 0.02;
 // A disk differs from the others if it takes this many times as long.
@@ -61,15 +62,6 @@ bool has_effect(const Patient& patient) {
   return slowest_disk(patient).has_value();
 }
 
-bool has_another_synced(const Patient& patient, std::size_t member) {
-  const auto& own = patient.recent(member).since_last_sync;
-  for (std::size_t i = 0; i < patient.size(); ++i) {
-    const auto& other = patient.recent(i);
-    if (i != member && other.syncs && other.since_last_sync.lasted < own.lasted) return true;
-  }
-  return false;
-}
-
 // Raft answers each message of its leader, unless it waits for the disk. Empty: it does not wait.
 std::string sign_of_waiting(const Patient& patient, std::size_t i) {
   const auto& since = patient.recent(i).since_last_sync;
@@ -77,8 +69,8 @@ std::string sign_of_waiting(const Patient& patient, std::size_t i) {
   if (since.lasted < kStalledSync || !page || page->has_leader != true ||
       page->snapshot_apply_inflight == true)
     return {};
-  if (since.sent_bytes < since.received_bytes && has_another_synced(patient, i))
-    return "It receives raft messages but does not answer them, while other members keep writing";
+  if (since.sent_bytes > 0 && since.sent_bytes < since.received_bytes)
+    return "Its connections work and it receives raft messages, but it answers none";
   const bool is_alone = patient.assessment().quorum.voters == 1;
   if (since.received_bytes == 0 &&
       since.proposals_pending_for >= (is_alone ? kStalledSync : kStalledWithoutMessages))
@@ -192,9 +184,14 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
   const auto answer =
       patient.highest(0, [&patient](std::size_t i) { return patient.view(i).metrics_time_1m; });
   if (!answer || !patient.slow_answer(answer->member)) return;
+  // With a single page, nothing is known about the member's work, which may be the cause.
+  if (!patient.recent(answer->member).cpu_cores) return;
   const auto i = answer->member;
   const auto name = patient.name(i);
   const bool is_one = !answer->next || answer->stands_out(kAnswerStandsOut);
+  const auto delay = own_delay(patient, *answer);
+  // If all are slow only for the monitor, it may just be busy itself.
+  if (!is_one && delay.empty() && patient.handshake(i).value_or(0) < kDelayedSync) return;
   const auto whom = is_one ? name : std::string("the members");
   const auto member = is_one ? name : std::string();
   const auto cpu_at = candidates.size();
@@ -205,6 +202,8 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
       candidates, CauseKind::kNetwork, member,
       is_far_for_peers ? fmt::format("The network of {} is slow.", whom)
                        : fmt::format("The network between this monitor and {} is slow.", whom));
+  if (is_one && patient.was_silent(i))
+    path.cause.text = fmt::format("Packets to {} are lost.", name);
   auto& cpu = candidates[cpu_at];
   const auto weigh = [&](int for_cpu, int for_path, const std::string& evidence) {
     cpu.weigh(for_cpu, evidence);
@@ -224,16 +223,34 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
   if (patient.was_silent(i))
     weigh(-kSign, kSign,
           fmt::format("The host of {} has recently not answered a TCP handshake", name));
-  if (const auto delay = own_delay(patient, *answer); !delay.empty()) weigh(2, -2, delay);
-  if (const auto cores = patient.recent(i).cpu_cores)
-    cpu.weigh(0, fmt::format("etcd on {} gets {:.2f} cores", name, *cores));
+  const auto status = patient.view(i).values.get(Metric::kProbeStatusP50);
+  if (!delay.empty()) {
+    weigh(2, -2, delay);
+  } else if (status && *status < kDelayedSync) {
+    weigh(-1, 1,
+          fmt::format("Half of its answers take at most {}, as if only some packets were lost",
+                      seconds_text(*status)));
+  }
+  cpu.weigh(0, fmt::format("etcd on {} gets {:.2f} cores", name, *patient.recent(i).cpu_cores));
   // The monitor itself may be slow.
   if (!is_one) cpu.cause.certainty = Certainty::kPossible;
 }
 
+// A commit also waits for long reads and snapshots, so it proves less than a sync.
+void add_slow_commits(const Patient& patient, Candidates& candidates) {
+  const auto commit = patient.highest(kSlowCommit, [&patient](std::size_t i) {
+    const auto& commits = patient.recent(i).commits;
+    return commits && commits->count >= 3 ? std::optional(commits->p50) : std::nullopt;
+  });
+  if (!commit || !commit->stands_out(kDiskStandsOut)) return;
+  const auto name = patient.name(commit->member);
+  add_candidate(candidates, CauseKind::kDisk, name, fmt::format("The disk of {} is slow.", name))
+      .weigh(kSign + 1, patient.compare("A typical commit of the database", *commit));
+}
+
 void add_slow_disk(const Patient& patient, Candidates& candidates) {
   const auto sync = slowest_disk(patient);
-  if (!sync) return;
+  if (!sync) return add_slow_commits(patient, candidates);
   const auto name = patient.name(sync->member);
   const bool stands_out = sync->stands_out(kDiskStandsOut);
   auto& found = stands_out || !sync->next

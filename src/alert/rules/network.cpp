@@ -1,6 +1,7 @@
 // Rules on links between members.
 #include <fmt/format.h>
 
+#include "alert/cause/diagnosis.hpp"
 #include "alert/rules/declare.hpp"
 #include "alert/rules/subjects.hpp"
 
@@ -12,7 +13,9 @@ namespace {
 
 void suspected_partition(const RuleInput& input, std::vector<Finding>& findings) {
   const auto& partition = input.assessment.partition;
-  if (!partition.suspected) return;
+  // A member whose disk has stalled is as silent as one that is cut off.
+  if (!partition.suspected || diagnose({input.seen, input.assessment, input.members}).blocks)
+    return;
   findings.push_back({.severity = model::Severity::kWarning,
                       .summary = fmt::format(
                           "The network between the members of {} may be failing{}{}.",

@@ -12,6 +12,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr std::string_view kStopped = "etcd on s3 has stopped, and only its log can tell why.";
+
 struct ClockAfterNoon final : Clock {
   Now now() const override { return {SteadyTime(1000s) + passed, test::kNoon + passed}; }
   Duration passed{0};
@@ -25,6 +27,16 @@ class IncidentAnalyzerTest : public testing::Test {
                                      .cluster = "prod",
                                      .subject = "s3",
                                      .text = std::move(text)});
+  }
+  void show_member(model::Reach reach, Cause cause) {
+    auto view = test::example_view();
+    view.observation.members[2].entry.name = "s3";
+    view.assessment.members[2].reach = reach;
+    view.assessment.members[2].cause = cause;
+    view.assessment.members[2].presence = model::Presence::kDown;
+    views_.names.clear();
+    views_.newest.clear();
+    views_.set("prod", test::shared(std::move(view)));
   }
   const std::optional<model::IncidentAnalysis>& analyzed_after(Duration passed) {
     clock_.passed = passed;
@@ -45,15 +57,18 @@ class IncidentAnalyzerTest : public testing::Test {
                               .clock = clock_}};
 };
 
-TEST_F(IncidentAnalyzerTest, FindsTheCauseAsSoonAsTheLogHasIt) {
+TEST_F(IncidentAnalyzerTest, FindsTheCauseSoonAndKeepsIt) {
   EXPECT_EQ(analyzed_after(1s)->cause.text, "");
-  record(-5s, "member_down", "s3 refuses connections.");
+  show_member(model::Reach::kUnreachable, Cause::kRefused);
   EXPECT_EQ(analyzed_after(3s)->cause.text, "") << "not looked again yet";
-  EXPECT_EQ(analyzed_after(30s)->cause.text, "s3 went down.");
+  EXPECT_EQ(analyzed_after(30s)->cause.text, kStopped);
+  show_member(model::Reach::kReachable, Cause::kNone);
+  EXPECT_EQ(analyzed_after(2min)->cause.text, kStopped);
 }
 
 TEST_F(IncidentAnalyzerTest, FindsWhatEndedAnIncident) {
   record(-5s, "member_down", "s3 refuses connections.");
+  show_member(model::Reach::kUnreachable, Cause::kRefused);
   EXPECT_EQ(analyzed_after(1s)->ended_by, "");
   record(1h - 10s, "member_up", "s3 answers again.");
   auto alert = *service_.alerts.find_firing("0a");
@@ -64,7 +79,7 @@ TEST_F(IncidentAnalyzerTest, FindsWhatEndedAnIncident) {
   EXPECT_EQ(analyzed_after(1h + 1s)->ended_by, "") << "events may be missing";
   const auto& analysis = analyzed_after(1h + 10s);
   EXPECT_EQ(analysis->ended_by, "s3 answers again.");
-  EXPECT_EQ(analysis->cause.text, "s3 went down.");
+  EXPECT_EQ(analysis->cause.text, kStopped);
   EXPECT_EQ(analysis->budget->left_seconds, 1200);
 }
 

@@ -42,9 +42,7 @@ ClusterView idle_cluster() {
 }
 
 void set_slow_disk(ClusterView& view, std::size_t member) {
-  const model::Durations durations{{model::Timed::kWalFsync, 0.399F, 0},
-                                   {model::Timed::kWalFsync, 0.4F, 60}};
-  view.members[member].durations = std::make_shared<const model::Durations>(durations);
+  view.members[member].recent.syncs = {.count = 60, .p50 = 0.4, .p90 = 0.4, .p95 = 0.4, .p99 = 0.4};
 }
 
 TEST(CountedMember, IsAFollowerOfAClusterWithNothingElseToDo) {

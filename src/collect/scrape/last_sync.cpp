@@ -1,8 +1,20 @@
 #include "collect/scrape/last_sync.hpp"
 
+#include <chrono>
 #include <cmath>
 
 namespace etcdmon::collect {
+
+namespace {
+
+// At most. Both streams to each peer send a heartbeat of their own, whatever raft does.
+double bytes_of_idle_streams(std::size_t peers, Duration within) {
+  constexpr double kHeartbeatBytes = 32;
+  constexpr std::chrono::duration<double> kHeartbeatInterval{5.0 / 3};
+  return 2 * static_cast<double>(peers) * kHeartbeatBytes * (within / kHeartbeatInterval + 1);
+}
+
+}  // namespace
 
 std::optional<LastSync::Totals> LastSync::totals_of(const Digest& digest,
                                                     std::span<const double> row) {
@@ -20,6 +32,7 @@ std::optional<LastSync::Totals> LastSync::totals_of(const Digest& digest,
     totals->received_bytes += value(digest.column(Family::kPeerReceived, Group::kAll, peer));
     totals->sent_bytes += value(digest.column(Family::kPeerSent, Group::kAll, peer));
   }
+  totals->peers = digest.peers().size();
   totals->has_pending_proposals = value(digest.column(Family::kProposalsPending)) > 0;
   return totals;
 }
@@ -27,7 +40,9 @@ std::optional<LastSync::Totals> LastSync::totals_of(const Digest& digest,
 model::SinceLastSync LastSync::add(SteadyTime at, const std::optional<Totals>& totals) {
   // Smaller totals are those of a new process.
   const bool stands_still = totals && first_ && totals->syncs == first_->syncs &&
-                            totals->sent_bytes >= first_->sent_bytes;
+                            totals->sent_bytes >= first_->sent_bytes &&
+                            totals->sent_bytes - first_->sent_bytes <=
+                                bytes_of_idle_streams(totals->peers, at - first_at_);
   if (!stands_still) {
     first_ = totals;
     first_at_ = at;

@@ -19,11 +19,13 @@ class LastSync {
     double received_bytes = 0;
     double sent_bytes = 0;
     bool has_pending_proposals = false;
+    std::size_t peers = 0;
   };
   /// `row`: the values of a page. nullopt: it does not count syncs.
   static std::optional<Totals> totals_of(const Digest& digest, std::span<const double> row);
 
-  /// Call it for each page.
+  /// Call it for each page. A member that sends raft messages is not waiting for its disk, so the
+  /// count also begins again then.
   model::SinceLastSync add(SteadyTime at, const std::optional<Totals>& totals);
 
  private:

@@ -22,12 +22,13 @@ TEST(LastSync, CountsFromTheFirstPageWithoutANewSync) {
   LastSync sync;
   Duration at{0};
   for (const auto& page :
-       std::vector<Page>{{"first", {{7, 1000, 1000, false}}, 0s, 0, 0s},
-                         {"idle", {{7, 1500, 1600, false}}, 10s, 500, 0s},
-                         {"a write waits", {{7, 2100, 1700, true}}, 20s, 1100, 0s},
-                         {"it still waits", {{7, 2700, 1800, true}}, 30s, 1700, 10s},
-                         {"synced", {{8, 3300, 2400, true}}, 0s, 0, 0s},
-                         {"restarted", {{8, 100, 100, true}}, 0s, 0, 0s},
+       std::vector<Page>{{"first", {{7, 1000, 1000, false, 2}}, 0s, 0, 0s},
+                         {"it answers its leader", {{7, 6600, 7300, false, 2}}, 0s, 0, 0s},
+                         {"only its streams send", {{7, 9000, 8000, false, 2}}, 10s, 2400, 0s},
+                         {"a write waits", {{7, 9600, 8700, true, 2}}, 20s, 3000, 0s},
+                         {"it still waits", {{7, 9900, 9400, true, 2}}, 30s, 3300, 10s},
+                         {"synced", {{8, 9900, 9500, true, 2}}, 0s, 0, 0s},
+                         {"restarted", {{8, 100, 100, true, 2}}, 0s, 0, 0s},
                          {"no histogram", std::nullopt, 0s, 0, 0s}}) {
     const auto since = sync.add(test::at(at += 10s), page.totals);
     EXPECT_EQ(since.lasted, page.lasted) << page.name;

@@ -375,13 +375,14 @@ TEST_F(MemberMetricsTest, ProbesHaveQuantilesAndACount) {
   }
   now_ = 600s;
   const auto seen = view();
-  EXPECT_NEAR(*seen.values.get(kProbeReadP50), 0.010, 0.0001);
+  EXPECT_NEAR(*seen.values.get(kProbeReadP50), 0.019, 0.0002) << "of the last minute";
   EXPECT_NEAR(*seen.values.get(kProbeReadP95), 0.019, 0.0002);
   EXPECT_EQ(seen.values.get(kProbeReadP99), std::nullopt);
   EXPECT_EQ(seen.values.get(kProbeWriteP50), std::nullopt);
   const auto* read = latency(seen, "linearizable_read");
   ASSERT_NE(read, nullptr);
   EXPECT_EQ(read->count, 20U);
+  EXPECT_NEAR(*read->p50_ms, 10, 0.1);
   EXPECT_EQ(read->origin, "probe");
   EXPECT_EQ(read->window, 10min);
   EXPECT_EQ(latency(seen, "write"), nullptr);

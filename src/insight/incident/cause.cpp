@@ -167,6 +167,9 @@ std::optional<Diagnosis> first_change_as_cause(const IncidentPast& past) {
 
 Diagnosis reported_cause(const IncidentPast& past) {
   if (!past.alert || past.alert->detail.empty()) return {};
+  // The detail of a symptom only says how it was measured.
+  const auto* const rule = alert::find_rule(past.alert->rule);
+  if (rule != nullptr && rule->topic == alert::Topic::kSymptom) return {};
   return {.kind = CauseKind::kAlert, .text = past.alert->detail, .certainty = Certainty::kCertain};
 }
 
