@@ -11,7 +11,7 @@ namespace {
 
 // The commands of some next steps contain the revision of the cluster, which grows all the time.
 constexpr std::chrono::seconds kExpires{10};
-// Links and disks are slow again and again, and their alerts continue meanwhile.
+// Packets are lost at random, so a link that loses them is not always slow.
 constexpr std::chrono::minutes kStaysSlow{2};
 
 model::Diagnosis cause_in(const RuleInput& input) {
@@ -27,8 +27,8 @@ AdviceFacts AlertAdvice::current_facts(const RuleInput& input) {
   const auto now = input.seen.at.steady;
   facts.filling = filling_;
   auto cause = cause_in(input);
-  const bool is_kept = cause_.is_confident() && !cause_.blocks && !cause.is_confident() &&
-                       now - cause_at_ <= kStaysSlow;
+  const bool is_kept = cause_.is_confident() && cause_.kind == model::CauseKind::kNetwork &&
+                       !cause.is_confident() && now - cause_at_ <= kStaysSlow;
   if (!is_kept) {
     cause_ = std::move(cause);
     cause_at_ = now;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+// Makes zlib's input pointers const. NOLINTNEXTLINE(readability-identifier-naming): zlib's name
 #define ZLIB_CONST
 #include <zlib.h>
 

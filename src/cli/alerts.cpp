@@ -285,7 +285,7 @@ int run_silence(const std::vector<std::string>& arguments) {
        .notes =
            "add: a matcher is LABEL=VALUE, or uses !=, =~ or !~. An alert must match all of "
            "them, and --cluster.\n\nExit code 0: done; 1: failed; 2: invalid flags or arguments.",
-       .examples = "  etcd-monitor silence add rule=FsyncSlow --cluster=prod --for=2h "
+       .examples = "  etcd-monitor silence add rule=HighLatency --cluster=prod --for=2h "
                    "--comment='new disk'\n"
                    "  etcd-monitor silence list\n"
                    "  etcd-monitor silence expire 5c1e09\n",

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -94,6 +95,16 @@ std::string describe_loss(const std::string& cluster, const RestoreSource& sourc
   return text + ".";
 }
 
+bool shares_a_host(const backup::RestorePlan& plan) {
+  return std::ranges::any_of(plan.steps, [](const backup::PlanStep& step) {
+    std::set<std::string_view> hosts;
+    return std::ranges::any_of(step.commands, [&hosts](const backup::PlanCommands& commands) {
+      return !commands.member.empty() && !commands.host.empty() &&
+             !hosts.insert(commands.host).second;
+    });
+  });
+}
+
 std::vector<std::string> notes_about(const backup::DatabaseFile& contents) {
   std::vector<std::string> notes;
   if (!contents.has_checksum) notes.emplace_back(backup::kAboutMemberDatabase);
@@ -146,6 +157,10 @@ Result<PlannedRestore> plan_restore(const BackupRequest& request,
                    .etcd_version = std::move(current.etcd_version),
                    .distribution = distribution != nullptr ? *distribution : current.distribution,
                    .check = access_for_check(*request.start_up, cluster)}));
+  if (shares_a_host(planned.plan))
+    notes.emplace_back(
+        "Several members have the same host, but this plan has one data directory for each host. "
+        "Give each member its own directory in the commands before you run them.");
   planned.plan.notes.insert(planned.plan.notes.begin(), notes.begin(), notes.end());
   planned.source = std::move(source);
   return planned;

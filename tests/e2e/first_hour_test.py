@@ -113,7 +113,8 @@ class Demo(Terminal):
         for line in lines_of("docs/QUICKSTART.md", "demo"):
             self.type(line)
         # The guide ends with a full database, and leaves the reader to follow the next step.
-        self.type(self.next_step("alarm disarm"))
+        self.type(self.next_step("repair approve"))
+        wait_for(lambda: self.api("cluster/status")["healthy"], 2 * PATIENCE, "the end of the repair")
         self.type("etcd-monitor check")
         self.type("etcd-monitor demo ctl put /shop/config/currency USD")
 

@@ -275,6 +275,7 @@ constexpr auto kDataClaims = std::to_array<Claim>({
         .reporting(kProblem),
     // Next steps.
     {"Check the disk of {s1}: stop or move other programs that use it", kIsSlow, kFine, 1min},
+    {"Possible cause: The disks of {s1 and s2} are slow", kIsSlow, kFine, 3min},
     {"The disk of {s1} is slow", kIsSlow, kFine, 3min},
     {"It is the leader, so it delays all writes", kIsSlowLeader, kFine, 1min},
     {"See which requests fail on {s1}, and why", &requests_fail, kFine, 1min},

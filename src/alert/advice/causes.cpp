@@ -131,9 +131,11 @@ std::optional<Advice> end_cause(const AdviceCase& about) {
   const bool is_same = member != nullptr && member->name == cause.member && member->runs;
   const bool is_blocked = topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
                           topic == kCutOffMember || (topic == kLostMember && is_same);
-  const bool explains = topic == kSymptom ||
-                        (topic == kDisk && is_same && cause.kind != CauseKind::kNetwork) ||
-                        (cause.blocks && is_blocked);
+  // Slowness alone does not make requests fail.
+  const bool suffices = rule->meaning.level <= model::Impact::kSlow || cause.blocks ||
+                        cause.kind == CauseKind::kNetwork;
+  const bool explains = (topic == kSymptom && suffices) || (cause.blocks && is_blocked) ||
+                        (topic == kDisk && is_same && cause.kind != CauseKind::kNetwork);
   return explains ? std::optional(step_for_cause(about)) : std::nullopt;
 }
 

@@ -1,10 +1,12 @@
 // Disks and CPU as causes, and the work that keeps them busy.
+#include <algorithm>
 #include <chrono>
 
 #include <fmt/format.h>
 
 #include "alert/cause/candidates.hpp"
 #include "base/units.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::alert {
 
@@ -251,13 +253,20 @@ void add_slow_commits(const Patient& patient, Candidates& candidates) {
 void add_slow_disk(const Patient& patient, Candidates& candidates) {
   const auto sync = slowest_disk(patient);
   if (!sync) return add_slow_commits(patient, candidates);
-  const auto name = patient.name(sync->member);
   const bool stands_out = sync->stands_out(kDiskStandsOut);
-  auto& found = stands_out || !sync->next
-                    ? add_candidate(candidates, CauseKind::kDisk, name,
-                                    fmt::format("The disk of {} is slow.", name))
-                    : add_candidate(candidates, CauseKind::kDisk, {},
-                                    "The disks of several members are slow.");
+  std::vector<std::string> slow;
+  for (std::size_t i = 0; i < patient.size(); ++i) {
+    if (model::is_alive(patient.judged(i).reach) &&
+        sync_time(patient, i) >= std::max(kSlowSync, sync->value / kDiskStandsOut))
+      slow.push_back(patient.name(i));
+  }
+  std::ranges::sort(slow);
+  const bool are_all = slow.size() > 1 && slow.size() == patient.size();
+  auto& found = add_candidate(
+      candidates, CauseKind::kDisk, are_all ? std::string() : slow.front(),
+      fmt::format(
+          fmt::runtime(slow.size() == 1 ? "The disk of {} is slow." : "The disks of {} are slow."),
+          model::join_names(slow)));
   found.weigh(stands_out ? kSign + 1 : kSign, patient.compare("One fsync in ten", *sync));
   const double median = patient.recent(sync->member).syncs->p50;
   if (median >= kSlowSync)

@@ -196,7 +196,7 @@ bool can_be_measured(const model::IncidentEffect& effect) {
 
 std::optional<Diagnosis> find_direct_cause(const IncidentPast& past) {
   const auto& effect = past.incident.effect;
-  const auto diagnosis = past.diagnosis.is_known() ? std::optional(past.diagnosis) : std::nullopt;
+  auto diagnosis = past.diagnosis.is_known() ? std::optional(past.diagnosis) : std::nullopt;
   const auto missing = missing_members(past);
   if (missing.empty() || !depends_on_members(alert::kind_of(effect.rule, effect.subject)) ||
       past.diagnosis.blocks)
