@@ -17,8 +17,8 @@ namespace {
 
 class CompressedFile : public testing::Test {
  protected:
-  CompressedFile() { std::filesystem::create_directories(root_); }
-  ~CompressedFile() override { std::filesystem::remove_all(root_); }
+  void SetUp() override { std::filesystem::create_directories(root_); }
+  void TearDown() override { std::filesystem::remove_all(root_); }
 
   std::string path(const char* name) const { return (root_ / name).string(); }
   std::string read(const char* name) const {

@@ -147,6 +147,7 @@ class Restore(BackupCase):
 
         self.lose_all_members()
         plan = self.backup_json("restore-plan", "--distribution=systemd")
+        self.assertIn("Several members have the same host", " ".join(plan["notes"]))
         copy = Path("/var/tmp") / made["name"]
         self.addCleanup(lambda: copy.unlink(missing_ok=True))
         for step in plan["steps"]:
