@@ -61,7 +61,7 @@ std::vector<std::string> provide_program(const PlanFacts& facts, const std::stri
 PlanStep wait_for_api_servers(const PlanFacts& facts) {
   const std::string is_ready =
       "kubectl --kubeconfig=/etc/kubernetes/admin.conf --request-timeout=10s get --raw=/readyz";
-  const std::vector lines{
+  std::vector lines{
       fmt::format("command -v kubectl >/dev/null || echo {}",
                   shell_word("This node has no kubectl, so the API server is not checked.")),
       require(fmt::format("! command -v kubectl >/dev/null || {} || {}",
