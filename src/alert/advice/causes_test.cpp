@@ -1,0 +1,99 @@
+#include <gtest/gtest.h>
+
+#include "alert/advice/advice.hpp"
+#include "alert/advice/testing/advised_cluster.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+model::Diagnosis likely(CauseKind kind, std::string member, std::string text) {
+  return {.kind = kind,
+          .text = std::move(text),
+          .certainty = model::Certainty::kLikely,
+          .member = std::move(member)};
+}
+void disk_of_leader_is_slow(AdvisedCluster& cluster) {
+  cluster.facts.cause = likely(CauseKind::kDisk, "s1", "The disk of s1 is slow.");
+}
+void disk_of_s2_stalls(AdvisedCluster& cluster) {
+  cluster.facts.cause = likely(CauseKind::kDisk, "s2", "The disk of s2 has stalled.");
+  cluster.facts.cause.blocks = true;
+}
+void s2_has_no_cpu_or_a_slow_disk(AdvisedCluster& cluster) {
+  cluster.facts.cause = {.kind = CauseKind::kCpu,
+                         .text = "Either A, or B.",
+                         .member = "s2",
+                         .alternative = CauseKind::kDisk};
+}
+void s2_has_no_cpu(AdvisedCluster& cluster) {
+  cluster.facts.cause = likely(CauseKind::kCpu, "s2", "s2 gets too little CPU.");
+}
+void s2_loses_packets_to_s3(AdvisedCluster& cluster) {
+  cluster.facts.cause = likely(CauseKind::kNetwork, "s2", "The link between s2 and s3 is slow.");
+  cluster.facts.cause.peer = "s3";
+}
+
+struct StepForCause {
+  std::string_view rule;
+  std::string member;
+  void (*change)(AdvisedCluster&);
+  std::string_view expected;
+};
+
+const StepForCause kStepsForCauses[] = {
+    {"etcdHighFsyncDurations", "s2", s2_loses_packets_to_s3,
+     "Check the disk of s2: stop or move other programs that use it.\n"
+     "10.0.0.2$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
+     "(nothing)"},
+    {"HighLatency", "s3", s2_loses_packets_to_s3,
+     "The link between s2 and s3 is slow. Look for long round trips and retransmissions on the "
+     "connections of s2.\n"
+     "10.0.0.2$ ss -tin state established dst 10.0.0.3 | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ "
+     "]+|retrans:[^ ]+' | head -n 40\n"
+     "(nothing)"},
+    {"HighLatency", "s2", disk_of_leader_is_slow,
+     "The disk of s1 is slow. Check the disk of s1: stop or move other programs that use it. It is "
+     "the leader, so it delays all writes.\n"
+     "10.0.0.1$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
+     "(nothing)"},
+    {"HighLatency", "s3", s2_has_no_cpu,
+     "s2 gets too little CPU. Check whether other programs use the CPU of s2, or a limit throttles "
+     "etcd.\n"
+     "10.0.0.2$ top -b -n 1 | head -n 15; grep -s throttled /sys/fs/cgroup$(sed -n 's/^0:://p' "
+     "/proc/$(pgrep -xo etcd)/cgroup)/cpu.stat\n"
+     "(nothing)"},
+    {"HighLatency", "s3", s2_has_no_cpu_or_a_slow_disk,
+     "Either A, or B. Check whether other programs use the CPU of s2, or a limit throttles etcd. "
+     "Check the disk of s2: stop or move other programs that use it.\n"
+     "10.0.0.2$ top -b -n 1 | head -n 15; grep -s throttled /sys/fs/cgroup$(sed -n 's/^0:://p' "
+     "/proc/$(pgrep -xo etcd)/cgroup)/cpu.stat\n"
+     "vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
+     "(nothing)"},
+    {"LeaderDisputed", "", disk_of_s2_stalls,
+     "The disk of s2 has stalled. Check the volume of s2: a thread in state D is waiting for it. "
+     "Restart no other member.\n"
+     "10.0.0.2$ ps -Lo stat,wchan:24,comm -C etcd | grep -v ^S; vmstat 1 3\n"
+     "(nothing)"},
+    {"ReadFailing", "s2", disk_of_s2_stalls,
+     "The disk of s2 has stalled. Check the volume of s2: a thread in state D is waiting for it. "
+     "Restart no other member.\n"
+     "10.0.0.2$ ps -Lo stat,wchan:24,comm -C etcd | grep -v ^S; vmstat 1 3\n"
+     "(nothing)"},
+    {"PartitionSuspected", "", s2_loses_packets_to_s3,
+     "The link between s2 and s3 is slow. Look for long round trips and retransmissions on the "
+     "connections of s2.\n"
+     "10.0.0.2$ ss -tin state established dst 10.0.0.3 | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ "
+     "]+|retrans:[^ ]+' | head -n 40\n"
+     "(nothing)"},
+};
+
+TEST(Advice, FollowsTheDiagnosis) {
+  for (const auto& step : kStepsForCauses) {
+    AdvisedCluster cluster;
+    step.change(cluster);
+    EXPECT_EQ(cluster.about(step.rule, step.member), step.expected) << step.rule;
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::alert
