@@ -57,7 +57,9 @@ class Unit:
 
 
 def say(text: str) -> None:
-    print(f"tidy: {text}", flush=True)
+    # One write: print() writes the line end separately, so the lines of two threads could be joined.
+    sys.stdout.write(f"tidy: {text}\n")
+    sys.stdout.flush()
 
 
 def try_git(*arguments: str) -> Optional[str]:
