@@ -57,6 +57,7 @@ void play_every_fault(Simulation& week) {
   endure({{0s, kIsolate, 3}}, {{0s, kHealNetwork}});
   endure({{0s, kIsolate, 2}, {0s, kIsolate, 3}}, {{0s, kHealNetwork}});
   endure({{0s, kSlowDisk, 1}}, {{0s, kRepairDisk, 1}});
+  endure({{0s, kSlowDisk, 1}, {0s, kSlowDisk, 2}}, {{0s, kRepairDisk, 1}, {0s, kRepairDisk, 2}});
   endure({{0s, kFailRequests, 20}}, {{0s, kFailRequests, 0}});
   endure({{0s, kFill, 100}}, {{0s, kFreeSpace}});
   during(90min, {{0s, kExpire, 90}});
