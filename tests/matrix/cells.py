@@ -40,6 +40,7 @@ class Cell:
     members: int = 3
     pair: bool = False
     jwt: bool = False
+    auto: bool = False
     seed: int | None = None  # of the overlap
 
     @property
@@ -61,7 +62,7 @@ class Cell:
     @property
     def variant(self):
         """Empty for an ordinary cell."""
-        words = (self.members != 3 and f"members{self.members}", self.pair and "pair", self.jwt and "jwt",
+        words = (self.members != 3 and f"members{self.members}", self.pair and "pair", self.jwt and "jwt", self.auto and "auto",
                  self.seed is not None and f"overlap{self.seed}")
         return "-".join(filter(None, words))
 

@@ -46,6 +46,7 @@ def parse_arguments():
     add("--members", type=int, choices=(3, 5), default=3)
     add("--pair", action="store_true", help="a monitor and its standby, on PostgreSQL")
     add("--jwt", action="store_true", help="JWT instead of simple tokens, where etcd has a login")
+    add("--auto", action="store_true", help="the monitor repairs without asking (mode: auto)")
     add("--overlap", type=int, metavar="SEED", help="add a second story and a restart or failover of the monitor")
     add("--repeat", type=int, default=1, metavar="N", help="play each cell N times")
     add("--resume", action="store_true", help="keep the records of an earlier run")
@@ -67,8 +68,8 @@ def parse_arguments():
     if not options.list and not options.program.exists():
         parser.error(f"{options.program} does not exist; run make build")
     chosen = [name for name in names if any(fnmatch(name, pattern) for pattern in patterns)][int(part) - 1::int(parts)]
-    return options, [Cell(name, options.etcd, options.program.resolve(), options.members, options.pair, options.jwt, options.overlap)
-                     for name in chosen]
+    return options, [Cell(name, options.etcd, options.program.resolve(), options.members, options.pair, options.jwt, options.auto,
+                          options.overlap) for name in chosen]
 
 
 class Play:

@@ -13,6 +13,7 @@ from rig.waiting import require
 
 CONFIG = "/etc/etcd-monitor/config.yaml"
 WEBHOOK_PORT = 9000
+AUTO_REPAIR = {"etcd": {"remediation": {"mode": "auto", "only_monitor": True}}}
 
 
 def merged(base, more):
@@ -60,6 +61,8 @@ class Monitor:
         if cell.pair:
             settings["storage"] |= {"type": "postgres", "postgres": {"url": start_postgres(deployment.network)}}
             settings["fleet"] = {"enabled": True}
+        if cell.auto:
+            settings = merged(settings, AUTO_REPAIR)
         return merged(settings, cell.story.settings)
 
     def install(self):

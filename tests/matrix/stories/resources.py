@@ -9,6 +9,7 @@ from functools import partial
 
 from oracle import news
 from rig.clients import Client, Failed, prefix_range
+from rig.monitor import AUTO_REPAIR
 from rig.waiting import Repeating, RigError, require
 from stories import story
 
@@ -153,7 +154,7 @@ def database_full(stage):
         free_space(stage)
 
 
-@story(flags=SMALL_QUOTA, settings={"etcd": {"remediation": {"mode": "auto", "only_monitor": True}}})
+@story(flags=SMALL_QUOTA, settings=AUTO_REPAIR)
 def database_full_auto(stage):
     with stage.fault("database full"):
         fill_database(stage)
