@@ -1,0 +1,109 @@
+// What the engine shows: its alerts with their next steps, and the status of its rules.
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "alert/engine.hpp"
+
+namespace etcdmon::alert {
+
+using model::Alert;
+using model::AlertState;
+using model::Severity;
+
+// Reminders and escalations send the next step without a new event.
+void Engine::renew_advice(const RuleInput& input, Events& events) {
+  if (!state_.empty()) {
+    const bool is_urgent = !events.empty() || std::ranges::any_of(state_, [](const auto& entry) {
+      return entry.second.alert.severity > Severity::kInfo;
+    });
+    const bool changed = advice_.update(input, is_urgent);
+    for (const auto& slot : std::span(slots_).first(built_in_)) {
+      for (auto* const record : slot.records) {
+        auto& alert = record->alert;
+        if (record->has_own_next || (!changed && !alert.next->text.empty())) continue;
+        auto next = advice_.of(alert);
+        if (next == *alert.next) continue;
+        alert.next = std::move(next);
+        touch(*record);
+      }
+    }
+  }
+  for (auto& event : events) {
+    const auto record = state_.find(event.alert.id);
+    event.alert.next =
+        record == state_.end() ? SharedValue<model::Advice>() : record->second.alert.next;
+  }
+}
+
+std::optional<model::NextStep> Engine::next_step(const RuleInput& input) {
+  const auto& verdicts = input.assessment.verdicts;
+  const auto severity = verdicts.empty() ? Severity::kInfo : verdicts.front().severity;
+  (void)active();  // sorts the records
+  for (const auto* const record : published_.order) {
+    const auto& alert = record->alert;
+    if (alert.severity <= severity) break;
+    // An alert fires for some time after its condition has ended.
+    const bool holds =
+        record->last_found == last_step_ && alert.evidence != model::Evidence::kHidden;
+    if (holds && alert.state == AlertState::kFiring && !alert.next->text.empty())
+      return model::NextStep{alert.rule, alert.subject, alert.severity, *alert.next};
+  }
+  if (verdicts.empty()) return std::nullopt;
+  const auto& worst = verdicts.front();
+  return model::NextStep{std::string(model::name_of(worst.check)), worst.subject, worst.severity,
+                         advice_.of(worst, input)};
+}
+
+void Engine::set_incidents(const IncidentIds& incidents) {
+  for (const auto& [id, incident] : incidents) {
+    auto& record = state_.at(id);
+    record.alert.incident = incident;
+    touch(record);
+  }
+}
+
+const model::AlertList& Engine::active() {
+  if (!std::exchange(published_.outdated, false)) return published_.alerts;
+  if (published_.order.empty()) {
+    for (auto& [id, record] : state_) published_.order.push_back(&record);
+    std::ranges::sort(published_.order, {}, [](const AlertRecord* record) {
+      const auto& alert = record->alert;
+      return std::tuple(-static_cast<int>(alert.severity), std::string_view(alert.rule),
+                        std::string_view(alert.subject));
+    });
+  }
+  std::vector<model::AlertPtr> all;
+  all.reserve(published_.order.size());
+  for (auto* const record : published_.order) {
+    if (!record->shown) record->shown = std::make_shared<const Alert>(record->alert);
+    all.push_back(record->shown);
+  }
+  published_.alerts = std::move(all);
+  return published_.alerts;
+}
+
+std::vector<RuleStatus> Engine::status() const {
+  std::vector<RuleStatus> out;
+  out.reserve(slots_.size());
+  for (const auto& slot : slots_) {
+    auto& status = out.emplace_back();
+    status.rule = &slot.active;
+    status.has_data = slot.has_data;
+    status.value = slot.worst;
+    status.subject = slot.worst_subject;
+    status.threshold = slot.limit;
+    if (const auto* const asked = slot.asked) {
+      if (asked->result.worst_of) status.subject = subject_of(*asked->result.worst_of);
+      status.threshold = asked->result.threshold;
+      status.missing_series = asked->missing_series;
+      status.fault = asked->result.fault;
+    }
+    for (const auto* record : slot.records) {
+      ++(record->alert.state == AlertState::kFiring ? status.firing : status.pending);
+    }
+  }
+  return out;
+}
+
+}  // namespace etcdmon::alert
