@@ -9,6 +9,7 @@
 #include <cmath>
 #include <numeric>
 #include <span>
+#include <utility>
 
 #include "collect/judge/links.hpp"
 #include "model/etcd_release.hpp"
@@ -185,11 +186,24 @@ int count_leader_peers(const Links& links, std::size_t leader) {
   return peers;
 }
 
-// As most of the leader's last pages show: some are misleading while links break or recover.
+// Some pages are misleading while links break or recover. And a member whose disk has stalled sends
+// heartbeats without raft messages, which makes those of the others look larger.
+void vote(std::optional<double> size, bool is_of_all_links, HeartbeatSize& known) {
+  if (!size || (known.is_of_all_links && !is_of_all_links)) return;
+  if (is_of_all_links && !std::exchange(known.is_of_all_links, true)) known.votes = 0;
+  if (size == known.bytes) {
+    known.votes = std::min(known.votes + 1, kMostVotes);
+  } else if (--known.votes < 0) {
+    known.bytes = *size;
+    known.votes = 0;
+  }
+}
+
+// As most of the leader's last pages show.
 std::optional<double> heartbeat_size(const Links& links, SteadyTime after, LinkMemory& memory) {
   const auto version = common_version(links);
   auto& known = memory.heartbeat_size;
-  if (known.version != version) known = {version.value_or(""), 0, 0, {}};
+  if (known.version != version) known = {version.value_or(""), 0, 0, {}, false};
   if (!version) return std::nullopt;
   const auto leader = static_cast<std::size_t>(
       std::ranges::find(links.peers.members, links.leader.current) - links.peers.members.begin());
@@ -197,14 +211,9 @@ std::optional<double> heartbeat_size(const Links& links, SteadyTime after, LinkM
       links.member(leader).page.at != known.page_at) {
     const auto& page = links.member(leader).page;
     known.page_at = page.at;
-    const auto size =
-        measure_heartbeat(samples_since(page, after), count_leader_peers(links, leader));
-    if (size == known.bytes) {
-      known.votes = std::min(known.votes + 1, kMostVotes);
-    } else if (size && --known.votes < 0) {
-      known.bytes = *size;
-      known.votes = 0;
-    }
+    const int peers = count_leader_peers(links, leader);
+    vote(measure_heartbeat(samples_since(page, after), peers),
+         peers == std::ranges::count(links.alive, true) - 1, known);
   }
   if (known.bytes == 0) return std::nullopt;
   return known.bytes;

@@ -73,6 +73,8 @@ struct HeartbeatSize {
   double bytes = 0;     ///< 0: not measured yet
   int votes = 0;        ///< pages that show this size, less those that show another one
   SteadyTime page_at;   ///< of the leader's last page that was used
+  /// It was measured while the leader exchanged raft messages with all members.
+  bool is_of_all_links = false;
 };
 
 struct LinkMemory {
@@ -89,6 +91,7 @@ struct LinkMemory {
   std::optional<SteadyTime> recovered_at;  ///< when a silent link last carried data again
   bool suspected = false;  ///< a link may be cut, but has not been silent for long enough
   std::optional<SteadyTime> metrics_needed_since;
+  std::vector<MemberId> cut_off;  ///< from the leader, by the last judgement
 };
 
 }  // namespace etcdmon::collect

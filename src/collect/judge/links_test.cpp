@@ -185,6 +185,19 @@ TEST_F(Links, AMemberThatReceivesMessagesIsNotCutOff) {
   expect_no_cut(60);
 }
 
+TEST(LinksAfterAStalledDisk, AreNotSuspected) {
+  TestCluster cluster(3);
+  cluster.run(31);
+  cluster["c"].disk_stuck = true;
+  cluster.run(120);
+  cluster["c"].disk_stuck = false;
+  cluster.run(15);
+  for (int second = 0; second < 120; ++second) {
+    cluster.run(1);
+    ASSERT_FALSE(cluster.assessment.partition.suspected) << second;
+  }
+}
+
 TEST_F(Links, NoLinkIsCutWhileLeadersChange) {
   cluster.run(40);
   std::uint64_t term = 6;
