@@ -42,7 +42,8 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
   if (judged.reach != model::Reach::kUnreachable && judged.reach != model::Reach::kHung) return;
   const bool is_silent = judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable;
   if (judged.presence == model::Presence::kWorks) {
-    if (is_silent)
+    // A member without CPU is silent too, but its host is not.
+    if (judged.cause == Cause::kUnreachable || (is_silent && was_silent))
       add(CauseKind::kNetwork, kLikely, "The network between this monitor and {} is cut.",
           "The other members still receive its messages");
   } else if (judged.cause == Cause::kRefused) {

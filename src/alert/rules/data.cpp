@@ -89,8 +89,8 @@ std::vector<Rule> data_rules() {
                    .past = {"The cluster had older data than before.",
                             "Clients that cache keys may have had wrong values."}},
        .ended = {Condition::kClusterWorks,
-                 "The older data of {cluster} is no longer reported. The alert lasted "
-                 "{duration}."},
+                 "The rollback of {cluster} is no longer reported, but the lost changes have not "
+                 "returned. The alert lasted {duration}."},
        .next = without_command(
            "Restart the clients that watch or cache keys, such as Kubernetes API servers: they "
            "wait "

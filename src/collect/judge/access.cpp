@@ -18,6 +18,8 @@ namespace {
 // A single failure may come from an election or a restart.
 constexpr std::uint32_t kConfirmedFailures = 2;
 constexpr std::chrono::seconds kFailingFor{3};
+// A member that is busy or hangs for longer has a finding of its own.
+constexpr std::chrono::seconds kShortPause{10};
 
 bool is_not_allowed(const std::optional<model::ProbeOutcome>& probe) {
   return probe && probe->error && etcd::is_not_authorised(*probe->error);
@@ -34,20 +36,21 @@ bool says_not_allowed(const model::MemberFacts& facts, const ReachMemory& reach)
   return reach.error_answers >= kConfirmedFailures || !error || !etcd::is_unknown_token(*error);
 }
 
-// Counts only requests to a member that answers.
+// Counts only requests to a member that answers. An overloaded one misses a pulse now and then,
+// which is no sign that its requests work again.
 void count_failures(const std::optional<model::ProbeOutcome>& probe, const ReachMemory& reach,
-                    ReadMemory& memory) {
-  const bool answers = reach.reach == Reach::kReachable || reach.reach == Reach::kNotAuthorised;
-  if (!answers) memory.failures = 0;
+                    bool answers, SteadyTime now, ReadMemory& memory) {
+  if (!answers) {
+    memory.counts_from = now;
+    if (reach.reach == Reach::kUnreachable || now - reach.since >= kShortPause) memory.failures = 0;
+  }
   if (!probe || probe->sent == memory.sent) return;
   memory.sent = probe->sent;
   memory.refusals = is_not_allowed(probe) ? memory.refusals + 1 : 0;
   const bool failed = probe->error && !etcd::is_not_authorised(*probe->error) &&
                       !etcd::is_unsupported_for_learner(*probe->error);
-  if (!failed || !answers || probe->sent < reach.since) {
-    memory.failures = 0;
-    return;
-  }
+  if (!failed) memory.failures = 0;
+  if (!failed || !answers || probe->sent < memory.counts_from) return;
   if (memory.failures++ == 0) memory.failing_since = probe->sent;
 }
 
@@ -57,9 +60,9 @@ bool keeps_failing(const JudgeInput& input, const ReadMemory& memory) {
 }
 
 // Linearizable reads fail on a member that is cut off: Partition reports that already.
-bool is_cut_off(const CheckContext& context, MemberId id, const MemberMemory& member) {
+bool is_cut_off(const CheckContext& context, MemberId id) {
   const auto& partition = context.partition;
-  if (partition.suspected && member.answer.leader.none()) return true;
+  if (std::ranges::count(context.memory.links.cut_off, id) > 0) return true;
   return std::ranges::any_of(partition.cut_links, [id](const auto& link) {
     return link.first == id || link.second == id;
   });
@@ -69,11 +72,11 @@ void report_reads(const CheckContext& context, std::size_t i, const MemberMemory
                   VerdictCollector& verdicts) {
   const auto& subject = context.input.subjects[i];
   const auto& facts = *subject.facts;
-  if (!subject.listed || member.reach.reach != Reach::kReachable) return;
+  if (!subject.listed || !model::is_alive(member.reach.reach)) return;
   const bool has_quorum = context.quorum.has_quorum != false && !context.electing();
   const bool local = keeps_failing(context.input, member.serializable);
   const bool through_quorum = keeps_failing(context.input, member.linearizable) && has_quorum &&
-                              !subject.learner && !is_cut_off(context, facts.entry.id, member);
+                              !subject.learner && !is_cut_off(context, facts.entry.id);
   if (!local && !through_quorum) return;
   const auto name = context.input.name_of(subject);
   const auto& error = local ? *facts.serializable_read->error : *facts.linearizable_read->error;
@@ -108,7 +111,10 @@ void report_new_connections(const CheckContext& context, std::size_t i, const Re
                 subject.label,
                 fmt::format("New connections to {} fail, although existing ones work.",
                             context.input.name_of(subject)),
-                fmt::format("Last error: {}.", attempt->error->message), attempt->sent});
+                attempt->error->cause == Cause::kTimeout
+                    ? std::string("The last attempt had no answer in time.")
+                    : fmt::format("Last error: {}.", attempt->error->message),
+                attempt->sent});
 }
 
 void report_metrics(const CheckContext& context, std::size_t i, const MemberMemory& member,
@@ -176,13 +182,18 @@ void report_authorisation(const CheckContext& context, VerdictCollector& verdict
 
 void report_access(const CheckContext& context, VerdictCollector& verdicts) {
   auto& members = context.memory.members;
+  const auto now = context.input.now;
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& facts = *context.input.subjects[i].facts;
-    count_failures(facts.linearizable_read, members[i].reach, members[i].linearizable);
-    count_failures(facts.serializable_read, members[i].reach, members[i].serializable);
-    count_failures(facts.scrape, members[i].reach, members[i].scrape);
+    const auto& reach = members[i].reach;
+    const bool is_prompt = reach.reach == Reach::kReachable || reach.reach == Reach::kNotAuthorised;
+    const bool answers = is_prompt || reach.reach == Reach::kSuspect;
+    count_failures(facts.linearizable_read, reach, answers, now, members[i].linearizable);
+    count_failures(facts.serializable_read, reach, answers, now, members[i].serializable);
+    // A late pulse causes a scrape with a short timeout.
+    count_failures(facts.scrape, reach, is_prompt, now, members[i].scrape);
     report_reads(context, i, members[i], verdicts);
-    report_new_connections(context, i, members[i].reach, verdicts);
+    report_new_connections(context, i, reach, verdicts);
     report_metrics(context, i, members[i], verdicts);
   }
   report_authorisation(context, verdicts);

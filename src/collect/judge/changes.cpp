@@ -16,6 +16,8 @@ namespace {
 
 // After this time, the new state counts as accepted.
 constexpr std::chrono::hours kReportedFor{24};
+// gRPC clients try to connect again at least this often.
+constexpr seconds kClientsReturnWithin{120};
 // After a start, members apply their log before they have their last revision again.
 constexpr seconds kLowerFor{5};
 constexpr std::uint32_t kLowerPulses = 3;
@@ -64,6 +66,16 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
   cluster.revision = revisions.lowest;
 }
 
+// Only a client that watches keys can still have values from before. The monitor cannot see whether
+// such a client was restarted.
+void end_older_data_without_watches(const CheckContext& context, ClusterMemory& cluster) {
+  auto& since = cluster.unwatched_since;
+  if (!cluster.rolled_back || context.quorum.has_quorum != true || count_watches(context) != 0)
+    return since.reset();
+  since = std::max(since.value_or(context.input.now), cluster.rolled_back->since);
+  if (context.input.now - *since >= kClientsReturnWithin) cluster.rolled_back.reset();
+}
+
 bool is_minority(int voters, int of) {
   return of - voters >= 2 && voters < of / 2 + 1;
 }
@@ -101,6 +113,7 @@ void report_changes(const CheckContext& context, VerdictCollector& verdicts) {
   auto& cluster = context.memory.cluster;
   const auto now = context.input.now;
   find_older_data(context, cluster);
+  end_older_data_without_watches(context, cluster);
   find_removed_majority(context, cluster);
   report_change(Check::kDataRolledBack, now, cluster.rolled_back, verdicts);
   report_change(Check::kMajorityRemoved, now, cluster.majority_removed, verdicts);

@@ -51,6 +51,9 @@ class VerdictCollector {
 /// etcd refuses writes: its database is full or damaged.
 bool has_alarm(const CheckContext& context);
 
+/// The watches of all clients. nullopt: a member that may have some has not reported them.
+std::optional<double> count_watches(const CheckContext& context);
+
 /// `sentence` about a member that is down, and one about what that means for the cluster.
 std::string with_effect_of_loss(const CheckContext& context, const Subject& subject,
                                 std::string sentence);

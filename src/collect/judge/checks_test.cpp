@@ -167,6 +167,7 @@ const CheckCase kCheckCases[] = {
      "since then are lost.",
      [](TestCluster& c) {
        for (const auto* name : {"a", "b", "c"}) c[name].revision = 6;
+       c["a"].watchers = 1;
        c.run(10);
      }},
     {Check::kMajorityRemoved, "", kWarning,
@@ -338,6 +339,90 @@ TEST(NewConnections, AreNotReportedIfSomethingElseExplainsTheirFailure) {
   cluster["b"].mode = Mode::kUp;
   cluster.run(1);
   EXPECT_EQ(cluster.problems(), "");
+}
+
+// As for `check`, which has no connection from before.
+TEST(MemberWhoseHostAloneAnswers, HangsUnlessItWorksWithItsPeers) {
+  for (const auto& [mode, problems] : {std::pair(Mode::kBlackHoled, "NewConnectionsFailing(b)"),
+                                       std::pair(Mode::kStopped, "MemberHung(b)")}) {
+    TestCluster cluster(3);
+    cluster.run(31);
+    cluster["b"].mode = mode;
+    cluster.run(40);
+    auto& facts = cluster.observation.members[1];
+    facts.connection.state = model::ConnectionFacts::State::kDown;
+    facts.connection.failures = 1;
+    facts.connection.last_error = Error{ErrorCode::kUnavailable, "no answer", Cause::kTimeout};
+    facts.path = {.round_trip = 1ms, .tried_at = cluster.observation.at.steady, .silent_at = {}};
+    cluster.judge_again();
+    EXPECT_EQ(cluster.problems(), problems);
+    EXPECT_EQ(cluster.assessment.healthy, false);
+  }
+}
+
+TEST(FailingReads, AreNotForgottenWhenTheMemberMissesAPulse) {
+  for (const auto mode : {Mode::kStopped, Mode::kBusy}) {
+    TestCluster cluster(3);
+    cluster["b"].reads = false;
+    cluster.run(40);
+    for (int second = 0; second < 30; ++second) {
+      cluster["b"].mode = second % 4 == 0 ? mode : Mode::kUp;
+      cluster.run(1);
+      ASSERT_EQ(cluster.problems(), "ReadFailing(b)") << second;
+    }
+  }
+}
+
+TEST(MemberThatLostItsLeader, IsCutOffUntilAReadSucceeds) {
+  TestCluster cluster(3);
+  cluster.run(31);
+  cluster.follow({"c"}, "", 5);
+  cluster.run(5);
+  cluster["c"].reads = false;
+  cluster.follow({"c"}, "a", 5);
+  for (int second = 0; second < 30; ++second) {
+    cluster.run(1);
+    ASSERT_EQ(cluster.problems(), "Partition()") << second;
+  }
+  cluster["c"].reads = true;
+  cluster.run(2);
+  EXPECT_EQ(cluster.problems(), "");
+}
+
+TEST(ExpiredCertificate, MakesItsMemberAndTheClusterUnhealthy) {
+  TestCluster cluster(3);
+  cluster.run(5);
+  for (const auto& [where, is_healthy] : {std::pair("metrics url", true), {"client url", false}}) {
+    cluster.observation.members[1].certificates = {{where, "CN=b", "CN=ca", {}, WallTime(1h)}};
+    cluster.run(1);
+    EXPECT_EQ(cluster.assessment.healthy, is_healthy) << where;
+    EXPECT_EQ(cluster.assessment.members[1].healthy, is_healthy) << where;
+  }
+}
+
+TEST(OlderData, IsReportedOnlyWhileClientsMayStillWatch) {
+  for (const double watchers : {0, 1}) {
+    TestCluster cluster(3);
+    cluster.run(31);
+    for (const auto* name : {"a", "b", "c"}) cluster[name].revision = 6;
+    cluster.run(100);
+    EXPECT_TRUE(cluster.has(Check::kDataRolledBack));
+    cluster["b"].watchers = watchers;
+    cluster.run(100);
+    EXPECT_EQ(cluster.has(Check::kDataRolledBack), watchers > 0);
+  }
+}
+
+TEST(MembersThatWereSeenToStop, DoNotMakeTheMonitorSuspectItsNetwork) {
+  TestCluster cluster(3);
+  cluster.run(31);
+  for (const auto* name : {"a", "b", "c"}) cluster.kill(name);
+  cluster.run(5);
+  set_mode(cluster, Mode::kBlackHoled);
+  for (int second = 0; second < 60; ++second) {
+    cluster.run(1);
+    ASSERT_FALSE(cluster.has(Check::kMonitorIsolated)) << second;
+  }
 }
 
 TEST(Endpoint, SaysThatNoneOfSeveralWorks) {

@@ -12,14 +12,21 @@ using model::Severity;
 
 namespace {
 
+// No client can connect to it, although the monitor's old connection works.
+bool has_expired_certificate(const Subject& subject, WallTime now) {
+  return std::ranges::any_of(subject.facts->certificates, [now](const auto& certificate) {
+    return certificate.where == model::CertificateFacts::kClientUrl && certificate.not_after <= now;
+  });
+}
+
 std::optional<bool> member_health(const Subject& subject, const MemberMemory& memory,
-                                  bool reachable_by_peers,
+                                  bool reachable_by_peers, WallTime now,
                                   const std::vector<model::Verdict>& verdicts) {
   const bool unhealthy = std::ranges::any_of(verdicts, [&](const model::Verdict& verdict) {
     return subject.identified && verdict.member == subject.facts->entry.id &&
            counts_against_health(verdict);
   });
-  if (unhealthy) return false;
+  if (unhealthy || has_expired_certificate(subject, now)) return false;
   // Its peers know that it runs, but not how it is.
   if (reachable_by_peers || memory.reach.undecided) return std::nullopt;
   switch (memory.reach.reach) {
@@ -57,7 +64,8 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
     member.since = memory.reach.since;
     member.voter = subject.voter;
     member.leader = context.leader.leader && *context.leader.leader == member.id;
-    member.healthy = member_health(subject, memory, context.reachable_by_peers[i], verdicts);
+    member.healthy = member_health(subject, memory, context.reachable_by_peers[i],
+                                   context.input.observation.at.wall, verdicts);
     member.presence =
         judge_presence(context.input, context.memory.members, i, context.reachable_by_peers[i]);
     member.restarts_15m = memory.starts.recent.size();
@@ -78,6 +86,10 @@ std::optional<bool> cluster_health(const CheckContext& context,
   // No member answers or refuses: the monitor itself may be cut off.
   if (context.memory.monitor.silent_since && !context.quorum.has_quorum) return std::nullopt;
   if (std::ranges::any_of(verdicts, model::counts_against_health)) return false;
+  const auto has_expired = [&context](const Subject& subject) {
+    return subject.listed && has_expired_certificate(subject, context.input.observation.at.wall);
+  };
+  if (std::ranges::any_of(context.input.subjects, has_expired)) return false;
   if (context.quorum.has_quorum != true || !context.leader.leader) return std::nullopt;
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
     const auto reach = context.memory.members[i].reach.reach;

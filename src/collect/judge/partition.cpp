@@ -144,12 +144,20 @@ bool lacks_leader(const Links& links, std::size_t row) {
              links.leader.since + Duration(links.input.options.election_timeout);
 }
 
-void suspect(const Links& links, model::PartitionAssessment& partition) {
+// A link that drops only some packets lets a heartbeat through now and then. Only a successful read
+// shows that the member works with its leader again.
+bool has_lost_leader(const Links& links, const LinkMemory& memory, std::size_t row) {
+  const auto& member = links.member(row);
+  return lacks_leader(links, row) || (links.alive[row] && member.linearizable.failures > 0 &&
+                                      std::ranges::count(memory.cut_off, member.id) > 0);
+}
+
+void suspect(const Links& links, const LinkMemory& memory, model::PartitionAssessment& partition) {
   std::vector<std::size_t> cut_off;
   std::size_t leader_row = links.size();
   for (std::size_t row = 0; row < links.size(); ++row) {
     if (links.peers.members[row] == links.leader.current) leader_row = row;
-    if (row != leader_row && lacks_leader(links, row)) cut_off.push_back(row);
+    if (row != leader_row && has_lost_leader(links, memory, row)) cut_off.push_back(row);
   }
   if (leader_row == links.size() || cut_off.empty()) return;
   for (const auto row : cut_off) {
@@ -195,15 +203,15 @@ bool lost_connections(const Links& links) {
 
 // A follower neither writes nor serves linearizable reads without both directions of its link to
 // the leader.
-std::vector<std::string> find_cut_off(const Links& links) {
+std::vector<std::size_t> find_cut_off(const Links& links, const LinkMemory& memory) {
   const auto leader = static_cast<std::size_t>(
       std::ranges::find(links.peers.members, links.leader.current) - links.peers.members.begin());
   std::vector<std::size_t> rows;
   for (std::size_t row = 0; leader < links.size() && row < links.size(); ++row) {
-    if (row != leader && (links.is_broken(row, leader) || lacks_leader(links, row)))
+    if (row != leader && (links.is_broken(row, leader) || has_lost_leader(links, memory, row)))
       rows.push_back(row);
   }
-  return names_of(links, rows);
+  return rows;
 }
 
 // What applications notice.
@@ -256,11 +264,15 @@ model::PartitionAssessment judge_partition(const JudgeInput& input, MemberMemori
       name_pairs(links, memory, partition);
     }
   } else {
-    if (!leader.current.none()) suspect(links, partition);
+    if (!leader.current.none()) suspect(links, memory, partition);
     partition.suspected = partition.suspected || memory.suspected || lost_connections(links);
     name_silent_ends(links, memory, partition);
   }
-  if (partition.kind != PartitionKind::kNone) partition.cut_off = find_cut_off(links);
+  const auto cut_off = partition.kind == PartitionKind::kNone ? std::vector<std::size_t>()
+                                                              : find_cut_off(links, memory);
+  partition.cut_off = names_of(links, cut_off);
+  memory.cut_off.clear();
+  for (const auto row : cut_off) memory.cut_off.push_back(peers.members[row]);
   name_unreachable_from_us(input, reachable_by_peers, partition);
   return partition;
 }

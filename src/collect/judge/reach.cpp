@@ -32,6 +32,10 @@ constexpr std::uint64_t kRoundsHeldBack = 3;
 constexpr seconds kEndpointPatience{5};
 // After a member accepts connections again, it may need this long to answer.
 constexpr seconds kStartTakes{10};
+// A silent member gets a TCP handshake more often than this.
+constexpr seconds kHandshakeCounts{15};
+// Members that are stopped together are all down after this long.
+constexpr seconds kStopTakes{10};
 // After this long, BackendBusy is a warning.
 constexpr seconds kBusyTooLong{10};
 // TCP doubles the pause between two retransmissions up to this time.
@@ -261,15 +265,27 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
   return as_before(memory);
 }
 
-// A container that stops loses its name, and another one may get its address. Only the peers can
-// tell this from a wrong address.
+// The kernel completes a TCP handshake also for a process that accepts no connections.
+bool ignores_new_connections(const JudgeInput& input, const model::MemberFacts& facts,
+                             Cause cause) {
+  return cause == Cause::kTimeout && facts.connection.state != ConnectionFacts::State::kUp &&
+         facts.path.round_trip && facts.path.tried_at >= input.now - kHandshakeCounts;
+}
+
+// A container that stops loses its name, and another one may get its address. Its peers can tell
+// this from a wrong address. If they have stopped too, the end of its connection does.
 void recognise_stopped_container(const JudgeInput& input, MemberMemories members,
-                                 const model::MemberFacts& facts, ReachResult& found) {
+                                 const model::MemberFacts& facts, const ReachMemory& memory,
+                                 ReachResult& found) {
   const bool is_reused = found.reach == Reach::kMisAddressed &&
                          facts.answered_cluster == input.observation.membership.cluster_id;
   const bool has_no_name = found.reach == Reach::kUnreachable && found.cause == Cause::kDns;
   if (facts.entry.id.none() || (!is_reused && !has_no_name)) return;
-  found.is_gone = is_lost_by_peers(input, members, facts.entry.id);
+  const auto answers = [](const MemberMemory& peer) {
+    return peer.reach.reach == Reach::kReachable;
+  };
+  found.is_gone = is_lost_by_peers(input, members, facts.entry.id) ||
+                  (has_no_name && memory.closed_at && std::ranges::none_of(members, answers));
   if (!found.is_gone) return;
   found.reach = Reach::kUnreachable;
   found.cause = Cause::kDns;
@@ -286,11 +302,27 @@ bool all_silent(const JudgeInput& input, const std::vector<ReachResult>& results
   return asked >= 2;
 }
 
-void detect_own_isolation(const JudgeInput& input, const std::vector<ReachResult>& results,
-                          MonitorMemory& monitor) {
+// The monitor has seen the members stop, so their silence is no surprise: addresses vanish with
+// their containers.
+bool were_seen_to_stop(const JudgeInput& input, MemberMemories members) {
+  int asked = 0;
+  int down = 0;
+  int closed = 0;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    if (!input.subjects[i].listed || input.subjects[i].facts->endpoint.empty()) continue;
+    const auto& reach = members[i].reach;
+    ++asked;
+    down += is_down(reach.reach);
+    closed += reach.closed_at && input.now - *reach.closed_at < kStopTakes;
+  }
+  return down == asked || 2 * closed > asked;
+}
+
+void detect_own_isolation(const JudgeInput& input, MemberMemories members,
+                          const std::vector<ReachResult>& results, MonitorMemory& monitor) {
   // The monitor was suspended, so missing answers prove nothing.
   if (input.monitor_lagged) return;
-  if (!all_silent(input, results)) {
+  if (!all_silent(input, results) || (!monitor.silent_since && were_seen_to_stop(input, members))) {
     monitor.silent_since.reset();
     monitor.held_back = false;
     return;
@@ -326,6 +358,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
   memory.reason = std::move(found.reason);
   memory.silent = found.silent;
   memory.is_gone = found.is_gone;
+  if (memory.reach == Reach::kReachable) memory.closed_at.reset();
   if (is_down(memory.reach)) {
     if (!memory.down_since) {
       memory.down_since = input.now;
@@ -353,15 +386,19 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     if (facts.endpoint.empty()) read_peers(input, members, facts.entry.id, memory);
     if (facts.connection.last_ended && facts.connection.last_ended != memory.last_ended) {
       memory.last_ended = facts.connection.last_ended;
+      if (memory.reach == Reach::kReachable) memory.closed_at = memory.last_ended;
       memory.disturbed_at =
           std::max(memory.disturbed_at.value_or(*memory.last_ended), *memory.last_ended);
     }
     results.push_back(classify(input, input.subjects[i], memory));
-    recognise_stopped_container(input, members, facts, results.back());
+    recognise_stopped_container(input, members, facts, memory, results.back());
+    if (is_down(results.back().reach) &&
+        ignores_new_connections(input, facts, results.back().cause))
+      results.back().reach = Reach::kHung;
     if (facts.answers == 0 && is_down(results.back().reach) && awaits_first_pages(input, memory))
       results.back() = {};
   }
-  detect_own_isolation(input, results, monitor);
+  detect_own_isolation(input, members, results, monitor);
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& found = results[i];
     auto& memory = members[i].reach;
@@ -403,6 +440,13 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
   const auto& reach = context.memory.members[i].reach;
   const auto name = context.input.name_of(subject);
   const bool runs = context.reachable_by_peers[i];
+  if (runs && ignores_new_connections(context.input, *subject.facts, reach.cause)) {
+    verdicts.add(
+        {Check::kNewConnectionsFailing, Severity::kWarning, subject.facts->entry.id, subject.label,
+         fmt::format("New connections to {} fail, although it works with its peers.", name),
+         "Its host accepts them, but etcd does not answer on them.", reach.not_well_since});
+    return;
+  }
   auto summary =
       runs ? fmt::format("{} works, but this monitor cannot reach it.", name)
            : with_effect_of_loss(context, subject, fmt::format("{} {}.", name, describe(reach)));

@@ -74,7 +74,7 @@ TEST_F(SingleFaults, Certificates) {
   EXPECT_EQ(expiring(-1h), Severity::kCritical);
   EXPECT_THAT(cluster.verdict(Check::kCertificateExpiry, "a client url").summary,
               HasSubstr("has expired"));
-  EXPECT_EQ(cluster.assessment.healthy, true);
+  EXPECT_EQ(cluster.assessment.healthy, false);
   EXPECT_EQ(expiring(9h, 24h), std::nullopt) << "renewed each day";
   EXPECT_EQ(expiring(5h, 24h), Severity::kWarning);
   EXPECT_EQ(expiring(1h, 24h), Severity::kCritical);

@@ -45,6 +45,8 @@ struct ReachMemory {
   /// kLinksSettle after that.
   std::optional<SteadyTime> disturbed_at;
   std::optional<SteadyTime> last_ended;
+  /// Since its last answer: when it closed a connection that worked. A dead network closes none.
+  std::optional<SteadyTime> closed_at;
   std::optional<SteadyTime> first_miss;  ///< when this connection's first unanswered pulse was sent
   std::uint64_t connects = 0;
   std::uint32_t missed_before_connect = 0;
@@ -75,6 +77,7 @@ struct ReadMemory {
   SteadyTime sent;
   std::uint32_t failures = 0;  ///< consecutive
   SteadyTime failing_since;
+  SteadyTime counts_from;      ///< the member was down or busy until then, which explains failures
   std::uint32_t refusals = 0;  ///< consecutive, for lack of permission
 };
 
@@ -212,6 +215,7 @@ struct ClusterMemory {
   std::int64_t revision = 0;  ///< that a majority of the voters has had
   std::optional<ReportedChange> majority_removed;
   std::optional<ReportedChange> rolled_back;
+  std::optional<SteadyTime> unwatched_since;  ///< during `rolled_back`: no client watches keys
 };
 
 /// How many watches the clients have (watches.cpp).

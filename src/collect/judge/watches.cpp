@@ -21,22 +21,6 @@ constexpr std::chrono::minutes kUsualFor{10};
 // After this time, the new state counts as accepted.
 constexpr std::chrono::hours kAcceptedAfter{24};
 
-// nullopt: a member that may have some has not reported them.
-std::optional<double> count_watches(const CheckContext& context) {
-  double count = 0;
-  bool is_known = false;
-  for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
-    const auto& subject = context.input.subjects[i];
-    if (!subject.listed || is_proven_dead(context.memory.members[i].reach)) continue;
-    const auto& page = subject.facts->metrics;
-    if (!page || !page->watchers || context.input.now - page->at > context.input.max_page_age())
-      return std::nullopt;
-    count += *page->watchers;
-    is_known = true;
-  }
-  return is_known ? std::optional(count) : std::nullopt;
-}
-
 void remember_watches(double count, SteadyTime now, WatchMemory& watches) {
   const bool is_gone = watches.usual >= kMany && count <= kHardlyAny * watches.usual;
   const bool is_accepted = watches.gone_since && now - *watches.gone_since >= kAcceptedAfter;
@@ -52,6 +36,21 @@ void remember_watches(double count, SteadyTime now, WatchMemory& watches) {
 }
 
 }  // namespace
+
+std::optional<double> count_watches(const CheckContext& context) {
+  double count = 0;
+  bool is_known = false;
+  for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
+    const auto& subject = context.input.subjects[i];
+    if (!subject.listed || is_proven_dead(context.memory.members[i].reach)) continue;
+    const auto& page = subject.facts->metrics;
+    if (!page || !page->watchers || context.input.now - page->at > context.input.max_page_age())
+      return std::nullopt;
+    count += *page->watchers;
+    is_known = true;
+  }
+  return is_known ? std::optional(count) : std::nullopt;
+}
 
 void report_watches(const CheckContext& context, VerdictCollector& verdicts) {
   auto& watches = context.memory.watches;
