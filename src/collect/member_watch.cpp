@@ -28,6 +28,8 @@ constexpr std::size_t kReconnectAfterOthers = 5;
 // The pause between two attempts while new connections fail.
 constexpr std::chrono::seconds kNewConnectionAgain{5};
 constexpr std::uint32_t kMissesOfLostMember = 3;
+// After reads that took this long, one that times out is slow too, and no sign of an outage.
+constexpr double kSlowReadMs = 250;
 
 model::ProbeOutcome outcome(SteadyTime sent, std::optional<Error> error) {
   return model::ProbeOutcome{sent, steady_clock::now(), std::move(error)};
@@ -46,6 +48,13 @@ bool is_cancelled(const Error& error) {
 
 etcd::RangeRequest probe_request(etcd::Consistency consistency) {
   return {.key = std::string(kProbeKey), .limit = 1, .consistency = consistency, .keys_only = true};
+}
+
+// etcd accepts no connections some time before it reaches its limit.
+bool may_lack_descriptors(const model::MemberView& view) {
+  const auto open = view.values.get(model::Metric::kOpenFds);
+  const auto most = view.values.get(model::Metric::kMaxFds);
+  return open && most && 2 * *open > *most;
 }
 
 Error no_connection() {
@@ -140,7 +149,11 @@ Task<> MemberWatch::pulse() {
   facts_.asked_since.reset();
   if (connection != connection_.current()) co_return;
   if (status) {
+    const bool has_new_page =
+        facts_.metrics && facts_.status && facts_.metrics->at > facts_.status->received;
     on_status(*status);
+    if (has_new_page && may_lack_descriptors(view(SystemClock{}.now())))
+      context_.scope.spawn("new connection", shared_from_this(), check_new_connections());
   } else {
     if (is_cancelled(status.error())) co_return;
     discarded_pulse_ = is_own_delay(status.error(), deadline);
@@ -353,7 +366,10 @@ Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency con
   auto& result = linearizable ? facts_.linearizable_read : facts_.serializable_read;
   const bool was_ok = result && result->ok();
   result = outcome(sent, error_of(reply));
-  if (reply) {
+  // Otherwise the slowest member would have no measurement at all.
+  const bool is_still_slow = !reply && linearizable && result->finished >= deadline &&
+                             view(SystemClock{}.now()).read_probe_median_1m_ms >= kSlowReadMs;
+  if (reply || is_still_slow) {
     add_latency(linearizable ? ProbeKind::kLinearizableRead : ProbeKind::kSerializableRead,
                 result->rtt(), result->finished);
   }
