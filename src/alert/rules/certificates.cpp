@@ -21,6 +21,20 @@ bool has_expired(const model::Verdict& verdict, const model::Observation& seen) 
   });
 }
 
+// Certificates that were issued together expire within seconds, and are one notification.
+bool is_another_about_to_expire(const model::Observation& seen) {
+  constexpr auto kTogether = 10s;
+  auto first = WallTime::max();
+  auto next = WallTime::max();
+  for (const auto& member : seen.members) {
+    for (const auto& certificate : member.certificates) {
+      auto& earliest = certificate.not_after <= seen.at.wall ? first : next;
+      earliest = std::min(earliest, certificate.not_after);
+    }
+  }
+  return first != WallTime::max() && next <= first + kTogether;
+}
+
 void expired_certificates(const RuleInput& input, std::vector<Finding>& findings) {
   for (const auto& verdict : input.assessment.verdicts) {
     if (verdict.check != model::Check::kCertificateExpiry || !has_expired(verdict, input.seen))
@@ -29,7 +43,8 @@ void expired_certificates(const RuleInput& input, std::vector<Finding>& findings
                         .member = verdict.member,
                         .severity = model::Severity::kCritical,
                         .summary = verdict.summary,
-                        .detail = verdict.detail});
+                        .detail = verdict.detail,
+                        .stays_pending = is_another_about_to_expire(input.seen)});
   }
 }
 

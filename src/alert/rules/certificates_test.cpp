@@ -50,6 +50,17 @@ TEST(CertificateExpired, HidesNoWarningAboutAnotherCertificate) {
   EXPECT_THAT(firing, ElementsAre("infra1 client url", "infra1 metrics url"));
 }
 
+TEST(CertificateExpired, WaitsOnlyForCertificatesThatExpireSecondsLater) {
+  for (const auto& [later, fires_at_once] : {std::pair(2s, false), std::pair(60s, true)}) {
+    auto scene = Scene::of(3);
+    show_certificate(scene, 0s);
+    scene.seen.members[1].certificates = {
+        {.where = "client url", .not_after = scene.now.wall + later}};
+    EXPECT_EQ(scene.fires("CertificateExpired", 1s).has_value(), fires_at_once);
+    EXPECT_TRUE(scene.fires("CertificateExpired", 1s));
+  }
+}
+
 TEST(CertificateExpired, ReplacesTheWarningThatComesTooLate) {
   auto scene = Scene::of(3);
   show_certificate(scene, -1h);
