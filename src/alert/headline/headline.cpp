@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/cause/diagnosis.hpp"
 #include "alert/headline/problem.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 #include "alert/maintenance/texts.hpp"
@@ -356,7 +357,21 @@ Headline not_known(const ClusterView& cluster) {
   return out;
 }
 
+// The alerts about disks wait for ten minutes, and have higher limits.
+bool has_slow_disk(const ClusterView& cluster) {
+  constexpr double kSlowSyncSeconds = 0.1;
+  const auto is_slow = [](const model::MemberView& member) {
+    return member.recent.syncs && member.recent.syncs->p50 >= kSlowSyncSeconds;
+  };
+  if (std::ranges::none_of(cluster.members, is_slow)) return false;
+  const auto cause = diagnose(symptoms_of(cluster));
+  return cause.kind == CauseKind::kDisk && cause.is_confident();
+}
+
 Headline healthy(const ClusterView& cluster) {
+  if (has_slow_disk(cluster)) {
+    return {.text = "A disk is slow.", .impact = "Writes may be slow.", .tone = Tone::kNotice};
+  }
   const int spare = cluster.assessment.quorum.failures_tolerated;
   return {.text = "Healthy.",
           .impact = spare == 0   ? "It cannot survive the loss of a member."
