@@ -167,9 +167,11 @@ std::optional<Diagnosis> first_change_as_cause(const IncidentPast& past) {
 
 Diagnosis reported_cause(const IncidentPast& past) {
   if (!past.alert || past.alert->detail.empty()) return {};
-  // The detail of a symptom only says how it was measured.
+  // The details of these only say what was measured, or which request failed.
+  using enum alert::Topic;
+  constexpr std::array kObserved{kSymptom, kLostMember, kCutOffMember, kNetwork, kMonitorIsolated};
   const auto* const rule = alert::find_rule(past.alert->rule);
-  if (rule != nullptr && rule->topic == alert::Topic::kSymptom) return {};
+  if (rule != nullptr && std::ranges::count(kObserved, rule->topic) > 0) return {};
   return {.kind = CauseKind::kAlert, .text = past.alert->detail, .certainty = Certainty::kCertain};
 }
 
