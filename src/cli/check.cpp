@@ -80,6 +80,12 @@ std::vector<config::FlagSpec> check_flags() {
        "", "", "Check"}};
 }
 
+// What only a running monitor can know.
+constexpr std::array kNotChecked{"data", "history"};
+constexpr std::string_view kNotCheckedText =
+    "Not checked: whether the members have the same data, and what happened earlier. Ask a "
+    "running monitor with `etcd-monitor status`.";
+
 json to_json(const model::Verdict& verdict) {
   return {{"check", model::name_of(verdict.check)},
           {"severity", model::name_of(verdict.severity)},
@@ -152,6 +158,7 @@ json to_json(const model::ClusterView& view, const std::vector<SilentServer>& si
   for (const auto& server : silent)
     out["silent"].push_back(
         {{"name", server.name}, {"accepts_connections", server.accepts_connections}});
+  out["not_checked"] = kNotChecked;
   out["next"] = to_json(view.next);
   out["cause"] = json::parse(api::rest::cause_json(view));
   out["healthy"] = assessment.healthy ? json(*assessment.healthy) : json();
@@ -205,6 +212,7 @@ void print(const model::ClusterView& view, const std::vector<SilentServer>& sile
     if (!verdict.detail.empty()) fmt::print("           {}\n", printable_line(verdict.detail));
   }
   for (const auto& server : silent) fmt::print("  {}\n", describe(server));
+  if (assessment.healthy == true) fmt::print("  {}\n", kNotCheckedText);
   print(alert::diagnose(alert::symptoms_of(view)));
   if (view.next) print(*view.next);
 }
@@ -270,6 +278,16 @@ bool is_status_in_doubt(const model::ClusterView& view) {
              0;
 }
 
+// The first page has only totals since the start of etcd, which hide what makes it slow now.
+bool is_slowness_unexplained(const model::ClusterView& view) {
+  const auto is_slow = [](const model::MemberFacts& member) {
+    const auto& read = member.linearizable_read;
+    return read && read->ok() && read->rtt() > alert::Thresholds{}.max_latency;
+  };
+  return std::ranges::any_of(view.observation.members, is_slow) &&
+         std::ranges::count(view.members, 1U, &model::MemberView::scrapes) > 0;
+}
+
 // Before the first complete health check, some members may not have answered yet.
 Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
   cluster.start({});
@@ -290,6 +308,10 @@ Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
       co_await async::sleep_for(std::chrono::milliseconds(50));
     while (steady_clock::now() < deadline &&
            (is_read_in_doubt(*cluster.view()) || is_status_in_doubt(*cluster.view())))
+      co_await async::sleep_for(std::chrono::milliseconds(50));
+    const auto second_page =
+        std::min<Deadline>(deadline, steady_clock::now() + std::chrono::seconds(3));
+    while (steady_clock::now() < second_page && is_slowness_unexplained(*cluster.view()))
       co_await async::sleep_for(std::chrono::milliseconds(50));
     co_await async::sleep_until(
         std::min<Deadline>(deadline, steady_clock::now() + std::chrono::milliseconds(300)));
