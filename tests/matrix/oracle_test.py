@@ -33,6 +33,7 @@ def cause(kind, certainty="likely"):
 
 
 B_IS_DOWN = status("One member is down.", "Applications work. b has been down since {since}.", healthy=False)
+DATA_DIFFERS = status("Members have different data.", "", healthy=False)
 
 
 def right_answers():
@@ -47,7 +48,7 @@ def right_answers():
     record.keys = [request.key for request in record.requests if not request.error]
     record.messages = [message(162, "b of prod is down. The cluster still works."),
                        message(232, "Resolved: b of prod answers again. It was down for 2 min.", "resolved")]
-    record.comparisons = [Comparison(180, B_IS_DOWN, B_IS_DOWN, "One member is down", B_IS_DOWN)]
+    record.comparisons = [Comparison(180, B_IS_DOWN, B_IS_DOWN, "One member is down", B_IS_DOWN, B_IS_DOWN)]
     record.typed = [Typed(215, "b", "systemctl start etcd", True, 0, ""), Typed(216, "b", "nc -z a 2380", False, 1, "")]
     record.followed = [Followed(220, "Start b.", True)]
     record.incidents = [{"id": "i", "title": "b of prod is down.", "started_at": stamp(162), "ended_at": stamp(230), "unavailable_seconds": None,
@@ -73,6 +74,21 @@ def first_message(*arguments, **options):
 
 def sets(**fields):
     return lambda record: vars(record).update(fields)
+
+
+def outputs(**fields):
+    return lambda record: record.comparisons.__setitem__(0, record.comparisons[0]._replace(**fields))
+
+
+def all_but_check_say(answer, **check):
+    return outputs(before=answer, after=answer, status=answer, top=answer["headline"]["text"], check=status() | check)
+
+
+def very_slow_again(record):
+    for at, value in ((360, 0.2), (380, 1.5)):
+        sends(at, "Slow.")(record)
+        record.messages[-1].body["alerts"][0].update(rule="HighLatency", subject="", value=value, threshold=0.1)
+    sends(460, "Resolved.", "resolved")(record)
 
 
 def incident(**fields):
@@ -115,9 +131,14 @@ WRONG = (
     ("news after the fact", sends(400, "b restarts."), "quiet: .* although everything works"),
     ("an alert stays open", sets(open_alerts=[{"id": "2", "rule": "CrashLoop"}]), "quiet: CrashLoop is still open"),
     ("the state stays unknown", shows(ENDS - 1, "Status unknown.", "", healthy=None), "quiet: .* the headline is"),
-    ("check disagrees", sets(comparisons=[Comparison(180, B_IS_DOWN, status(), "One member is down", B_IS_DOWN)]), "consistent: .* `check` says"),
-    ("check has another cause", sets(comparisons=[Comparison(9, status(), status(cause=cause("disk")), "Healthy", status())]), "consistent: `check` has"),
-    ("top disagrees", sets(comparisons=[Comparison(180, B_IS_DOWN, B_IS_DOWN, "Healthy", B_IS_DOWN)]), "consistent: .* `top`"),
+    ("check disagrees", outputs(check=status()), "consistent: .* `check` says"),
+    ("check has another cause", all_but_check_say(status(), cause=cause("disk")), "consistent: `check` has"),
+    ("check hides what it has not checked", all_but_check_say(DATA_DIFFERS), "consistent: .* `check` says"),
+    ("check misses what needs no history", all_but_check_say(B_IS_DOWN, not_checked=["data", "history"]), "consistent: .* `check` says"),
+    ("check knows nothing although members answer", outputs(check=status("Status unknown.", healthy=None)), "consistent: .* `check` says"),
+    ("status disagrees", outputs(status=status()), "consistent: .* `status` says"),
+    ("top disagrees", outputs(top="Healthy"), "consistent: .* `top`"),
+    ("ten times the limit is untrue", both(clients_see(300, 400, seconds=0.2), very_slow_again), "quiet: HighLatency .* without a new fact"),
     ("the report lacks the incident", sets(report=[]), "consistent: the report lacks"),
     ("the report has another end", incident(ended_at=stamp(260)), "consistent: .* different ends"),
     ("an invented outage", incident(unavailable_seconds=30), "consistent: .* no client saw"),
@@ -142,6 +163,8 @@ ALSO_RIGHT = (
     ("the cause is only possible", incident(likely_cause=cause("network", "possible"))),
     ("the cause is not known", incident(likely_cause=None)),
     ("the severity rises", sends(190, "b of prod is down.", severity="critical")),
+    ("slowness reaches ten times the limit", both(clients_see(300, 400, seconds=1.5), very_slow_again)),
+    ("check says what it has not checked", all_but_check_say(DATA_DIFFERS, not_checked=["data"])),
     ("a notification is delivered twice", lambda record: record.messages.insert(1, Seen(170, record.messages[0].body))),
     ("a restart delays the notification", both(first_message(215, "b of prod is down."), sets(restarts=[150]))),
     ("a restore loses what it announced", both(lambda record: record.keys.remove("a20"), sets(rollbacks=[(10, 50)]))),

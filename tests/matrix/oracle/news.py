@@ -67,9 +67,21 @@ def facts(record, truth):
     return merged(began for began, _ in spans), merged(ended for _, ended in spans)
 
 
+def steps_of(message, at, truth):
+    """To reach one of these is a fact of its own."""
+    if message["severity"] == "critical":
+        yield "critical"
+    if any(map(is_very_slow, firing(message))) and last(TOO_LATE, at + 1) & truth.very_slow:
+        yield "ten times the limit"
+
+
+def is_very_slow(alert):
+    return is_about_slowness(alert) and alert.get("threshold") and alert["value"] >= 10 * alert["threshold"]
+
+
 def quiet(record, truth):
     worse, better = facts(record, truth)
-    seen, was_critical, unresolved = set(), False, 0
+    seen, steps, unresolved = set(), set(), 0
     for at, message in record.messages:
         # Delivery is at least once, and a receiver drops an id that it has seen.
         if message["id"] in seen:
@@ -86,8 +98,9 @@ def quiet(record, truth):
             unresolved = max(0, unresolved - 1)
             continue
         unresolved += 1
-        rises = message["severity"] == "critical" and not was_critical and len(seen) > 1
-        was_critical |= message["severity"] == "critical"
+        reached = set(steps_of(message, at, truth))
+        rises = bool(reached - steps) and len(seen) > 1
+        steps |= reached
         if alerts and all(blames_an_innocent_member(alert, at, record, truth) for alert in alerts):
             continue  # rule 1 reports it
         if all(map(is_about_slowness, alerts)) and last(TOO_LATE, at + 1) & truth.overloaded:

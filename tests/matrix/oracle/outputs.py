@@ -1,10 +1,14 @@
-"""Rule 4, consistent: the API, `check`, `top`, the incident page and the report show the same judgement."""
+"""Rule 4, consistent: the API, `status`, `check`, `top`, the incident page and the report show the same judgement."""
 
-from oracle.record import seconds_of
-from oracle.truth import episodes
+import re
+
+from oracle.record import TIMEOUT, seconds_of
+from oracle.truth import episodes, last
 
 # Seconds by which two outputs may differ, and by which the product may differ from the clients.
 ROUNDING, MEASUREMENT = 2, 15
+# The headlines for which `check` would need what it lists under `not_checked`.
+NEEDS = {"data": "Members have different data", "history": "One member keeps (restarting|dropping out)"}
 
 
 def state(output):
@@ -16,13 +20,31 @@ def cause(output):
     return (output["cause"] or {}).get("kind")
 
 
-def compare_commands(comparison):
-    _, api, check, top, later = comparison
+def judgement(output):
+    return state(output), output["headline"]["text"], cause(output)
+
+
+def is_beyond_check(check, api, at, truth):
+    """Whether `check` says that it cannot know what the monitor knows."""
+    no_member_connects = all(last(TIMEOUT + 2, at + 1) & truth.unreachable[member] for member in truth.members)
+    if check["headline"]["text"] == "Status unknown." and no_member_connects:
+        return True
+    return any(re.match(NEEDS[part], api["headline"]["text"]) for part in check.get("not_checked", ()))
+
+
+def compare_commands(comparison, truth):
+    at, api, check, top, later, status = comparison
     text = api["headline"]["text"]
-    if (state(api), text, cause(api)) != (state(later), later["headline"]["text"], cause(later)):
+    if judgement(api) != judgement(later):
         return
+    if status is None:
+        yield "`status` prints no result"
+    elif judgement(status) != judgement(api):
+        yield f"the API says {judgement(api)}, and `status` says {judgement(status)}"
     if check is None:
         yield "`check` prints no result"
+    elif is_beyond_check(check, api, at, truth):
+        pass
     # `check` has no history, so it may lack the notice of a healthy cluster, and a cause.
     elif state(check) != state(api) or (state(api) != "healthy" and check["headline"]["text"] != text):
         yield f'the API says "{text}" ({state(api)}), and `check` says "{check["headline"]["text"]}" ({state(check)})'
@@ -53,7 +75,7 @@ def compare_incident(page, record, truth):
 
 def check(record, truth):
     for comparison in record.comparisons:
-        for difference in compare_commands(comparison):
+        for difference in compare_commands(comparison, truth):
             yield comparison.at, difference
     for page in record.incidents:
         for difference in compare_incident(page, record, truth):

@@ -46,6 +46,7 @@ class Comparison(NamedTuple):
     check: dict | None
     top: str
     after: dict
+    status: dict | None = None  # of `etcd-monitor status`
 
 
 class Typed(NamedTuple):

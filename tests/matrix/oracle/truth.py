@@ -54,6 +54,7 @@ class Truth:
                 self.slow_at[member].add(second)
         self.outage = set.intersection(*(no_writes[member] for member in record.members))
         self.slow = set().union(*self.slow_at.values())
+        self.very_slow = {second for (_, _, second), taken in durations.items() if statistics.mean(taken) > 10 * SLOW}
         self.slow_everywhere = set.intersection(*(self.slow_at[member] for member in record.members))
         self.overloaded = {int(sample.at) for sample in record.processes if sample.late > SLOW}
         self.injected = defaultdict(set)  # by cause

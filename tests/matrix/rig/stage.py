@@ -28,6 +28,10 @@ class Injected:
     within: float
 
 
+def parsed(output):
+    return json.loads(output) if output.startswith("{") else None
+
+
 class Stage:
     def __init__(self, deployment, record):
         self.deployment, self.record = deployment, record
@@ -88,10 +92,11 @@ class Stage:
     def compare_outputs(self):
         at, before = time.time(), self.monitor.get("/api/v1/cluster/status")
         top, check = self.monitor.command("top").stdout, self.monitor.command("check", "-w", "json").stdout
+        status = self.monitor.command("status", "-o", "json").stdout
         after = self.monitor.get("/api/v1/cluster/status")
         # An overlap may restart the monitor at any moment.
         if before and after and not any(restart > at - 20 for restart in self.record.restarts):
-            self.record.comparisons.append(Comparison(at, before, json.loads(check) if check.startswith("{") else None, top, after))
+            self.record.comparisons.append(Comparison(at, before, parsed(check), top, after, parsed(status)))
 
     def follow_advice(self, fault, ends=None):
         """Waits for the notification, and types its next step. With `ends`, the step has to make that condition true."""
