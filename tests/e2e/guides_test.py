@@ -2,6 +2,7 @@
 """guides_test.py ETCD_MONITOR [TEST...]: the pages for newcomers. All links lead somewhere, no requirement is missing, and the commands work:
 the blocks that begin with ```bash run, and those in the tables of the implementation summary."""
 
+import json
 import os
 import re
 import subprocess
@@ -97,6 +98,15 @@ class Pages(unittest.TestCase):
                     if anchor:
                         self.assertIn(anchor, anchors.get(target, set()))
 
+    def test_webhook_sample_has_the_fields_that_are_sent(self) -> None:
+        section = (DOCS / "channels.md").read_text(encoding="utf-8").partition("\n## Webhook\n")[2]
+        sample = json.loads(section.partition("```json\n")[2].partition("```")[0])
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "config.yaml").write_text("alerts: {exec: {enabled: true, command: [tee, sent.json]}}\n")
+            subprocess.run([MONITOR, "alerts", "test", "exec", "--config=config.yaml"], cwd=folder, capture_output=True, check=True)
+            sent = json.loads(Path(folder, "sent.json").read_text(encoding="utf-8"))
+        self.assertEqual(list(sample), list(sent))
+        self.assertEqual(list(sample["alerts"][0]), list(sent["alerts"][0]))
 
     def test_version(self) -> None:
         """CMakeLists.txt defines the version. Helm and Docker cannot read it there, and readers copy commands."""
