@@ -351,6 +351,7 @@ TEST(MemberWhoseHostAloneAnswers, HangsUnlessItWorksWithItsPeers) {
     cluster.run(40);
     auto& facts = cluster.observation.members[1];
     facts.connection.state = model::ConnectionFacts::State::kDown;
+    facts.answers = 0;
     facts.connection.failures = 1;
     facts.connection.last_error = Error{ErrorCode::kUnavailable, "no answer", Cause::kTimeout};
     facts.path = {.round_trip = 1ms, .tried_at = cluster.observation.at.steady, .silent_at = {}};

@@ -392,7 +392,8 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     }
     results.push_back(classify(input, input.subjects[i], memory));
     recognise_stopped_container(input, members, facts, memory, results.back());
-    if (is_down(results.back().reach) &&
+    const bool may_hang = facts.answers == 0 || memory.reach == Reach::kHung;
+    if (may_hang && is_down(results.back().reach) &&
         ignores_new_connections(input, facts, results.back().cause))
       results.back().reach = Reach::kHung;
     if (facts.answers == 0 && is_down(results.back().reach) && awaits_first_pages(input, memory))
@@ -440,7 +441,9 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
   const auto& reach = context.memory.members[i].reach;
   const auto name = context.input.name_of(subject);
   const bool runs = context.reachable_by_peers[i];
-  if (runs && ignores_new_connections(context.input, *subject.facts, reach.cause)) {
+  // If an old connection has fallen silent too, the way to the member is at fault.
+  if (runs && subject.facts->answers == 0 &&
+      ignores_new_connections(context.input, *subject.facts, reach.cause)) {
     verdicts.add(
         {Check::kNewConnectionsFailing, Severity::kWarning, subject.facts->entry.id, subject.label,
          fmt::format("New connections to {} fail, although it works with its peers.", name),
