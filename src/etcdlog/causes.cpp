@@ -3,50 +3,70 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <initializer_list>
 #include <iterator>
 #include <map>
 #include <numeric>
+#include <span>
 #include <tuple>
 
 namespace etcdmon::etcdlog {
 
 namespace {
 
+using model::CauseKind;
 using std::chrono::minutes;
 using std::chrono::seconds;
 
-constexpr unsigned set_of(std::initializer_list<Subject> subjects) {
-  unsigned set = 0;
-  for (const auto subject : subjects) set |= 1U << static_cast<unsigned>(subject);
+constexpr std::uint64_t set_of(std::initializer_list<CauseKind> kinds) {
+  std::uint64_t set = 0;
+  for (const auto kind : kinds) set |= std::uint64_t{1} << static_cast<unsigned>(kind);
   return set;
 }
 
 struct Consequences {
-  Subject cause;
-  unsigned effects;  ///< a set_of()
+  std::uint64_t causes;  ///< a set_of()
+  std::uint64_t effects;
 };
 
-bool leads_to(Subject cause, Subject effect) {
-  using enum Subject;
+// A log has no values to weigh, so only these pairs are linked. If several problems can explain
+// another one, the earlier row wins.
+std::span<const Consequences> consequences() {
+  using enum CauseKind;
+  constexpr auto kDisks = set_of({kDisk, kDiskFull});
+  constexpr auto kSize = set_of({kDatabase, kCompaction, kDefragmentation});
+  constexpr auto kSymptoms = set_of({kLatency, kLeader, kErrors});
   static constexpr auto kTable = std::to_array<Consequences>({
-      {kConfiguration, set_of({kNetwork, kMember, kLeader, kRequest})},
-      {kCertificate, set_of({kCertificate, kNetwork, kMember, kLeader, kRequest})},
-      {kClock, set_of({kCertificate})},
-      {kDisk, set_of({kDisk, kMember, kData, kSlowness, kNetwork, kLeader, kRequest})},
-      {kCapacity, set_of({kMember, kSlowness, kNetwork, kLeader, kRequest})},
-      {kNetwork, set_of({kNetwork, kSlowness, kLeader, kRequest})},
-      {kMember, set_of({kMember, kNetwork, kSlowness, kLeader, kRequest})},
-      {kData, set_of({kData, kMember, kRequest})},
-      {kQuota, set_of({kQuota, kSlowness, kRequest})},
-      {kSlowness, set_of({kSlowness, kLeader, kRequest})},
-      {kLeader, set_of({kSlowness, kLeader, kRequest})},
-      {kAccess, set_of({kAccess, kRequest})},
-      {kRequest, set_of({kRequest})},
+      {set_of({kChange}), set_of({kNetwork, kMember, kLeader, kErrors})},
+      {set_of({kCertificate}), set_of({kCertificate, kNetwork, kMember, kLeader, kErrors})},
+      {set_of({kClock}), set_of({kCertificate})},
+      {kDisks, kDisks | set_of({kMember, kData, kNetwork}) | kSymptoms},
+      {set_of({kCpu, kMemory, kLoad}), set_of({kMember, kNetwork}) | kSymptoms},
+      {set_of({kNetwork}), set_of({kNetwork}) | kSymptoms},
+      {set_of({kMember}), set_of({kMember, kNetwork}) | kSymptoms},
+      {set_of({kData}), set_of({kData, kMember, kErrors})},
+      {kSize, kSize | set_of({kLatency, kErrors})},
+      {set_of({kLatency}), kSymptoms},
+      {set_of({kLeader}), kSymptoms},
+      {set_of({kOther}), set_of({kOther, kErrors})},
+      {set_of({kErrors}), set_of({kErrors})},
   });
-  const auto* const row = std::ranges::find(kTable, cause, &Consequences::cause);
-  return row != kTable.end() && (row->effects & set_of({effect})) != 0;
+  return kTable;
+}
+
+// The number of rows, if it leads to nothing.
+std::size_t row_of(CauseKind cause) {
+  const auto rows = consequences();
+  const auto row = std::ranges::find_if(
+      rows, [cause](const Consequences& each) { return (each.causes & set_of({cause})) != 0; });
+  return static_cast<std::size_t>(row - rows.begin());
+}
+
+bool leads_to(CauseKind cause, CauseKind effect) {
+  const auto row = row_of(cause);
+  return row < consequences().size() && (consequences()[row].effects & set_of({effect})) != 0;
 }
 
 bool share_member(const LoggedProblem& a, const LoggedProblem& b) {
@@ -57,9 +77,9 @@ bool share_member(const LoggedProblem& a, const LoggedProblem& b) {
 }
 
 // What one member does to the others, beyond itself.
-bool reaches_others(Subject effect) {
-  return effect == Subject::kNetwork || effect == Subject::kLeader || effect == Subject::kRequest ||
-         effect == Subject::kSlowness;
+bool reaches_others(CauseKind effect) {
+  return effect == CauseKind::kNetwork || effect == CauseKind::kLeader ||
+         effect == CauseKind::kErrors || effect == CauseKind::kLatency;
 }
 
 // Normal operation: it matters only as an effect, such as an election after a crash.
@@ -80,8 +100,8 @@ bool follows_in_time(const LoggedProblem& cause, const LoggedProblem& effect) {
 bool explains(const LoggedProblem& cause, const LoggedProblem& effect) {
   if (cause.message == effect.message || !follows_in_time(cause, effect) || is_ordinary(cause))
     return false;
-  if (!leads_to(cause.message->subject, effect.message->subject)) return false;
-  if (reaches_others(effect.message->subject)) return true;
+  if (!leads_to(cause.message->kind, effect.message->kind)) return false;
+  if (reaches_others(effect.message->kind)) return true;
   // A slow disk can cost the leader, but it does not explain a damaged file or a crash.
   return cause.message->severity >= effect.message->severity && share_member(cause, effect);
 }
@@ -90,7 +110,7 @@ auto time_order(const LoggedProblem& problem) {
   return problem.first.value_or(WallTime::min());
 }
 
-// Subjects can lead to each other, so a chain could be a circle. It is cut where it closes.
+// Kinds can lead to each other, so a chain could be a circle. It is cut where it closes.
 void link_to_roots(std::vector<LoggedProblem>& problems) {
   std::vector<std::size_t> visited_from(problems.size(), problems.size());
   for (std::size_t i = 0; i < problems.size(); ++i) {
@@ -128,7 +148,7 @@ void link_causes(std::vector<LoggedProblem>& problems) {
       const auto& cause = problems[i];
       if (!explains(cause, effect)) continue;
       const auto rank = [](const LoggedProblem& problem) {
-        return std::tuple(problem.message->subject, time_order(problem));
+        return std::tuple(row_of(problem.message->kind), time_order(problem));
       };
       // Of two that lead to each other, the earlier one is the cause.
       const bool mutual = explains(effect, cause);

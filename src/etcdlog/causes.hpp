@@ -9,7 +9,7 @@
 namespace etcdmon::etcdlog {
 
 /// Sets `cause` of each episode that another one explains to the beginning of the chain. Only
-/// order, time, members, subjects and severities count, so it is a conclusion, not a fact.
+/// order, time, members, kinds and severities count, so it is a conclusion, not a fact.
 void link_causes(std::vector<LoggedProblem>& problems);
 
 /// Merges the episodes of a message that have the same kind of cause, or none. Removes normal

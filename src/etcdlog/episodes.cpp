@@ -92,7 +92,7 @@ bool Episodes::follow_start(Writer& writer, const KnownMessage& message,
   // Another problem with the leader or a peer shows that this is no ordinary start.
   const bool is_disturbed = message.at_start == AtStart::kNothingSpecial &&
                             message.severity != model::Severity::kInfo &&
-                            writer.settled.contains(message.subject);
+                            writer.settled.contains(message.kind);
   // The raft lines of etcd 3.4 have whole seconds only.
   if (is_disturbed || !at || *at < std::chrono::floor<std::chrono::seconds>(*writer.started) ||
       *at - *writer.started > kLongestStart) {
@@ -100,13 +100,13 @@ bool Episodes::follow_start(Writer& writer, const KnownMessage& message,
     return false;
   }
   if (message.at_start == AtStart::kSettles) {
-    writer.settled.insert(message.subject);
-    std::erase_if(writer.held,
-                  [&](const auto& held) { return held.first->subject == message.subject; });
+    writer.settled.insert(message.kind);
+    std::erase_if(writer.held, [&](const auto& held) { return held.first->kind == message.kind; });
   }
   // There are several peers to wait for, but only one leader.
   return message.at_start == AtStart::kExpected &&
-         (message.subject != Subject::kLeader || !writer.settled.contains(Subject::kLeader));
+         (message.kind != model::CauseKind::kLeader ||
+          !writer.settled.contains(model::CauseKind::kLeader));
 }
 
 bool Episodes::add(const KnownMessage& message, std::string_view line, std::optional<WallTime> at,

@@ -57,7 +57,7 @@ class Episodes {
     std::string name{};  ///< as in the log
     std::string host{};
     std::optional<WallTime> started{};
-    std::set<Subject> settled{};  ///< since it started
+    std::set<model::CauseKind> settled{};  ///< since it started
     std::map<const KnownMessage*, Episode> held{};
   };
 

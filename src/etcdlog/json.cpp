@@ -19,6 +19,7 @@ json time_or_null(std::optional<WallTime> at) {
 
 json fields_of(const KnownMessage& message, const NextStep& next) {
   return {{"message", message.name()},
+          {"kind", model::name_of(message.kind)},
           {"severity", model::name_of(message.severity)},
           {"headline", message.headline},
           {"meaning", message.meaning},

@@ -8,26 +8,10 @@
 #include <string_view>
 #include <vector>
 
+#include "model/diagnosis.hpp"
 #include "model/verdict.hpp"
 
 namespace etcdmon::etcdlog {
-
-/// What a message is about. causes.cpp defines which subject can cause which.
-enum class Subject : std::uint8_t {
-  kConfiguration,  ///< flags, addresses, membership
-  kCertificate,
-  kClock,
-  kDisk,      ///< slow, full or failing
-  kCapacity,  ///< limits of the process and of the machine
-  kNetwork,   ///< connections between members
-  kMember,    ///< stops, starts and crashes
-  kData,      ///< corrupt or different data
-  kQuota,
-  kSlowness,  ///< etcd takes long for a request
-  kLeader,
-  kAccess,   ///< users, roles and tokens
-  kRequest,  ///< what clients notice
-};
 
 /// A part of a log line that identifies the message, and the minor versions of etcd 3 that write
 /// it.
@@ -51,7 +35,7 @@ enum class Lookup : std::uint8_t { kNone, kLog, kStatus };
 enum class AtStart : std::uint8_t {
   kNothingSpecial,
   kBegins,    ///< the process has started
-  kExpected,  ///< normal, if a kSettles message of the same subject follows
+  kExpected,  ///< normal, if a kSettles message of the same kind follows
   kSettles,
 };
 
@@ -62,7 +46,7 @@ struct KnownMessage {
   /// The line must not contain any of these.
   std::vector<std::string_view> unless{};
   SourceLevel level = SourceLevel::kWarn;
-  Subject subject{};
+  model::CauseKind kind{};  ///< what it points to; causes.cpp says which kind leads to which
   model::Severity severity = model::Severity::kWarning;
   std::string_view headline;      ///< one sentence: what is wrong
   std::string_view meaning;       ///< why etcd writes it, and what follows for clients

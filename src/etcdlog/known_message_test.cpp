@@ -145,6 +145,7 @@ TEST(KnownMessages, AreInTheDocumentation) {
 TEST(KnownMessages, AreComplete) {
   std::set<std::string_view> texts;
   for (const auto& message : known_messages()) {
+    EXPECT_NE(message.kind, model::CauseKind::kUnknown) << message.name();
     EXPECT_THAT(message.headline, testing::EndsWith(".")) << message.name();
     EXPECT_THAT(message.meaning, testing::EndsWith(".")) << message.name();
     EXPECT_THAT(message.next, testing::EndsWith(".")) << message.name();

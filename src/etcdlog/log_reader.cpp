@@ -30,7 +30,7 @@ void add_slow_requests(Explanation& explanation, const SlowRequests& requests, b
     const auto summary = " " + summary_of(groups);
     problem.next.text += summary;
     // Only the advice of a cause is printed, and large requests also delay reads and heartbeats.
-    if (problem.cause && problems[*problem.cause].message->subject == Subject::kSlowness)
+    if (problem.cause && problems[*problem.cause].message->kind == model::CauseKind::kLatency)
       problems[*problem.cause].next.text += summary;
   }
   constexpr std::size_t kShown = 5;

@@ -60,6 +60,24 @@ TEST_F(LogsOfMembers, AreMergedByTimeAsCausesAndEffects) {
                           "failure [m2] x1"));
 }
 
+TEST(KindsOfCause, AreThoseOfTheDiagnosis) {
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"slow fdatasync", "disk"},
+      {"no space left on device", "disk_full"},
+      {"A tick missed to fire. Node blocks too long!", "cpu"},
+      {"Out of memory: Killed process 7 (etcd)", "memory"},
+      {"mvcc: database space exceeded", "database"},
+      {"failed to defragment", "defragmentation"},
+      {"prober detected unhealthy status", "network"},
+  };
+  for (const auto& [line, kind] : cases) {
+    LogReader reader({TimeZone::utc(), *parse_rfc3339("2026-03-02")});
+    reader.add(line);
+    reader.end();
+    EXPECT_EQ(name_of(reader.explain(1).problems.at(0).message->kind), kind) << line;
+  }
+}
+
 TEST_F(LogsOfMembers, DoNotDependOnTheOrderOfFiles) {
   read("m1", {{"10:20:00", "slow fdatasync"}, {"10:25:00", "slow fdatasync"}});
   read("m1", {{"10:05:00", "slow fdatasync"}, {"10:12:00", "slow fdatasync"}});

@@ -3,6 +3,7 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 std::vector<KnownMessage> access_messages() {
@@ -10,7 +11,7 @@ std::vector<KnownMessage> access_messages() {
       {.texts = {{"authentication failed, invalid user ID or password"},
                  {"invalid authentication was requested"},
                  {"invalid authentication request to user", 4, 4}},
-       .subject = Subject::kAccess,
+       .kind = CauseKind::kOther,
        .severity = Severity::kWarning,
        .headline = "A client uses a wrong user name or password.",
        .meaning = "Its requests are refused. Each try costs etcd much CPU, because passwords are "
@@ -21,7 +22,7 @@ std::vector<KnownMessage> access_messages() {
        .sample = "Error: etcdserver: authentication failed, invalid user ID or password"},
       {.texts = {{"etcdserver: permission denied"}, {"auth: permission denied"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kAccess,
+       .kind = CauseKind::kOther,
        .severity = Severity::kWarning,
        .headline = "The user may not read or write these keys.",
        .meaning = "Authentication is on, and no role of the user contains the range. Changes of "
@@ -32,7 +33,7 @@ std::vector<KnownMessage> access_messages() {
        .sample = "Error: etcdserver: permission denied"},
       {.texts = {{"etcdserver: user name is empty"}, {"auth: user name is empty"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kAccess,
+       .kind = CauseKind::kOther,
        .severity = Severity::kWarning,
        .headline = "A request has no user, but authentication is on.",
        .meaning = "etcd refuses it.",
@@ -44,7 +45,7 @@ std::vector<KnownMessage> access_messages() {
                  {"failed to parse a JWT token"},
                  {"failed to parse jwt token", 4, 4}},
        .level = SourceLevel::kError,
-       .subject = Subject::kAccess,
+       .kind = CauseKind::kOther,
        .severity = Severity::kInfo,
        .headline = "A client uses a token that this member does not know.",
        .meaning =
@@ -56,7 +57,7 @@ std::vector<KnownMessage> access_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"auth/store.go:992","msg":"invalid auth token","token":"abc.123"})log"},
       {.texts = {{"revision of auth store is old"},
                  {"request auth revision is less than current node auth revision"}},
-       .subject = Subject::kAccess,
+       .kind = CauseKind::kOther,
        .severity = Severity::kInfo,
        .headline = "Users or roles changed while a request was under way.",
        .meaning = "Clients log in again and repeat the request.",
@@ -66,7 +67,7 @@ std::vector<KnownMessage> access_messages() {
        .sample = "etcdserver: revision of auth store is old"},
       {.texts = {{"etcdserver: authentication is not enabled"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kAccess,
+       .kind = CauseKind::kOther,
        .severity = Severity::kInfo,
        .headline = "A client logs in, but authentication is off.",
        .meaning = "The client was given a user and a password that this cluster does not need.",
@@ -76,7 +77,7 @@ std::vector<KnownMessage> access_messages() {
        .sample = "Error: etcdserver: authentication is not enabled"},
       {.texts = {{"root user does not exist"}, {"root user does not have root role"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kAccess,
+       .kind = CauseKind::kOther,
        .severity = Severity::kInfo,
        .headline = "Authentication needs a user `root` with the role `root`.",
        .meaning = "`auth enable` was refused, so that you do not lock yourself out.",

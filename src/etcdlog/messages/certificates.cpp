@@ -3,6 +3,7 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 namespace {
@@ -21,7 +22,7 @@ std::vector<KnownMessage> certificate_messages() {
                  {"tls: expired certificate"},
                  {"certificate has expired"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kCertificate,
+       .kind = CauseKind::kCertificate,
        .severity = Severity::kCritical,
        .headline = "A certificate has expired, or the clock is wrong.",
        .meaning = "The connection is refused. Expired peer certificates separate the members, so "
@@ -37,7 +38,7 @@ std::vector<KnownMessage> certificate_messages() {
                  {"tls: unknown certificate authority"},
                  {"tls: unknown certificate"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kCertificate,
+       .kind = CauseKind::kCertificate,
        .severity = Severity::kCritical,
        .headline = "A certificate was signed by an authority that the other side does not trust.",
        .meaning = "The connection is refused. Usually the member was given a new authority, or the "
@@ -55,7 +56,7 @@ std::vector<KnownMessage> certificate_messages() {
                  {"certificate relies on legacy Common Name field"},
                  {"does not match any of DNSNames"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kCertificate,
+       .kind = CauseKind::kCertificate,
        .severity = Severity::kCritical,
        .headline = "A certificate does not contain the name or address that is connected to.",
        .meaning = "The connection is refused. The name must be in the certificate's Subject "
@@ -69,7 +70,7 @@ std::vector<KnownMessage> certificate_messages() {
        .written_by = kGo},
       {.texts = {{"certificate specifies an incompatible key usage"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kCertificate,
+       .kind = CauseKind::kCertificate,
        .severity = Severity::kCritical,
        .headline = "A certificate was not issued for this use.",
        .meaning = "etcd uses the certificate of a member as server and as client: its gateway and "
@@ -82,7 +83,7 @@ std::vector<KnownMessage> certificate_messages() {
        .written_by = kGo},
       {.texts = {{"remote error: tls: bad certificate"}, {"tls: bad certificate"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kCertificate,
+       .kind = CauseKind::kCertificate,
        .severity = Severity::kWarning,
        .headline = "The other side refused this member's certificate.",
        .meaning = "The reason is in the log of the other side: expired, another authority, or "
@@ -96,7 +97,7 @@ std::vector<KnownMessage> certificate_messages() {
        .written_by = kGo},
       {.texts = {{"tls: client didn't provide a certificate"}, {"tls: certificate required"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kCertificate,
+       .kind = CauseKind::kCertificate,
        .severity = Severity::kWarning,
        .headline = "A client connects without a certificate.",
        .meaning = "`--client-cert-auth` is on, so etcd refuses the connection. Often it is a "
@@ -112,7 +113,7 @@ std::vector<KnownMessage> certificate_messages() {
                  {"client sent an HTTP request to an HTTPS server"},
                  {"malformed HTTP response"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kCertificate,
+       .kind = CauseKind::kCertificate,
        .severity = Severity::kWarning,
        .headline = "One side uses http, the other one https.",
        .meaning =
@@ -127,7 +128,7 @@ std::vector<KnownMessage> certificate_messages() {
        .written_by = kGo},
       {.texts = {{"authentication handshake failed"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kCertificate,
+       .kind = CauseKind::kCertificate,
        .severity = Severity::kWarning,
        .headline = "A client cannot establish a TLS connection to etcd.",
        .meaning = "The words after it have the reason. `context canceled` or `deadline exceeded`: "
@@ -142,7 +143,7 @@ std::vector<KnownMessage> certificate_messages() {
                  {"KeyFile and CertFile are not presented"},
                  {"must be provided for client url"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "An https address is configured without a certificate or its key.",
        .meaning = "etcd does not start.",
@@ -153,7 +154,7 @@ std::vector<KnownMessage> certificate_messages() {
       {.texts = {{"rejected connection"}},
        .with = {"EOF", "connection reset by peer", "broken pipe",
                 "use of closed network connection"},
-       .subject = Subject::kCertificate,
+       .kind = CauseKind::kCertificate,
        .severity = Severity::kInfo,
        .headline = "A TLS connection ended before it was established.",
        .meaning = "A health check or a load balancer only opened the port, which is harmless.",

@@ -3,6 +3,7 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 namespace {
@@ -26,7 +27,7 @@ std::vector<KnownMessage> data_messages() {
                  {"\"alarm\":\"CORRUPT\"", 4, 5}},
        .unless = {"alarm disarmed"},
        .level = SourceLevel::kWarn,
-       .subject = Subject::kData,
+       .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "The members have different data.",
        .meaning = "A read depends on the member that answers it. etcd raises the alarm CORRUPT and "
@@ -39,7 +40,7 @@ std::vector<KnownMessage> data_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/corrupt.go:105","msg":"found different hash values from remote peer","local-member-id":"8e9e05c52164694d","remote-peer-id":"91bc3c398fb3c146"})log"},
       {.texts = {{"Was the raft log corrupted, truncated, or lost?"}},
        .level = SourceLevel::kPanic,
-       .subject = Subject::kData,
+       .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "The member has lost a part of its data.",
        .meaning = "Its data directory is older than what it has confirmed to the leader: an old "
@@ -58,7 +59,7 @@ std::vector<KnownMessage> data_messages() {
                  {"max entry size limit exceeded"},
                  {"wal: file not found"}},
        .level = SourceLevel::kFatal,
-       .subject = Subject::kData,
+       .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "The member's write-ahead log is damaged.",
        .meaning = "The member cannot start. Usual causes are a power failure, a full disk, and a "
@@ -74,7 +75,7 @@ std::vector<KnownMessage> data_messages() {
                  {"failed to find database snapshot file"},
                  {"of the backend is missing"}},
        .level = SourceLevel::kPanic,
-       .subject = Subject::kData,
+       .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "The member's database does not fit its write-ahead log.",
        .meaning = "`member/snap/db` is missing, older than the log, or damaged. The member cannot "
@@ -86,7 +87,7 @@ std::vector<KnownMessage> data_messages() {
            R"log({"level":"panic","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/server.go:515","msg":"failed to recover v3 backend from snapshot","error":"failed to find database snapshot file (snap: snapshot file doesn't exist)"})log"},
       {.texts = {{"snap: crc mismatch"}, {"snap file is corrupt"}, {"snap: empty snapshot"}},
        .level = SourceLevel::kWarn,
-       .subject = Subject::kData,
+       .kind = CauseKind::kData,
        .severity = Severity::kWarning,
        .headline = "A snapshot file of raft is damaged.",
        .meaning =
@@ -103,7 +104,7 @@ std::vector<KnownMessage> data_messages() {
                  {"above high water mark"},
                  {"detected duplicated free page ID"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kData,
+       .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "The database file of the member is damaged.",
        .meaning = "bbolt, which stores the data, found pages that cannot be right, and the member "
@@ -116,7 +117,7 @@ std::vector<KnownMessage> data_messages() {
        .written_by = "bbolt, etcd's storage library"},
       {.texts = {{"failed to open database"}, {"cannot open database at", 4, 4}},
        .level = SourceLevel::kPanic,
-       .subject = Subject::kData,
+       .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "etcd cannot open its database file.",
        .meaning = "The member does not start. The end of the line has the reason: permissions, a "
@@ -132,7 +133,7 @@ std::vector<KnownMessage> data_messages() {
                  {"'put' with an unexpected smaller revision"},
                  {"put with unexpected smaller revision", 4, 4}},
        .level = SourceLevel::kFatal,
-       .subject = Subject::kData,
+       .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "The index and the database of the member do not fit each other.",
        .meaning = "The member stops. Its data is damaged: by a failing disk, or by a known bug of "
@@ -148,7 +149,7 @@ std::vector<KnownMessage> data_messages() {
                  {"cannot commit tx", 4, 4},
                  {"failed to save Raft snapshot"}},
        .level = SourceLevel::kFatal,
-       .subject = Subject::kDisk,
+       .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,
        .headline = "etcd could not write to its disk, and stopped.",
        .meaning = "The end of the line has the reason. A member that cannot save data must not "

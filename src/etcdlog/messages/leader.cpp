@@ -3,6 +3,7 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 std::vector<KnownMessage> leader_messages() {
@@ -10,7 +11,7 @@ std::vector<KnownMessage> leader_messages() {
       {.texts = {{"leader failed to send out heartbeat on time"},
                  {"failed to send out heartbeat on time"},
                  {"server is likely overloaded", 4, 4}},
-       .subject = Subject::kSlowness,
+       .kind = CauseKind::kLatency,
        .severity = Severity::kWarning,
        .headline = "The leader sends its heartbeats late.",
        .meaning = "It waited for its disk, or had too little CPU. If it takes longer than "
@@ -22,7 +23,7 @@ std::vector<KnownMessage> leader_messages() {
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/raft.go:416","msg":"leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk","to":"91bc3c398fb3c146","heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"1.1s"})log"},
       {.texts = {{"stepped down to follower since quorum is not active"}},
-       .subject = Subject::kLeader,
+       .kind = CauseKind::kLeader,
        .severity = Severity::kCritical,
        .headline = "The leader lost contact with most members and gave up.",
        .meaning = "Without a majority no write succeeds. Either other members are down, or this "
@@ -34,7 +35,7 @@ std::vector<KnownMessage> leader_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:85","msg":"8e9e05c52164694d stepped down to follower since quorum is not active"})log"},
       {.texts = {{" lost leader "}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kLeader,
+       .kind = CauseKind::kLeader,
        .severity = Severity::kWarning,
        .headline = "A member lost its leader.",
        .meaning = "Writes wait until a new one is elected, usually one or two seconds. The leader "
@@ -46,7 +47,7 @@ std::vector<KnownMessage> leader_messages() {
            R"log({"level":"info","ts":"2026-03-01T10:00:00.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:77","msg":"raft.node: 8e9e05c52164694d lost leader 91bc3c398fb3c146 at term 7"})log"},
       {.texts = {{" changed leader from "}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kLeader,
+       .kind = CauseKind::kLeader,
        .severity = Severity::kWarning,
        .headline = "The leader has changed.",
        .meaning = "One change is harmless, for example after a restart. Several in an hour mean a "
@@ -58,7 +59,7 @@ std::vector<KnownMessage> leader_messages() {
                  "91bc3c398fb3c146 to fd422379fda50e48 at term 8"},
       {.texts = {{"is starting a new election at term"}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kLeader,
+       .kind = CauseKind::kLeader,
        .severity = Severity::kWarning,
        .headline = "A member has no leader and starts an election.",
        .meaning = "If it repeats every second or two, the member reaches no majority: the others "
@@ -75,7 +76,7 @@ std::vector<KnownMessage> leader_messages() {
                  {"/health error; no leader", 4, 4},
                  {"election: no leader"}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kLeader,
+       .kind = CauseKind::kLeader,
        .severity = Severity::kCritical,
        .headline = "The cluster has no leader, and refuses requests.",
        .meaning = "During an election this lasts a second or two. If it stays, fewer than half of "
@@ -87,7 +88,7 @@ std::vector<KnownMessage> leader_messages() {
        .sample = "etcdserver: no leader"},
       {.texts = {{"etcdserver: leader changed"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A request was interrupted by an election.",
        .meaning = "Clients may repeat it. A write may have been applied all the same.",
@@ -100,7 +101,7 @@ std::vector<KnownMessage> leader_messages() {
       {.texts = {{"leadership transfer failed"},
                  {"failed to transfer leadership", 4, 4},
                  {"leader transfer took too long"}},
-       .subject = Subject::kLeader,
+       .kind = CauseKind::kLeader,
        .severity = Severity::kInfo,
        .headline = "The leader could not hand over before it stopped.",
        .meaning = "The others elect a new one after `--election-timeout` instead of at once.",
@@ -111,7 +112,7 @@ std::vector<KnownMessage> leader_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/server.go:1500","msg":"leadership transfer failed","local-member-id":"8e9e05c52164694d","error":"etcdserver: request timed out, leader transfer took too long"})log"},
       {.texts = {{"failed to publish local member to cluster through raft"},
                  {"publish error", 4, 4}},
-       .subject = Subject::kLeader,
+       .kind = CauseKind::kLeader,
        .severity = Severity::kWarning,
        .headline = "The member started, but finds no working cluster.",
        .meaning = "It writes its client URLs into the cluster, which needs a majority. It repeats "
@@ -125,7 +126,7 @@ std::vector<KnownMessage> leader_messages() {
                  "timed out"},
       {.texts = {{" elected leader "}, {" became leader at term"}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kLeader,
+       .kind = CauseKind::kLeader,
        .severity = Severity::kInfo,
        .headline = "The members have elected a leader.",
        .meaning = "Writes work from now on.",

@@ -3,13 +3,14 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 std::vector<KnownMessage> machine_messages() {
   return {
       {.texts = {{"no space left on device"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kDisk,
+       .kind = CauseKind::kDiskFull,
        .severity = Severity::kCritical,
        .headline = "The disk is full.",
        .meaning = "etcd cannot write its log or its database, and the member stops. This is the "
@@ -23,7 +24,7 @@ std::vector<KnownMessage> machine_messages() {
        .written_by = "Linux"},
       {.texts = {{"read-only file system"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kDisk,
+       .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,
        .headline = "The file system of the data directory is read-only.",
        .meaning =
@@ -39,7 +40,7 @@ std::vector<KnownMessage> machine_messages() {
        .written_by = "Linux"},
       {.texts = {{"structure needs cleaning"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kDisk,
+       .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,
        .headline = "The file system of the data directory is damaged.",
        .meaning = "Linux found errors in the directories or the journal of the file system, mostly "
@@ -53,7 +54,7 @@ std::vector<KnownMessage> machine_messages() {
        .written_by = "Linux"},
       {.texts = {{"input/output error"}, {"unexpected fault address"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kDisk,
+       .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,
        .headline = "The disk returns errors.",
        .meaning = "A read or write of etcd's files failed in the disk or its controller. The files "
@@ -66,7 +67,7 @@ std::vector<KnownMessage> machine_messages() {
        .written_by = "Linux"},
       {.texts = {{"too many open files"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kCapacity,
+       .kind = CauseKind::kLoad,
        .severity = Severity::kCritical,
        .headline = "etcd has no file descriptors left.",
        .meaning = "Each connection and each file needs one. etcd refuses new connections, also of "
@@ -83,7 +84,7 @@ std::vector<KnownMessage> machine_messages() {
                  {"80% of the file descriptor limit is used", 4, 4},
                  {"file descriptor limit of etcd process is too low"},
                  {"] of etcd process is too low, and should be set higher than", 4, 4}},
-       .subject = Subject::kCapacity,
+       .kind = CauseKind::kLoad,
        .severity = Severity::kWarning,
        .headline = "etcd has few file descriptors left.",
        .meaning = "Each client connection needs one. Without any, etcd refuses connections and "
@@ -101,7 +102,7 @@ std::vector<KnownMessage> machine_messages() {
                  {"cannot allocate memory"},
                  {"fatal error: runtime: out of memory"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kCapacity,
+       .kind = CauseKind::kMemory,
        .severity = Severity::kCritical,
        .headline = "The machine or the container has too little memory.",
        .meaning = "Linux ends the process that needs most. etcd needs about the size of its "
@@ -114,7 +115,7 @@ std::vector<KnownMessage> machine_messages() {
                  "total-vm:11534336kB, anon-rss:8123456kB",
        .written_by = "Linux"},
       {.texts = {{"slow fdatasync"}, {"sync duration of", 4, 4}},
-       .subject = Subject::kDisk,
+       .kind = CauseKind::kDisk,
        .severity = Severity::kWarning,
        .headline = "The disk is too slow for etcd's log.",
        .meaning = "One write to the disk took over a second. Clients wait for it, and if it is the "
@@ -126,7 +127,7 @@ std::vector<KnownMessage> machine_messages() {
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"wal/wal.go:805","msg":"slow fdatasync","took":"1.2s","expected-duration":"1s"})log"},
       {.texts = {{"A tick missed to fire. Node blocks too long!"}},
-       .subject = Subject::kCapacity,
+       .kind = CauseKind::kCpu,
        .severity = Severity::kWarning,
        .headline = "etcd did not get enough CPU, or waited for its disk.",
        .meaning = "The member missed its own timer. If it continues, the other members take it for "
@@ -137,7 +138,7 @@ std::vector<KnownMessage> machine_messages() {
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:85","msg":"8e9e05c52164694d A tick missed to fire. Node blocks too long!"})log"},
       {.texts = {{"prober found high clock drift"}, {"the clock difference against peer", 4, 4}},
-       .subject = Subject::kClock,
+       .kind = CauseKind::kClock,
        .severity = Severity::kWarning,
        .headline = "The clocks of two members differ by more than a second.",
        .meaning = "Raft does not need equal clocks, but certificates, tokens and the order of log "

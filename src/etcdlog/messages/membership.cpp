@@ -3,6 +3,7 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 std::vector<KnownMessage> membership_messages() {
@@ -14,7 +15,7 @@ std::vector<KnownMessage> membership_messages() {
                  {"rejected Raft message from removed member"},
                  {"reject message from removed member", 4, 4}},
        .level = SourceLevel::kWarn,
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
        .headline = "A member was removed from the cluster, but still runs or starts.",
        .meaning = "The other members refuse it. Its id cannot return, and its data directory is of "
@@ -27,7 +28,7 @@ std::vector<KnownMessage> membership_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/server.go:1150","msg":"server error","error":"the member has been permanently removed from the cluster"})log"},
       {.texts = {{"has already been bootstrapped"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The member starts without data, but the cluster knows it already.",
        .meaning = "Its data directory is empty or another one, and `--initial-cluster-state` is "
@@ -45,7 +46,7 @@ std::vector<KnownMessage> membership_messages() {
                  {"missing from --initial-advertise-peer-urls="},
                  {"to match --initial-cluster="}},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "`--initial-cluster` does not fit the members of the cluster.",
        .meaning =
@@ -62,7 +63,7 @@ std::vector<KnownMessage> membership_messages() {
                  {"request sent was ignored (cluster ID mismatch", 4, 4},
                  {"cluster ID mismatch"}},
        .level = SourceLevel::kWarn,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "Two members belong to different clusters.",
        .meaning = "They have each other's addresses, but another cluster id, and refuse each "
@@ -81,7 +82,7 @@ std::vector<KnownMessage> membership_messages() {
                  {"rejected Raft message to mismatch member"},
                  {"failed to find local node"}},
        .level = SourceLevel::kWarn,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kWarning,
        .headline = "A member is asked by one that it does not know.",
        .meaning =
@@ -103,7 +104,7 @@ std::vector<KnownMessage> membership_messages() {
                  {"request; not enough healthy members"},
                  {"not healthy for reconfigure, rejecting member", 4, 4}},
        .level = SourceLevel::kWarn,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kWarning,
        .headline = "etcd refuses a change of members that could cost the quorum.",
        .meaning =
@@ -116,7 +117,7 @@ std::vector<KnownMessage> membership_messages() {
        .sample = "Error: etcdserver: re-configuration failed due to not enough started members"},
       {.texts = {{"can only promote a learner member which is in sync with leader"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kInfo,
        .headline = "The learner has not caught up with the leader yet.",
        .meaning = "It gets a vote only when it has nearly all data.",
@@ -129,7 +130,7 @@ std::vector<KnownMessage> membership_messages() {
       {.texts = {{"membership: too many learner members in cluster"}},
        .unless = {"Validation on configuration change failed"},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "etcd counts more learners than it allows.",
        .meaning = "If etcd 3.6 or later exits with this error at startup, either the cluster has "
@@ -146,7 +147,7 @@ std::vector<KnownMessage> membership_messages() {
                  {"Validation on configuration change failed"}},
        .with = {"too many learner members"},
        .level = SourceLevel::kError,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "etcd refused to add another learner.",
        .meaning = "The cluster already has as many learners as it allows: one by default. It keeps "
@@ -157,7 +158,7 @@ std::vector<KnownMessage> membership_messages() {
        .sample = "Error: etcdserver: too many learner members in cluster"},
       {.texts = {{"rpc not supported for learner"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A client sends its requests to a learner.",
        .meaning = "A learner answers hardly any request until it is promoted.",
@@ -169,7 +170,7 @@ std::vector<KnownMessage> membership_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"clientv3/retry_interceptor.go:62","msg":"retrying of unary invoker failed","error":"rpc error: code = Unavailable desc = etcdserver: rpc not supported for learner"})log"},
       {.texts = {{"Peer URLs already exists"}, {"membership: peerURL exists"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kWarning,
        .headline = "A member with this peer URL exists already.",
        .meaning = "The member was not added. Often it is left over from an earlier try, or from a "
@@ -181,7 +182,7 @@ std::vector<KnownMessage> membership_messages() {
        .sample = "Error: etcdserver: Peer URLs already exists"},
       {.texts = {{"a not a member of the etcd cluster"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The address of this K3s server is not in etcd's member list.",
        .meaning = "Usually the server has another address than when it joined. K3s waits and does "
@@ -195,7 +196,7 @@ std::vector<KnownMessage> membership_messages() {
       {.texts = {{"failed to update; member unknown"},
                  {"error updating attributes of unknown member", 4, 4}},
        .level = SourceLevel::kPanic,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The member is not in the member list of its own data.",
        .meaning = "The data was restored from a snapshot with other values of `--name`, "
@@ -211,7 +212,7 @@ std::vector<KnownMessage> membership_messages() {
                  {"member with duplicated name has already been registered", 4, 6},
                  {"discovery token was already used"}},
        .level = SourceLevel::kWarn,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The discovery token belongs to a cluster that exists already.",
        .meaning = "A token works once, for a new cluster. This member has lost its data directory, "
@@ -224,7 +225,7 @@ std::vector<KnownMessage> membership_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:143","msg":"member has been registered with discovery service","name":"m1","discovery-token":"https://discovery.example.com/57e3"})log"},
       {.texts = {{"etcdserver: member not found"}, {"membership: ID not found"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kWarning,
        .headline = "No member has this id.",
        .meaning = "The member was removed already, or the id is not written in hexadecimal.",
@@ -234,7 +235,7 @@ std::vector<KnownMessage> membership_messages() {
       {.texts = {{"could not retrieve cluster information from the given URLs"},
                  {"cannot fetch cluster info from peer urls"}},
        .level = SourceLevel::kWarn,
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kCritical,
        .headline = "A new member cannot reach any other member.",
        .meaning = "It asks them for the member list before it starts, and ends without an answer.",
@@ -246,7 +247,7 @@ std::vector<KnownMessage> membership_messages() {
        .sample = "cannot fetch cluster info from peer urls: could not retrieve cluster information "
                  "from the given URLs"},
       {.texts = {{"failed to get cluster response"}, {"could not get cluster response from", 4, 4}},
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A starting member could not get the member list from one of its peers.",
        .meaning = "It asks the next peer. One answer is enough to join the cluster.",

@@ -3,12 +3,13 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 std::vector<KnownMessage> network_messages() {
   return {
       {.texts = {{"prober detected unhealthy status"}, {"health check for peer", 4, 4}},
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A member cannot reach another one.",
        .meaning = "`connection refused`: the other one does not run. `i/o timeout`: its machine is "
@@ -23,7 +24,7 @@ std::vector<KnownMessage> network_messages() {
       {.texts = {{"lost TCP streaming connection with remote peer"},
                  {"lost the TCP streaming connection with peer", 4, 4},
                  {"became inactive (message send to peer failed)"}},
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "The connection to another member broke.",
        .meaning = "The other member stopped or restarted, or the network between them is cut.",
@@ -33,7 +34,7 @@ std::vector<KnownMessage> network_messages() {
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"rafthttp/stream.go:421","msg":"lost TCP streaming connection with remote peer","stream-reader-type":"stream MsgApp v2","local-member-id":"8e9e05c52164694d","remote-peer-id":"91bc3c398fb3c146","error":"EOF"})log"},
       {.texts = {{"failed to dial"}},
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A member cannot connect to another one.",
        .meaning = "The other one is down or restarts, or port 2380 is closed. etcd tries again "
@@ -48,7 +49,7 @@ std::vector<KnownMessage> network_messages() {
                  {"failed to reach the peerURL(", 4, 4},
                  {"failed to get version"},
                  {"cannot get the version of member", 4, 4}},
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "The leader cannot ask a member for its version.",
        .meaning = "The member is down, or its peer URL cannot be reached. The line repeats every "
@@ -62,7 +63,7 @@ std::vector<KnownMessage> network_messages() {
       {.texts = {{"buffer is full (overloaded network)"},
                  {"since sending buffer is full"},
                  {"buffer is full (bad/overloaded network)", 4, 4}},
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A member sends or receives more than its network or its peer can take.",
        .meaning = "Messages are dropped and sent again. The other member is down, hangs, or has a "
@@ -75,7 +76,7 @@ std::vector<KnownMessage> network_messages() {
       {.texts = {{"failed to send database snapshot"},
                  {"] failed to be sent out (", 4, 4},
                  {"failed to save incoming database snapshot"}},
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A member that is behind did not get the whole database.",
        .meaning = "It needs it to catch up, and the leader tries again. The connection broke, or "
@@ -90,7 +91,7 @@ std::vector<KnownMessage> network_messages() {
                  {"established TCP streaming connection with remote peer"},
                  {"established a TCP streaming connection with peer", 4, 4},
                  {"peer became active"}},
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kInfo,
        .headline = "Two members have connected.",
        .meaning = "This is normal after a start. etcd opens several connections and closes those "
@@ -105,7 +106,7 @@ std::vector<KnownMessage> network_messages() {
                  {"server misbehaving"},
                  {"Temporary failure in name resolution"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A host name cannot be resolved.",
        .meaning = "In Kubernetes, the names of a StatefulSet exist only while the pods are ready, "
@@ -118,7 +119,7 @@ std::vector<KnownMessage> network_messages() {
        .written_by = "Go's network library"},
       {.texts = {{"connection refused"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "Nothing listens at the address.",
        .meaning = "The machine answers, but etcd does not run there, has not opened its port yet, "
@@ -139,7 +140,7 @@ std::vector<KnownMessage> network_messages() {
                  {"i/o timeout"},
                  {"connection timed out"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A machine does not answer.",
        .meaning = "It is down, its address is wrong, or a firewall drops the packets.",
@@ -150,7 +151,7 @@ std::vector<KnownMessage> network_messages() {
        .written_by = "Linux or Go"},
       {.texts = {{"connection reset by peer"}, {"broken pipe"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kInfo,
        .headline = "The other side closed a connection.",
        .meaning = "Clients that end, restarts and load balancers cause it. Single lines are "

@@ -3,6 +3,7 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 std::vector<KnownMessage> quota_messages() {
@@ -17,7 +18,7 @@ std::vector<KnownMessage> quota_messages() {
                  {"ALARM NOSPACE"}},
        .unless = {"alarm disarmed"},
        .level = SourceLevel::kWarn,
-       .subject = Subject::kQuota,
+       .kind = CauseKind::kDatabase,
        .severity = Severity::kCritical,
        .headline = "The database has reached its quota, and the cluster refuses all writes.",
        .meaning = "etcd has raised the alarm NOSPACE. Reads and deletions still work. The alarm "
@@ -28,7 +29,7 @@ std::vector<KnownMessage> quota_messages() {
        .runbook = "AlarmNospace",
        .sample = "Error: etcdserver: mvcc: database space exceeded"},
       {.texts = {{"alarm disarmed", 4, 5}},
-       .subject = Subject::kQuota,
+       .kind = CauseKind::kDatabase,
        .severity = Severity::kInfo,
        .headline = "An alarm was disarmed.",
        .meaning = "The cluster accepts writes again, unless another alarm is active. If the cause "
@@ -38,7 +39,7 @@ std::vector<KnownMessage> quota_messages() {
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/apply.go:775","msg":"alarm disarmed","alarm":"NOSPACE","from":"8e9e05c52164694d"})log"},
       {.texts = {{"quota exceeds the maximum value"}, {"exceeds maximum recommended quota", 4, 4}},
-       .subject = Subject::kQuota,
+       .kind = CauseKind::kDatabase,
        .severity = Severity::kInfo,
        .headline = "`--quota-backend-bytes` is larger than the recommended 8 GiB.",
        .meaning = "etcd works. Starts, snapshots and new members take long with such a database.",
@@ -49,7 +50,7 @@ std::vector<KnownMessage> quota_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/quota.go:121","msg":"quota exceeds the maximum value","quota-name":"v3-applier","quota-size-bytes":17179869184,"quota-maximum-size-bytes":8589934592})log"},
       {.texts = {{"required revision has been compacted"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
        .headline = "A client asked for history that was deleted by a compaction.",
        .meaning = "It was disconnected or too slow for longer than the history is kept. Kubernetes "
@@ -61,7 +62,7 @@ std::vector<KnownMessage> quota_messages() {
        .sample = "etcdserver: mvcc: required revision has been compacted"},
       {.texts = {{"required revision is a future revision"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kData,
+       .kind = CauseKind::kData,
        .severity = Severity::kWarning,
        .headline = "A client knows a newer revision than etcd.",
        .meaning = "The cluster was restored from an older backup, or this member is behind.",
@@ -74,7 +75,7 @@ std::vector<KnownMessage> quota_messages() {
                  {"failed auto revision compaction"},
                  {"compaction encountered error"},
                  {"Failed compaction", 5, 7}},
-       .subject = Subject::kQuota,
+       .kind = CauseKind::kCompaction,
        .severity = Severity::kWarning,
        .headline = "A compaction failed.",
        .meaning = "Old revisions stay in the database, and it grows. etcd tries again.",
@@ -85,7 +86,7 @@ std::vector<KnownMessage> quota_messages() {
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"v3compactor/periodic.go:154","msg":"failed auto periodic compaction","revision":1234,"compact-period":"5m0s","error":"etcdserver: request timed out"})log"},
       {.texts = {{"failed to defragment"}},
-       .subject = Subject::kQuota,
+       .kind = CauseKind::kDefragmentation,
        .severity = Severity::kWarning,
        .headline = "A defragmentation failed.",
        .meaning = "The member works with its old file. Mostly the disk has no space for the copy.",
@@ -96,7 +97,7 @@ std::vector<KnownMessage> quota_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"v3rpc/maintenance.go:122","msg":"failed to defragment","error":"write /var/lib/etcd/member/snap/db.tmp.1: disk quota exceeded"})log"},
       {.texts = {{"starting defragment"}, {"starting to defragment the storage backend", 4, 4}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kQuota,
+       .kind = CauseKind::kDefragmentation,
        .severity = Severity::kWarning,
        .headline = "A defragmentation was started.",
        .meaning = "The member answers no request until it has finished: some seconds for each GiB.",
@@ -109,7 +110,7 @@ std::vector<KnownMessage> quota_messages() {
                  {"finished defragment"},
                  {"finished defragmenting directory", 5, 7}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kQuota,
+       .kind = CauseKind::kCompaction,
        .severity = Severity::kInfo,
        .headline = "A compaction or defragmentation has finished.",
        .meaning = "This is normal maintenance. `took` is its duration; clients notice long ones.",
@@ -120,7 +121,7 @@ std::vector<KnownMessage> quota_messages() {
            R"log({"level":"info","ts":"2026-03-01T10:00:00.000Z","caller":"mvcc/kvstore_compaction.go:68","msg":"finished scheduled compaction","compact-revision":1234,"took":"45ms"})log"},
       {.texts = {{"snapshotting taking too long to transfer"},
                  {"snapshotting is taking more than", 4, 4}},
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "Sending the whole database takes long.",
        .meaning = "A backup or a member that is far behind reads it. Meanwhile the database file "

@@ -3,6 +3,7 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 namespace {
@@ -15,7 +16,7 @@ std::vector<KnownMessage> slow_requests() {
                  {"request stats"}},
        // At this level, etcd logs the stats of every request.
        .unless = {R"("level":"debug")"},
-       .subject = Subject::kSlowness,
+       .kind = CauseKind::kLatency,
        .severity = Severity::kWarning,
        .headline = "Requests take long.",
        .meaning =
@@ -31,7 +32,7 @@ std::vector<KnownMessage> slow_requests() {
                  {"timed out waiting for read index response"},
                  {"ignored out-of-date read index response"},
                  {"ignored out-of-date read index"}},
-       .subject = Subject::kSlowness,
+       .kind = CauseKind::kLatency,
        .severity = Severity::kWarning,
        .headline = "Reads wait for the leader.",
        .meaning = "A consistent read asks the leader for its position first. The leader is slow or "
@@ -46,7 +47,7 @@ std::vector<KnownMessage> slow_requests() {
                  {"waiting for the applied index took too long"},
                  {"etcdserver: request timed out"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "The cluster did not confirm a request in time.",
        .meaning = "There is no leader, no majority, or the disks are very slow. A write may have "
@@ -57,7 +58,7 @@ std::vector<KnownMessage> slow_requests() {
        .sample = "Error: etcdserver: request timed out"},
       {.texts = {{"etcdserver: too many requests"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kSlowness,
+       .kind = CauseKind::kLatency,
        .severity = Severity::kCritical,
        .headline = "etcd refuses writes, because 5,000 wait to be applied.",
        .meaning = "It gets them faster than it can apply them. Mostly its disk or CPU is too slow, "
@@ -73,7 +74,7 @@ std::vector<KnownMessage> refused_requests() {
   return {
       {.texts = {{"etcdserver: request is too large"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A client writes more than etcd accepts in one request.",
        .meaning = "The limit is 1.5 MiB (`--max-request-bytes`). In Kubernetes it is a large "
@@ -84,7 +85,7 @@ std::vector<KnownMessage> refused_requests() {
        .sample = "Error: etcdserver: request is too large"},
       {.texts = {{"received message larger than max"}, {"trying to send message larger than max"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A message is larger than the client allows.",
        .meaning = "The client reads too many keys at once, or writes a value of over 2 MiB.",
@@ -98,7 +99,7 @@ std::vector<KnownMessage> refused_requests() {
        .written_by = "gRPC"},
       {.texts = {{"too many operations in txn request"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A transaction contains more than 128 operations.",
        .meaning = "etcd refuses it.",
@@ -106,7 +107,7 @@ std::vector<KnownMessage> refused_requests() {
        .sample = "etcdserver: too many operations in txn request"},
       {.texts = {{"duplicate key given in txn request"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A transaction writes the same key twice.",
        .meaning = "etcd refuses it. This is a bug of the client.",
@@ -114,7 +115,7 @@ std::vector<KnownMessage> refused_requests() {
        .sample = "etcdserver: duplicate key given in txn request"},
       {.texts = {{"requested lease not found"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
        .headline = "A client uses a lease that has expired.",
        .meaning =
@@ -126,7 +127,7 @@ std::vector<KnownMessage> refused_requests() {
        .sample = "etcdserver: requested lease not found"},
       {.texts = {{"etcdserver: key is not provided"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
        .headline = "A request has an empty key.",
        .meaning = "etcd refuses it. This is a bug of the client.",
@@ -139,7 +140,7 @@ std::vector<KnownMessage> interrupted_requests() {
   return {
       {.texts = {{"etcdserver: server stopped"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kWarning,
        .headline = "The member stopped while a request waited.",
        .meaning = "The client tries another member, if it knows one.",
@@ -148,7 +149,7 @@ std::vector<KnownMessage> interrupted_requests() {
        .runbook = "MemberRestarted",
        .sample = "etcdserver: server stopped"},
       {.texts = {{"Health check error"}, {"/health error"}, {"serving /health false"}},
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A health check of etcd failed.",
        .meaning = "Without a leader, with an alarm, or if a read fails, /health answers 503. The "
@@ -163,7 +164,7 @@ std::vector<KnownMessage> interrupted_requests() {
                  {"failed to send watch response to gRPC stream"},
                  {"failed to receive lease keepalive request from gRPC stream"},
                  {"failed to send watch control response to gRPC stream"}},
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
        .headline = "A client closed its watch or its lease.",
        .meaning = "Clients that end or restart cause it. It is harmless.",
@@ -171,7 +172,7 @@ std::vector<KnownMessage> interrupted_requests() {
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"v3rpc/watch.go:475","msg":"failed to send watch response to gRPC stream","error":"rpc error: code = Unavailable desc = transport is closing"})log"},
       {.texts = {{"retrying of unary invoker failed"}},
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A client gets no answer from etcd.",
        .meaning =
@@ -189,7 +190,7 @@ std::vector<KnownMessage> interrupted_requests() {
                  {"last connection error"},
                  {"etcd cluster is unavailable or misconfigured"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "The connection of a client to etcd broke or was refused.",
        .meaning = "The member restarted, or the client uses http where etcd expects https, or a "
@@ -206,7 +207,7 @@ std::vector<KnownMessage> interrupted_requests() {
                  {"TLS handshake timeout"},
                  {"request canceled while waiting for connection"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A client waited for an answer until its time was over.",
        .meaning = "etcd is slow, has no leader or cannot be reached. With etcdctl it is mostly a "
@@ -218,7 +219,7 @@ std::vector<KnownMessage> interrupted_requests() {
        .written_by = "Go"},
       {.texts = {{"context canceled"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
        .headline = "A client gave up its request.",
        .meaning = "It ended, or did not want to wait longer. Single lines are harmless.",

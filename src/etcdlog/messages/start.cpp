@@ -3,6 +3,7 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 namespace {
@@ -15,7 +16,7 @@ std::vector<KnownMessage> start_messages() {
   return {
       {.texts = {{"address already in use"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "Another process uses etcd's port.",
        .meaning =
@@ -30,7 +31,7 @@ std::vector<KnownMessage> start_messages() {
       {.texts = {{"cannot assign requested address"}},
        .unless = {"connect: cannot assign"},
        .level = SourceLevel::kNone,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "etcd should listen at an address that this machine does not have.",
        .meaning =
@@ -44,7 +45,7 @@ std::vector<KnownMessage> start_messages() {
        .written_by = "Linux"},
       {.texts = {{"connect: cannot assign requested address"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kNetwork,
+       .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A program has no local address or port for a new connection.",
        .meaning = "Either it has used up the ephemeral ports by opening too many connections, or "
@@ -57,7 +58,7 @@ std::vector<KnownMessage> start_messages() {
       {.texts = {{"db file is flocked by another process, or taking too long"},
                  {"another etcd process is using", 4, 4}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "Another process has opened etcd's database.",
        .meaning = "etcd waits until it ends. Mostly a second etcd uses the same data directory, or "
@@ -73,7 +74,7 @@ std::vector<KnownMessage> start_messages() {
                  {"cannot write to WAL directory"},
                  {"failed to create snapshot directory"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "etcd may not write to its data directory.",
        .meaning = "etcd does not start. The directory belongs to another user, or SELinux forbids "
@@ -86,7 +87,7 @@ std::vector<KnownMessage> start_messages() {
                  {"When listening on specific address(es), this etcd process must advertise", 4, 4},
                  {"advertise client URLs are not set"}},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "`--advertise-client-urls` is missing.",
        .meaning = "etcd does not start: clients could not find this member.",
@@ -96,7 +97,7 @@ std::vector<KnownMessage> start_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:75","msg":"failed to verify flags","error":"--advertise-client-urls is required when --listen-client-urls is set explicitly"})log"},
       {.texts = {{"flag provided but not defined"}, {"unknown flag: --"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "This version of etcd does not have a flag that it was given.",
        .meaning =
@@ -110,7 +111,7 @@ std::vector<KnownMessage> start_messages() {
        .written_by = "Go's flag library"},
       {.texts = {{"invalid value \"not-yet\""}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "etcd 3.6 and later do not accept `--v2-deprecation=not-yet`.",
        .meaning =
@@ -124,7 +125,7 @@ std::vector<KnownMessage> start_messages() {
       {.texts = {{"for flag -"}},
        .with = {"invalid value", "invalid boolean value"},
        .level = SourceLevel::kNone,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "A flag has an invalid value.",
        .meaning = "The program does not start. The line names the flag and the reason.",
@@ -137,7 +138,7 @@ std::vector<KnownMessage> start_messages() {
        .written_by = "Go's flag library"},
       {.texts = {{"conflicting environment variable"}},
        .level = SourceLevel::kFatal,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "An option is set as a flag and as an environment variable.",
        .meaning = "etcd does not start, because it does not know which one counts.",
@@ -147,7 +148,7 @@ std::vector<KnownMessage> start_messages() {
            R"log({"level":"fatal","ts":"2026-03-01T10:00:00.000Z","caller":"flags/flag.go:85","msg":"conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag))","environment-variable":"ETCD_NAME"})log"},
       {.texts = {{"--election-timeout["}},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "`--election-timeout` does not fit `--heartbeat-interval`.",
        .meaning = "etcd does not start. The timeout must be at least five times the interval, and "
@@ -159,7 +160,7 @@ std::vector<KnownMessage> start_messages() {
                  "--heartbeat-interval[100ms]"},
       {.texts = {{"is lower than determined cluster version"}},
        .level = SourceLevel::kPanic,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "This etcd is older than the cluster.",
        .meaning = "It does not start, because it could not read the newer data.",
@@ -174,7 +175,7 @@ std::vector<KnownMessage> start_messages() {
                  {"due to server version incompatibility"},
                  {"version is too low: remote["}},
        .level = SourceLevel::kWarn,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The versions of the members are too far apart.",
        .meaning = "Members work together only with neighbouring minor versions, so this one is "
@@ -187,7 +188,7 @@ std::vector<KnownMessage> start_messages() {
            R"log({"level":"fatal","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"incompatible with current running cluster"})log"},
       {.texts = {{"detected disallowed custom content in v2store", 5, 6}},
        .level = SourceLevel::kError,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The database contains keys of the old API v2, which this version cannot read.",
        .meaning = "etcd does not start. Versions since 3.6 have no API v2.",
@@ -201,7 +202,7 @@ std::vector<KnownMessage> start_messages() {
                  "--v2-deprecation=write-only"},
       {.texts = {{"detected disallowed v2 WAL", 6, 6}},
        .level = SourceLevel::kPanic,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline =
            "The write-ahead log contains requests of the old API v2, which 3.6 cannot replay.",
@@ -216,7 +217,7 @@ std::vector<KnownMessage> start_messages() {
        .sample = "panic: detected disallowed v2 WAL for stage --v2-deprecation=write-only"},
       {.texts = {{"discovery failed"}, {"listener failed"}},
        .level = SourceLevel::kFatal,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "etcd did not start.",
        .meaning =
@@ -230,7 +231,7 @@ std::vector<KnownMessage> start_messages() {
            R"log({"level":"fatal","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"wait for cluster"})log"},
       {.texts = {{"panic: runtime error"}, {"fatal error: "}, {"[signal SIG"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
        .headline = "etcd has crashed.",
        .meaning = "This is a bug of etcd, or a damaged file or machine. The lines below this one "
@@ -244,7 +245,7 @@ std::vector<KnownMessage> start_messages() {
        .written_by = "Go's runtime"},
       {.texts = {{"received signal; shutting down"}, {"signal, shutting down", 4, 4}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kWarning,
        .headline = "The member was stopped from outside.",
        .meaning =
@@ -258,7 +259,7 @@ std::vector<KnownMessage> start_messages() {
       {.texts = {{"setting up serving from embedded etcd failed", 6, 7}},
        .with = {"use of closed network connection", "erver closed"},
        .level = SourceLevel::kError,
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kInfo,
        .headline = "The member's servers ended while it stopped.",
        .meaning = "etcd logs this as an error, but it is part of a normal shutdown.",
@@ -270,7 +271,7 @@ std::vector<KnownMessage> start_messages() {
                  {"raft: stopped"}},
        .with = {"use of closed network connection", "erver closed", "listener closed",
                 "raft: stopped", "has been stopped"},
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kInfo,
        .headline = "The member closed its ports while it stopped.",
        .meaning = "These lines are part of every stop.",
@@ -285,7 +286,7 @@ std::vector<KnownMessage> start_messages() {
                  {"is deprecated in v3.", 6, 6},
                  {"use '--logger=zap' flag instead", 4, 4},
                  {"The recommended permission is"}},
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kInfo,
        .headline = "etcd recommends another setting.",
        .meaning = "It writes this at every start, and works without the change.",
@@ -293,7 +294,7 @@ std::vector<KnownMessage> start_messages() {
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"auth/store.go:1241","msg":"simple token is not cryptographically signed"})log"},
       {.texts = {{"found invalid file under data directory"}, {"found invalid file/dir", 4, 4}},
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kInfo,
        .headline = "The data directory contains files that are not etcd's.",
        .meaning = "etcd ignores them. Often the data directory is the home directory of its user.",
@@ -302,7 +303,7 @@ std::vector<KnownMessage> start_messages() {
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:446","msg":"found invalid file under data directory","filename":".bashrc","data-dir":"/var/lib/etcd"})log"},
       {.texts = {{"starting an etcd server"}, {"starting with client TLS"}, {"etcd Version: "}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kInfo,
        .headline = "The etcd process was started.",
        .meaning =
@@ -315,7 +316,7 @@ std::vector<KnownMessage> start_messages() {
                  {"restarting member", 4, 4},
                  {"ready to serve client requests"}},
        .level = SourceLevel::kInfo,
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kInfo,
        .headline = "The member started.",
        .meaning = "It has read its data and takes part in the cluster again.",

@@ -3,13 +3,14 @@
 
 namespace etcdmon::etcdlog {
 
+using model::CauseKind;
 using model::Severity;
 
 std::vector<KnownMessage> surrounding_messages() {
   return {
       {.texts = {{"start operation timed out"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
        .headline = "systemd stopped etcd, because it was not ready in time.",
        .meaning =
@@ -26,7 +27,7 @@ std::vector<KnownMessage> surrounding_messages() {
                  {"etcd.service: Failed with result"},
                  {"etcd.service: Scheduled restart job"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
        .headline = "etcd ended with an error, and systemd restarts it.",
        .meaning = "The reason is in etcd's last lines before this one. `status=9/KILL` without a "
@@ -40,7 +41,7 @@ std::vector<KnownMessage> surrounding_messages() {
        .written_by = "systemd"},
       {.texts = {{"encrypted with different token"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kConfiguration,
+       .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The K3s server has another token than the cluster.",
        .meaning = "It cannot read the certificates that the first server has stored in etcd, and "
@@ -58,7 +59,7 @@ std::vector<KnownMessage> surrounding_messages() {
                  {"Failed to bring up Etcd Plane"},
                  {"timeout waiting for etcd cluster to be available"}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kRequest,
+       .kind = CauseKind::kErrors,
        .severity = Severity::kCritical,
        .headline = "The installer of Kubernetes got no answer from etcd.",
        .meaning = "It only knows that etcd did not become healthy. The reason is in the log of the "
@@ -76,7 +77,7 @@ std::vector<KnownMessage> unspecific_messages() {
   return {
       {.texts = {{"panic: "}, {"\"level\":\"panic\""}, {"\"level\":\"fatal\""}, {" C | "}},
        .level = SourceLevel::kNone,
-       .subject = Subject::kMember,
+       .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
        .headline = "The process exited with an error that is not known here.",
        .meaning = "If etcd wrote this line, the member is down until it is started again.",
