@@ -123,7 +123,7 @@ bool looks_like_path(const std::string& argument) {
 
 void print_result(const Explanation& explanation, const ExplainLogOptions& options) {
   if (options.as_json)
-    fmt::print("{}\n", etcdlog::to_detailed_json(explanation));
+    fmt::print("{}\n", etcdlog::to_json(explanation, 2));
   else
     print_explained_log(explanation);
 }

@@ -57,10 +57,8 @@ struct Explanation {
   std::vector<std::string> notes;
 };
 
-/// The answer of the API, on one line. Fields as in docs/log-messages.md.
-std::string to_json(const Explanation& explanation);
-/// The output of the command: indented, and with the additional fields that the same page lists.
-std::string to_detailed_json(const Explanation& explanation);
+/// For the API and for `-w json`; the fields are in api/openapi.json. `indent` -1: one line.
+std::string to_json(const Explanation& explanation, int indent = -1);
 /// All of known_messages(), with their texts.
 std::string known_messages_json(const distribution::Distribution& run_by);
 

@@ -30,31 +30,20 @@ json fields_of(const KnownMessage& message, const NextStep& next) {
           {"level", text_or_null(name_of(message.level))}};
 }
 
-json page_of(const Explanation& explanation) {
-  json problems = json::array();
+json findings_of(const Explanation& explanation) {
+  json findings = json::array();
   for (const auto& problem : explanation.problems) {
     auto out = fields_of(*problem.message, problem.next);
     out["first"] = time_or_null(problem.first);
     out["last"] = time_or_null(problem.last);
     out["count"] = problem.count;
+    out["episodes"] = problem.episodes;
     out["members"] = problem.members;
     out["line"] = problem.line;
     out["cause"] = problem.cause ? json(*problem.cause) : json();
-    problems.push_back(std::move(out));
+    findings.push_back(std::move(out));
   }
-  json unknown = json::array();
-  for (const auto& [text, level, count] : explanation.unknown)
-    unknown.push_back({{"text", text}, {"level", name_of(level)}, {"count", count}});
-  return {{"first", time_or_null(explanation.first)},
-          {"last", time_or_null(explanation.last)},
-          {"lines",
-           {{"total", explanation.lines},
-            {"explained", explanation.explained_lines},
-            {"omitted", explanation.omitted_lines},
-            {"unknown", explanation.unknown_lines},
-            {"ordinary", explanation.ordinary_lines()}}},
-          {"findings", std::move(problems)},
-          {"unknown", std::move(unknown)}};
+  return findings;
 }
 
 }  // namespace
@@ -71,19 +60,11 @@ std::string known_messages_json(const distribution::Distribution& run_by) {
   return all.dump(2);
 }
 
-std::string to_json(const Explanation& explanation) {
-  return page_of(explanation).dump();
-}
-
-std::string to_detailed_json(const Explanation& explanation) {
-  auto page = page_of(explanation);
-  for (std::size_t i = 0; i < explanation.problems.size(); ++i)
-    page["findings"][i]["episodes"] = explanation.problems[i].episodes;
-  page["lines"]["unclassified"] = explanation.unclassified_lines;
-  page["distribution"] = text_or_null(explanation.run_by->name);
-  page["notes"] = explanation.notes;
-  page["other_slow_requests"] = explanation.other_slow_requests;
-  auto& groups = page["slow_requests"] = json::array();
+std::string to_json(const Explanation& explanation, int indent) {
+  json unknown = json::array();
+  for (const auto& [text, level, count] : explanation.unknown)
+    unknown.push_back({{"text", text}, {"level", name_of(level)}, {"count", count}});
+  json groups = json::array();
   for (const auto& group : explanation.slow_requests)
     groups.push_back({{"client", text_or_null(group.client)},
                       {"operation", group.operation},
@@ -91,7 +72,24 @@ std::string to_detailed_json(const Explanation& explanation) {
                       {"count", group.count},
                       {"total_bytes", group.bytes},
                       {"slowest_seconds", std::chrono::duration<double>(group.slowest).count()}});
-  return page.dump(2);
+  const json page{{"first", time_or_null(explanation.first)},
+                  {"last", time_or_null(explanation.last)},
+                  {"lines",
+                   {{"total", explanation.lines},
+                    {"explained", explanation.explained_lines},
+                    {"omitted", explanation.omitted_lines},
+                    {"unknown", explanation.unknown_lines},
+                    {"ordinary", explanation.ordinary_lines()},
+                    {"unclassified", explanation.unclassified_lines}}},
+                  {"findings", findings_of(explanation)},
+                  {"omitted_findings", explanation.omitted_problems},
+                  {"omitted_critical_findings", explanation.omitted_critical_problems},
+                  {"unknown", std::move(unknown)},
+                  {"slow_requests", std::move(groups)},
+                  {"other_slow_requests", explanation.other_slow_requests},
+                  {"distribution", text_or_null(explanation.run_by->name)},
+                  {"notes", explanation.notes}};
+  return page.dump(indent);
 }
 
 }  // namespace etcdmon::etcdlog

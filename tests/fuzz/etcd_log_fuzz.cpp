@@ -29,7 +29,7 @@ std::string explained(std::string_view log, std::size_t piece) {
     ETCDMON_ASSERT(!cause || (*cause < i && !problems[*cause].cause));
   }
   // Throws if a text is not valid UTF-8.
-  return etcdlog::to_detailed_json(explanation);
+  return etcdlog::to_json(explanation);
 }
 
 }  // namespace

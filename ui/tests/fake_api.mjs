@@ -850,6 +850,7 @@ function movedLeader(of) {
 /** The changes that tests make. */
 const logFinding = (severity, headline, cause = null) => ({
   message: headline,
+  kind: "database",
   severity,
   headline,
   meaning: "etcd has raised the alarm NOSPACE. Reads and deletions still work.",
@@ -864,6 +865,7 @@ const logFinding = (severity, headline, cause = null) => ({
   first: ago(5 * 60_000),
   last: ago(60_000),
   count: 12,
+  episodes: 2,
   members: ["infra3"],
   line: headline,
   cause,
@@ -873,9 +875,24 @@ const CHANGES = {
   "/api/v1/explain-log": () => ({
     first: ago(5 * 60_000),
     last: ago(0),
-    lines: { total: 40, explained: 24, omitted: 0, unknown: 3, ordinary: 13 },
+    lines: { total: 40, explained: 24, omitted: 2, unknown: 3, ordinary: 11, unclassified: 1 },
     findings: [logFinding("critical", "The database is full."), logFinding("warning", "Requests take long.", 0)],
-    unknown: [],
+    omitted_findings: 2,
+    omitted_critical_findings: 1,
+    unknown: [{ text: "failed to update storage version", level: "error", count: 2 }],
+    slow_requests: [
+      {
+        client: "10.0.0.7",
+        operation: "Range",
+        key: "/registry/pods/*",
+        count: 12,
+        total_bytes: 63e6,
+        slowest_seconds: 1.4,
+      },
+    ],
+    other_slow_requests: 4,
+    distribution: null,
+    notes: ["1 line has no year. The most recent such date was assumed."],
   }),
   "/api/v1/repairs": (_, clusters) => {
     movedAt = time();

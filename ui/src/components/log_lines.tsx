@@ -3,6 +3,7 @@ import { type FormEvent, useState } from "react";
 import { read, send } from "../data/client";
 import { onMonitor } from "../data/root";
 import type { ExplainedLog, LogFinding } from "../data/types";
+import { count as counted, duration, integer, size } from "../text/units";
 import { ProblemText } from "./block";
 import { Command } from "./command";
 import { Moment } from "./moment";
@@ -18,8 +19,9 @@ async function explain(text: string): Promise<ExplainedLog> {
 }
 
 function Finding({ finding, now }: { finding: LogFinding; now: number }) {
-  const { members, count, next, runbook } = finding;
-  const facts = [...members, ...(count > 1 ? [`${count} times`] : [])].join(", ");
+  const { members, count, episodes, next, runbook } = finding;
+  const times = `${count} times${episodes > 1 ? ` in ${episodes} episodes` : ""}`;
+  const facts = [...members, ...(count > 1 ? [times] : [])].join(", ");
   return (
     <li>
       {finding.first ? <Moment at={finding.first} now={now} /> : <span />}
@@ -29,6 +31,9 @@ function Finding({ finding, now }: { finding: LogFinding; now: number }) {
         {facts && <span className="second"> · {facts}</span>}
         {(finding.cause === null || finding.severity === "critical") && (
           <>
+            <p className="log-line">
+              <code>{finding.line}</code>
+            </p>
             <p className="second">
               <Prose text={finding.meaning} />
             </p>
@@ -44,16 +49,73 @@ function Finding({ finding, now }: { finding: LogFinding; now: number }) {
   );
 }
 
-function summaryOf({ findings, lines }: ExplainedLog): string {
-  if (findings.length === 0) {
-    return lines.unknown === 0
-      ? "No known problems found."
-      : `No known problems found, but ${lines.unknown} of the lines are unrecognized warnings or errors.`;
-  }
-  const rest = lines.total - lines.explained;
-  return rest === 0
-    ? ""
-    : `${rest} of ${lines.total} lines are not shown, including ${lines.unknown} unrecognized warnings.`;
+function SlowRequests({ slow_requests: groups, other_slow_requests: others }: ExplainedLog) {
+  if (groups.length === 0) return null;
+  return (
+    <>
+      <h2>Slow requests</h2>
+      <table className="brief">
+        <thead>
+          <tr>
+            <th>Client</th>
+            <th>Operation and key</th>
+            <th className="num">Count</th>
+            <th className="num">Bytes</th>
+            <th className="num">Slowest</th>
+          </tr>
+        </thead>
+        <tbody>
+          {groups.map(({ client, operation, key, count, total_bytes, slowest_seconds }) => (
+            <tr key={`${client} ${operation} ${key}`}>
+              <td className="wrap">{client ?? "not logged"}</td>
+              <td className="wrap">
+                {operation} {key}
+              </td>
+              <td className="num">{integer(count)}</td>
+              <td className="num">{size(total_bytes)}</td>
+              <td className="num">{duration(slowest_seconds)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {others > 0 && <p className="note">And {counted(others, "other request")}.</p>}
+    </>
+  );
+}
+
+function NotUnderstood({ unknown, lines }: ExplainedLog) {
+  if (lines.unknown === 0) return null;
+  const others = unknown.reduce((rest, message) => rest - message.count, lines.unknown);
+  return (
+    <>
+      <h2>Not understood: {counted(lines.unknown, "line")} with warnings or errors</h2>
+      {unknown.map(({ level, text, count }) => (
+        <p className="log-line" key={`${level} ${text}`}>
+          {level}: <code>{text}</code> <span className="second">· {counted(count, "time")}</span>
+        </p>
+      ))}
+      {others > 0 && <p className="note">And {counted(others, "other line")}.</p>}
+    </>
+  );
+}
+
+function verdictOf({ findings, lines }: ExplainedLog): string {
+  if (findings.some((finding) => finding.severity !== "info")) return "";
+  return lines.unknown === 0
+    ? "No known problems found."
+    : "No known problems found, but some warnings or errors were not understood.";
+}
+
+function leftOut({ lines, omitted_findings: omitted, omitted_critical_findings: critical }: ExplainedLog): string {
+  const normal = lines.ordinary - lines.unclassified;
+  const parts = [
+    normal > 0 && `${counted(normal, "line")} of normal operation`,
+    lines.unclassified > 0 && `${counted(lines.unclassified, "line")} without a log level`,
+    omitted > 0 &&
+      `${counted(omitted, "more finding")} (${critical > 0 ? `${critical} critical; ` : ""}` +
+        "etcd-monitor explain-log --limit=0 prints them)",
+  ].filter(Boolean);
+  return parts.length === 0 ? "" : `Left out: ${parts.join(", ")}.`;
 }
 
 export function LogLines({ now }: { now: number }) {
@@ -82,12 +144,15 @@ export function LogLines({ now }: { now: number }) {
       <div aria-live="polite">
         {answer && (
           <>
+            {verdictOf(answer) && <p>{verdictOf(answer)}</p>}
             <ol className="tape">
               {answer.findings.map((finding) => (
                 <Finding key={`${finding.message} ${finding.first} ${finding.line}`} {...{ finding, now }} />
               ))}
             </ol>
-            <p className="note">{summaryOf(answer)}</p>
+            <SlowRequests {...answer} />
+            <NotUnderstood {...answer} />
+            <p className="note">{[leftOut(answer), ...answer.notes].join(" ")}</p>
           </>
         )}
       </div>
