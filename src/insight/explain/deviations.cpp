@@ -14,11 +14,8 @@ namespace etcdmon::insight {
 
 namespace {
 
-using model::Metric;
-
 // A member differs from the others if its value is at least this many times theirs.
 constexpr double kDiffers = 4;
-constexpr double kBusyCores = 0.7;
 
 struct Departed {
   std::string member;
@@ -102,39 +99,6 @@ double strength_of(double surprise) {
   return std::min(7.0, std::log2(1 + surprise));
 }
 
-bool has_unusual_value(const std::vector<Evidence>& evidence, Metric metric,
-                       const std::string& member) {
-  return std::ranges::any_of(evidence, [&](const Evidence& each) {
-    return each.occurrence.deviation && each.occurrence.deviation->metric == metric &&
-           each.occurrence.member == member;
-  });
-}
-
-double cores_of(const RecordedPast& past, const std::string& member, WallTime from) {
-  double most = 0;
-  for (const auto& series : past.series) {
-    if (series.metric != Metric::kCpuCores || series.member != member) continue;
-    for (auto i = index_of(past, series, from); i < series.values.size(); ++i)
-      most = std::max(most, std::isnan(series.values[i]) ? 0 : series.values[i]);
-  }
-  return most;
-}
-
-// Why a member answered late, if no diagnosis was recorded: without CPU, its syncs are slow too.
-// Otherwise it is the network between the member and this monitor.
-model::CauseKind cause_of_slow_response(const RecordedPast& past,
-                                        const std::vector<Evidence>& evidence,
-                                        const Occurrence& occurrence) {
-  const auto is_slow = [&](Metric metric) {
-    return has_unusual_value(evidence, metric, occurrence.member);
-  };
-  if (!is_slow(Metric::kWalFsyncP50) && !is_slow(Metric::kWalFsyncP99) &&
-      !is_slow(Metric::kBackendCommitP99))
-    return model::CauseKind::kNetwork;
-  return cores_of(past, occurrence.member, occurrence.at) >= kBusyCores ? model::CauseKind::kLoad
-                                                                        : model::CauseKind::kCpu;
-}
-
 }  // namespace
 
 void add_deviations(const RecordedPast& past, WallTime searched_from,
@@ -151,11 +115,6 @@ void add_deviations(const RecordedPast& past, WallTime searched_from,
                         .deviation = Deviation{signal.metric, usual, value, surprise}},
          .strength = strength_of(surprise),
          .step = signal.step});
-  }
-  for (auto& each : evidence) {
-    auto& occurrence = each.occurrence;
-    if (occurrence.deviation && occurrence.deviation->metric == Metric::kScrapeDuration)
-      occurrence.cause = cause_of_slow_response(past, evidence, occurrence);
   }
 }
 

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -85,9 +84,15 @@ double strength_of_alert(model::Severity severity) {
   }
 }
 
-// The first sentence without its full stop, so that it can be part of another one.
+// The following two only format a text. No decision depends on its words.
+std::string first_sentence(std::string text) {
+  if (const auto end = text.find(". "); end != std::string::npos) text.resize(end + 1);
+  if (!text.ends_with('.')) text += '.';
+  return text;
+}
+
+// So that it can be part of another sentence.
 std::string phrase(std::string text) {
-  if (const auto end = text.find(". "); end != std::string::npos) text.resize(end);
   if (text.ends_with('.')) text.pop_back();
   // Other first words may be names.
   for (const std::string_view word : {"The ", "Reads ", "Writes ", "Network ", "Clients ", "A "}) {
@@ -96,13 +101,17 @@ std::string phrase(std::string text) {
   return text;
 }
 
+// Empty: the event has no such text.
+std::string text_in_detail(const EventLogEntry& event, const char* field) {
+  const auto detail = nlohmann::json::parse(event.detail, nullptr, false);
+  const auto value = detail.is_object() ? detail.value(field, nlohmann::json()) : nlohmann::json();
+  return value.is_string() ? value.get<std::string>() : std::string();
+}
+
 // The event of a benchmark is logged when it ends.
 WallTime began_at(const EventLogEntry& event) {
   if (event.type != store::kBenchmarkEnded) return event.at;
-  const auto detail = nlohmann::json::parse(event.detail, nullptr, false);
-  const auto started = detail.is_object() ? detail.value("started_at", nlohmann::json()) : detail;
-  const auto at = started.is_string() ? parse_rfc3339(started.get<std::string>())
-                                      : Result<WallTime>(Error{ErrorCode::kNotFound, "no time"});
+  const auto at = parse_rfc3339(text_in_detail(event, "started_at"));
   return at ? *at : event.at;
 }
 
@@ -117,18 +126,17 @@ class EventSearch {
  public:
   /// `usual_until`: values before this time are usual.
   EventSearch(const RecordedPast& past, WallTime usual_until)
-      : past_(past), usual_until_(usual_until), searched_from_(past.at - kSearched) {
-    for (const auto& event : past.events) {
-      if (event.type == "verdict_raised" || event.type == "alarm_raised")
-        raised_.emplace(event.text, event.at);
-    }
-  }
+      : past_(past), usual_until_(usual_until), searched_from_(past.at - kSearched) {}
 
   std::vector<Evidence> find() {
     auto events = past_.events;
-    std::ranges::sort(events, {}, &EventLogEntry::at);
+    std::ranges::sort(events, {}, [](const EventLogEntry& each) {
+      return std::pair(each.at, each.type == "alert_firing");
+    });
     for (const auto& event : events) {
-      if (event.type == "alert_firing") {
+      if (event.type == "alert_pending") {
+        pending_since_[text_in_detail(event, "alert_id")] = event.at;
+      } else if (event.type == "alert_firing") {
         add_alert(event);
       } else if (const auto* const row = std::ranges::find(kEvents, event.type, &EventRow::type);
                  row != kEvents.end()) {
@@ -156,15 +164,20 @@ class EventSearch {
     if (repeated.count++ > 0) return;
     const bool is_unusual = event.type == "compacted" && is_first_compaction();
     const bool concerns_member = !event.member.none() && event.type != "leader_changed";
+    const auto sentence = first_sentence(event.text);
+    // The rest of a diagnosis is its evidence.
+    const auto& text = event.type == kCauseFound ? event.text : sentence;
     repeated.evidence = {.occurrence = {.at = at,
                                         .cause = row.cause == CauseKind::kUnknown
                                                      ? model::parse_cause_kind(event.subject)
                                                      : row.cause,
                                         .member = concerns_member ? event.subject : std::string(),
-                                        .text = phrase(event.text),
+                                        .text = phrase(text),
                                         .deviation = {},
-                                        .event_type = event.type},
-                         .strength = is_unusual ? kFirstCompaction : row.strength};
+                                        .event_type = event.type,
+                                        .sentence = sentence},
+                         .strength = is_unusual ? kFirstCompaction : row.strength,
+                         .changes_monitoring = event.subject == kMonitoringSettings};
   }
 
   // Kubernetes compacts every five minutes. Without earlier values, a compaction may be usual.
@@ -196,11 +209,10 @@ class EventSearch {
     evidence.strength = std::max(evidence.strength, std::min(7.0, evidence.strength + count / 2.0));
   }
 
-  // An alert waits before it fires. The finding that it reports was logged at once.
   void add_alert(const EventLogEntry& event) {
     const auto cause = cause_of_rule(event.subject);
     if (cause == alert::kNoCause) return;
-    const auto at = raised_at(event);
+    const auto at = take_pending_since(event);
     if (at < searched_from_) return;
     // Nothing is known of what a user's own rule means.
     const double strength = cause == CauseKind::kOther ? 2 : strength_of_alert(event.severity);
@@ -214,24 +226,24 @@ class EventSearch {
     evidence = {.occurrence = {.at = at,
                                .cause = cause,
                                .member = {},
-                               .text = phrase(event.text),
+                               .text = phrase(first_sentence(event.text)),
                                .deviation = {},
-                               .event_type = event.type},
+                               .event_type = event.type,
+                               .sentence = first_sentence(event.text)},
                 .strength = strength,
                 .rule = event.subject};
   }
 
-  // The last finding with the same text before the alert: it may have been raised several times.
-  WallTime raised_at(const EventLogEntry& alert) const {
-    const auto next = raised_.upper_bound({alert.text, alert.at});
-    if (next == raised_.begin() || std::prev(next)->first != alert.text) return alert.at;
-    return std::prev(next)->second;
+  // An alert's condition holds from when it became pending.
+  WallTime take_pending_since(const EventLogEntry& alert) {
+    const auto pending = pending_since_.extract(text_in_detail(alert, "alert_id"));
+    return pending ? pending.mapped() : alert.at;
   }
 
   const RecordedPast& past_;
   WallTime usual_until_;
   WallTime searched_from_;
-  std::set<std::pair<std::string, WallTime>> raised_;  ///< findings, by text
+  std::map<std::string, WallTime> pending_since_;  ///< by the id of the alert
   std::map<std::pair<std::string, std::string>, Repeated>
       repeated_;  ///< by type, and member or rule
   std::vector<Evidence> found_;
@@ -240,7 +252,7 @@ class EventSearch {
 }  // namespace
 
 std::vector<std::string> needed_events() {
-  std::vector<std::string> types{"alarm_raised", "alert_firing", "verdict_raised"};
+  std::vector<std::string> types{"alert_firing", "alert_pending"};
   for (const auto& row : kEvents) types.emplace_back(row.type);
   return types;
 }

@@ -15,10 +15,18 @@ inline constexpr std::string_view kConfigurationChanged = "configuration_changed
 
 struct Evidence {
   Occurrence occurrence;
-  double strength = 0;          ///< 3: just unusual; 7: certain and large
-  std::string rule;             ///< of an alert; else empty
-  std::chrono::seconds step{};  ///< of the values; 0: an event
+  double strength = 0;              ///< 3: just unusual; 7: certain and large
+  std::string rule;                 ///< of an alert; else empty
+  std::chrono::seconds step{};      ///< of the values; 0: an event
+  bool changes_monitoring = false;  ///< a reload with the subject kMonitoringSettings
 };
+
+/// A slow response or round trip. etcd's process answers both, so only a diagnosis can tell too
+/// little CPU from a slow network.
+inline bool needs_diagnosis(const Occurrence& occurrence) {
+  return occurrence.deviation && (occurrence.cause == model::CauseKind::kCpu ||
+                                  occurrence.cause == model::CauseKind::kNetwork);
+}
 
 /// Members that deviate alike become one occurrence.
 void add_deviations(const RecordedPast& past, WallTime searched_from,

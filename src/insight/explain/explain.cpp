@@ -22,29 +22,29 @@ using std::chrono::minutes;
 // With less, nothing is known to be usual.
 constexpr minutes kLeastHistory{2};
 constexpr std::size_t kMostFindings = 30;
-// A shorter gap at the begin of the history is not worth a word.
+// A shorter gap at the start of the history is not worth mentioning.
 constexpr minutes kLateBegin{10};
 constexpr std::size_t kMostEffects = 2;
 
 // What an unusual value means, for users.
 constexpr auto kMeanings = std::to_array<std::pair<CauseKind, std::string_view>>({
-    {CauseKind::kCpu, "{} got too little CPU"},
     {CauseKind::kDatabase, "the database grew faster than usual"},
     {CauseKind::kDisk, "the disk of {} became slow"},
-    {CauseKind::kLargeReads, "clients read very much at once from {}"},
+    {CauseKind::kLargeReads, "clients read large amounts of data from {}"},
     {CauseKind::kLoad, "clients sent more requests"},
-    {CauseKind::kMemory, "{} used more memory"},
-    {CauseKind::kNetwork, "the network of {} became slow"},
+    {CauseKind::kMemory, "the memory use of {} rose"},
 });
 
 // Empty: the text of the occurrence says it.
 std::string meaning_of(const Occurrence& occurrence) {
-  const auto* const row = std::ranges::find(kMeanings, occurrence.cause,
-                                            &std::pair<CauseKind, std::string_view>::first);
-  if (!occurrence.deviation || row == kMeanings.end()) return {};
+  if (!occurrence.deviation) return {};
   const auto member =
       occurrence.member.empty() ? std::string("several members") : occurrence.member;
-  return fmt::format(fmt::runtime(row->second), member);
+  if (needs_diagnosis(occurrence))
+    return fmt::format("too little CPU or a slow network delayed {}", member);
+  const auto* const row = std::ranges::find(kMeanings, occurrence.cause,
+                                            &std::pair<CauseKind, std::string_view>::first);
+  return row == kMeanings.end() ? std::string() : fmt::format(fmt::runtime(row->second), member);
 }
 
 std::string meaning_with_values(const Occurrence& occurrence) {
@@ -80,7 +80,9 @@ std::string summary_of(const std::vector<Occurrence>& occurrences) {
     causes.push_back(each.cause);
     effects.push_back(each.text);
   }
-  if (!effects.empty()) text += fmt::format("; then {}", fmt::join(effects, ", and "));
+  // A diagnosis has several sentences.
+  const auto* const then = first.event_type == kCauseFound ? ". Then" : "; then";
+  if (!effects.empty()) text += fmt::format("{} {}", then, fmt::join(effects, ", and "));
   return text + '.';
 }
 
@@ -100,18 +102,11 @@ bool is_of_monitor(const Occurrence& occurrence) {
 }
 
 std::string sentence_of(const Occurrence& occurrence) {
-  // Other texts may begin with the name of a member.
-  constexpr auto kWords = std::to_array<std::string_view>(
-      {"the ", "clients ", "several ", "reads ", "writes ", "network ", "a "});
+  if (!occurrence.sentence.empty()) return occurrence.sentence;
   auto text = meaning_of(occurrence);
-  const bool begins_with_metric = text.empty() && occurrence.deviation;
   if (text.empty()) text = occurrence.text;
-  if (begins_with_metric || std::ranges::any_of(kWords, [&text](std::string_view word) {
-        return text.starts_with(word);
-      }))
-    text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
-  if (!text.ends_with('.')) text += '.';
-  return text;
+  text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
+  return text + '.';
 }
 
 std::optional<WallTime> first_value(const RecordedPast& past) {
@@ -127,7 +122,7 @@ std::optional<WallTime> first_value(const RecordedPast& past) {
 }
 
 std::vector<NeededMetric> needed_metrics() {
-  std::vector<NeededMetric> needed{{.metric = model::Metric::kCpuCores, .of_members = true}};
+  std::vector<NeededMetric> needed;
   for (const auto& signal : signals())
     needed.push_back({signal.metric, signal.step, signal.of_members});
   return needed;

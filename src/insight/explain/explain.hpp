@@ -59,6 +59,9 @@ std::vector<std::string> needed_events();
 
 /// The event with a diagnosis that the monitor made at that time.
 inline constexpr std::string_view kCauseFound = "cause_found";
+/// The subject of a reload that changes what the monitor reports of a cluster. No cluster can have
+/// this name.
+inline constexpr std::string_view kMonitoringSettings = "monitoring settings";
 
 /// A value that left its usual range.
 struct Deviation {
@@ -78,6 +81,7 @@ struct Occurrence {
   std::size_t explained_by = 0;        ///< the rank of the finding that led to this one; 0: none
   std::optional<Deviation> deviation;  ///< nullopt: an event
   std::string event_type;              ///< of an event in the event log; else empty
+  std::string sentence{};              ///< the first one of that event
 };
 
 /// What it means: "The disk of m1 became slow."

@@ -58,6 +58,11 @@ class QuietPast {
                             .text = std::move(text)});
     return *this;
   }
+  QuietPast& alert(seconds before, std::string type, std::string text, std::string_view id) {
+    add(before, std::move(type), "Partition", std::move(text), {});
+    past_.events.back().detail = fmt::format(R"({{"alert_id": "{}"}})", id);
+    return *this;
+  }
   RecordedPast& past() { return past_; }
 
  private:
@@ -133,7 +138,7 @@ TEST(Explain, FindsTwiceAsManyWritesWithinAMinute) {
   }
   const auto found = explain(quiet.past());
   EXPECT_EQ(name_of(first_cause(found).cause), "load") << found.summary;
-  EXPECT_EQ(first_cause(found).text, "changes of keys rose from 15 per second to 30 per second");
+  EXPECT_EQ(first_cause(found).text, "key changes rose from 15 per second to 30 per second");
 }
 
 TEST(Explain, ReportsOnlyUnusuallyLargeCompactions) {
@@ -168,9 +173,8 @@ TEST(Explain, CountsRepeatedEvents) {
 
 TEST(Explain, ReportsAnAlertWithTheTimeOfItsFinding) {
   QuietPast quiet;
-  const std::string text = "m1 and m2 cannot reach each other.";
-  quiet.add(seconds(300), "verdict_raised", "m1", text, {});
-  quiet.add(seconds(240), "alert_firing", "Partition", text, {});
+  quiet.alert(seconds(300), "alert_pending", "m2 may be cut off.", "a")
+      .alert(seconds(240), "alert_firing", "m1 and m2 cannot reach each other.", "a");
   const auto found = explain(quiet.past());
   ASSERT_EQ(found.occurrences.size(), 1U);
   EXPECT_EQ(found.occurrences[0].at, kAsked - seconds(300));
@@ -181,8 +185,9 @@ TEST(Explain, UsesTheFindingThatTheAlertReports) {
   QuietPast quiet;
   const std::string text = "m1 and m2 cannot reach each other.";
   // It was also raised before, and again after the alert.
-  for (const int before : {60, 300, 900}) quiet.add(seconds(before), "verdict_raised", "m1", text);
-  quiet.add(seconds(240), "alert_firing", "Partition", text, {});
+  for (const int before : {60, 300, 900}) quiet.alert(seconds(before), "alert_pending", text, "a");
+  quiet.alert(seconds(270), "alert_pending", text, "another");
+  quiet.alert(seconds(240), "alert_firing", text, "a");
   const auto found = explain(quiet.past());
   ASSERT_EQ(found.occurrences.size(), 1U);
   EXPECT_EQ(found.occurrences[0].at, kAsked - seconds(300));
@@ -243,7 +248,8 @@ TEST(Explain, ListsAChangedConfigurationOfTheMonitor) {
   };
 
   QuietPast lowered;
-  lowered.add(seconds(300), type, "", limits, {}).add(seconds(290), type, "", reports, {});
+  lowered.add(seconds(300), type, std::string(kMonitoringSettings), limits, {})
+      .add(seconds(290), type, "", reports, {});
   add_alert(lowered);
   const auto found = explain(lowered.past());
   EXPECT_EQ(found.occurrences.size(), 3U);
@@ -264,7 +270,8 @@ TEST(Explain, ListsAChangedConfigurationOfTheMonitor) {
 
   // What the members measured does not depend on the monitor.
   QuietPast slow;
-  slow.add(minutes(5), type, "", limits, {}).set(Metric::kWalFsyncP99, "m1", minutes(4), 0.26);
+  slow.add(minutes(5), type, std::string(kMonitoringSettings), limits, {})
+      .set(Metric::kWalFsyncP99, "m1", minutes(4), 0.26);
   EXPECT_EQ(name_of(first_cause(explain(slow.past())).cause), "disk");
 }
 
@@ -274,6 +281,25 @@ TEST(Explain, BelievesARecordedDiagnosis) {
   quiet.add(seconds(250), "cause_found", "cpu", "m1 gets too little CPU. It is slow.", {});
   EXPECT_THAT(explain(quiet.past()).summary,
               testing::StartsWith("Most likely first cause: m1 gets too little CPU"));
+}
+
+TEST(Explain, PutsADiagnosisWithItsEvidenceBeforeValuesThatChangedLongBefore) {
+  QuietPast quiet;
+  for (const auto metric : {Metric::kPeerRttP99, Metric::kWalFsyncP99, Metric::kBackendCommitP99})
+    quiet.set(metric, "m1", minutes(10), 9);
+  quiet.set(Metric::kProbeReadP50, "", minutes(10), 9).set(Metric::kErrorRatio, "", minutes(10), 1);
+  quiet.add(seconds(60), "cause_found", "cpu", "m1 gets too little CPU. It answers in 2 s.", {});
+  EXPECT_EQ(explain(quiet.past()).summary,
+            "Most likely first cause: m1 gets too little CPU. It answers in 2 s.");
+}
+
+TEST(Explain, NamesBothCpuAndNetworkWithoutADiagnosis) {
+  for (const auto metric : {Metric::kPeerRttP99, Metric::kScrapeDuration}) {
+    QuietPast quiet;
+    quiet.set(metric, "m1", minutes(5), 0.9);
+    EXPECT_EQ(sentence_of(first_cause(explain(quiet.past()))),
+              "Too little CPU or a slow network delayed m1.");
+  }
 }
 
 TEST(Explain, IgnoresABenchmarkThatWasRefused) {

@@ -1,8 +1,6 @@
 // Which finding probably led to which.
 #include <algorithm>
-#include <array>
 #include <numeric>
-#include <string_view>
 #include <tuple>
 
 #include "alert/incident/consequences.hpp"
@@ -16,10 +14,6 @@ namespace {
 // Values are read every ten seconds or once a minute, so a cause can be seen after its effect.
 constexpr std::chrono::seconds kSameTime{75};
 constexpr std::chrono::minutes kEffectsWithin{15};
-// Of the monitor's settings, only these change what it reports of a cluster, and they do so at
-// once.
-constexpr auto kObservingSettings =
-    std::to_array<std::string_view>({"clusters[", "monitoring.", "alerts.rule"});
 constexpr std::chrono::minutes kReloadShowsWithin{2};
 constexpr std::chrono::seconds kSeenLate{20};
 // A small change does not explain a much larger one.
@@ -40,14 +34,10 @@ bool explains_alert(const Evidence& cause, const Evidence& effect) {
 }
 
 // A reload changes nothing in the cluster, so it explains events and alerts, but no values.
-bool reload_leads_to(const Occurrence& reload, const Occurrence& effect) {
-  const auto is_named = [&reload](std::string_view setting) {
-    return reload.text.find(setting) != std::string::npos;
-  };
-  return !effect.deviation && effect.at >= reload.at &&
-         effect.at <= reload.at + kReloadShowsWithin &&
-         effect.event_type != kConfigurationChanged &&
-         std::ranges::any_of(kObservingSettings, is_named);
+bool reload_leads_to(const Evidence& reload, const Occurrence& effect) {
+  const auto at = reload.occurrence.at;
+  return reload.changes_monitoring && !effect.deviation && effect.at >= at &&
+         effect.at <= at + kReloadShowsWithin && effect.event_type != kConfigurationChanged;
 }
 
 // A member that stops or returns delays the others. Values that changed just after it may still be
@@ -68,7 +58,7 @@ bool can_lead_to(const Evidence& cause, const Evidence& effect) {
       b.at <= a.at + kEffectsWithin && (effect.occurrence.deviation || model::is_symptom(b.cause)))
     return true;
   if (a.at > b.at + kSameTime || b.at > a.at + kEffectsWithin) return false;
-  if (a.event_type == kConfigurationChanged) return reload_leads_to(a, b);
+  if (a.event_type == kConfigurationChanged) return reload_leads_to(cause, b);
   if (explains_alert(effect, cause)) return false;
   if (explains_alert(cause, effect) || outage_leads_to(a, effect)) return true;
   if (outage_leads_to(b, cause)) return false;
@@ -96,6 +86,19 @@ std::size_t find_cause(const std::vector<Evidence>& evidence, std::size_t effect
   return best;
 }
 
+// A value that changed long before the diagnosis may outweigh it by its many effects, but the
+// diagnosis has seen that value too.
+void prefer_diagnosis(const std::vector<Evidence>& evidence, const std::vector<std::size_t>& causes,
+                      std::vector<std::size_t>& order) {
+  if (order.empty() || !evidence[order.front()].occurrence.deviation) return;
+  const auto diagnosis = std::ranges::find_if(
+      order, [&](std::size_t i) { return evidence[i].occurrence.event_type == kCauseFound; });
+  if (diagnosis == order.end()) return;
+  const auto first =
+      causes[*diagnosis] == kNone ? diagnosis : std::ranges::find(order, causes[*diagnosis]);
+  std::rotate(order.begin(), first, first + 1);
+}
+
 }  // namespace
 
 void rank(std::vector<Evidence>& evidence) {
@@ -115,6 +118,7 @@ void rank(std::vector<Evidence>& evidence) {
   std::ranges::stable_sort(order, {}, [&](std::size_t i) {
     return std::pair(causes[i] != kNone, causes[i] == kNone ? -weight[i] : 0);
   });
+  prefer_diagnosis(evidence, causes, order);
   for (std::size_t place = 0; place < order.size(); ++place)
     evidence[order[place]].occurrence.rank = place + 1;
   for (std::size_t i = 0; i < evidence.size(); ++i) {

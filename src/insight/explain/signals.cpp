@@ -36,7 +36,7 @@ constexpr std::array kSignals = std::to_array<Signal>({
      .of_members = false},
     // Shows a change within half a minute; the rates of requests are averages over five minutes.
     {.metric = Metric::kRevision,
-     .name = "changes of keys",
+     .name = "key changes",
      .cause = CauseKind::kLoad,
      .unit = kPerSecond,
      .least = 2,
@@ -49,7 +49,7 @@ constexpr std::array kSignals = std::to_array<Signal>({
      .least = 10,
      .of_members = false},
     {.metric = Metric::kClientReceiveRate,
-     .name = "data that clients send",
+     .name = "data received from clients",
      .cause = CauseKind::kLoad,
      .unit = kBytesPerSecond,
      .least = 200e3,
@@ -169,7 +169,7 @@ std::string text_of_value(ValueUnit unit, double value) {
     case kPerSecond:
       return human_rate(value);
     case kBytesPerSecond:
-      return human_bytes(bytes) + " a second";
+      return human_bytes(bytes) + " per second";
     case kShare:
       return human_percent(100 * value);
   }

@@ -30,7 +30,7 @@ struct Signal {
 };
 std::span<const Signal> signals();
 
-/// "0.26 s", "12 MB a second"
+/// "0.26 s", "12 MB per second"
 std::string text_of_value(ValueUnit unit, double value);
 
 }  // namespace etcdmon::insight
