@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "config/describe.hpp"
+#include "insight/explain/explain.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::app {
@@ -34,6 +35,12 @@ bool needs_reconnect(std::string_view path, const std::string& cluster) {
 // Readers of a cluster's events need not know the monitor's users and tokens.
 std::string name_in_event(const std::string& path) {
   return path.starts_with("api.auth.") ? path.substr(0, path.find('[')) : path;
+}
+
+// Only these change what the monitor reports of a cluster.
+bool changes_monitoring(std::string_view path) {
+  return path.starts_with("clusters[") || path.starts_with("monitoring.") ||
+         path.starts_with("alerts.rule");
 }
 
 std::vector<std::string> shortened(std::vector<std::string> names) {
@@ -82,10 +89,13 @@ std::vector<model::Event> events_of(const SettingsChanges& changes,
       if (std::ranges::find(names, name) == names.end()) names.push_back(std::move(name));
     }
     if (names.empty()) continue;
+    const auto subject = std::ranges::any_of(names, changes_monitoring)
+                             ? insight::kMonitoringSettings
+                             : std::string_view();
     events.push_back({.kind = model::EventKind::kConfigurationChanged,
                       .cluster = cluster,
                       .member = {},
-                      .subject = {},
+                      .subject = std::string(subject),
                       .text = fmt::format("The configuration of the monitor changed: {}.",
                                           model::join_names(shortened(std::move(names)))),
                       .at = at});

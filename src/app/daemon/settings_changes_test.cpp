@@ -82,6 +82,7 @@ TEST_P(SettingsChangeEvents, NameTheSettingsToTheClustersConcerned) {
     clusters.push_back(event.cluster);
     EXPECT_EQ(event.kind, model::EventKind::kConfigurationChanged);
     EXPECT_EQ(event.at, at);
+    EXPECT_EQ(event.subject, GetParam().settings.starts_with("api.") ? "" : "monitoring settings");
     EXPECT_EQ(event.text, "The configuration of the monitor changed: " + GetParam().settings + ".");
   }
   EXPECT_EQ(clusters, GetParam().clusters);
