@@ -876,7 +876,7 @@ const CHANGES = {
     first: ago(5 * 60_000),
     last: ago(0),
     lines: { total: 40, explained: 24, omitted: 2, unknown: 3, ordinary: 11, unclassified: 1 },
-    findings: [logFinding("critical", "The database is full."), logFinding("warning", "Requests take long.", 0)],
+    findings: [logFinding("critical", "The database is full."), logFinding("warning", "Requests are slow.", 0)],
     omitted_findings: 2,
     omitted_critical_findings: 1,
     unknown: [{ text: "failed to update storage version", level: "error", count: 2 }],

@@ -154,7 +154,7 @@ test("lines of a log are explained", async () => {
   await page.getByRole("button", { name: "Explain a log" }).click();
   await page.getByLabel("etcd log lines").fill("mvcc: database space exceeded");
   await page.getByRole("button", { name: "Explain", exact: true }).click();
-  await page.getByText("led to: Requests take long.").waitFor();
+  await page.getByText("led to: Requests are slow.").waitFor();
   await page.getByRole("row", { name: "10.0.0.7 Range /registry/pods/* 12" }).waitFor();
   for (const text of ["failed to update storage version", "2 more findings (1 critical", "1 line has no year"])
     await page.getByText(text).waitFor();

@@ -14,8 +14,8 @@ std::vector<KnownMessage> access_messages() {
        .kind = CauseKind::kOther,
        .severity = Severity::kWarning,
        .headline = "A client uses a wrong user name or password.",
-       .meaning = "Its requests are refused. Each try costs etcd much CPU, because passwords are "
-                  "hashed slowly on purpose.",
+       .meaning = "Its requests are refused. Each attempt costs etcd a lot of CPU, because "
+                  "passwords are hashed slowly on purpose.",
        .next = "Correct the password of the client, or set a new one: `etcdctl user passwd NAME`.",
        .command = "etcd-monitor ctl user list",
        .runbook = "NotAuthorised",
@@ -51,7 +51,7 @@ std::vector<KnownMessage> access_messages() {
        .meaning =
            "Tokens expire after five minutes without requests, and end with a restart of the "
            "member. Clients log in again and continue.",
-       .next = "Nothing, if clients work. Own clients must authenticate again after this error.",
+       .next = "Nothing, if clients work. Custom clients must authenticate again after this error.",
        .command = "etcd-monitor ctl user list",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"auth/store.go:992","msg":"invalid auth token","token":"abc.123"})log"},
@@ -59,7 +59,7 @@ std::vector<KnownMessage> access_messages() {
                  {"request auth revision is less than current node auth revision"}},
        .kind = CauseKind::kOther,
        .severity = Severity::kInfo,
-       .headline = "Users or roles changed while a request was under way.",
+       .headline = "Users or roles changed while a request was in flight.",
        .meaning = "Clients log in again and repeat the request.",
        .next = "Nothing, if it stops. If it does not, a program changes users or roles all the "
                "time, or one member is behind.",

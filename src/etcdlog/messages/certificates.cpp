@@ -58,7 +58,7 @@ std::vector<KnownMessage> certificate_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kCertificate,
        .severity = Severity::kCritical,
-       .headline = "A certificate does not contain the name or address that is connected to.",
+       .headline = "A certificate does not contain the name or address that the client uses.",
        .meaning = "The connection is refused. The name must be in the certificate's Subject "
                   "Alternative Names; the Common Name does not count.",
        .next = "Connect by a name that the certificate contains, or issue a certificate with all "
@@ -88,8 +88,8 @@ std::vector<KnownMessage> certificate_messages() {
        .headline = "The other side refused this member's certificate.",
        .meaning = "The reason is in the log of the other side: expired, another authority, or "
                   "another name. The address of the other side is in this line.",
-       .next = "Find out which client has the address in this line, and read its log. If a client "
-               "without the right authority asks, correct its configuration.",
+       .next = "Find out which client has the address in this line, and read its log. If it trusts "
+               "the wrong certificate authority, correct its configuration.",
        .command = kShowCertificate,
        .runbook = "CertificateExpired",
        .sample =
@@ -131,9 +131,10 @@ std::vector<KnownMessage> certificate_messages() {
        .kind = CauseKind::kCertificate,
        .severity = Severity::kWarning,
        .headline = "A client cannot establish a TLS connection to etcd.",
-       .meaning = "The words after it have the reason. `context canceled` or `deadline exceeded`: "
-                  "the port is open, but etcd does not answer, for example while it starts.",
-       .next = "If it does not stop, check that etcd runs, and the certificates of the client.",
+       .meaning =
+           "The rest of the line gives the reason. `context canceled` or `deadline exceeded`: the "
+           "port is open, but etcd does not answer, for example while it starts.",
+       .next = "If it continues, check that etcd runs, and the certificates of the client.",
        .command = kShowCertificate,
        .runbook = "EndpointUnusable",
        .sample = "connection error: desc = \"transport: authentication handshake failed: context "

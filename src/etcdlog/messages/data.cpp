@@ -30,8 +30,8 @@ std::vector<KnownMessage> data_messages() {
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "The members have different data.",
-       .meaning = "A read depends on the member that answers it. etcd raises the alarm CORRUPT and "
-                  "refuses writes.",
+       .meaning = "The result of a read depends on the member that answers it. etcd raises the "
+                  "alarm CORRUPT and refuses writes.",
        .next = "Find the member whose hash differs from the others, and replace it. Do not disarm "
                "the alarm before that.",
        .command = "etcd-monitor ctl endpoint hashkv --cluster -w table",
@@ -77,7 +77,7 @@ std::vector<KnownMessage> data_messages() {
        .level = SourceLevel::kPanic,
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
-       .headline = "The member's database does not fit its write-ahead log.",
+       .headline = "The member's database does not match its write-ahead log.",
        .meaning = "`member/snap/db` is missing, older than the log, or damaged. The member cannot "
                   "start. Power failures and incomplete copies cause it.",
        .next = kReplaceMember,
@@ -93,7 +93,7 @@ std::vector<KnownMessage> data_messages() {
        .meaning =
            "etcd renames the file and uses an older one. If there is none, the member cannot "
            "start.",
-       .next = "If the member starts, look for errors of the disk. If not: replace it.",
+       .next = "If the member starts, check the disk for errors. Otherwise, replace the member.",
        .command = "dmesg --level=err,warn | tail -n 30",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"snap/snapshotter.go:194","msg":"snap file is corrupt","path":"/var/lib/etcd/member/snap/0000000000000002-000000000000c351.snap","prev-crc":123,"new-crc":456})log"},
@@ -107,8 +107,8 @@ std::vector<KnownMessage> data_messages() {
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "The database file of the member is damaged.",
-       .meaning = "bbolt, which stores the data, found pages that cannot be right, and the member "
-                  "stops. Power failures and failing disks cause it.",
+       .meaning = "bbolt, which stores the data, found corrupt pages, and the member stops. Power "
+                  "failures and failing disks cause it.",
        .next = kReplaceMember,
        .command = kShowStatus,
        .runbook = "CrashLoop",
@@ -120,7 +120,7 @@ std::vector<KnownMessage> data_messages() {
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "etcd cannot open its database file.",
-       .meaning = "The member does not start. The end of the line has the reason: permissions, a "
+       .meaning = "The member does not start. The end of the line gives the reason: permissions, a "
                   "damaged file (`invalid database`), or no memory.",
        .next = "Correct the permissions of the data directory. If the file is damaged, replace the "
                "member, or restore a backup if it is the only one.",
@@ -135,7 +135,7 @@ std::vector<KnownMessage> data_messages() {
        .level = SourceLevel::kFatal,
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
-       .headline = "The index and the database of the member do not fit each other.",
+       .headline = "The index and the database of the member do not match.",
        .meaning = "The member stops. Its data is damaged: by a failing disk, or by a known bug of "
                   "etcd 3.5.0 to 3.5.2.",
        .next = kReplaceMember,
@@ -152,8 +152,8 @@ std::vector<KnownMessage> data_messages() {
        .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,
        .headline = "etcd could not write to its disk, and stopped.",
-       .meaning = "The end of the line has the reason. A member that cannot save data must not "
-                  "confirm it, so it ends.",
+       .meaning = "The end of the line gives the reason. A member that cannot save data must not "
+                  "acknowledge it, so it exits.",
        .next = "Look at the free space and at the kernel's messages about the disk, then start "
                "etcd again.",
        .command = "df -h; dmesg --level=err,warn | tail -n 30",

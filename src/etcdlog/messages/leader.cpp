@@ -40,7 +40,8 @@ std::vector<KnownMessage> leader_messages() {
        .headline = "A member lost its leader.",
        .meaning = "Writes wait until a new one is elected, usually one or two seconds. The leader "
                   "stopped, or its heartbeats came too late.",
-       .next = "Read what the old leader wrote before: a stop, a slow disk, or lost connections.",
+       .next =
+           "Check the old leader's log just before this: a stop, a slow disk, or lost connections.",
        .command = kShowStatus,
        .runbook = "LeaderChanges",
        .sample =
@@ -91,7 +92,7 @@ std::vector<KnownMessage> leader_messages() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A request was interrupted by an election.",
-       .meaning = "Clients may repeat it. A write may have been applied all the same.",
+       .meaning = "Clients may repeat it. A write may still have been applied.",
        .next = "If it repeats, find out why the leader changes: slow disks are the usual reason.",
        .command = kShowStatus,
        .runbook = "LeaderChanges",
@@ -129,7 +130,7 @@ std::vector<KnownMessage> leader_messages() {
        .kind = CauseKind::kLeader,
        .severity = Severity::kInfo,
        .headline = "The members have elected a leader.",
-       .meaning = "Writes work from now on.",
+       .meaning = "The cluster accepts writes again.",
        .next = "Nothing.",
        .command = kShowStatus,
        .runbook = "LeaderChanges",

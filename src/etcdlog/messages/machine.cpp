@@ -27,9 +27,8 @@ std::vector<KnownMessage> machine_messages() {
        .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,
        .headline = "The file system of the data directory is read-only.",
-       .meaning =
-           "Linux mounts a file system read-only after errors of the disk. The member cannot "
-           "write and stops.",
+       .meaning = "Linux mounts a file system read-only after disk errors. The member cannot write "
+                  "and stops.",
        .next = "Read the kernel's messages about the disk. Repair or replace it; a member with a "
                "new disk can be replaced by `etcd-monitor member replace`.",
        .command = "dmesg --level=err,warn | tail -n 30",
@@ -43,8 +42,8 @@ std::vector<KnownMessage> machine_messages() {
        .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,
        .headline = "The file system of the data directory is damaged.",
-       .meaning = "Linux found errors in the directories or the journal of the file system, mostly "
-                  "after a power failure. The member cannot write and stops.",
+       .meaning = "Linux found errors in the directories or the journal of the file system, "
+                  "usually after a power failure. The member cannot write and stops.",
        .next = "Unmount the file system and repair it with `fsck`. If files are lost, replace the "
                "member: it gets its data from the others.",
        .command = "dmesg --level=err,warn | tail -n 30",
@@ -105,8 +104,8 @@ std::vector<KnownMessage> machine_messages() {
        .kind = CauseKind::kMemory,
        .severity = Severity::kCritical,
        .headline = "The machine or the container has too little memory.",
-       .meaning = "Linux ends the process that needs most. etcd needs about the size of its "
-                  "database, and more for large reads and many watchers.",
+       .meaning = "Linux kills the process that uses the most memory. etcd needs about the size of "
+                  "its database, and more for large reads and many watchers.",
        .next = "Raise the memory limit of etcd, or move other programs to another machine. Large "
                "lists of Kubernetes objects are the usual cause of sudden growth.",
        .command = "free -m; etcd-monitor ctl endpoint status --cluster -w table",
@@ -130,9 +129,9 @@ std::vector<KnownMessage> machine_messages() {
        .kind = CauseKind::kCpu,
        .severity = Severity::kWarning,
        .headline = "etcd did not get enough CPU, or waited for its disk.",
-       .meaning = "The member missed its own timer. If it continues, the other members take it for "
+       .meaning = "The member missed its own timer. If it continues, the other members consider it "
                   "dead and elect another leader.",
-       .next = "Look at the load of the machine, at CPU limits of the container, and at the disk.",
+       .next = "Check the machine's load, the container's CPU limit, and the disk.",
        .command = "uptime; vmstat 1 5",
        .runbook = "LeaderChanges",
        .sample =
@@ -141,8 +140,8 @@ std::vector<KnownMessage> machine_messages() {
        .kind = CauseKind::kClock,
        .severity = Severity::kWarning,
        .headline = "The clocks of two members differ by more than a second.",
-       .meaning = "Raft does not need equal clocks, but certificates, tokens and the order of log "
-                  "lines do.",
+       .meaning = "Raft does not need synchronized clocks, but certificates, tokens and the order "
+                  "of log lines do.",
        .next = "Let chrony or systemd-timesyncd set the clock on every member.",
        .command = "date -u",
        .sample =

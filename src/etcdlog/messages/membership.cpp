@@ -18,10 +18,10 @@ std::vector<KnownMessage> membership_messages() {
        .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
        .headline = "A member was removed from the cluster, but still runs or starts.",
-       .meaning = "The other members refuse it. Its id cannot return, and its data directory is of "
-                  "no more use.",
-       .next = "If it should take part again: stop it, delete its data directory, and add it as a "
-               "new member with `etcd-monitor member add NAME` on a healthy one.",
+       .meaning = "The other members refuse it. Its ID cannot be reused, and its data directory is "
+                  "no longer useful.",
+       .next = "To bring it back, stop it, delete its data directory, and add it as a new member "
+               "with `etcd-monitor member add NAME` on a healthy one.",
        .command = kShowMembers,
        .runbook = "MemberUnreachable",
        .sample =
@@ -31,10 +31,10 @@ std::vector<KnownMessage> membership_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The member starts without data, but the cluster knows it already.",
-       .meaning = "Its data directory is empty or another one, and `--initial-cluster-state` is "
+       .meaning = "Its data directory is empty or the wrong one, and `--initial-cluster-state` is "
                   "`new`. The member does not start, to protect the cluster.",
-       .next = "If the data still exists, correct `--data-dir`. Else replace the member from a "
-               "healthy one: `etcd-monitor member replace NAME`.",
+       .next = "If the data still exists, correct `--data-dir`. Otherwise, replace the member from "
+               "a healthy one: `etcd-monitor member replace NAME`.",
        .command = kShowMembers,
        .runbook = "MemberUnstarted",
        .sample =
@@ -48,7 +48,7 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "`--initial-cluster` does not fit the members of the cluster.",
+       .headline = "`--initial-cluster` does not match the members of the cluster.",
        .meaning =
            "A new member compares its flags with the member list, and does not start if they "
            "differ. Members that have data ignore these flags.",
@@ -66,9 +66,9 @@ std::vector<KnownMessage> membership_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "Two members belong to different clusters.",
-       .meaning = "They have each other's addresses, but another cluster id, and refuse each "
-                  "other. Usually one was started with `--initial-cluster-state=new` or restored "
-                  "alone.",
+       .meaning =
+           "They have each other's addresses, but different cluster IDs, and refuse each other. "
+           "Usually one was started with `--initial-cluster-state=new` or restored alone.",
        .next = "Find the member with the other id. Stop it, delete its data directory, and add it "
                "again from the cluster that has the data.",
        .command = "etcd-monitor ctl endpoint status --cluster -w json",
@@ -84,10 +84,9 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kWarn,
        .kind = CauseKind::kChange,
        .severity = Severity::kWarning,
-       .headline = "A member is asked by one that it does not know.",
-       .meaning =
-           "After a start this is normal for some seconds, until the member list is read. If "
-           "it lasts, the member that asks was removed, or has the data of another cluster.",
+       .headline = "A member receives requests from an unknown peer.",
+       .meaning = "After a start this is normal for some seconds, until the member list is read. "
+                  "If it lasts, the peer was removed, or has the data of another cluster.",
        .next =
            "Compare the member list and the peer URLs with the machines. Remove the data of the "
            "member that does not belong here, and add it again.",
@@ -106,7 +105,7 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kWarn,
        .kind = CauseKind::kChange,
        .severity = Severity::kWarning,
-       .headline = "etcd refuses a change of members that could cost the quorum.",
+       .headline = "etcd refuses a membership change that could lose the quorum.",
        .meaning =
            "A member is down, was never started, or was started only seconds ago. The change "
            "was not made.",
@@ -152,7 +151,7 @@ std::vector<KnownMessage> membership_messages() {
        .headline = "etcd refused to add another learner.",
        .meaning = "The cluster already has as many learners as it allows: one by default. It keeps "
                   "working.",
-       .next = "Promote the learner that exists, or remove it. Then repeat the addition.",
+       .next = "Promote or remove the existing learner, then add the new one again.",
        .command = kShowMembers,
        .runbook = "LearnerNotPromoted",
        .sample = "Error: etcdserver: too many learner members in cluster"},
@@ -185,7 +184,7 @@ std::vector<KnownMessage> membership_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The address of this K3s server is not in etcd's member list.",
-       .meaning = "Usually the server has another address than when it joined. K3s waits and does "
+       .meaning = "Usually the server has changed its address since it joined. K3s waits and does "
                   "not start.",
        .next = "Give the machine its old address. Or remove the old member on a healthy server, "
                "delete `/var/lib/rancher/k3s/server/db/etcd` here, and join again.",
@@ -217,8 +216,8 @@ std::vector<KnownMessage> membership_messages() {
        .headline = "The discovery token belongs to a cluster that exists already.",
        .meaning = "A token works once, for a new cluster. This member has lost its data directory, "
                   "or its name was used before.",
-       .next = "If the data still exists, correct `--data-dir`. Else remove `--discovery`, and "
-               "replace the member from a healthy one: `etcd-monitor member replace NAME`.",
+       .next = "If the data still exists, correct `--data-dir`. Otherwise, remove `--discovery`, "
+               "and replace the member from a healthy one: `etcd-monitor member replace NAME`.",
        .lookup = Lookup::kLog,
        .runbook = "MemberUnstarted",
        .sample =
@@ -238,7 +237,7 @@ std::vector<KnownMessage> membership_messages() {
        .kind = CauseKind::kNetwork,
        .severity = Severity::kCritical,
        .headline = "A new member cannot reach any other member.",
-       .meaning = "It asks them for the member list before it starts, and ends without an answer.",
+       .meaning = "It asks them for the member list before it starts, and exits if none answers.",
        .next =
            "Check the peer URLs in `--initial-cluster`, port 2380 in firewalls, and whether the "
            "other members run.",

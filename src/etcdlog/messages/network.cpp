@@ -37,8 +37,8 @@ std::vector<KnownMessage> network_messages() {
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A member cannot connect to another one.",
-       .meaning = "The other one is down or restarts, or port 2380 is closed. etcd tries again "
-                  "every 100 ms.",
+       .meaning = "The other member is down or restarting, or port 2380 is closed. etcd tries "
+                  "again every 100 ms.",
        .next = "Start the other member, or open the port.",
        .command = kShowHealth,
        .runbook = "MemberUnreachable",
@@ -65,7 +65,7 @@ std::vector<KnownMessage> network_messages() {
                  {"buffer is full (bad/overloaded network)", 4, 4}},
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
-       .headline = "A member sends or receives more than its network or its peer can take.",
+       .headline = "A member sends or receives more than its network or its peer can handle.",
        .meaning = "Messages are dropped and sent again. The other member is down, hangs, or has a "
                   "slow disk or network.",
        .next = "Look at the other member first, then at the network between them.",
@@ -78,9 +78,9 @@ std::vector<KnownMessage> network_messages() {
                  {"failed to save incoming database snapshot"}},
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
-       .headline = "A member that is behind did not get the whole database.",
-       .meaning = "It needs it to catch up, and the leader tries again. The connection broke, or "
-                  "the receiver has no space.",
+       .headline = "A lagging member did not receive a database snapshot.",
+       .meaning = "It needs the snapshot to catch up, and the leader tries again. The connection "
+                  "broke, or the receiver has no space.",
        .next = "Look at the free space of the receiving member, and at the network.",
        .command = "df -h",
        .runbook = "etcdMemberCommunicationSlow",
@@ -124,9 +124,8 @@ std::vector<KnownMessage> network_messages() {
        .headline = "Nothing listens at the address.",
        .meaning = "The machine answers, but etcd does not run there, has not opened its port yet, "
                   "or listens at another address.",
-       .next =
-           "Look on that machine whether etcd runs, and compare `--listen-client-urls` with the "
-           "address.",
+       .next = "Check that etcd is running on that machine, and compare `--listen-client-urls` "
+               "with the address.",
        .command = "ss -tlnp '( sport = :2379 or sport = :2380 )'",
        .runbook = "MemberUnreachable",
        .sample =
@@ -154,8 +153,8 @@ std::vector<KnownMessage> network_messages() {
        .kind = CauseKind::kNetwork,
        .severity = Severity::kInfo,
        .headline = "The other side closed a connection.",
-       .meaning = "Clients that end, restarts and load balancers cause it. Single lines are "
-                  "harmless.",
+       .meaning = "This is caused by clients that exit, restarts and load balancers. Single lines "
+                  "are harmless.",
        .next = "Nothing, unless it repeats between members.",
        .command = kShowHealth,
        .sample = "read tcp 10.0.0.1:2379->10.0.0.9:50434: read: connection reset by peer",

@@ -42,7 +42,8 @@ std::vector<KnownMessage> quota_messages() {
        .kind = CauseKind::kDatabase,
        .severity = Severity::kInfo,
        .headline = "`--quota-backend-bytes` is larger than the recommended 8 GiB.",
-       .meaning = "etcd works. Starts, snapshots and new members take long with such a database.",
+       .meaning =
+           "etcd works. With a database this large, starts, snapshots and adding members are slow.",
        .next = "Nothing is urgent. Find out what fills the database.",
        .command = "etcd-monitor ctl du --depth=2",
        .runbook = "DatabaseSize",
@@ -55,8 +56,8 @@ std::vector<KnownMessage> quota_messages() {
        .headline = "A client asked for history that was deleted by a compaction.",
        .meaning = "It was disconnected or too slow for longer than the history is kept. Kubernetes "
                   "then lists the objects again, which is normal after a restart.",
-       .next = "Nothing, if it is rare. An own client must read the keys again and watch from the "
-               "new revision. For more time, raise `--auto-compaction-retention`.",
+       .next = "Nothing, if it is rare. A custom client must read the keys again and watch from "
+               "the new revision. For more time, raise `--auto-compaction-retention`.",
        .command = kShowStatus,
        .runbook = "SlowWatchers",
        .sample = "etcdserver: mvcc: required revision has been compacted"},
@@ -89,7 +90,7 @@ std::vector<KnownMessage> quota_messages() {
        .kind = CauseKind::kDefragmentation,
        .severity = Severity::kWarning,
        .headline = "A defragmentation failed.",
-       .meaning = "The member works with its old file. Mostly the disk has no space for the copy.",
+       .meaning = "The member keeps its old file. Usually the disk has no space for the copy.",
        .next = "Free as much space as the database needs, then repeat it.",
        .command = "df -h",
        .runbook = "etcdDatabaseHighFragmentationRatio",
@@ -123,7 +124,7 @@ std::vector<KnownMessage> quota_messages() {
                  {"snapshotting is taking more than", 4, 4}},
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
-       .headline = "Sending the whole database takes long.",
+       .headline = "Sending a database snapshot is slow.",
        .meaning = "A backup or a member that is far behind reads it. Meanwhile the database file "
                   "cannot reuse pages and grows.",
        .next = "Wait. If it repeats for a member, look at its network and its disk.",

@@ -18,10 +18,9 @@ std::vector<KnownMessage> slow_requests() {
        .unless = {R"("level":"debug")"},
        .kind = CauseKind::kLatency,
        .severity = Severity::kWarning,
-       .headline = "Requests take long.",
-       .meaning =
-           "Each took over 100 ms inside etcd: a slow disk, too little CPU, or a client that "
-           "reads very many keys at once (`range_response_count`).",
+       .headline = "Requests are slow.",
+       .meaning = "Each took over 100 ms inside etcd: a slow disk, too little CPU, or a client "
+                  "that reads a large number of keys at once (`range_response_count`).",
        .next = "If the slow requests are large, make their client read in pages (`--limit`) or "
                "less often. If they are small, look at the disk and the CPU.",
        .command = "vmstat 1 5",
@@ -50,9 +49,9 @@ std::vector<KnownMessage> slow_requests() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "The cluster did not confirm a request in time.",
-       .meaning = "There is no leader, no majority, or the disks are very slow. A write may have "
-                  "been applied all the same.",
-       .next = "Check that a majority of the members is up. If they are: the disk of the leader.",
+       .meaning = "There is no leader, no majority, or the disks are very slow. A write may still "
+                  "have been applied.",
+       .next = "Check that a majority of the members is up. If so, check the leader's disk.",
        .command = kShowHealth,
        .runbook = "HighLatency",
        .sample = "Error: etcdserver: request timed out"},
@@ -60,9 +59,9 @@ std::vector<KnownMessage> slow_requests() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kLatency,
        .severity = Severity::kCritical,
-       .headline = "etcd refuses writes, because 5,000 wait to be applied.",
-       .meaning = "It gets them faster than it can apply them. Mostly its disk or CPU is too slow, "
-                  "or a client writes in a loop.",
+       .headline = "etcd refuses writes, because 5,000 are waiting to be applied.",
+       .meaning = "It gets them faster than it can apply them. Usually its disk or CPU is too "
+                  "slow, or a client writes in a loop.",
        .next = "Find what is written most, and stop that client.",
        .command = "etcd-monitor ctl top-keys --duration=10s",
        .runbook = "ApplyLag",
@@ -110,7 +109,7 @@ std::vector<KnownMessage> refused_requests() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A transaction writes the same key twice.",
-       .meaning = "etcd refuses it. This is a bug of the client.",
+       .meaning = "etcd refuses it. This is a bug in the client.",
        .next = "Put each key only once into a transaction.",
        .sample = "etcdserver: duplicate key given in txn request"},
       {.texts = {{"requested lease not found"}},
@@ -130,7 +129,7 @@ std::vector<KnownMessage> refused_requests() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
        .headline = "A request has an empty key.",
-       .meaning = "etcd refuses it. This is a bug of the client.",
+       .meaning = "etcd refuses it. This is a bug in the client.",
        .next = "Check the name that the client builds the key from.",
        .sample = "etcdserver: key is not provided"},
   };
@@ -151,11 +150,11 @@ std::vector<KnownMessage> interrupted_requests() {
       {.texts = {{"Health check error"}, {"/health error"}, {"serving /health false"}},
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
-       .headline = "A health check of etcd failed.",
+       .headline = "An etcd health check failed.",
        .meaning = "Without a leader, with an alarm, or if a read fails, /health answers 503. The "
                   "kubelet restarts etcd if it repeats.",
-       .next = "The end of the line has the reason. Without one, look for elections and slow disks "
-               "at the same time.",
+       .next = "The end of the line gives the reason. Without one, look for elections and slow "
+               "disks at the same time.",
        .command = "etcd-monitor check",
        .runbook = "ReadFailing",
        .sample =
@@ -167,7 +166,7 @@ std::vector<KnownMessage> interrupted_requests() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
        .headline = "A client closed its watch or its lease.",
-       .meaning = "Clients that end or restart cause it. It is harmless.",
+       .meaning = "This happens when clients exit or restart, and is harmless.",
        .next = "Nothing.",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"v3rpc/watch.go:475","msg":"failed to send watch response to gRPC stream","error":"rpc error: code = Unavailable desc = transport is closing"})log"},
@@ -176,10 +175,10 @@ std::vector<KnownMessage> interrupted_requests() {
        .severity = Severity::kWarning,
        .headline = "A client gets no answer from etcd.",
        .meaning =
-           "The client library writes this, not the server. `error` has the reason: mostly a "
+           "The client library writes this, not the server. `error` gives the reason: usually a "
            "wrong endpoint, missing certificates, or a cluster without a majority.",
        .next = "Check the endpoint of the client (`target`), http or https, and its certificates. "
-               "If they are right: the health of the members.",
+               "If these are correct, check the health of the members.",
        .command = kShowHealth,
        .runbook = "ReadFailing",
        .sample =
@@ -195,7 +194,7 @@ std::vector<KnownMessage> interrupted_requests() {
        .headline = "The connection of a client to etcd broke or was refused.",
        .meaning = "The member restarted, or the client uses http where etcd expects https, or a "
                   "certificate is missing.",
-       .next = "If it does not stop: check the scheme and the certificates of the client, and read "
+       .next = "If it continues, check the scheme and the certificates of the client, and read "
                "etcd's log at the same time.",
        .command = kShowHealth,
        .runbook = "EndpointUnusable",
@@ -209,8 +208,8 @@ std::vector<KnownMessage> interrupted_requests() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
-       .headline = "A client waited for an answer until its time was over.",
-       .meaning = "etcd is slow, has no leader or cannot be reached. With etcdctl it is mostly a "
+       .headline = "A client's request timed out.",
+       .meaning = "etcd is slow, has no leader or cannot be reached. With etcdctl it is usually a "
                   "wrong endpoint, or https without `--cacert`, `--cert` and `--key`.",
        .next = "Check endpoint and certificates first, then the health of the members.",
        .command = kShowHealth,
@@ -221,8 +220,8 @@ std::vector<KnownMessage> interrupted_requests() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
-       .headline = "A client gave up its request.",
-       .meaning = "It ended, or did not want to wait longer. Single lines are harmless.",
+       .headline = "A client canceled its request.",
+       .meaning = "The client exited or stopped waiting. Single lines are harmless.",
        .next = "If there are many, look for slow requests.",
        .sample = "rpc error: code = Canceled desc = context canceled",
        .written_by = "Go"},

@@ -19,9 +19,8 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "Another process uses etcd's port.",
-       .meaning =
-           "etcd does not start. Mostly it is another etcd: one that systemd started, or one "
-           "of a container that has not ended yet.",
+       .meaning = "etcd does not start. Usually it is another etcd, started by systemd or in a "
+                  "container that is still running.",
        .next = "Find the process, and stop it or change the port.",
        .command = kListeners,
        .runbook = "CrashLoop",
@@ -33,12 +32,12 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "etcd should listen at an address that this machine does not have.",
+       .headline = "etcd is configured to listen on an address that this machine does not have.",
        .meaning =
            "etcd does not start. The address of the machine has changed, or the flag has the "
            "public address of a cloud machine.",
        .next = "Write an address of this machine into `--listen-client-urls` and "
-               "`--listen-peer-urls`, or 0.0.0.0. The advertised URLs may be others.",
+               "`--listen-peer-urls`, or 0.0.0.0. The advertised URLs can be different.",
        .command = "ip -brief address",
        .runbook = "CrashLoop",
        .sample = "listen tcp 203.0.113.7:2380: bind: cannot assign requested address",
@@ -61,8 +60,8 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "Another process has opened etcd's database.",
-       .meaning = "etcd waits until it ends. Mostly a second etcd uses the same data directory, or "
-                  "the disk is very slow.",
+       .meaning = "etcd waits until that process exits. Usually a second etcd uses the same data "
+                  "directory, or the disk is very slow.",
        .next = "Stop the other process. If there is none, look at the disk.",
        .command = "pgrep -a etcd",
        .runbook = "CrashLoop",
@@ -76,7 +75,7 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "etcd may not write to its data directory.",
+       .headline = "etcd has no permission to write to its data directory.",
        .meaning = "etcd does not start. The directory belongs to another user, or SELinux forbids "
                   "the access.",
        .next = "Make etcd's user the owner of the directory: `chown -R etcd: DIRECTORY`.",
@@ -141,7 +140,7 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "An option is set as a flag and as an environment variable.",
-       .meaning = "etcd does not start, because it does not know which one counts.",
+       .meaning = "etcd does not start, because it does not know which one to use.",
        .next = "Remove one of them. In a shell: `unset ETCD_NAME`, for example.",
        .lookup = Lookup::kLog,
        .sample =
@@ -220,9 +219,8 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "etcd did not start.",
-       .meaning =
-           "The error at the end of the line has the reason. Most of the time it has nothing "
-           "to do with the discovery service, in spite of the name.",
+       .meaning = "The error at the end of the line gives the reason. Most of the time it has "
+                  "nothing to do with the discovery service, in spite of the name.",
        .next = "Fix the error at the end of the line, then start the member again.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
@@ -234,7 +232,7 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
        .headline = "etcd has crashed.",
-       .meaning = "This is a bug of etcd, or a damaged file or machine. The lines below this one "
+       .meaning = "This is a bug in etcd, or a damaged file or machine. The lines below this one "
                   "name the functions.",
        .next = "Start the member again. If it crashes again, look for a newer patch version, and "
                "search etcd's issues for the first line after `goroutine`.",

@@ -13,11 +13,10 @@ std::vector<KnownMessage> surrounding_messages() {
        .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
        .headline = "systemd stopped etcd, because it was not ready in time.",
-       .meaning =
-           "etcd reports that it is ready only when it has found a leader. Without a majority "
-           "of the members, systemd ends and restarts it again and again.",
+       .meaning = "etcd reports that it is ready only when it has found a leader. Without a "
+                  "majority of the members, systemd keeps restarting it.",
        .next = "Start all members at the same time. If they run, read etcd's own lines before this "
-               "one. `TimeoutStartSec=infinity` in the unit ends the restarts.",
+               "one. `TimeoutStartSec=infinity` in the unit stops the restarts.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .sample =
@@ -29,9 +28,9 @@ std::vector<KnownMessage> surrounding_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
-       .headline = "etcd ended with an error, and systemd restarts it.",
+       .headline = "etcd exited with an error, and systemd restarts it.",
        .meaning = "The reason is in etcd's last lines before this one. `status=9/KILL` without a "
-                  "reason mostly means too little memory.",
+                  "reason usually means that it ran out of memory.",
        .next =
            "Read the lines before this one, or pass the whole log to `etcd-monitor explain-log`.",
        .lookup = Lookup::kLog,
@@ -43,7 +42,7 @@ std::vector<KnownMessage> surrounding_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "The K3s server has another token than the cluster.",
+       .headline = "The K3s server has a different token than the cluster.",
        .meaning = "It cannot read the certificates that the first server has stored in etcd, and "
                   "does not start.",
        .next = "Start it with the token of the first server, which is in "
@@ -79,10 +78,10 @@ std::vector<KnownMessage> unspecific_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
-       .headline = "The process exited with an error that is not known here.",
+       .headline = "The process exited with an unrecognized error.",
        .meaning = "If etcd wrote this line, the member is down until it is started again.",
-       .next = "Start the member again. If it ends with the same error, search etcd's issues for "
-               "its words, and replace the member if the others are healthy.",
+       .next = "Start the member again. If it exits with the same error, search etcd's issues for "
+               "that text, and replace the member if the others are healthy.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .is_generic = true,
