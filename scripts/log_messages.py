@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""log_messages.py PROGRAM [ETCD_CLONE RAFT_CLONE]: writes the log messages that `explain-log` knows into the documentation.
+"""log_messages.py PROGRAM [ETCD_CLONE RAFT_CLONE]: writes the log messages that `explain-log` knows into their runbooks.
 
 With clones of etcd-io/etcd and etcd-io/raft, also prints each text that a version of etcd does not write although
 src/etcdlog/messages/ says so, and each version that writes it and is not named there.
@@ -18,18 +18,6 @@ MINORS = range(4, 8)
 RUNBOOK_LINE = "Messages in etcd's log: "
 
 Message = Dict[str, Any]
-
-
-def write_table(messages: List[Message]) -> None:
-    page = DOCS / "log-messages.md"
-    rows = ["| message | severity | meaning | etcd |", "|---|---|---|---|"]
-    for message in messages:
-        name = f"`{message['message'].strip()}`"
-        if message["runbook"]:
-            name = f"[{name}]({message['runbook'].removeprefix('docs/')})"
-        rows.append(f"| {name} | {message['severity']} | {message['headline']} | {message['etcd_versions'] or message['written_by']} |")
-    table = "\n".join(rows) + "\n"
-    page.write_text(re.sub(r"^\| message \|.*\n(\|.*\n)+", lambda _: table, page.read_text(), flags=re.MULTILINE))
 
 
 def write_runbooks(messages: List[Message]) -> None:
@@ -105,7 +93,6 @@ def main() -> int:
     program, *clones = sys.argv[1:]
     printed = subprocess.run([program, "explain-log", "--list", "-w", "json"], capture_output=True, check=True).stdout
     messages = json.loads(printed)
-    write_table(messages)
     write_runbooks(messages)
     return compare(messages, *clones) if clones else 0
 

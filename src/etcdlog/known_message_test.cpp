@@ -1,7 +1,6 @@
 #include "etcdlog/known_message.hpp"
 
 #include <algorithm>
-#include <fstream>
 #include <iterator>
 #include <set>
 
@@ -10,7 +9,6 @@
 #include <gmock/gmock.h>
 
 #include "alert/runbooks.hpp"
-#include "base/testing/folders.hpp"
 #include "etcdlog/matcher.hpp"
 
 namespace etcdmon::etcdlog {
@@ -128,13 +126,10 @@ TEST(KnownMessages, AreMatchedInTheirContext) {
   }
 }
 
-TEST(KnownMessages, AreInTheDocumentation) {
-  std::ifstream file(testing_folders::source() + "/docs/log-messages.md");
-  const std::string page{std::istreambuf_iterator<char>(file), {}};
+TEST(KnownMessages, AreInTheirRunbooks) {
   constexpr auto* kRemedy = " is missing; run scripts/log_messages.py PROGRAM";
   for (const auto& message : known_messages()) {
     const auto name = fmt::format("`{}`", boost::algorithm::trim_copy(std::string(message.name())));
-    EXPECT_NE(page.find(name), std::string::npos) << name << kRemedy;
     if (message.runbook.empty()) continue;
     auto runbook = std::string(alert::find_runbook(message.runbook)->text);
     std::ranges::replace(runbook, '\n', ' ');
