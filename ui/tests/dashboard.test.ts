@@ -121,7 +121,7 @@ test("pages and rows are reached by keys", async () => {
   await expect.poll(() => new URL(page.url()).search).toBe("?from=6h");
   await page.keyboard.press("j");
   await page.keyboard.press("Enter");
-  await page.getByRole("dialog", { name: "Reads, p99" }).waitFor();
+  await page.getByRole("dialog", { name: /^Reads, (p99|median)$/ }).waitFor();
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Compare" }).click();
   await page.getByRole("button", { name: "Day before" }).waitFor();

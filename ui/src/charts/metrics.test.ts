@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { chartOf } from "./metrics";
+import { CHARTS, chartOf, withValues } from "./metrics";
 
 test.each([
   ["wal_fsync_p99_seconds", 0.64, "WAL fsync, p99: 640 ms, server"],
@@ -10,4 +10,12 @@ test.each([
 ])("the chart of %s", (metric, value, text) => {
   const chart = chartOf(metric);
   expect(`${chart.name}: ${chart.text(value * chart.factor)} ${chart.unit}`).toBe(text);
+});
+
+test.each([
+  [{ probe_read_p99_seconds: null, server_write_p99_seconds: null }, ["Reads, median", "Writes, median"]],
+  [{ probe_read_p99_seconds: null, server_write_p99_seconds: 0.007 }, ["Reads, median", "Writes, p99"]],
+  [{ probe_read_p99_seconds: 0.004, server_write_p99_seconds: 0 }, ["Reads, p99", "Writes, p99"]],
+])("latency charts show the probes' median where there is no p99: %o", (values, names) => {
+  expect(withValues([CHARTS.reads, CHARTS.writes], values).map((chart) => chart.name)).toEqual(names);
 });

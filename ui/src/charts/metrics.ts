@@ -10,6 +10,8 @@ export interface Chart {
   factor: number;
   text: (value: number) => string;
   tick?: (value: number) => string;
+  /** Shown while the cluster has no value of `metric`. */
+  fallback?: Chart;
 }
 
 const ms = { factor: 1000, text: (value: number) => digits(value, value < 10 ? 2 : 3) };
@@ -17,9 +19,13 @@ const plain = { factor: 1, text: (value: number) => digits(value) };
 const short = (value: number) => String(Number(digits(value)));
 const bytes = { factor: 1, text: (value: number) => size(value), tick: (value: number) => size(value, 2) };
 
+// A p99 of probes needs 100 of them, and etcd measures whole writes by default only from 3.7 on.
+const readProbe = { metric: "probe_read_p50_seconds", name: "Reads, median", unit: "ms, probe", ...ms };
+const writeProbe = { metric: "probe_write_p50_seconds", name: "Writes, median", unit: "ms, probe", ...ms };
+
 export const CHARTS = {
-  reads: { metric: "probe_read_p99_seconds", name: "Reads, p99", unit: "ms, probe", ...ms },
-  writes: { metric: "server_write_p99_seconds", name: "Writes, p99", unit: "ms, server", ...ms },
+  reads: { metric: "probe_read_p99_seconds", name: "Reads, p99", unit: "ms, probe", fallback: readProbe, ...ms },
+  writes: { metric: "server_write_p99_seconds", name: "Writes, p99", unit: "ms, server", fallback: writeProbe, ...ms },
   requests: { metric: "requests_per_second", name: "Requests", unit: "per second", ...plain },
   fsync: { metric: "wal_fsync_p99_seconds", name: "WAL fsync, p99", unit: "ms, server", ...ms },
   commit: { metric: "backend_commit_p99_seconds", name: "Commit, p99", unit: "ms, server", ...ms },
@@ -27,6 +33,14 @@ export const CHARTS = {
   cpu: { metric: "cpu_cores", name: "CPU", unit: "cores", ...plain },
   memory: { metric: "resident_memory_bytes", name: "Memory", unit: "resident", ...bytes },
 } satisfies Record<string, Chart>;
+
+/** The charts that have values, judged by the current ones. */
+export const withValues = (charts: readonly Chart[], values: Record<string, number | null | undefined> = {}): Chart[] =>
+  charts.map((chart) => (chart.fallback && values[chart.metric] == null ? chart.fallback : chart));
+
+/** All metrics that these charts may show. */
+export const metricsOf = (charts: readonly Chart[]): string[] =>
+  charts.flatMap(({ metric, fallback }) => (fallback ? [metric, fallback.metric] : [metric]));
 
 // The name of a metric ends with its unit.
 const UNITS: [string, Pick<Chart, "unit" | "factor" | "text" | "tick">][] = [

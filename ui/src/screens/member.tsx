@@ -3,7 +3,7 @@ import { type ReactNode, useMemo } from "react";
 import { address } from "../address";
 import { Axis, MarkLabels } from "../charts/axis";
 import { useLimitedScale } from "../charts/limited_scale";
-import { CHARTS, type Chart } from "../charts/metrics";
+import { CHARTS, type Chart, metricsOf, withValues } from "../charts/metrics";
 import { Plot } from "../charts/plot";
 import type { Point, Range } from "../charts/scale";
 import { Tenure } from "../charts/tenure";
@@ -161,7 +161,7 @@ function Details({
 
 const WINDOW = { length: 6 * HOUR, end: null };
 const SHOWN: Chart[] = [CHARTS.fsync, CHARTS.commit, CHARTS.reads, CHARTS.behind, CHARTS.cpu, CHARTS.memory];
-const GROUP = ["up", "is_leader", ...SHOWN.map((chart) => chart.metric)];
+const GROUP = ["up", "is_leader", ...metricsOf(SHOWN)];
 const NO_POINTS: readonly Point[] = [];
 
 interface StripProps {
@@ -241,7 +241,7 @@ function Charts({ values, ...common }: Omit<StripProps, "range" | "marks"> & { v
         />
       </div>
       <div className="strips tall six">
-        {SHOWN.map((chart) => (
+        {withValues(SHOWN, values).map((chart) => (
           <Strip key={chart.metric} {...common} {...{ chart, range, marks }} value={values[chart.metric]} />
         ))}
       </div>

@@ -2,14 +2,14 @@
 import { useCallback, useMemo, useState } from "react";
 import { address, go, setParameters, useView } from "../address";
 import { Axis, MarkLabels } from "../charts/axis";
-import { CHARTS, type Chart } from "../charts/metrics";
+import { CHARTS, type Chart, metricsOf, withValues } from "../charts/metrics";
 import type { Range } from "../charts/scale";
 import { useColumns } from "../components/columns";
 import { usePageTitle } from "../components/title";
 import { UnusualSeries } from "../components/unusual_series";
 import { useUnusualValues } from "../data/anomalies";
 import { query } from "../data/client";
-import { useEvents, useMembers } from "../data/cluster";
+import { useCurrentMetrics, useEvents, useMembers } from "../data/cluster";
 import { rangeOf, timesOf } from "../data/history";
 import { useNow } from "../data/page";
 import { MARKED, marksOf } from "../judge/events";
@@ -25,11 +25,11 @@ import { PickedRange, Tools } from "./metrics/tools";
 import { QuotaForecast } from "./quota_forecast";
 
 const SHOWN: Chart[] = [CHARTS.reads, CHARTS.writes, CHARTS.requests, CHARTS.fsync, CHARTS.commit, CHARTS.memory];
-const metricsOf = (charts: readonly Chart[]) => charts.map((chart) => chart.metric);
 const [SHOWN_GROUP, COMPARED_GROUP] = [metricsOf(SHOWN), metricsOf(COMPARED)];
 
 interface ChartsProps {
   cluster: string;
+  charts: readonly Chart[];
   ranges: Ranges;
   range: Range;
   now: number;
@@ -71,7 +71,7 @@ function useActions({ cluster, ranges, range, now, show }: ChartsProps) {
 }
 
 function MemberCharts(props: ChartsProps) {
-  const { cluster, ranges, range, now, show } = props;
+  const { cluster, charts, ranges, range, now, show } = props;
   const { window } = ranges;
   const { selection, actions } = useActions(props);
   const { cursor, picked } = selection;
@@ -106,7 +106,7 @@ function MemberCharts(props: ChartsProps) {
         </div>
       </div>
       <ChartArea selection={selection} onZoomOut={() => show({ ...ranges, window: zoomed(window, 1, now) })}>
-        {SHOWN.map((chart) => (
+        {charts.map((chart) => (
           <Row key={chart.metric} chart={chart} {...common} />
         ))}
         {picked && <PickedRange {...{ picked, range, now, actions }} />}
@@ -122,7 +122,7 @@ function MemberCharts(props: ChartsProps) {
 }
 
 function Comparison(props: ChartsProps) {
-  const { cluster, ranges, range, now, show } = props;
+  const { cluster, charts, ranges, range, now, show } = props;
   const { window: a } = ranges;
   const { selection, actions } = useActions(props);
   const { cursor, picked } = selection;
@@ -137,7 +137,7 @@ function Comparison(props: ChartsProps) {
       <ChooseRanges cluster={cluster} a={range} b={other} now={now} onChoose={choose} />
       <Legend a={range} b={other} now={now} cursor={cursor} onPick={(back) => show({ window: a, other: { back } })} />
       <ChartArea selection={selection} onZoomOut={() => show({ ...ranges, window: zoomed(a, 1, now) })}>
-        {COMPARED.map((chart) => (
+        {charts.map((chart) => (
           <ComparedRow key={chart.metric} chart={chart} {...common} />
         ))}
         {picked && <PickedRange {...{ picked, range, now, actions }} />}
@@ -160,11 +160,12 @@ export function Metrics({ cluster }: { cluster: string }) {
   // Back returns to the range before.
   const show = useCallback((next: Ranges) => setParameters(parametersOf(next, now)), [now]);
   usePageTitle(`Metrics · ${cluster}`);
-  const common = { cluster, ranges, range, now, show };
+  const charts = withValues(other ? COMPARED : SHOWN, useCurrentMetrics(cluster).data?.totals);
+  const common = { cluster, charts, ranges, range, now, show };
   return (
     <>
       <h1 className="hidden">Metrics of {cluster}</h1>
-      <Tools {...common} charts={other ? COMPARED : SHOWN} />
+      <Tools {...common} />
       {other ? <Comparison {...common} /> : <MemberCharts {...common} />}
       <UnusualSeries cluster={cluster} window={window} />
     </>
