@@ -224,8 +224,10 @@ void print_maintenance(const json& maintenance) {
 
 void print_plan_of_maintenance(const json& plan) {
   const auto safe = plan.value("safe", json::object());
+  // Monitors up to 0.3.0 have no `judgement`.
+  const auto* const by_quorum = safe.value("now", false) ? "Safe to start now." : "Not safe now.";
   fmt::print("{} {}\n\n{}\nWhile each is stopped:\n",
-             safe.value("now", false) ? "Safe to start now." : "Not safe now.",
+             plan.value("judgement", json::object()).value("text", by_quorum),
              maintenance_text(safe, "reason"), members_text(plan));
   const auto members = plan.value("members", json::array());
   const auto outlooks = plan.value("while_stopped", json::array());

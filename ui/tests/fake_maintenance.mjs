@@ -127,6 +127,7 @@ export class FakeMaintenance {
         ...work.safe,
         reason: `${up} of ${up} members are up, nothing fires, and the newest backup is 25 min old.`,
       },
+      judgement: { tone: "ok", text: "Safe to start now." },
       while_stopped: chosen.map((member) => ({
         members: [member.id_hex],
         available: up - 1,

@@ -115,6 +115,23 @@ std::vector<alert::Silence> silences_for(const Maintenance& maintenance, WallTim
   return silences;
 }
 
+// Maintenance often is the fix for an alert, so alerts are a warning and not an obstacle.
+void write_start_judgement(JsonWriter& json, const model::Maintenance& planned,
+                           const model::ClusterView* view) {
+  const auto is_serious = [](const model::AlertPtr& alert) {
+    return alert->state == model::AlertState::kFiring && alert->severity != model::Severity::kInfo;
+  };
+  json.key("judgement").begin_object();
+  if (!planned.next.is_safe())
+    json.member("tone", "warning").member("text", "Not safe to start now.");
+  else if (view != nullptr && std::ranges::any_of(*view->alerts, is_serious))
+    json.member("tone", "warning")
+        .member("text", "Quorum allows a restart, but check the alerts first.");
+  else
+    json.member("tone", "ok").member("text", "Safe to start now.");
+  json.end_object();
+}
+
 }  // namespace
 
 void MaintenanceEndpoints::add_to(HttpRouter& router) {
@@ -215,6 +232,7 @@ Task<Response> MaintenanceEndpoints::show_plan(const Request& request,
   JsonWriter out;
   out.begin_object();
   rest::write_maintenance(out, *planned, view.get(), now);
+  write_start_judgement(out, *planned, view.get());
   write_outlooks(out, *planned, view.get());
   out.member("notifications_7d", effect->notifications).member("critical_7d", effect->critical);
   out.end_object();

@@ -6,15 +6,12 @@ import { Name } from "../../components/name";
 import { Pick } from "../../components/pick";
 import { QuorumBar } from "../../components/quorum_bar";
 import { ReadOnly } from "../../components/read_only";
-import { Sign } from "../../components/sign";
+import { Sign, toneOf } from "../../components/sign";
 import { usePageTitle } from "../../components/title";
-import { useAlerts } from "../../data/cluster";
 import { type NewMaintenance, startMaintenance, useMaintenancePlan } from "../../data/maintenance";
 import { MINUTE, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
-import type { Alert, MaintenancePlan } from "../../data/types";
-import type { Tone } from "../../judge/member";
-import { seriousOf } from "../../judge/severity";
+import type { MaintenancePlan } from "../../data/types";
 import { fieldText, fieldTime, since } from "../../text/time";
 import { UNKNOWN } from "../../text/units";
 import { StillSent } from "./parts";
@@ -101,21 +98,11 @@ function Members({ plan, chosen, onChoose }: MembersProps) {
   );
 }
 
-/** The monitor judges quorum only. Alerts may be a reason to wait that it cannot judge. */
-export function safetyOf(isSafe: boolean, alerts: readonly Alert[] | undefined): [Tone, string] {
-  if (!isSafe) return ["warn", "Not safe to start now."];
-  if (!alerts) return ["unknown", "Quorum allows a restart, but the alerts are unknown."];
-  if (seriousOf(alerts).length > 0) return ["warn", "Quorum allows a restart, but check the alerts first."];
-  return ["ok", "Safe to start now."];
-}
-
-function Safety({ cluster, plan }: { cluster: string; plan: MaintenancePlan }) {
-  const { data, problem } = useAlerts(cluster);
-  const [tone, text] = safetyOf(plan.safe.now, problem ? undefined : data?.alerts);
+function Safety({ plan }: { plan: MaintenancePlan }) {
   return (
     <p className="safety" role="status">
-      <Sign tone={tone} />
-      <b>{text}</b> {plan.safe.reason}
+      <Sign tone={toneOf(plan.judgement.tone)} />
+      <b>{plan.judgement.text}</b> {plan.safe.reason}
     </p>
   );
 }
@@ -222,7 +209,7 @@ export function ChooseMaintenance({ cluster }: { cluster: string }) {
                   {!all.problem && <Loading />}
                 </>
               )}
-              {plan && members.length > 0 && <Safety cluster={cluster} plan={plan} />}
+              {plan && members.length > 0 && <Safety plan={plan} />}
               {all.plan && members.length === 0 && <p className="safety">Select at least one member.</p>}
             </section>
             <div className="fields">
