@@ -6,11 +6,13 @@
 #include <chrono>
 #include <cstdio>
 #include <optional>
+#include <thread>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "api/access/account_interval.hpp"
 #include "app/state_directory.hpp"
 #include "async/run_on.hpp"
 #include "auth/api_token.hpp"
@@ -63,15 +65,15 @@ Result<std::unique_ptr<store::StateStore>> open_store(const Job& job) {
   ETCDMON_TRY(const auto path, state_path(job.start.loaded.settings));
   if (path == ":memory:")
     return wrong(
-        "authentication is off, and nothing is stored: set api.auth.enabled in the configuration "
-        "(--config), or name the monitor's directory (--storage-directory)");
+        "authentication is off. Set `api.auth.enabled: true` in the configuration (--config) and "
+        "restart the monitor, or name its data directory with --storage-directory");
   return store::StateStore::open({.path = path, .monitor_may_run = true});
 }
 
-// Saves the record with its entry in the audit log, and prints when the change takes effect.
+// Saves the record with its entry in the audit log, and prints `done` when it has taken effect.
 // `result`: further members of the JSON output.
 Result<void> save(const Job& job, store::StateStore& store, store::Change change,
-                  json result = json::object()) {
+                  std::string_view done, json result = json::object()) {
   const auto now = SystemClock{}.now().wall;
   change.audit.push_back({.at = now,
                           .who = login_name(),
@@ -80,11 +82,15 @@ Result<void> save(const Job& job, store::StateStore& store, store::Change change
                           .what = fmt::format("{} {}", job.noun, job.verb),
                           .target = job.name});
   if (auto saved = store.save(change); !saved) return saved;
-  ETCDMON_TRY(const auto path, state_path(job.start.loaded.settings));
-  fmt::print(stderr, "{} {}\n", path,
-             store.is_monitor_running()
-                 ? "is changed; the running monitor applies it within two seconds"
-                 : "is changed; no monitor is running");
+  if (store.is_monitor_running()) {
+    // The next command of a script may already use the account.
+    std::this_thread::sleep_for(2 * api::kAccountInterval);
+    fmt::print(stderr, "{}\n", done);
+  } else {
+    ETCDMON_TRY(const auto path, state_path(job.start.loaded.settings));
+    fmt::print(stderr, "{} No monitor is running with {}; the change applies when one starts.\n",
+               done, path);
+  }
   warn_if_provisional(job.start.loaded.settings, now);
   if (!job.settings().enabled)
     fmt::print(
@@ -110,6 +116,13 @@ Result<void> not_in_settings(const Job& job, const std::vector<Named>& all) {
                            job.name));
 }
 
+std::string describe_roles(const Job& job) {
+  std::string text =
+      "use --role=viewer (read-only), --role=operator (also handles alerts) or --role=admin";
+  for (const auto& role : job.settings().roles) text += ", or --role=" + role.name;
+  return text;
+}
+
 Result<std::vector<std::string>> wanted_roles(const Job& job) {
   ETCDMON_TRY(const auto known, roles_of(job.settings()));
   std::vector<std::string> names{"viewer", "operator", "admin"};
@@ -119,15 +132,13 @@ Result<std::vector<std::string>> wanted_roles(const Job& job) {
     if (flag != "role") continue;
     if (!known.knows(value)) {
       const auto meant = config::closest(value, names);
-      return wrong(fmt::format("--role: unknown role \"{}\"; {}", value,
-                               meant.empty()
-                                   ? fmt::format("known roles: {}", fmt::join(names, ", "))
-                                   : fmt::format("did you mean {}?", meant)));
+      return wrong(fmt::format(
+          "--role: unknown role \"{}\"; {}", value,
+          meant.empty() ? describe_roles(job) : fmt::format("did you mean {}?", meant)));
     }
     roles.push_back(value);
   }
-  if (roles.empty())
-    return wrong(fmt::format("a role is required: --role={}", fmt::join(names, ", --role=")));
+  if (roles.empty()) return wrong("a role is required: " + describe_roles(job));
   return roles;
 }
 
@@ -156,7 +167,7 @@ Result<PasswordHash> new_password() {
 
 Result<void> add_user(const Job& job) {
   if (!auth::is_user_name(job.name))
-    return wrong("a user name needs 1 to 255 bytes, without colons and control characters");
+    return wrong("the user name must be 1 to 255 bytes long, without colons or control characters");
   if (auto free = not_in_settings(job, job.settings().users); !free) return free;
   ETCDMON_TRY(auto roles, wanted_roles(job));
   ETCDMON_TRY(auto hash, new_password());
@@ -164,7 +175,8 @@ Result<void> add_user(const Job& job) {
   ETCDMON_TRY(const auto known, find(*store, Kind::kUser, job.name));
   if (known) return wrong(fmt::format("user {} already exists", job.name));
   const User user{.name = job.name, .password = std::move(hash), .roles = std::move(roles)};
-  return save(job, *store, {.put = {record_of(user)}});
+  return save(job, *store, {.put = {record_of(user)}},
+              fmt::format("User {} added ({}).", user.name, fmt::join(user.roles, ", ")));
 }
 
 Result<void> change_password(const Job& job) {
@@ -175,7 +187,8 @@ Result<void> change_password(const Job& job) {
   if (!known) return wrong(fmt::format("unknown user {}", job.name));
   ETCDMON_TRY(auto user, auth::parse_user(*known));
   user.password = std::move(hash);
-  return save(job, *store, {.put = {record_of(user)}});
+  return save(job, *store, {.put = {record_of(user)}},
+              fmt::format("Password of {} changed.", user.name));
 }
 
 Result<void> create_token(const Job& job) {
@@ -194,7 +207,10 @@ Result<void> create_token(const Job& job) {
   ETCDMON_TRY(const auto store, open_store(job));
   ETCDMON_TRY(const auto known, find(*store, Kind::kApiToken, job.name));
   if (known) return wrong(fmt::format("token {} already exists: revoke it first", job.name));
-  auto saved = save(job, *store, {.put = {record_of(token)}}, {{"token", secret.reveal()}});
+  const auto done = fmt::format(
+      "Token {} created ({}). It is shown only once; pass it to `etcd-monitor login URL`.",
+      token.name, fmt::join(token.roles, ", "));
+  auto saved = save(job, *store, {.put = {record_of(token)}}, done, {{"token", secret.reveal()}});
   if (!saved || job.wants_json()) return saved;
   // Printed alone on standard output, for TOKEN=$(...). It is never shown again.
   fmt::print("{}\n", secret.reveal());
@@ -211,7 +227,9 @@ Result<void> remove_account(const Job& job) {
   ETCDMON_TRY(const auto store, open_store(job));
   ETCDMON_TRY(const auto known, find(*store, kind, job.name));
   if (!known) return wrong(fmt::format("unknown {} {}", job.noun, job.name));
-  return save(job, *store, {.remove = {{kind, job.name}}});
+  return save(job, *store, {.remove = {{kind, job.name}}},
+              is_user ? fmt::format("User {} removed.", job.name)
+                      : fmt::format("Token {} revoked.", job.name));
 }
 
 struct Row {
@@ -259,7 +277,7 @@ Result<void> list_accounts(const Job& job) {
     fmt::print("{}\n", json{{fmt::format("{}s", job.noun), all}}.dump(2));
     return {};
   }
-  std::vector<std::vector<std::string>> table = {{"NAME", "ROLES", "EXPIRES", "KEPT IN"}};
+  std::vector<std::vector<std::string>> table = {{"NAME", "ROLES", "EXPIRES", "SOURCE"}};
   for (const auto& row : rows)
     table.push_back({row.name, fmt::format("{}", fmt::join(row.roles, ", ")),
                      row.expires.empty() ? "-" : relative_time(row.expires), row.where});
@@ -286,7 +304,7 @@ Result<void> hash_only(const Job& job) {
 }
 
 constexpr std::array kVerbs = {
-    Verb{"user", "add", true, "add a user with a password, which it asks for", add_user},
+    Verb{"user", "add", true, "add a user; prompts for the password", add_user},
     Verb{"user", "passwd", true, "change a user's password", change_password},
     Verb{"user", "list", false, "list users", list_accounts},
     Verb{"user", "remove", true, "delete a user", remove_account},
@@ -342,8 +360,9 @@ int run_accounts(std::string_view noun, const std::vector<std::string>& argument
   std::vector<config::FlagSpec> flags = {
       output_flag("Accounts"),
       {"role", "name",
-       fmt::format("{}: viewer, operator, admin, or a custom role. Repeat it for several.",
-                   noun == "user" ? "add" : "create"),
+       fmt::format(
+           "{}: viewer (read-only), operator, admin, or a custom role. Repeat it for several.",
+           noun == "user" ? "add" : "create"),
        "", "", "Accounts"}};
   if (noun == "token")
     flags.push_back({"expires", "duration",

@@ -153,10 +153,14 @@ Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply)
   }
   auto detail = json_text_of(problem, "detail");
   if (detail.empty()) detail = title.empty() ? fmt::format("HTTP status {}", reply.status) : title;
-  if (reply.status == 401)
-    detail += address_.token.empty()
-                  ? ": run `etcd-monitor login URL`, or set a token with ETCD_MONITOR_TOKEN"
-                  : ": the token may be revoked or expired";
+  if (reply.status == 401 && address_.token.empty())
+    detail = fmt::format(
+        "the monitor requires a token: run `etcd-monitor login {}`, or set ETCD_MONITOR_TOKEN. To "
+        "create a token, run `etcd-monitor token create NAME --role=operator` on the monitor's "
+        "machine",
+        shown_url());
+  else if (reply.status == 401)
+    detail += ": the token may be revoked or expired";
   return {code_of(reply.status), in_command_line_terms(std::move(detail), flags_)};
 }
 

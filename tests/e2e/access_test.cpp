@@ -165,12 +165,13 @@ TEST_F(Access, UsersAndTokensChangeWithoutARestart) {
   const auto token = run({"token", "create", "ci", "--role=operator"});
   ASSERT_EQ(token.status.code, 0) << token.err;
   const auto secret = token.out.substr(0, token.out.find('\n'));
-  EXPECT_THAT(token.err, HasSubstr("the running monitor applies it"));
-  EXPECT_TRUE(answers(bearer(secret), 200));
+  EXPECT_THAT(token.err, HasSubstr("Token ci created (operator)."));
+  EXPECT_EQ(kit::fetch(page, bearer(secret)).status, 200) << "without a delay";
   EXPECT_THAT(run({"token", "list"}).out, AllOf(HasSubstr("ci"), HasSubstr("operator")));
 
   const auto user = run({"user", "add", "ann", "--role=admin"}, "correct horse battery\n");
   ASSERT_EQ(user.status.code, 0) << user.err;
+  EXPECT_THAT(user.err, HasSubstr("User ann added (admin)."));
   const std::vector<std::string> ann = {"-u", "ann:correct horse battery"};
   EXPECT_TRUE(answers(ann, 200));
   EXPECT_EQ(kit::fetch(page, {"-u", "ann:wrong horse battery"}).status, 401);
@@ -182,7 +183,8 @@ TEST_F(Access, UsersAndTokensChangeWithoutARestart) {
                              "cluster=secret-one", "--for=1h", "--server=" + monitor.url(), flag});
   };
   EXPECT_EQ(alerts("--token=" + secret).status.code, 0);
-  EXPECT_THAT(alerts("--by=me").err, HasSubstr("ETCD_MONITOR_TOKEN"));
+  EXPECT_THAT(alerts("--by=me").err,
+              AllOf(HasSubstr("ETCD_MONITOR_TOKEN"), HasSubstr("token create")));
 
   const auto audit = kit::fetch(monitor.url("/api/v1/audit"), ann).body;
   for (const char* text : {"token create", "user add", "\"target\":\"/api/v1/silences\"",

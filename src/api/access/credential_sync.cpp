@@ -7,11 +7,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "api/access/account_interval.hpp"
+
 namespace etcdmon::api {
 
 namespace {
 
-constexpr std::chrono::seconds kWatchInterval{1};
 // A client may use its rate limit of this time at once.
 constexpr unsigned kBurstSeconds = 5;
 
@@ -98,7 +99,7 @@ Task<> CredentialSync::watch() {
       parts_.logger.error("cannot read users and tokens; the previous ones stay valid",
                           {{"why", done.error().message}});
     failing = !done;
-    co_await async::sleep_for(kWatchInterval);
+    co_await async::sleep_for(kAccountInterval);
   }
 }
 
