@@ -48,12 +48,7 @@ Result<app::ClusterSettings> load_ctl_cluster(const CtlClusterFlags& taken,
   ETCDMON_TRY(const auto index,
               select_cluster(loaded.settings, name == taken.end() ? nullptr : &name->second,
                              "--cluster-name"));
-  const auto& cluster = loaded.settings.clusters[index];
-  if (cluster.tls.server_name.empty()) return cluster;
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("the cluster {} sets tls.server_name, which ctl does not support; use "
-                           "--endpoints with a name from the members' certificates",
-                           cluster.name)};
+  return loaded.settings.clusters[index];
 }
 
 // ctl warns about a variable whose flag is given too, so those are left out.
@@ -75,6 +70,7 @@ void set_ctl_variables(config::Environment& environment, const app::ClusterSetti
   set("cacert", "ETCDCTL_CACERT", cluster.tls.ca_file);
   set("cert", "ETCDCTL_CERT", cluster.tls.cert_file);
   set("key", "ETCDCTL_KEY", cluster.tls.key_file);
+  set("tls-server-name", "ETCDCTL_TLS_SERVER_NAME", cluster.tls.server_name);
   set("insecure-skip-tls-verify", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY",
       cluster.tls.insecure_skip_verify ? "true" : "");
   if (given.is_set("user") || given.is_set("auth-jwt-token")) return;

@@ -111,9 +111,7 @@ TEST(CtlCluster, ReplacesTheVariablesButNotTheFlags) {
       {{"--cluster-name=x", "get", "k"}, "unknown cluster \"x\"; known clusters: only"},
       {{"--config=none", "get", "k"}, "--config: none does not exist"},
       {{"get", "k", "--config"}, "--config needs a value"},
-      {{"--config=two", "--cluster-name=c", "get", "k"},
-       "the cluster c sets tls.server_name, which ctl does not support; use --endpoints with a "
-       "name from the members' certificates"}};
+      {{"--config=two", "--cluster-name=c", "get", "k"}, "get k|ENDPOINTS=c:1 TLS_SERVER_NAME=x "}};
   for (const auto& [arguments, expected] : table) {
     const auto call = with_configured_cluster(
         {arguments, {{"ETCDCTL_ENDPOINTS", "old"}, {"ETCDCTL_USER", "old"}}}, read);

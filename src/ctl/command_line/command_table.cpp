@@ -59,6 +59,7 @@ constexpr std::array kGlobal = {
     number("max-request-bytes", "0", "maximum size of a request; 0: 2 MiB"),
     text("password", "", "password of --user"),
     toggle("show-secrets", "print the values of Kubernetes Secrets on a terminal too"),
+    text("tls-server-name", "", "name to verify in the servers' certificates, instead of the host"),
     text("user", "", "name[:password]; asks for a missing password"),
     Flag{"write-out", kText, "simple", "output format: simple, fields, json, protobuf, table", 'w'},
 };

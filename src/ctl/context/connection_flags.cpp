@@ -117,6 +117,7 @@ Result<std::shared_ptr<net::TlsContext>> make_tls_context(const FlagValues& flag
   net::TlsOptions options{.ca_file = flags.text("cacert"),
                           .cert_file = flags.text("cert"),
                           .key_file = flags.text("key"),
+                          .server_name = flags.text("tls-server-name"),
                           .insecure_skip_verify = flags.on("insecure-skip-tls-verify")};
   if (options.cert_file.empty() != options.key_file.empty()) {
     return invalid_flag(fmt::format("KeyFile and CertFile must both be present[key: {}, cert: {}]",
@@ -129,6 +130,7 @@ Result<net::Endpoint> parse_endpoint(std::string_view text, const FlagValues& fl
   auto endpoint = net::parse_endpoint(text);
   if (endpoint && !endpoint->scheme_given) {
     endpoint->tls = !flags.text("cacert").empty() || !flags.text("cert").empty() ||
+                    !flags.text("tls-server-name").empty() ||
                     flags.on("insecure-skip-tls-verify") || !flags.on("insecure-transport");
   }
   return endpoint;
