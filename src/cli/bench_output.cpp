@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <string_view>
@@ -64,8 +65,13 @@ void parse_file(const config::ParsedFlags& flags, const std::string& name, std::
   const auto* const path = flags.last(name);
   if (path == nullptr) return;
   file = *path;
+  std::error_code ignored;
+  const bool is_new = std::filesystem::symlink_status(file, ignored).type() ==
+                      std::filesystem::file_type::not_found;
   if (!std::ofstream(file, std::ios::binary | std::ios::app))
     issues.push_back(issue("--" + name, fmt::format("cannot write {}", file)));
+  // The run may never start.
+  if (is_new) std::filesystem::remove(file, ignored);
 }
 
 Result<void> write_file(const std::string& path, const std::string& text) {
