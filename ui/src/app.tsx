@@ -7,6 +7,7 @@ import { Boundary } from "./components/boundary";
 import { NoHeadline } from "./components/headline";
 import { Notice } from "./components/notice";
 import { Shortcuts, useShortcuts } from "./components/shortcuts";
+import { ShownCluster } from "./components/shown_cluster";
 import { useAlertStory, useClusters } from "./data/cluster";
 import { useIncident } from "./data/incidents";
 import { useMaintenance } from "./data/maintenance";
@@ -135,7 +136,13 @@ export function App() {
             quiet
             unknown={(problem) => view.page === "overview" && <NoHeadline cluster={view.cluster} problem={problem} />}
           >
-            {(data) => (isStart && single ? null : <Screen view={view} clusters={data.clusters} />)}
+            {(data) =>
+              isStart && single ? null : (
+                <ShownCluster.Provider value={shown}>
+                  <Screen view={view} clusters={data.clusters} />
+                </ShownCluster.Provider>
+              )
+            }
           </Block>
         </Boundary>
       </main>

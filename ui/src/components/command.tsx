@@ -1,7 +1,10 @@
 // A command to copy. It wraps and never scrolls.
-import { useRef, useState } from "react";
+import { useContext, useRef, useState } from "react";
+import { forCluster } from "../text/commands";
+import { ShownCluster } from "./shown_cluster";
 
-export function Command({ text }: { text: string }) {
+export function Command(props: { text: string }) {
+  const text = forCluster(props.text, useContext(ShownCluster));
   const code = useRef<HTMLElement>(null);
   const [copied, setCopied] = useState(false);
   const copy = async () => {

@@ -1,11 +1,14 @@
 import { expect, test } from "vitest";
-import { Prose } from "./prose";
+import { proseParts } from "./prose";
 
 test.each([
   ["Set `distribution`, then run `alerts test`.", ["Set ", "<distribution>", ", then run ", "<alerts test>", "."]],
+  ["Run `etcd-monitor backup now`.", ["Run ", "<etcd-monitor backup now --cluster=prod>", "."]],
   ["One ` stays.", ["One ` stays."]],
   [null, [""]],
 ])("the code in %j", (text, parts) => {
-  const shown = Prose({ text }).map(({ type, props }) => (type === "code" ? `<${props.children}>` : props.children));
+  const shown = proseParts(text, "prod").map(({ type, props }) =>
+    type === "code" ? `<${props.children}>` : props.children,
+  );
   expect(shown).toEqual(parts);
 });

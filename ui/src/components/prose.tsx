@@ -1,10 +1,22 @@
 // A sentence of the monitor, which puts commands and configuration keys between backticks.
-import { Fragment } from "react";
+import { Fragment, useContext } from "react";
+import { forCluster } from "../text/commands";
+import { ShownCluster } from "./shown_cluster";
 
-export function Prose({ text }: { text: string | null | undefined }) {
+export function proseParts(text: string | null | undefined, cluster: string | null) {
   return (text ?? "")
     .split(/`([^`]+)`/)
     .map((part, index) =>
-      index % 2 === 1 ? <code key={`${index}`}>{part}</code> : <Fragment key={`${index}`}>{part}</Fragment>,
+      index % 2 === 1 ? (
+        <code key={`${index}`}>{forCluster(part, cluster)}</code>
+      ) : (
+        <Fragment key={`${index}`}>{part}</Fragment>
+      ),
     );
+}
+
+/** `cluster`: for rows of a list that has several clusters. */
+export function Prose({ text, cluster }: { text: string | null | undefined; cluster?: string | null }) {
+  const shown = useContext(ShownCluster);
+  return proseParts(text, cluster ?? shown);
 }

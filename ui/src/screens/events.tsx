@@ -112,10 +112,10 @@ export function EventsScreen({ cluster }: { cluster: string | null }) {
                 <Sign tone={row.tone} />
                 {row.alert ? (
                   <Link className="quiet" href={alertAddress(row.alert)} data-row>
-                    <Prose text={row.text} />
+                    <Prose text={row.text} cluster={row.cluster} />
                   </Link>
                 ) : (
-                  <Prose text={row.text} />
+                  <Prose text={row.text} cluster={row.cluster} />
                 )}
               </td>
             </tr>

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { memberOf } from "../judge/testing";
-import { filledIn } from "./commands";
+import { filledIn, forCluster } from "./commands";
 
 const members = [
   memberOf("m1", { client_urls: ["https://m1:2379"] }),
@@ -23,6 +23,7 @@ test.each([
   ["curl -s $API/api/v1/history", "curl -s https://mon:8080/api/v1/history"],
   ["curl -s $API/metrics", "curl -s https://mon:8080/metrics"],
   ["etcd-monitor repair list --cluster=$CLUSTER", "etcd-monitor repair list --cluster=prod-eu"],
+  ["Run `etcd-monitor backup now`.", "Run `etcd-monitor backup now --cluster=prod-eu`."],
   ["`$API/api/v1/cluster/status`.", "`'https://mon:8080/api/v1/cluster/status?cluster=prod-eu'`."],
 ])("%s", (text, filled) => {
   expect(fill(text)).toBe(filled);
@@ -35,4 +36,18 @@ test("names cannot end a command", () => {
   expect(fill("curl $API/api/v1/cluster/peers", "a b&c")).toBe(
     "curl 'https://mon:8080/api/v1/cluster/peers?cluster=a%20b%26c'",
   );
+});
+
+test.each([
+  ["member remove m3", "member remove --cluster=prod m3"],
+  ["check upgrade --to=3.6", "check upgrade --cluster=prod --to=3.6"],
+  ["explain | head", "explain --cluster=prod | head"],
+  ["ctl endpoint status --cluster", "ctl --cluster-name=prod endpoint status --cluster"],
+  ["ctl --endpoints=m1:2379 du", null],
+  ["repair list --cluster=test", null],
+  ["repair approve 5f3b", null],
+  ["explain-log FILE", null],
+  ["bench compare a b", null],
+])("etcd-monitor %s names its cluster if it needs one", (words, named) => {
+  expect(forCluster(`etcd-monitor ${words}`, "prod")).toBe(`etcd-monitor ${named ?? words}`);
 });

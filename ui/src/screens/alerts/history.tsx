@@ -45,7 +45,7 @@ export function AlertHistory({ cluster }: { cluster: string | null }) {
               {cluster === null && <td>{alert.cluster}</td>}
               <td>{alert.subject === alert.cluster ? "" : alert.subject}</td>
               <td className="wrap">
-                {what}: <Prose text={alert.summary} />
+                {what}: <Prose text={alert.summary} cluster={alert.cluster} />
               </td>
             </tr>
           )}

@@ -201,7 +201,7 @@ function Symptom({ alert }: { alert: Alert }) {
     <tr className="symptom">
       <td>{subject !== cluster && <Name text={subject} />}</td>
       <td className="wrap">
-        <Prose text={alert.summary} /> <RuleTag alert={alert} />
+        <Prose text={alert.summary} cluster={alert.cluster} /> <RuleTag alert={alert} />
         {measured}
       </td>
       <td className="num">
@@ -232,7 +232,7 @@ function Pending({
           <Name text={alert.cluster} />
         </td>
         <td className="wrap">
-          <Prose text={alert.summary} /> <RuleTag alert={alert} isRow />
+          <Prose text={alert.summary} cluster={alert.cluster} /> <RuleTag alert={alert} isRow />
         </td>
         <td className="num">{age(waited)}</td>
         <td className="num">{UNKNOWN}</td>
