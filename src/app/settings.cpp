@@ -250,8 +250,7 @@ const Schema& ClusterSettings::schema() {
        field("objectives", &T::objectives,
              "Objectives for this cluster only; null: the common ones.")
            .applies_live(),
-       field("remediation", &T::remediation, "Repairs of this cluster: docs/repairs.md.")
-           .applies_live()});
+       field("remediation", &T::remediation, "Repairs of this cluster.").applies_live()});
   return kSchema;
 }
 
@@ -400,17 +399,16 @@ const Schema& Settings::schema() {
        field("api", &T::api, "The HTTP server."),
        field("alerts", &T::alerts, "Rules, channels and routing."),
        field("storage", &T::storage, "Stored data."),
-       field("fleet", &T::fleet, "Standby monitors: docs/fleet.md."),
+       field("fleet", &T::fleet, "Standby monitors."),
        field("queue", &T::queue, "Queue of undelivered notifications."),
        field("benchmark", &T::benchmark, "Defaults and schedule of benchmarks."),
-       field("backup", &T::backup, "Backups of the clusters: docs/backup-storage.md.")
+       field("backup", &T::backup, "Backups of the clusters.").applies_live(),
+       field("objectives", &T::objectives, "Service level objectives of the clusters.")
            .applies_live(),
-       field("objectives", &T::objectives, "What the clusters promise: docs/reports.md.")
-           .applies_live(),
-       field("reports", &T::reports, "Reports by mail: docs/reports.md.").applies_live(),
+       field("reports", &T::reports, "Reports by mail.").applies_live(),
        field("key_usage", &T::key_usage, "Scheduled counts of the keys and bytes of each prefix.")
            .applies_live(),
-       field("anomalies", &T::anomalies, "Unusual values: docs/analysis.md.").applies_live(),
+       field("anomalies", &T::anomalies, "Detection of unusual values.").applies_live(),
        field("export", &T::exports, "Receivers of the monitor's metrics."),
        field("logging", &T::logging, "The log on standard error.")});
   return kSchema;

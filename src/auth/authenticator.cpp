@@ -93,7 +93,7 @@ std::string_view advice_for(Reason reason) {
       return "unknown name or wrong password";
     default:
       return "credentials are required: send \"Authorization: Bearer TOKEN\", or log in at "
-             "/auth/login";
+             "/auth/login. `etcd-monitor token create` creates a token";
   }
 }
 

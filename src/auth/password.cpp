@@ -131,7 +131,7 @@ Result<PasswordHash> hash_password(const Secret& password, ScryptCost cost) {
   const auto size = password.reveal().size();
   if (size < kLeastPassword || size > kMostPassword) {
     return refuse_hash(
-        fmt::format("a password needs {} to {} bytes", kLeastPassword, kMostPassword));
+        fmt::format("the password must be {} to {} bytes long", kLeastPassword, kMostPassword));
   }
   if (!is_bounded(cost)) return refuse_hash("the cost is out of range");
   PasswordHash made;

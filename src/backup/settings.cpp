@@ -164,7 +164,7 @@ const Schema& BackupSettings::schema() {
            .min(10s)
            .max(24h),
        field("verify", &T::verify, "Verification of backups by restoring them."),
-       field("encryption", &T::encryption, "Encryption of backups: docs/backup-storage.md.")});
+       field("encryption", &T::encryption, "Encryption of backups.")});
   return kSchema;
 }
 

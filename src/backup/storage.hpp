@@ -55,7 +55,7 @@ class BackupStorage {
 
 inline constexpr std::string_view kKeepsDeleted =
     "the bucket has versioning, so it keeps deleted backups until a lifecycle rule expires their "
-    "noncurrent versions: see docs/backup-storage.md";
+    "noncurrent versions";
 
 /// For BackupStorage::fetch(): decompresses the stored `file` into `directory`, unless it is not
 /// compressed, or is encrypted. Returns the path of the result.

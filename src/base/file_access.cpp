@@ -46,13 +46,11 @@ std::string read_failure(const std::string& path, int error_number) {
   const auto part = protected_part(path);
   struct stat status{};
   if (::stat(part.c_str(), &status) != 0) return text;
-  return fmt::format(
-      "{}. The owner{} is {} (mode {:04o}), and this program runs as {}. {}", text,
-      part == path ? "" : " of " + part, user_name(status.st_uid), status.st_mode & 07777U,
-      user_name(::geteuid()),
-      is_systemd_service()
-          ? "Pass the file with LoadCredential=, see \"systemd service\" in docs/install.md"
-          : "Allow this user to read it, for example with chown");
+  return fmt::format("{}. The owner{} is {} (mode {:04o}), and this program runs as {}. {}", text,
+                     part == path ? "" : " of " + part, user_name(status.st_uid),
+                     status.st_mode & 07777U, user_name(::geteuid()),
+                     is_systemd_service() ? "Pass the file with LoadCredential= in the systemd unit"
+                                          : "Allow this user to read it, for example with chown");
 }
 
 }  // namespace etcdmon

@@ -25,7 +25,7 @@ const config::Schema& AnomalySettings::schema() {
   static const auto kSchema = config::Schema::of<T>(
       "Anomalies",
       {config::field("metrics", &T::metrics,
-                     "Metrics whose unusual values are reported: docs/analysis.md. Each needs "
+                     "Metrics whose unusual values are reported. Each needs "
                      "5 KB of memory for each series. Empty: none.")
            .rule(metric_error)
            .applies_live(),

@@ -254,8 +254,7 @@ std::vector<config::ValidationError> EmailOptions::check() const {
 
 std::string email_warning(const EmailOptions& options) {
   if (options.password.empty() || to_lower(options.smtp_server) != "smtp.office365.com") return {};
-  return "Exchange Online is turning off logins with a password: use `oauth2` instead "
-         "(docs/channels.md)";
+  return "Exchange Online is turning off logins with a password: use `oauth2` instead";
 }
 
 std::string mail_message(const EmailOptions& options, const Notification& notification,
