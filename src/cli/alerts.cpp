@@ -201,11 +201,14 @@ int run_alerts_command(const AlertsCommand& command, const std::vector<std::stri
   if (subcommand->run == nullptr) return run_test(words, start->loaded.settings, wants_json(flags));
   const auto length = static_cast<std::size_t>(std::ranges::count(subcommand->words, ' ')) + 1;
   const auto rest = std::span(words).subspan(std::min(length, words.size()));
-  // In `silence add`, --cluster is a matcher.
-  const bool is_missing =
-      rest.empty() && !subcommand->arguments.empty() && flags.last("cluster") == nullptr;
+  // In `silence add`, these flags are matchers.
+  constexpr std::array kMatcherFlags{"cluster", "rule", "member", "alert"};
+  const auto is_given = [&flags](const char* name) { return flags.last(name) != nullptr; };
+  const bool is_missing = rest.empty() && !subcommand->arguments.empty() &&
+                          std::ranges::none_of(kMatcherFlags, is_given);
   if (is_missing || (!rest.empty() && subcommand->arguments.empty())) {
-    fmt::print(stderr, "etcd-monitor {} {}: {}\n", command.name, subcommand->words,
+    fmt::print(stderr, "etcd-monitor {0} {1}: {2}; see etcd-monitor {0} {1} --help\n", command.name,
+               subcommand->words,
                is_missing ? fmt::format("needs {}", subcommand->arguments)
                           : fmt::format("does not take \"{}\"", rest.front()));
     return kUsage;
@@ -226,9 +229,10 @@ std::vector<config::FlagSpec> alerts_subcommand_flags(AlertsSubcommands subcomma
       Row{"cluster", "name", "only this cluster."},
       Row{"severity", "severity", "minimum severity."},
       Row{"rule", "name", "only this rule."},
+      Row{"member", "name", "only this member."},
       Row{"state", "state", "only pending or only firing alerts."},
       Row{"fail-on", "severity", "exit with 3 if an alert with at least this severity fires."},
-      Row{"alert", "ID", "only the alert with this complete id."},
+      Row{"alert", "ID", "only this alert."},
       Row{"from", "time", "start, as 2026-03-02T15:00:00Z or how long ago: 24h."},
       Row{"to", "time", "end, in the same format."},
       Row{"limit", "count", "maximum number of entries, 1 to 1000."},
@@ -282,11 +286,14 @@ int run_silence(const std::vector<std::string>& arguments) {
       {.name = "silence",
        .subcommands = silence_subcommands(),
        .introduction = "Mutes alerts of a running monitor",
-       .notes =
-           "add: a matcher is LABEL=VALUE, or uses !=, =~ or !~. An alert must match all of "
-           "them, and --cluster.\n\nExit code 0: done; 1: failed; 2: invalid flags or arguments.",
-       .examples = "  etcd-monitor silence add rule=HighLatency --cluster=prod --for=2h "
+       .notes = "add: a matcher is the name of a rule, or LABEL=VALUE (also !=, =~ or !~). An "
+                "alert must match "
+                "all matchers and flags.\nA silence lasts 1h unless --for is given.\n\nExit code "
+                "0: done; 1: failed; 2: invalid flags or arguments.",
+       .examples = "  etcd-monitor silence add HighLatency --cluster=prod --for=2h "
                    "--comment='new disk'\n"
+                   "  etcd-monitor silence add --member=m2\n"
+                   "  etcd-monitor silence add --alert=9f3b7a\n"
                    "  etcd-monitor silence list\n"
                    "  etcd-monitor silence expire 5c1e09\n",
        .implied = "list"},

@@ -13,7 +13,6 @@
 
 #include "alert/label_matcher.hpp"
 #include "alert/rules/about_monitor.hpp"
-#include "alert/runbook_reference.hpp"
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/incident_text.hpp"
@@ -37,8 +36,8 @@ std::string text_of(const ParsedFlags& flags, std::string_view name) {
   return value != nullptr ? *value : std::string();
 }
 
-std::string moment(const json& object, const char* name, WallTime now = SystemClock{}.now().wall) {
-  return relative_time(json_text_of(object, name), now);
+std::string moment(const json& object, const char* name) {
+  return relative_time(json_text_of(object, name));
 }
 
 std::ptrdiff_t rank(std::string_view severity) {
@@ -84,7 +83,7 @@ Result<void> check_rule_name(const MonitorClient& monitor, const std::string& ru
   if (std::ranges::find(known, rule) != known.end()) return {};
   const auto meant = config::closest(rule, known);
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("--rule: there is no rule \"{}\"; {}", rule,
+               fmt::format("there is no rule \"{}\"; {}", rule,
                            meant.empty() ? "see etcd-monitor rules list"
                                          : fmt::format("did you mean {}?", meant)),
                Cause::kLocal};
@@ -95,7 +94,7 @@ int list(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
   if (!alerts) return report_failure(alerts.error());
   if (alerts->empty()) {
     if (const auto rule = check_rule_name(monitor, text_of(flags, "rule")); !rule)
-      return report_failure(rule.error());
+      return report_failure(with_context(rule.error(), "--rule"));
   }
   if (wants_json(flags)) {
     print_as_json({{"alerts", *alerts}});
@@ -110,21 +109,32 @@ int list(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
   return found ? kFound : kOk;
 }
 
-// The path with the given flags as query parameters of the same names.
-std::string with_filters(std::string path, std::initializer_list<const char*> names,
-                         const ParsedFlags& flags) {
-  char before = '?';
-  for (const auto* name : names) {
-    const auto value = text_of(flags, name);
-    if (!value.empty())
-      path += fmt::format("{}{}={}", std::exchange(before, '&'), name, url_escape(value));
+// The API filters by complete ids only. An id that matches nothing is left as it is.
+Result<std::string> whole_alert_id(const MonitorClient& monitor, const std::string& given) {
+  const auto story = monitor.get("/api/v1/alerts/" + url_escape(given));
+  if (story) return json_text_of(story->value("alert", json()), "id");
+  if (story.error().code == ErrorCode::kNotFound) return given;
+  return with_context(story.error(), "--alert");
+}
+
+// Requests `path` with the given flags as query parameters of the same names.
+Result<json> get_filtered(const MonitorClient& monitor, std::string path,
+                          std::initializer_list<std::string_view> names, const ParsedFlags& flags) {
+  for (const auto name : names) {
+    auto value = text_of(flags, name);
+    if (value.empty()) continue;
+    if (name == "alert") {
+      ETCDMON_TRY(value, whole_alert_id(monitor, value));
+    }
+    const char before = path.find('?') == std::string::npos ? '?' : '&';
+    path += fmt::format("{}{}={}", before, name, url_escape(value));
   }
-  return path;
+  return monitor.get(path);
 }
 
 int history(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
-  const auto answer = monitor.get(
-      with_filters("/api/v1/alerts/history", {"cluster", "alert", "from", "to", "limit"}, flags));
+  const auto answer = get_filtered(monitor, "/api/v1/alerts/history",
+                                   {"cluster", "alert", "from", "to", "limit"}, flags);
   if (!answer) return report_failure(answer.error());
   if (wants_json(flags)) {
     print_as_json(*answer);
@@ -138,7 +148,7 @@ int history(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
                     json_text_of(alert, "severity"), json_text_of(alert, "cluster"),
                     json_text_of(alert, "rule"), json_text_of(alert, "summary")});
   }
-  fmt::print("{}", rows.size() > 1 ? columns(rows) : "nothing yet\n");
+  fmt::print("{}", rows.size() > 1 ? columns(rows) : "no matching alerts in the history\n");
   return kOk;
 }
 
@@ -258,7 +268,7 @@ int acknowledgements(const MonitorClient& monitor, const ParsedFlags& flags, Arg
                                  Column{"WHEN", "at", kTime}, Column{"ENDS", "until", kTime},
                                  Column{"COMMENT", "comment"}};
   return show(flags, monitor.get("/api/v1/alerts/acks"), "acknowledgements", kShown,
-              "no alert is acknowledged");
+              "no alerts are acknowledged");
 }
 
 int channels(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
@@ -286,12 +296,11 @@ int deliveries(const MonitorClient& monitor, const ParsedFlags& flags, Arguments
                                  Column{"TRY", "attempt"},    Column{"RESULT", "result"},
                                  Column{"STATUS", "status"},  Column{"MS", "took_ms"},
                                  Column{"ALERTS", "alerts"},  Column{"WHY", "why"}};
-  const auto alert = text_of(flags, "alert");
   const auto limit = text_of(flags, "limit");
-  const auto path = fmt::format("/api/v1/alerts/deliveries?limit={}{}{}",
-                                limit.empty() ? "100" : url_escape(limit),
-                                alert.empty() ? "" : "&alert=", url_escape(alert));
-  return show(flags, monitor.get(path), "deliveries", kShown, "no notification was sent yet");
+  const auto path =
+      "/api/v1/alerts/deliveries?limit=" + (limit.empty() ? "100" : url_escape(limit));
+  return show(flags, get_filtered(monitor, path, {"alert"}, flags), "deliveries", kShown,
+              "no notifications have been sent yet");
 }
 
 int dead_letters(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
@@ -359,15 +368,43 @@ int silences(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) 
   return show(flags, answer, "silences", kShown, "there are no silences");
 }
 
-int add_silence(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
-  auto body = body_with_reason(flags, "created_by");
-  if (!body.contains("for")) {
-    return report_failure(Error{ErrorCode::kInvalidArgument,
-                                "a duration is required, for example --for=2h", Cause::kLocal});
+std::string equality_matcher(std::string_view label, const std::string& value) {
+  return fmt::format("{}={}", label,
+                     json(value).dump(-1, ' ', false, json::error_handler_t::replace));
+}
+
+// As in amtool, a word without an operator is the name of a rule.
+Result<std::vector<std::string>> silence_matchers(const MonitorClient& monitor,
+                                                  const ParsedFlags& flags, Arguments arguments) {
+  std::vector<std::string> matchers;
+  for (const auto& word : arguments) {
+    const bool is_rule = word.find_first_of("=~") == std::string::npos;
+    if (const auto known = is_rule ? check_rule_name(monitor, word) : Result<void>(); !known)
+      return with_context(known.error(),
+                          "expected a rule, LABEL=VALUE, --member=NAME or --alert=ID");
+    matchers.push_back(is_rule ? equality_matcher("rule", word) : word);
   }
-  body["matchers"] = std::vector<std::string>(arguments.begin(), arguments.end());
-  if (const auto* const cluster = flags.last("cluster"))
-    body["matchers"].push_back("cluster=" + *cluster);
+  if (const auto known = check_rule_name(monitor, text_of(flags, "rule")); !known)
+    return with_context(known.error(), "--rule");
+  for (const auto* const label : {"rule", "member", "cluster"})
+    if (const auto* const value = flags.last(label))
+      matchers.push_back(equality_matcher(label, *value));
+  if (const auto* const id = flags.last("alert")) {
+    ETCDMON_TRY(const auto story, monitor.get("/api/v1/alerts/" + url_escape(*id)));
+    for (const auto* const label : {"rule", "cluster", "subject"}) {
+      const auto value = json_text_of(story.value("alert", json()), label);
+      if (!value.empty()) matchers.push_back(equality_matcher(label, value));
+    }
+  }
+  return matchers;
+}
+
+int add_silence(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
+  const auto matchers = silence_matchers(monitor, flags, arguments);
+  if (!matchers) return report_failure(matchers.error());
+  auto body = body_with_reason(flags, "created_by");
+  body.emplace("for", "1h");
+  body["matchers"] = *matchers;
   const auto answer = monitor.post("/api/v1/silences", body);
   for (const auto& warning : answer ? answer->value("warnings", json::array()) : json::array())
     fmt::print(stderr, "warning: {}\n",
@@ -388,8 +425,8 @@ int incidents(const MonitorClient& monitor, const ParsedFlags& flags, Arguments)
   constexpr std::array kShown = {Column{"ID", "id"}, Column{"BEGAN", "began_at", kTime},
                                  Column{"ENDED", "ended_at", kTime}, Column{"CLUSTER", "cluster"},
                                  Column{"INCIDENT", "headline"}};
-  auto answer = monitor.get(
-      with_filters("/api/v1/incidents", {"cluster", "severity", "from", "to", "limit"}, flags));
+  auto answer = get_filtered(monitor, "/api/v1/incidents",
+                             {"cluster", "severity", "from", "to", "limit"}, flags);
   if (answer && !wants_json(flags)) {
     for (auto& incident : (*answer)["incidents"]) {
       incident["headline"] = headline_text(incident, SystemClock{}.now().wall);
@@ -397,7 +434,7 @@ int incidents(const MonitorClient& monitor, const ParsedFlags& flags, Arguments)
                        json_text_of(incident, "started_at"));  // for monitors up to 0.3.0
     }
   }
-  return show(flags, answer, "incidents", kShown, "there were no incidents");
+  return show(flags, answer, "incidents", kShown, "no matching incidents");
 }
 
 int show_incident(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
@@ -443,8 +480,8 @@ constexpr std::array kIncidentSubcommands = {
                      kHandlingFlags}};
 
 constexpr std::array kSilenceSubcommands = {
-    AlertsSubcommand{"add", "MATCHER...", "mute matching alerts for the duration --for",
-                     &add_silence, "cluster, by, comment, for"},
+    AlertsSubcommand{"add", "MATCHER...", "mute matching alerts, also before they fire",
+                     &add_silence, "cluster, rule, member, alert, by, comment, for"},
     AlertsSubcommand{"list", "", "list silences, also future and recently ended ones", &silences,
                      "cluster"},
     AlertsSubcommand{"expire", "ID...", "end silences", &expire_silence}};
@@ -525,71 +562,6 @@ void add_handling(json& alerts, const json& acknowledged, const json& silences) 
         active, [&](const auto& entry) { return alert::all_match(entry.second, labels); });
     one["silenced_by"] = silence == active.end() ? json() : json(silence->first);
   }
-}
-
-std::string alerts_text(const json& alerts, WallTime now) {
-  if (alerts.empty()) return "no alert is pending or firing\n";
-  std::vector<std::vector<std::string>> rows = {
-      {"ID", "SEVERITY", "STATE", "SINCE", "CLUSTER", "RULE"}};
-  for (const auto& alert : alerts) {
-    const bool fires = json_text_of(alert, "state") == "firing";
-    rows.push_back({json_text_of(alert, "id"), json_text_of(alert, "severity"),
-                    json_text_of(alert, "state"),
-                    moment(alert, fires ? "firing_since" : "pending_since", now),
-                    json_text_of(alert, "cluster"), json_text_of(alert, "rule")});
-  }
-  const auto lines = columns(rows);
-  std::string out;
-  std::size_t begin = 0;
-  for (std::size_t row = 0; row < rows.size(); ++row) {
-    const auto end = lines.find('\n', begin) + 1;
-    out += lines.substr(begin, end - begin);
-    begin = end;
-    if (row == 0) continue;
-    const auto& alert = alerts[row - 1];
-    out += fmt::format("    {}\n", json_text_of(alert, "summary"));
-    if (const auto by = json_text_of(alert, "acknowledged_by"); !by.empty())
-      out += fmt::format("    acknowledged by {}\n", by);
-    if (const auto by = json_text_of(alert, "silenced_by"); !by.empty())
-      out += fmt::format("    muted by silence {}\n", by);
-  }
-  return out;
-}
-
-std::string story_text(const json& story, WallTime now, const TimeZone& zone) {
-  const auto& alert = story["alert"];
-  auto out =
-      fmt::format("{}  {} {} on {}\n", json_text_of(alert, "id"), json_text_of(alert, "severity"),
-                  json_text_of(alert, "rule"), json_text_of(alert, "cluster"));
-  const auto line = [&out](std::string_view name, const std::string& text) {
-    if (!text.empty()) out += fmt::format("{:<10}{}\n", name, text);
-  };
-  line("state", json_text_of(alert, "state"));
-  line("of", json_text_of(alert, "subject"));
-  line("summary", json_text_of(alert, "summary"));
-  line("detail", json_text_of(alert, "detail"));
-  line("runbook", alert::runbook_reference(json_text_of(alert, "runbook")));
-  line("muted by", json_text_of(story, "muted_by"));
-  const auto& acknowledged = story["acknowledgement"];
-  if (acknowledged.is_object())
-    line("looked at", fmt::format("by {}, {}", json_text_of(acknowledged, "by"),
-                                  moment(acknowledged, "at", now)));
-  std::vector<std::vector<std::string>> rows;
-  for (const auto& step : story["transitions"])
-    rows.push_back({json_text_of(step, "at"), json_text_of(step, "what"),
-                    json_text_of(step, "severity"), json_text_of(step, "summary")});
-  for (const auto& delivery : story["deliveries"]) {
-    const auto why = json_text_of(delivery, "why");
-    rows.push_back(
-        {json_text_of(delivery, "at"), "-> " + json_text_of(delivery, "channel"),
-         json_text_of(delivery, "result"),
-         why.empty() ? fmt::format("in {} ms", json_text_of(delivery, "took_ms")) : why});
-  }
-  // Times in RFC 3339 are in order as texts, but for the Z behind them.
-  std::ranges::stable_sort(
-      rows, {}, [](const auto& row) { return row.front().substr(0, row.front().find('Z')); });
-  for (auto& row : rows) row.front() = timeline_time(row.front(), zone);
-  return out + "\n" + columns(rows);
 }
 
 }  // namespace etcdmon::cli

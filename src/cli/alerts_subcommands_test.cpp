@@ -50,7 +50,7 @@ TEST(StoryText, ListsEventsInOrder) {
             "state     firing\n"
             "summary   no leader for 3 s\n"
             "runbook   etcd-monitor rules show NoLeader\n"
-            "looked at by ops, 2 min 47 s ago\n"
+            "acked     by ops, 2 min 47 s ago\n"
             "\n"
             "2026-03-02 03:12:47  firing    critical   no leader for 3 s\n"
             "2026-03-02 03:12:47  -> slack  retry      HTTP 503\n"
@@ -80,7 +80,7 @@ TEST(AlertsText, HasALineAndASummaryEach) {
             "    no leader for 3 s\n"
             "1                 info      pending  10 min ago  prod     FsyncSlow\n"
             "    slow\n");
-  EXPECT_EQ(alerts_text(json::array(), kAlertsNow), "no alert is pending or firing\n");
+  EXPECT_EQ(alerts_text(json::array(), kAlertsNow), "no alerts are pending or firing\n");
 }
 
 TEST(NoteCare, NamesTheAcknowledgingUserAndTheSilence) {

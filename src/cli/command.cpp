@@ -35,7 +35,7 @@ constexpr std::array kCommands = {
     Command{"check", "check once; exit code 0 healthy, 1 unhealthy, 2 unknown", &run_check},
     Command{"complete", "", &run_complete},
     Command{"completion", "print the completion script for bash, zsh or fish", &run_completion},
-    Command{"config", "check, print or document the configuration", &run_config},
+    Command{"config", "create, check, print or document the configuration", &run_config},
     Command{"ctl", "etcdctl's commands, flags, outputs and exit codes", &run_ctl},
     Command{"demo", "start three local etcd members and monitor them", &run_demo},
     Command{"explain", "print what happened before a cluster broke", &run_explain},
@@ -46,15 +46,14 @@ constexpr std::array kCommands = {
     Command{"incident", "list, show and acknowledge incidents; add notes", &run_incident},
     Command{"incidents", "", &run_incident},
     Command{"login", "remember a monitor, its certificate authority and a token", &run_login},
-    Command{"logout", "forget the monitor of `login`", &run_logout},
-    Command{"maintenance", "plan work on members without false alerts; wait until one may stop",
-            &run_maintenance},
+    Command{"logout", "delete the saved login", &run_logout},
+    Command{"maintenance", "restart members safely, without false alerts", &run_maintenance},
     Command{"member", "list members; add, remove or replace one, step by step", &run_member},
     Command{"repair", "list, approve and reject repairs of the clusters", &run_repair},
     Command{"report", "print a report on objectives, incidents and capacity", &run_report},
     Command{"rules", "list rules, print runbooks, test your own rules", &run_rules},
     Command{"run", "monitor clusters and serve the API (the default)", &run_daemon},
-    Command{"silence", "mute alerts for some time; list and end silences", &run_silence},
+    Command{"silence", "create, list and expire silences, which mute alerts", &run_silence},
     Command{"silences", "", &run_silence},
     Command{"status", "print the state, its cause and the next step", &run_status},
     Command{"token", "manage the API tokens of programs", &run_token},
@@ -64,6 +63,29 @@ constexpr std::array kCommands = {
     Command{"version", "print the version", &run_version},
     Command{"help", "print this help", &run_help},
 };
+
+// The verbs of kubectl, gh and amtool, which users try first.
+struct SubcommandAlias {
+  std::string_view command;
+  std::string_view alias;
+  std::string_view subcommand;
+};
+constexpr auto kSubcommandAliases =
+    std::to_array<SubcommandAlias>({{"backup", "create", "now"},
+                                    {"backup", "restore", "restore-plan"},
+                                    {"silence", "create", "add"},
+                                    {"silence", "delete", "expire"},
+                                    {"silence", "remove", "expire"},
+                                    {"token", "add", "create"},
+                                    {"token", "delete", "revoke"},
+                                    {"token", "remove", "revoke"},
+                                    {"user", "create", "add"},
+                                    {"user", "delete", "remove"}});
+
+void resolve_subcommand_alias(std::string_view command, std::string& word) {
+  for (const auto& row : kSubcommandAliases)
+    if (row.command == command && row.alias == word) word = row.subcommand;
+}
 
 std::string_view running_command;
 
@@ -145,6 +167,7 @@ int run(int argc, char** argv) {
   if (!arguments.empty() && !arguments.front().starts_with('-')) {
     name = arguments.front();
     arguments.erase(arguments.begin());
+    if (!arguments.empty()) resolve_subcommand_alias(name, arguments.front());
   }
   const auto* const command = std::ranges::find(kCommands, name, &Command::name);
   enable_colours(shows_colours(STDOUT_FILENO));

@@ -253,6 +253,24 @@ class Case(unittest.TestCase):
                 self.assertIn(message, error := self.error(line, code))
                 self.assertNotRegex(error, INTERNALS)
 
+    def test_a_silence_takes_a_rule_a_member_or_an_alert(self):
+        alert = self.api.json("/api/v1/incidents")["incidents"][0]["cause"]
+        for words, matcher in (("FsyncSlow", 'alertname="FsyncSlow"'), ("--rule=FsyncSlow", 'alertname="FsyncSlow"'),
+                               ("--member=m1", 'member="m1"'), (f"--alert={alert[:6]}", 'cluster="full"')):
+            with self.subTest(words):
+                silence = json.loads(self.output(f"silence create {words} -o json"))
+                self.assertIn(matcher, silence["matchers"])
+                if "--alert" in words:
+                    self.assertIn("muted by silence", self.output("alerts list"))
+                self.output(f"silence delete {silence['id'][:6]}")
+        self.assertIn("did you mean FsyncSlow?", self.error("silence add FsyncSlo"))
+        self.assertIn("AlarmNospace", self.output(f"alerts history --alert={alert[:6]}"))
+
+    def test_a_maintenance_plan_considers_alerts(self):
+        plan = json.loads(self.output("maintenance start --dry-run --cluster=full -o json"))
+        self.assertEqual(plan["judgement"]["tone"], "warning")
+        self.assertIn(plan["judgement"]["text"], self.output("maintenance start --dry-run --cluster=full"))
+
     def test_status_is_that_of_the_api(self):
         printed = json.loads(self.output("status --cluster=full -o json", 1))
         served = self.api.json("/api/v1/cluster/status?cluster=full")
