@@ -85,7 +85,7 @@ Result<const Distribution*> choose_distribution(const BackupRecord& backup,
   if (wanted.empty() && !backup.has_kubernetes_keys) {
     wanted = "systemd";
     notes.emplace_back(
-        "How etcd is run is unknown. If it is not a systemd service, say it with --distribution.");
+        "How etcd is run is unknown. If it is not a systemd service, set --distribution.");
   }
   if (const auto* const found = find_distribution(wanted)) return found;
   if (!wanted.empty())
@@ -97,8 +97,8 @@ Result<const Distribution*> choose_distribution(const BackupRecord& backup,
                         "hosts may also run the main one. Set clusters[].data_dir, and say how it "
                         "is run: --distribution=systemd or --distribution=kops",
                         backup.name)
-          : fmt::format("{} is from Kubernetes, but does not show how that was installed. Say it "
-                        "with --distribution",
+          : fmt::format("{} is from Kubernetes, but does not show how that was installed. Set "
+                        "--distribution",
                         backup.name)};
 }
 

@@ -45,7 +45,8 @@ TEST(RestoreScripts, HaveEveryLineOfThePlanAndOfItsRollback) {
           for (const auto& line : commands.lines) EXPECT_THAT(all, testing::HasSubstr(line));
     }
   }
-  EXPECT_THAT(scripted, testing::ElementsAre("kubeadm", "docker", "statefulset", "systemd"));
+  EXPECT_THAT(scripted,
+              testing::ElementsAre("kubeadm", "docker", "statefulset", "systemd", "demo"));
 }
 
 TEST(RestoreScripts, KeepTheNamesOfMembersOutOfPathsAndCommands) {

@@ -18,6 +18,7 @@
 #include "cli/command.hpp"
 #include "cli/detail/alerts_subcommands.hpp"
 #include "cli/detail/backup_plan.hpp"
+#include "cli/detail/connection_hint.hpp"
 #include "cli/detail/target.hpp"
 #include "cli/start_up.hpp"
 
@@ -60,9 +61,10 @@ const Usage& backup_usage() {
           "nothing.\n\nBACKUP is a "
           "name from `list`, or the path of a snapshot or a member/snap/db; without it, the newest "
           "one is used. A "
-          "monitor whose\nconfiguration has `backup.directory` makes backups by "
-          "itself.\n\nExit code 0: done; 1: failed; 2: invalid flags, or `verify` could not find "
-          "out; 130: interrupted.",
+          "monitor whose\nconfiguration has `backup.directory` makes backups on a "
+          "schedule.\n\nExit code 0: done; 1: failed; 2: invalid flags, or the result of `verify` "
+          "is "
+          "unknown; 130: interrupted.",
       .examples =
           "  etcd-monitor backup now --endpoints=localhost:2379 "
           "--backup-directory=/var/backups/etcd\n"
@@ -95,7 +97,7 @@ std::vector<config::FlagSpec> backup_flags() {
        "", "", "Backup"},
       {"initial-cluster", "list",
        "restore-plan: the members of the new cluster, as for etcd: NAME=PEER_URL,... Default: the "
-       "members of today.",
+       "current members.",
        "", "", "Backup"},
       {"scripts", "directory",
        "restore-plan: write restore.sh, rollback.sh and a script for each host into this new "
@@ -184,8 +186,8 @@ Result<std::unique_ptr<backup::BackupStorage>> open_backup_storage(const BackupR
   const auto& settings = request.settings.backup;
   if (!settings.is_configured()) {
     return Error{ErrorCode::kFailedPrecondition,
-                 "no place for backups is configured: set `backup.directory` or "
-                 "--backup-directory"};
+                 "no backup location is configured: add --backup-directory=DIR, or set "
+                 "`backup.directory` in the configuration for scheduled backups"};
   }
   if (settings.s3.bucket.empty())
     return std::make_unique<backup::DirectoryStorage>(settings.directory, cluster);
@@ -242,7 +244,11 @@ Error backup_timed_out(const backup::BackupStorage& storage) {
 }
 
 int backup_failed(const std::string& cluster, const Error& error) {
-  fmt::print(stderr, "etcd-monitor backup: {}: {}\n", cluster, error.message);
+  // The flags for etcd do not fix the connection to a bucket.
+  const bool is_from_etcd = error.message.find("can send a snapshot") != std::string::npos ||
+                            error.message.find("etcdserver: ") != std::string::npos;
+  fmt::print(stderr, "etcd-monitor backup: {}: {}\n", cluster,
+             is_from_etcd ? with_connection_hint(error.message) : error.message);
   return kUnhealthy;
 }
 

@@ -15,6 +15,7 @@
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/alerts_subcommands.hpp"
+#include "cli/detail/style.hpp"
 #include "cli/interrupt.hpp"
 
 namespace etcdmon::cli {
@@ -88,10 +89,10 @@ std::string describe_loss(const std::string& cluster, const RestoreSource& sourc
       fmt::format("Restore {} from {} ({}). All changes after {} are lost", cluster, record.name,
                   to_string(record.verification),
                   record.taken_at == WallTime() ? fmt::format("revision {}", record.revision)
-                                                : to_rfc3339(record.taken_at));
+                                                : timeline_time(to_rfc3339(record.taken_at)));
   if (current.revision > record.revision)
-    text += fmt::format(": it has revision {}, and the cluster had reached {}", record.revision,
-                        current.revision);
+    text += fmt::format(": the backup has revision {}, and the cluster had reached {}",
+                        record.revision, current.revision);
   return text + ".";
 }
 
@@ -275,14 +276,15 @@ void print_choice(const PlannedRestore& planned) {
   const auto number = [](const std::optional<std::int64_t>& value) {
     return value ? fmt::to_string(*value) : std::string("-");
   };
-  std::vector<std::vector<std::string>> rows{{"CANDIDATE", "TIME", "REVISION", "KEYS", "STATE"}};
+  std::vector<std::vector<std::string>> rows{{"CANDIDATE", "TAKEN", "REVISION", "KEYS", "STATE"}};
   for (const auto& each : planned.candidates) {
-    rows.push_back({printable_line(each.name), each.time ? to_rfc3339(*each.time) : "-",
-                    number(each.revision), number(each.keys),
+    rows.push_back({printable_line(each.name),
+                    each.time ? relative_time(to_rfc3339(*each.time)) : "-", number(each.revision),
+                    number(each.keys),
                     (each.is_chosen ? "chosen; " : "") + printable_line(each.state)});
   }
   const auto& plan = planned.plan;
-  fmt::print("\n{}\nNothing was changed yet. This plan is for {} and follows {}\n",
+  fmt::print("\n{}\nNothing has been changed yet. This plan is for {} and follows {}\n",
              columns(std::move(rows)), plan.distribution, plan.documentation);
   if (!plan.is_rehearsed)
     fmt::print("It was not tested on a real installation: compare it with that page first.\n");

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "backup/distribution/demo.hpp"
+
 namespace etcdmon::backup {
 
 namespace {
@@ -74,7 +76,13 @@ constexpr std::array kDistributions{
                  .is_rehearsed = true,
                  .lacks = "",
                  .steps = &systemd_steps,
-                 .rollback = &systemd_rollback}};
+                 .rollback = &systemd_rollback},
+    Distribution{.name = "demo",
+                 .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
+                 .is_rehearsed = true,
+                 .lacks = "",
+                 .steps = &demo_steps,
+                 .rollback = &demo_rollback}};
 
 }  // namespace
 

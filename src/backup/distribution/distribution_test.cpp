@@ -108,7 +108,11 @@ TEST(Distributions, FollowTheirDocumentation) {
         " --replicas=3\n"}},
       {"systemd",
        {"infra3: etcdutl snapshot restore ", "infra1: systemctl stop etcd\n",
-        "infra1: systemctl start --no-block etcd\n"}}};
+        "infra1: systemctl start --no-block etcd\n"}},
+      {"demo",
+       {" etcd-monitor ctl snapshot restore /b/prod.db --name=infra3 ",
+        ": etcd-monitor demo kill infra3\n", "mv -T /var/lib/etcd/infra1/member ",
+        ": etcd-monitor demo start infra1\n"}}};
   PlanFacts facts{.backup = "prod.db",
                   .taken_at = WallTime(std::chrono::seconds(1'797'933'600)),
                   .snapshot = "/b/prod.db",
