@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "app/cluster_options.hpp"
+#include "base/connection_fix.hpp"
 #include "bench/benchmark.hpp"
 #include "bench/report/preset.hpp"
 #include "cli/bench_inspection.hpp"
@@ -159,15 +160,31 @@ void print_messages(const bench::BenchmarkMessages& messages) {
     fmt::print(stderr, "etcd-monitor bench: {}\n", objection);
 }
 
+// Empty: no flag helps.
+std::string_view connection_fix_of(const model::Observation& seen) {
+  if (seen.login_error) return connection_fix(seen.login_error->message);
+  for (const auto& endpoint : seen.endpoints) {
+    if (!endpoint.last_error) continue;
+    if (const auto fix = connection_fix(endpoint.last_error->message); !fix.empty()) return fix;
+  }
+  return {};
+}
+
 Result<bench::report::BenchmarkRecord> inspect_and_run(const app::Settings& settings,
                                                        const app::ClusterSettings& cluster,
                                                        bench::BenchmarkPlan plan,
                                                        const bench::BenchmarkHooks& hooks,
                                                        bench::BenchmarkMessages& messages) {
   ETCDMON_TRY(plan.cluster, inspect_cluster(settings, cluster, hooks.stop, messages.warnings));
-  if (auto set = set_connection(plan.spec, cluster, *plan.cluster); !set)
-    return std::move(set).error();
-  return bench::run_benchmark(std::move(plan), hooks, messages);
+  const auto view = plan.cluster;
+  const auto set = set_connection(plan.spec, cluster, *view);
+  auto record = set ? bench::run_benchmark(std::move(plan), hooks, messages) : set.error();
+  if (record) return record;
+  auto error = std::move(record).error();
+  auto fix = connection_fix(error.message);
+  if (fix.empty()) fix = connection_fix_of(view->observation);
+  if (!fix.empty()) error.message += fmt::format("\n{}", fix);
+  return error;
 }
 
 int measure(const app::Settings& settings, const app::ClusterSettings& cluster,

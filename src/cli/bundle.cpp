@@ -40,7 +40,7 @@ const Usage& bundle_usage() {
           "incidents, events and\nmetrics history of a running monitor, and each member's "
           "/metrics. It has no secrets, keys or values: every text\nthat could quote one is "
           "redacted. It does have the names and addresses of clusters and members.\n\nWhat cannot "
-          "be read is listed in manifest.json. Exit code 0: written; 1: not; 2: invalid flags.",
+          "be read is listed in manifest.json. Exit code 0: written; 1: failed; 2: invalid flags.",
       .examples =
           "  etcd-monitor bundle\n"
           "  etcd-monitor bundle --cluster=prod --from=24h --file=prod.tar.gz\n",
@@ -125,6 +125,9 @@ class BundleWriter {
     names_.insert(clusters.begin(), clusters.end());
     add_redacted("monitor.json", monitor_.get("/health"));
     const auto page = monitor_.get("/api/v1/config");
+    if (!page && page.error().code == ErrorCode::kPermissionDenied)
+      return add("config.yaml", Error{ErrorCode::kPermissionDenied,
+                                      "only the role admin may read the monitor's configuration"});
     if (!page) return add("config.yaml", page.error());
     auto parsed = config::parse_yaml(bundle_text(*page, "text"));
     if (!parsed) return add("config.yaml", Error{ErrorCode::kInternal, "it is not YAML"});
@@ -162,7 +165,7 @@ class BundleWriter {
   // The reason of an error may quote the monitor's storage, so only the terminal shows it.
   void add(const std::string& name, const Result<std::string>& content) {
     if (!content) {
-      fmt::print(stderr, "warning: {} is missing: {}\n", name,
+      fmt::print(stderr, "warning: {} is not included in the bundle: {}\n", name,
                  printable_line(content.error().message));
       missing_.push_back({{"file", name}, {"error", name_of(content.error().code)}});
       return;
@@ -201,7 +204,7 @@ class BundleWriter {
     const auto url = bundle_text(member, "metrics_url");
     add(fmt::format("{}members/{}.txt", folder,
                     bundle_file_name(name) + "-" + bundle_file_name(bundle_text(member, "id_hex"))),
-        url.empty() ? Error{ErrorCode::kNotFound, "the monitor knows no URL of its metrics"}
+        url.empty() ? Error{ErrorCode::kNotFound, "the URL of the member's metrics is unknown"}
                     : scrape_for_bundle(url, tls_of(cluster)));
   }
 

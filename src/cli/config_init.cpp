@@ -52,7 +52,8 @@ const Usage& config_init_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor config init [flags]",
       .about =
-          "Tests the connection to etcd, then writes it and the channels to ./config.yaml, or to "
+          "Tests the connection to etcd, then writes the connection and the channels to "
+          "./config.yaml, or to "
           "--config. Only its owner\ncan read the file. A channel's flag also takes @FILE: the "
           "secret then stays in that file.\n\nExit code 0: written; 1: the test failed, or the "
           "file cannot be written; 2: invalid flags.",

@@ -1,4 +1,4 @@
-// `health`: asks a running monitor for its own health, for probes of containers.
+// `health`: asks a running monitor for its own health, for container probes.
 #include "cli/detail/health.hpp"
 
 #include <algorithm>

@@ -12,6 +12,7 @@
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/chosen_cluster.hpp"
+#include "cli/detail/connection_hint.hpp"
 #include "cli/detail/member_output.hpp"
 #include "cli/detail/monitor_or_cluster.hpp"
 #include "cli/detail/output_flag.hpp"
@@ -40,10 +41,11 @@ const Usage& member_usage() {
           "list: prints the members with their role and state.\n\nadd, remove and replace change "
           "the members of a cluster one safe step at a time: they print the plan with the "
           "quorum after each step and the\nflags for the new member, make the changes in etcd, "
-          "wait until the new member has caught up, and give it a vote.\n\nadd: NAME is the new "
+          "wait until the new member has caught up, and promote it.\n\nadd: NAME is the new "
           "member.\nremove, replace: NAME is the name or the id of a member. One that is down is "
           "removed before its replacement is added;\none that is up is removed last. The other "
-          "members must confirm that it is down.\n\nRefuses what could cost the quorum. After an "
+          "members must confirm that it is down.\n\nRefuses changes that could lose the quorum. "
+          "After an "
           "interruption, the same command continues. With "
           "authentication, the user\nneeds the root role.\n\nExit code 0: done; 1: refused or "
           "failed; 2: invalid flags or not confirmed; 130: interrupted.",
@@ -78,7 +80,7 @@ std::vector<config::FlagSpec> member_flags() {
       {"wait", "duration", "Maximum time for the new member to start, and to catch up.", "10m", "",
        "Member"},
       {"no-wait", "",
-       "End when the new member has to be started. The same command continues afterwards.", "", "",
+       "Exit when the new member has to be started. The same command continues afterwards.", "", "",
        "Member"},
       {"dry-run", "", "Print the plan only.", "", "", "Member"},
       {"yes", "", "Do not ask for confirmation.", "", "", "Member"},
@@ -393,7 +395,10 @@ int change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
   auto connection = root_connection(cluster);
   if (!connection) return failed(connection.error(), kUsage);
   const auto inspection = inspect_known_members(request, cluster, *connection);
-  if (!inspection) return failed(inspection.error(), kUnhealthy);
+  if (!inspection) {
+    const auto& error = inspection.error();
+    return failed({error.code, with_connection_hint(error.message)}, kUnhealthy);
+  }
   const auto& [state, goal, refusal] = *inspection;
   if (!goal) return failed(goal.error(), kUsage);
   if (!refusal.empty()) {

@@ -1,4 +1,5 @@
 // `member list`: the members as a running monitor sees them, or as they answer now.
+#include <algorithm>
 #include <chrono>
 #include <cstdlib>
 #include <thread>
@@ -42,13 +43,18 @@ Result<int> print_member_pages(const top::FetchPage& fetch,
   json pages = json::array();
   for (const auto& cluster : clusters) {
     ETCDMON_TRY(auto page, fetch({.page = "cluster/members", .cluster = cluster}));
-    if (page.value("members", json::array()).empty()) {
+    const auto members = page.value("members", json::array());
+    // An endpoint that has never answered is listed without an id.
+    if (std::ranges::all_of(
+            members, [](const json& each) { return json_text_of(each, "id_hex").empty(); })) {
       ETCDMON_TRY(const auto status, fetch({.page = "cluster/status", .cluster = cluster}));
       const auto verdicts = status.value("verdicts", json::array());
       const auto why = verdicts.empty() ? cli::headline_text(status, SystemClock{}.now().wall)
                                         : json_text_of(verdicts.front(), "summary");
-      code = report_failure({ErrorCode::kUnavailable,
-                             fmt::format("the members of {} are unknown. {}", cluster, why)});
+      const auto next = json_text_of(status.value("next", json()), "text");
+      code = report_failure(
+          {ErrorCode::kUnavailable, fmt::format("the members of {} are unknown. {}{}{}", cluster,
+                                                why, next.empty() ? "" : "\n", next)});
     }
     pages.push_back(std::move(page));
   }
