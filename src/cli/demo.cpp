@@ -39,10 +39,11 @@ const Usage& demo_usage() {
       .line = "etcd-monitor demo [kill|hang|start|log MEMBER | fill | ctl COMMAND | env] [flags]",
       .about =
           "Starts three etcd members and a small workload in a temporary folder, and monitors "
-          "them with history, backups,\nrepairs and the key browser. Ctrl-C removes everything. "
+          "them with history, backups,\na benchmark, repairs and the key browser. Ctrl-C removes "
+          "everything. "
           "Needs etcd on PATH, or its path in ETCD_BIN. Does not\nread ./config.yaml.\n\n"
           "In another terminal:\n"
-          "  kill MEMBER   end the member's process\n"
+          "  kill MEMBER   kill the member's process\n"
           "  hang MEMBER   suspend it\n"
           "  start MEMBER  start or resume it\n"
           "  log MEMBER    print the end of its log\n"
@@ -65,8 +66,9 @@ const Usage& demo_usage() {
 std::vector<config::FlagSpec> demo_flags() {
   return {{"members", "number", "Number of members, 1 to 7.", "3", "", "Demo"},
           {"keep", "", "Keep the members' data and logs.", "false", "", "Demo"},
-          {"idle", "", "For benchmarks: no workload or backups, and etcd's default quota.", "false",
-           "", "Demo"},
+          {"idle", "",
+           "For your own benchmarks: no workload, benchmark or backups, and etcd's default quota.",
+           "false", "", "Demo"},
           {"lines", "number", "log: number of lines, 1 to 10000.", "20", "", "Demo"}};
 }
 
@@ -135,11 +137,43 @@ etcd::ClusterConnectionOptions demo_connection(const std::vector<std::string>& u
   return options;
 }
 
+// A short benchmark at the start, and an informational rule that notices its load, so that the
+// pages Benchmark and Incidents have true entries while the cluster stays healthy.
+void add_demo_benchmark(app::Settings& settings) {
+  auto& benchmark = settings.benchmark;
+  if (benchmark.interval != std::chrono::milliseconds(0)) return;
+  benchmark.interval = std::chrono::hours(24);
+  benchmark.duration = std::chrono::seconds(30);
+  benchmark.rate = 100;
+  alert::RuleSettings rule;
+  rule.alert = "WriteRateHigh";
+  rule.expr = "max(rate(etcd_mvcc_put_total[10s])) > 15";
+  rule.labels = {{"severity", "info"}};
+  rule.annotations = {
+      {"summary", "The cluster receives more than 15 writes per second"},
+      {"description", "An example of a custom rule. The demo's benchmark triggers it."}};
+  settings.alerts.rules.push_back(std::move(rule));
+}
+
+// A restore plan needs one data directory with a subfolder for each member.
+Result<std::string> link_demo_data(const app::demo::LocalEtcd& etcd) {
+  const auto folder = std::filesystem::path(etcd.directory()) / "data";
+  std::error_code error;
+  std::filesystem::create_directory(folder, error);
+  for (std::size_t i = 0; i < etcd.size() && !error; ++i)
+    std::filesystem::create_directory_symlink(etcd.member(i).data_dir, folder / etcd.member(i).name,
+                                              error);
+  if (!error) return folder.string();
+  return Error{ErrorCode::kUnavailable,
+               fmt::format("cannot write to {}: {}", folder.string(), error.message())};
+}
+
 // Turns on what is off by default. Settings of the user stay.
 void show_all_features(app::Settings& settings, const std::string& folder,
                        const std::filesystem::path& etcd_program) {
   if (settings.storage.directory.empty()) settings.storage.directory = folder + "/monitor";
   settings.api.keys = true;
+  add_demo_benchmark(settings);
   auto& interval = settings.monitoring.metrics_interval;
   if (interval == app::MonitoringSettings{}.metrics_interval) interval = std::chrono::seconds(2);
   auto& repairs = settings.clusters[0].remediation.mode;
@@ -232,8 +266,11 @@ int start_demo(app::Loaded loaded) {
   if (!started) {
     return demo_failed({ErrorCode::kUnavailable, "cannot start etcd: " + started.error().message});
   }
+  const auto data_dir = link_demo_data(*etcd);
+  if (!data_dir) return demo_failed(data_dir.error());
   auto& settings = loaded.settings;
   settings.clusters.resize(1);
+  settings.clusters[0].data_dir = *data_dir;
   settings.clusters[0].name = "demo";
   settings.clusters[0].distribution = "demo";
   settings.clusters[0].endpoints = etcd->endpoints();

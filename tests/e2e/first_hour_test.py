@@ -107,7 +107,8 @@ class Demo(Terminal):
 
     def test_quick_start(self) -> None:
         pages = {"kv?prefix=/shop/orders/": "/shop/orders/000", "kv/prefixes": "/shop/", "backups": '"restored"', "events": "backup_made",
-                 "metrics/history?metric=puts_per_second": '"points": [[', "repairs": '"approve"'}
+                 "metrics/history?metric=puts_per_second": '"points": [[', "repairs": '"approve"',
+                 "incidents": "WriteRateHigh", "performance/benchmark": '"finished"'}
         for path, text in pages.items():
             wait_for(lambda: text in json.dumps(self.api(path)), 60, f"{text} on {path}", pause=0.2)
         for line in lines_of("docs/QUICKSTART.md", "demo"):
@@ -117,6 +118,17 @@ class Demo(Terminal):
         wait_for(lambda: self.api("cluster/status")["healthy"], 2 * PATIENCE, "the end of the repair")
         self.type("etcd-monitor check")
         self.type("etcd-monitor demo ctl put /shop/config/currency USD")
+
+    def test_restore_and_rollback_work_when_typed(self) -> None:
+        self.type('eval "$(bin/etcd-monitor demo env)"')
+        self.type('etcd-monitor backup create  # "saved"')
+        self.type("etcd-monitor demo ctl put /shop/config/currency USD")
+        self.assertNotRegex(self.type('etcd-monitor backup restore  # "is for demo" " ago"'), r"systemctl|\d-\d\dT\d\d:")
+        plan = json.loads(self.type("etcd-monitor backup restore-plan -o json"))
+        for steps, currency in (("steps", "EUR"), ("rollback", "USD")):
+            for step in plan[steps]:
+                self.type(" && ".join(block["script"].strip() for block in step["run"]))
+            self.type(f'etcd-monitor demo ctl get /shop/config/currency  # "{currency}"')
 
     def test_next_steps_work_when_typed(self) -> None:
         self.type('eval "$(bin/etcd-monitor demo env)"')
@@ -241,7 +253,16 @@ class Secured(Terminal):
                 printed = process.communicate(timeout=PATIENCE)[0]
                 self.assertIn(fix, printed)
                 self.assertNotIn("renew", printed.lower())
-        self.assertFalse((self.folder / "config.yaml").exists())
+        for flags in (https, f"{https} {self.tls}"):
+            commands = ("bench --save=result.json", "backup now --backup-directory=backups", "member remove m1", "member list")
+            for process in [start(command, flags) for command in commands]:
+                with self.subTest(process.args):
+                    self.assertIn(mistakes[flags], process.communicate(timeout=PATIENCE)[0])
+        self.assertFalse((self.folder / "config.yaml").exists() or (self.folder / "result.json").exists())
+        (self.folder / "named.yaml").write_text(json.dumps({"etcd": {
+            "endpoints": [f"https://{self.address.replace('127.0.0.1', 'localhost')}"], "user": "etcd-monitor", "password_file": "password",
+            "tls": {"ca_file": "ca.crt", "cert_file": "client.crt", "key_file": "client.key", "server_name": "127.0.0.1"}}}))
+        self.type('etcd-monitor ctl --config=named.yaml member list  # "m1"')
         self.type(f'etcd-monitor ctl {https} get health  # exit code 1: "Set `--cacert`"')
         self.start(f"etcd-monitor {https}", ready="Next: Set `--cacert`")
 
