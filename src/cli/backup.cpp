@@ -246,7 +246,8 @@ Error backup_timed_out(const backup::BackupStorage& storage) {
 int backup_failed(const std::string& cluster, const Error& error) {
   // The flags for etcd do not fix the connection to a bucket.
   const bool is_from_etcd = error.message.find("can send a snapshot") != std::string::npos ||
-                            error.message.find("etcdserver: ") != std::string::npos;
+                            error.message.find("etcdserver: ") != std::string::npos ||
+                            error.message.starts_with("auth: ");
   fmt::print(stderr, "etcd-monitor backup: {}: {}\n", cluster,
              is_from_etcd ? with_connection_hint(error.message) : error.message);
   return kUnhealthy;

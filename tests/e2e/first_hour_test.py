@@ -121,6 +121,7 @@ class Demo(Terminal):
 
     def test_restore_and_rollback_work_when_typed(self) -> None:
         self.type('eval "$(bin/etcd-monitor demo env)"')
+        self.type('etcd-monitor backup list  # "restored"')
         self.type('etcd-monitor backup create  # "saved"')
         self.type("etcd-monitor demo ctl put /shop/config/currency USD")
         self.assertNotRegex(self.type('etcd-monitor backup restore  # "is for demo" " ago"'), r"systemctl|\d-\d\dT\d\d:")
@@ -253,8 +254,9 @@ class Secured(Terminal):
                 printed = process.communicate(timeout=PATIENCE)[0]
                 self.assertIn(fix, printed)
                 self.assertNotIn("renew", printed.lower())
-        for flags in (https, f"{https} {self.tls}"):
-            commands = ("bench --save=result.json", "backup now --backup-directory=backups", "member remove m1", "member list")
+        backup = "backup now --backup-directory=backups"
+        # etcd lists its members without a login.
+        for flags, commands in ((https, (backup, "bench --save=result.json", "member remove m1", "member list")), (f"{https} {self.tls}", (backup,))):
             for process in [start(command, flags) for command in commands]:
                 with self.subTest(process.args):
                     self.assertIn(mistakes[flags], process.communicate(timeout=PATIENCE)[0])
