@@ -196,6 +196,8 @@ class ScriptWriter {
       for (std::size_t i = 0; i < steps.size(); ++i)
         if (steps[i].phase == phase)
           text += run_step(fmt::format("{}-{}", script, i + 1), steps[i]);
+      // A shell function must not be empty.
+      if (text.ends_with("() {\n")) text += "  :\n";
       text += "}\n";
     }
     return text;

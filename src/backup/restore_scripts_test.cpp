@@ -37,6 +37,7 @@ TEST(RestoreScripts, HaveEveryLineOfThePlanAndOfItsRollback) {
     scripted.push_back(distribution.name);
     std::string all;
     for (const auto& script : *scripts) all += script.text;
+    EXPECT_THAT(all, testing::Not(testing::HasSubstr("() {\n}"))) << "a syntax error in sh";
     for (const auto* const steps : {&plan.steps, &plan.rollback}) {
       EXPECT_TRUE(std::ranges::is_sorted(*steps, {}, &PlanStep::phase))
           << "the scripts run the steps in the printed order";
