@@ -42,7 +42,8 @@ const Usage& repair_usage() {
           "rejected or has ended.\nstop-all: stops the repairs of all clusters after their current "
           "steps, also those of monitors that share a Redis, until\nstart-all allows them "
           "again.\nmove-leader: before you restart a member, moves the leader to another one, and "
-          "waits until that is done. Ctrl-C withdraws the request.\n\nThe setting `remediation` of "
+          "waits until that is done. Ending the command withdraws the request.\n\nThe setting "
+          "`remediation` of "
           "a cluster turns repairs on. "
           "While authentication is off, all but list and plan work "
           "only on the\nmonitor's own machine.\n\nExit code 0: done; 1: failed; 2: invalid flags "
@@ -294,7 +295,7 @@ std::string find_reason_to_wait(const json& list, const std::string& cluster) {
   return {};
 }
 
-// Reads a repair again and again, and prints why it waits.
+// Polls a repair, which keeps a requested one alive, and prints why it is waiting.
 class RepairWatch {
  public:
   /// `stop`: ends the wait early; may be null.
@@ -312,7 +313,8 @@ class RepairWatch {
     using std::chrono::steady_clock;
     const auto begun = steady_clock::now();
     while (steady_clock::now() < begun + limit && (stop_ == nullptr || !*stop_)) {
-      const auto list = monitor_.get(kRepairsPath);
+      const auto list =
+          monitor_.get(fmt::format("{}?keep_alive={}", kRepairsPath, url_escape(id_)));
       if (!list) return list.error();
       auto repair = find_repair(*list, id_);
       if (repair && is_done(*repair)) return repair;
@@ -378,7 +380,7 @@ void withdraw_request(const MonitorClient& monitor, const std::string& id) {
   if (!answer)
     fmt::print(
         stderr,
-        "etcd-monitor repair: cannot withdraw the request, which expires after 2 minutes: {}\n",
+        "etcd-monitor repair: cannot withdraw the request, so it will expire by itself: {}\n",
         answer.error().message);
   else if (answer->value("steps", json::array()).empty())
     fmt::print(stderr, "The request was withdrawn.\n");
@@ -392,7 +394,7 @@ int move_leader_off(const MonitorClient& monitor, const config::ParsedFlags& fla
   json body{{"kind", "move_leader"}, {"member", member}};
   if (const auto* cluster = flags.last("cluster")) body["cluster"] = *cluster;
   Interrupt interrupt;
-  const auto answer = monitor.post(kRepairsPath, body);
+  const auto answer = monitor.post(fmt::format("{}?keep_alive=true", kRepairsPath), body);
   if (!answer) return repair_failed(answer.error());
   RepairWatch watch(monitor, *answer, &interrupt.stop());
   // The monitor gives up before.

@@ -65,6 +65,7 @@ Task<> RepairLoop::run() {
 }
 
 Task<> RepairLoop::evaluate() {
+  withdraw_abandoned_request();
   auto view = cluster_.view();
   if (!view) co_return;
   co_await check_access(*view);
@@ -141,6 +142,7 @@ Obstacles RepairLoop::find_obstacles() const {
     add(lock_->holder().empty() ? Wait::kNoLock : Wait::kOtherMonitor, lock_->obstacle());
   if (now - journal_.last_step_ended() < kAfterStep)
     add(Wait::kSettling, "the last step has just ended");
+  if (is_client_silent()) add(Wait::kSettling, "the command that requested it is not responding");
   if (view && view->maintenance)
     add(Wait::kMaintenance, fmt::format("{} works on the cluster", view->maintenance->by));
   add(Wait::kOtherWork, cluster_.other_work());
@@ -278,7 +280,7 @@ Task<std::optional<Obstacle>> RepairLoop::find_last_obstacle(ClusterFacts facts)
   const auto saved = co_await cluster_.saved();
   if (!saved)
     co_return Obstacle{Wait::kNotSaved,
-                       fmt::format("state.db cannot be written: {}", saved.error().message)};
+                       fmt::format("the next step cannot be saved: {}", saved.error().message)};
   if (uses_lock()) {
     const auto written = co_await lock_->write(to_json(memory()));
     if (!written) co_return Obstacle{Wait::kNoLock, written.error().message};

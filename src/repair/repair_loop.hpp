@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "async/event.hpp"
@@ -46,6 +47,9 @@ class RepairLoop {
   /// What an operator asks for. Errors: kInvalidArgument: there is no such member;
   /// kFailedPrecondition: it is not possible now.
   Result<Plan> handle(Request request);
+  /// The client of a request with `needs_keep_alive` is still waiting. Without these calls, no step
+  /// of the request starts, and it is withdrawn after a few seconds. Other ids are ignored.
+  void keep_alive(std::string_view id);
 
   /// Lets the next repair begin without the pause after earlier ones. Errors: kFailedPrecondition:
   /// it is not known which monitor repairs the cluster.
@@ -85,6 +89,13 @@ class RepairLoop {
     std::optional<Wait> reason{};
   };
 
+  /// The client that waits for a requested repair.
+  struct Client {
+    std::string repair{};
+    std::string name{};
+    SteadyTime last_seen{};
+  };
+
   /// Whether other monitors may repair this cluster.
   bool uses_lock() const { return lock_ && !settings_.only_monitor && is_active(settings_.mode); }
   bool decides() const { return !uses_lock() || lock_->is_held(); }
@@ -116,6 +127,9 @@ class RepairLoop {
   Result<Plan> approve(const Request& request);
   Result<Plan> reject(const Request& request);
   Result<Plan> move_leader(const Request& request);
+  void withdraw_abandoned_request();
+  /// Whether the current repair was requested by a client that may have been killed.
+  bool is_client_silent() const;
   /// Passes a request to the monitor that has the lock.
   Result<void> ask_other(const Request& request);
   /// Handles a request that another monitor has passed on.
@@ -132,6 +146,7 @@ class RepairLoop {
   FactCollector collector_{};
   AccessCheck access_{};
   Waiting waiting_{};
+  std::optional<Client> client_{};
   std::vector<std::string> next_steps_{};
   bool step_runs_ = false;
   SteadyTime lacked_room_{};  ///< when the disks last had no room for the next step

@@ -1,4 +1,5 @@
 // What operators and other monitors ask of the repairs of a cluster.
+#include <chrono>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,6 +11,10 @@ namespace etcdmon::repair {
 
 namespace {
 
+// `repair move-leader` polls twice a second.
+constexpr std::chrono::seconds kClientSilentAfter{2};
+constexpr std::chrono::seconds kClientGoneAfter{10};
+
 Error refused(std::string message) {
   return {ErrorCode::kFailedPrecondition, std::move(message)};
 }
@@ -19,12 +24,34 @@ Error refused(std::string message) {
 Result<Plan> RepairLoop::handle(Request request) {
   if (request.kind == Request::Kind::kMoveLeader) {
     if (request.id.empty()) request.id = new_repair_id();
-    return move_leader(request);
+    auto plan = move_leader(request);
+    if (plan && request.needs_keep_alive)
+      client_ = Client{.repair = request.id, .name = request.by, .last_seen = clock_.now().steady};
+    return plan;
   }
   const auto& current = memory().current;
   if (!current || current->id != request.id)
     return refused(fmt::format("repair {} has ended", request.id));
   return request.kind == Request::Kind::kApprove ? approve(request) : reject(request);
+}
+
+void RepairLoop::keep_alive(std::string_view id) {
+  if (client_ && client_->repair == id) client_->last_seen = clock_.now().steady;
+}
+
+bool RepairLoop::is_client_silent() const {
+  return client_ && memory().current && memory().current->id == client_->repair &&
+         clock_.now().steady - client_->last_seen > kClientSilentAfter;
+}
+
+void RepairLoop::withdraw_abandoned_request() {
+  if (!is_client_silent() || clock_.now().steady - client_->last_seen < kClientGoneAfter) return;
+  // If it cannot be passed to the monitor with the lock, the next evaluation tries again.
+  const auto rejected = reject({.kind = Request::Kind::kReject,
+                                .id = client_->repair,
+                                .by = client_->name,
+                                .reason = "the command was interrupted"});
+  if (rejected) client_.reset();
 }
 
 Result<Plan> RepairLoop::approve(const Request& request) {

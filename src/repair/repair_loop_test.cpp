@@ -337,6 +337,36 @@ TEST(RepairLoop, DropsARequestAfterARestart) {
   EXPECT_EQ(monitor.loop().memory().ended.at(0).state, kCancelled);
 }
 
+TEST(RepairLoop, CarriesOutARequestOnlyWhileItsClientWaits) {
+  struct Case {
+    const char* name;
+    bool needs_keep_alive;
+    std::string_view kept_alive;
+    Plan::State end;
+  };
+  for (const auto& c :
+       {Case{"Waits", true, "5f", kDone}, Case{"Killed", true, "", kRejected},
+        Case{"WaitsForAnother", true, "60", kRejected}, Case{"Dashboard", false, "", kDone}}) {
+    for (const int blocked_ticks : {1, 10}) {
+      SCOPED_TRACE(c.name);
+      SimulatedCluster cluster(Kind::kPromote);
+      SimulatedMonitor monitor("a", cluster, SimulatedCluster::settings_for(Kind::kMoveLeader));
+      ASSERT_TRUE(monitor.loop().handle({.kind = Request::Kind::kMoveLeader,
+                                         .id = "5f",
+                                         .member = "m1",
+                                         .by = "ann",
+                                         .needs_keep_alive = c.needs_keep_alive}));
+      for (int tick = 0; tick < 15; ++tick, cluster.advance(5s)) {
+        monitor.other = tick < blocked_ticks ? "a backup is running" : "";
+        monitor.loop().keep_alive(c.kept_alive);
+        monitor.evaluate();
+      }
+      EXPECT_EQ(monitor.loop().memory().ended.at(0).state, c.end);
+      EXPECT_EQ(cluster.steps().empty(), c.end == kRejected);
+    }
+  }
+}
+
 TEST(RepairLoop, KeepsAProposalAfterARestart) {
   for (const auto kind : kKinds) {
     SimulatedCluster cluster(kind);

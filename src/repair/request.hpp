@@ -19,6 +19,8 @@ struct Request {
   std::string member{};  ///< kMoveLeader: the member that is going to be restarted
   std::string by{};
   std::string reason{};  ///< may be empty
+  /// kMoveLeader: see RepairLoop::keep_alive(). Not passed to other monitors.
+  bool needs_keep_alive = false;
 
   bool operator==(const Request&) const = default;
 };

@@ -78,8 +78,8 @@ void Repairs::add_to(HttpRouter& router) {
   const std::string one = std::string(kPath) + "/{id}";
   router.add({"GET", std::string(kPath), Access::any_cluster(Action::kRead),
               "repairs of the clusters, and what they wait for"},
-             [this](const Request&, const PathParameters&, const Caller& caller) {
-               return answered(list(caller));
+             [this](const Request& r, const PathParameters&, const Caller& caller) {
+               return answered(list(r, caller));
              });
   router.add({"POST", std::string(kPath), Access::any_cluster(Action::kOperate),
               "move the leader off a member that is going to be restarted"},
@@ -98,12 +98,16 @@ void Repairs::add_to(HttpRouter& router) {
              });
 }
 
-net::Response Repairs::list(const Caller& caller) const {
+net::Response Repairs::list(const net::Request& request, const Caller& caller) {
+  const auto awaited = text_parameter(request, "keep_alive");
+  if (!awaited) return refusal(request, awaited.error());
   std::vector<repair::Plan> plans;
   JsonWriter out;
   out.begin_object().key("clusters").begin_array();
   for (const auto& each : service_.repairs()) {
     if (!caller.may_see(each.cluster)) continue;
+    if (!awaited->empty() && caller.may(auth::Action::kOperate, each.cluster))
+      service_.keep_alive(each.cluster, *awaited);
     write_cluster(out, each);
     const auto& ended = each.memory.ended;
     plans.insert(plans.end(), ended.begin(), ended.end());
@@ -202,13 +206,16 @@ net::Response Repairs::request_repair(const net::Request& request, const Caller&
   const auto kind = body->text("kind");
   const auto member = body->text("member");
   auto cluster = body->text("cluster");
+  const auto needs_keep_alive = boolean_parameter(request, "keep_alive");
+  if (!needs_keep_alive) return refusal(request, needs_keep_alive.error());
   if (kind != name_of(repair::Kind::kMoveLeader))
     body->fail("kind: only move_leader can be requested; the monitor proposes other repairs");
   if (member.empty()) body->fail("member: write the name of the member that is to be restarted");
   if (const auto error = body->error()) return refusal(request, *error);
 
   if (auto refused = choose_cluster(request, caller, cluster)) return *std::move(refused);
-  return answer_with(request, service_.move_leader(cluster, member, name_of_caller(caller)));
+  return answer_with(
+      request, service_.move_leader(cluster, member, name_of_caller(caller), *needs_keep_alive));
 }
 
 net::Response Repairs::change(const net::Request& request, const Caller& caller,

@@ -55,10 +55,12 @@ class RepairService {
   /// Rejects a repair, or ends it after its current step. Errors: kNotFound; kFailedPrecondition:
   /// it has ended.
   virtual Result<repair::Plan> reject(std::string_view id, RepairDecision decision) = 0;
-  /// Moves the leader off a member, by name or id, which is going to be restarted.
+  /// Moves the leader off a member, by name or id, which is going to be restarted. With
+  /// `needs_keep_alive`, the request is withdrawn when the calls of keep_alive() stop.
   /// Errors: kInvalidArgument: no such member; kFailedPrecondition: repairs are off, or one runs.
   virtual Result<repair::Plan> move_leader(std::string_view cluster, std::string_view member,
-                                           std::string by) = 0;
+                                           std::string by, bool needs_keep_alive) = 0;
+  virtual void keep_alive(std::string_view cluster, std::string_view id) = 0;
 
   virtual std::vector<ClusterPreview> preview() const = 0;
   /// Lets the next repair of a cluster begin without the pause after earlier ones.
@@ -83,7 +85,7 @@ class Repairs {
   using Change = Result<repair::Plan> (RepairService::*)(std::string_view id,
                                                          RepairDecision decision);
 
-  net::Response list(const Caller& caller) const;
+  net::Response list(const net::Request& request, const Caller& caller);
   net::Response preview(const Caller& caller) const;
   net::Response request_repair(const net::Request& request, const Caller& caller);
   net::Response resume(const net::Request& request, const Caller& caller);

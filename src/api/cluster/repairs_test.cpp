@@ -40,9 +40,13 @@ struct FakeRepairs final : RepairService {
     return Error{ErrorCode::kFailedPrecondition, "it has ended, " + decision.reason};
   }
   Result<repair::Plan> move_leader(std::string_view cluster, std::string_view member,
-                                   std::string by) override {
-    moved_off = std::string(cluster) + "/" + std::string(member) + " by " + by;
+                                   std::string by, bool needs_keep_alive) override {
+    moved_off = std::string(cluster) + "/" + std::string(member) + " by " + by +
+                (needs_keep_alive ? ", who waits" : "");
     return *all[0].memory.current;
+  }
+  void keep_alive(std::string_view cluster, std::string_view id) override {
+    moved_off += ", " + std::string(cluster) + "/" + std::string(id);
   }
   std::vector<ClusterPreview> preview() const override {
     return {{.cluster = "prod", .repairs = {{.reason = "No NOSPACE alarm is active."}}},
@@ -133,6 +137,10 @@ TEST_F(RepairRoutes, MoveTheLeaderBeforeARestart) {
   EXPECT_EQ(service_.moved_off, "");
   EXPECT_EQ(ask("POST", path, ann, move).status, 200);
   EXPECT_EQ(service_.moved_off, "prod/m1 by ann");
+  EXPECT_EQ(ask("POST", path + "?keep_alive=true", ann, move).status, 200);
+  for (const auto& caller : {ann, reader})
+    EXPECT_EQ(ask("GET", path + "?keep_alive=5f", caller).status, 200);
+  EXPECT_EQ(service_.moved_off, "prod/m1 by ann, who waits, prod/5f");
   const auto unclear = ask("POST", path, Caller::unrestricted(), move);
   EXPECT_EQ(unclear.status, 400);
   EXPECT_THAT(unclear.body, testing::HasSubstr("(--cluster=NAME); clusters: prod, test"));

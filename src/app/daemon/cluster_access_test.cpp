@@ -26,9 +26,10 @@ struct FakeRepairs final : api::RepairService {
   std::vector<api::ClusterRepairs> repairs() const override { return {repaired}; }
   Result<repair::Plan> approve(std::string_view, api::RepairDecision) override { return {}; }
   Result<repair::Plan> reject(std::string_view, api::RepairDecision) override { return {}; }
-  Result<repair::Plan> move_leader(std::string_view, std::string_view, std::string) override {
+  Result<repair::Plan> move_leader(std::string_view, std::string_view, std::string, bool) override {
     return {};
   }
+  void keep_alive(std::string_view, std::string_view) override {}
 
   std::vector<api::ClusterPreview> preview() const override { return {}; }
   Result<void> resume(std::string_view, api::RepairDecision) override { return {}; }

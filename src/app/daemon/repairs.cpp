@@ -145,11 +145,18 @@ Result<Plan> Repairs::reject(std::string_view id, api::RepairDecision decision) 
                  .reason = std::move(decision.reason)});
 }
 
-Result<Plan> Repairs::move_leader(std::string_view name, std::string_view member, std::string by) {
+Result<Plan> Repairs::move_leader(std::string_view name, std::string_view member, std::string by,
+                                  bool needs_keep_alive) {
   auto* const cluster = find(name);
   if (cluster == nullptr) return unknown_cluster(name);
-  return cluster->loop().handle(
-      {.kind = Request::Kind::kMoveLeader, .member = std::string(member), .by = std::move(by)});
+  return cluster->loop().handle({.kind = Request::Kind::kMoveLeader,
+                                 .member = std::string(member),
+                                 .by = std::move(by),
+                                 .needs_keep_alive = needs_keep_alive});
+}
+
+void Repairs::keep_alive(std::string_view name, std::string_view id) {
+  if (auto* const cluster = find(name)) cluster->loop().keep_alive(id);
 }
 
 Repairs::Cluster* Repairs::find(std::string_view name) const {

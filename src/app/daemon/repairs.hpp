@@ -58,7 +58,8 @@ class Repairs final : public api::RepairService {
   Result<repair::Plan> approve(std::string_view id, api::RepairDecision decision) override;
   Result<repair::Plan> reject(std::string_view id, api::RepairDecision decision) override;
   Result<repair::Plan> move_leader(std::string_view cluster, std::string_view member,
-                                   std::string by) override;
+                                   std::string by, bool needs_keep_alive) override;
+  void keep_alive(std::string_view cluster, std::string_view id) override;
   std::vector<api::ClusterPreview> preview() const override;
   Result<void> resume(std::string_view cluster, api::RepairDecision decision) override;
   Task<Result<void>> stop_all(bool is_stopped, api::RepairDecision decision) override;
