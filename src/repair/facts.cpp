@@ -78,10 +78,6 @@ std::string find_unready_member(const model::ClusterView& view) {
       continue;
     if (member.reach != Reach::kReachable)
       return fmt::format("{} is {}", member.name, name_of(member.reach));
-    // CrashLoop ends as soon as the member answers again.
-    if (member.restarts_15m > 2)
-      return fmt::format("{} has restarted {} times within 15 minutes", member.name,
-                         member.restarts_15m);
     if (!member.healthy) return fmt::format("it is not known whether {} is healthy", member.name);
   }
   for (std::size_t i = 0; i < view.observation.members.size(); ++i) {
@@ -199,6 +195,11 @@ Obstacles find_obstacles(const model::ClusterView& view, SteadyTime now) {
     if (is_busy_leader(view, member))
       found.push_back(
           {Wait::kBusyLeader, fmt::format("{} is {}", member.name, name_of(member.reach))});
+  // The verdict CrashLoop ends as soon as the member responds again.
+  for (const auto& member : judged.members)
+    if (member.voter && !is_down(member) && member.restarts_15m > 2)
+      found.push_back({Wait::kRestarts, fmt::format("{} has restarted {} times within 15 minutes",
+                                                    member.name, member.restarts_15m)});
   const auto& changes = judged.leader.history;
   if (!changes.empty() && now - changes.back().at_steady < kAfterElection)
     found.push_back({Wait::kSettling, "the leader has just changed"});

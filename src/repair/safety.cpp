@@ -136,8 +136,11 @@ Objections find_objections(const RemediationSettings& settings, const Memory& me
   const auto& state = facts.state;
   auto found = facts.obstacles;
   add_quorum_obstacles(plan.kind, facts, found);
-  if (state.has_alarm(AlarmType::kCorrupt) || state.has_alarm(AlarmType::kUnknown))
-    found.push_back({Wait::kFault, "a member has an alarm other than NOSPACE"});
+  // An unknown alarm has no alert of its own.
+  if (const bool is_corrupt = state.has_alarm(AlarmType::kCorrupt);
+      is_corrupt || state.has_alarm(AlarmType::kUnknown))
+    found.push_back(
+        {is_corrupt ? Wait::kFault : Wait::kNotReady, "a member has an alarm other than NOSPACE"});
   add_member_obstacles(plan, state, found);
   if (const auto* const learner = find_learner_to_promote(state);
       learner != nullptr && plan.kind == Kind::kRecoverSpace && !settings.allows(Kind::kPromote))

@@ -11,7 +11,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/rule.hpp"
+#include "alert/engine.hpp"
+#include "repair/facts.hpp"
 #include "repair/testing/clusters.hpp"
 #include "repair/testing/simulated_monitor.hpp"
 
@@ -107,7 +108,9 @@ struct WaitCase {
   Wait reason;
   std::function<void(Site&)> cause;
   Kind kind = Kind::kRecoverSpace;  ///< the repair that waits
-  std::string_view alert{};         ///< Notice::kOwnAlert
+  /// Notice::kOwnAlert. Empty: the alert does not follow from the view of the cluster, so
+  /// tests/e2e/repairs_test.py shows it.
+  std::string_view alert{};
 };
 
 void fail_a_defragmentation(Site& s) {
@@ -141,8 +144,7 @@ const WaitCase kWaitCases[] = {
      [](Site& s) { s.monitor.access = Error{ErrorCode::kPermissionDenied, "permission denied"}; }},
     {Wait::kOtherMonitor, &watch_under_two_names},
     {Wait::kNotSaved,
-     [](Site& s) { s.monitor.at_moment = [](Moment at) { return at != Moment::kSave; }; },
-     Kind::kRecoverSpace, "StateNotSaved"},
+     [](Site& s) { s.monitor.at_moment = [](Moment at) { return at != Moment::kSave; }; }},
     {Wait::kFault, [](Site& s) { s.add_verdict(Check::kPartition); }, Kind::kRecoverSpace,
      "Partition"},
     {Wait::kMemberDown, [](Site& s) { s.member(3).up = false; }, Kind::kDefragment,
@@ -150,6 +152,12 @@ const WaitCase kWaitCases[] = {
     {Wait::kBusyLeader, [](Site& s) { s.add_verdict(Check::kBackendBusy, MemberId{1}); },
      Kind::kRecoverSpace, "BackendBusy"},
     {Wait::kNotReady, [](Site& s) { s.member(3).applied_index = 7; }},
+    {Wait::kNotReady,
+     [](Site& s) {
+       s.cluster.adjust_view = [](ClusterView& view) {
+         view.observation.members[0].status->errors.emplace_back("memberID:1 alarm:FUTURE ");
+       };
+     }},
     {Wait::kSilenced, [](Site& s) { s.mute(Wait::kSilenced, 3min); }},
     {Wait::kMaintenance, [](Site& s) { s.maintain(3min); }, Kind::kDefragment},
     {Wait::kMuteTime, [](Site& s) { s.mute(Wait::kMuteTime, 3min); }, Kind::kDefragment},
@@ -172,6 +180,12 @@ const WaitCase kWaitCases[] = {
     {Wait::kUnknownQuota, [](Site& s) { s.member(3).db_size_quota = 0; }},
     {Wait::kLearner, [](Site& s) { s.add_learner(); }},
     {Wait::kMemberSilenced, [](Site& s) { s.mute(Wait::kMemberSilenced, 3min); }},
+    {Wait::kRestarts,
+     [](Site& s) {
+       s.cluster.adjust_view = [until = s.now() + 15min](ClusterView& view) {
+         view.assessment.members[2].restarts_15m = view.assessment.at.wall < until ? 3 : 0;
+       };
+     }},
     {Wait::kMixedVersions, [](Site& s) { s.member(3).version = "3.6.0"; }, Kind::kDefragment},
     {Wait::kApproval, [](Site& s) { s.configure([](auto& each) { each.mode = Mode::kApprove; }); }},
 };
@@ -179,6 +193,24 @@ const WaitCase kWaitCases[] = {
 bool is_sent(std::string_view name) {
   const auto* const rule = alert::find_rule(name);
   return rule != nullptr && rule->tuning.enabled;
+}
+
+// Whether the default rules raise this alert, as a warning at least, while nothing is repaired.
+bool fires(Site& site, std::string_view rule) {
+  alert::Engine engine("prod");
+  const alert::Thresholds thresholds;
+  for (const auto until = site.now() + 20min; site.now() < until; site.cluster.advance(5s)) {
+    const auto view = site.cluster.view();
+    const alert::RuleInput input{.seen = view->observation,
+                                 .assessment = view->assessment,
+                                 .members = view->members,
+                                 .thresholds = thresholds};
+    for (const auto& event : engine.step(site.cluster.clock().now(), input))
+      if (event.alert.rule == rule && event.alert.state == model::AlertState::kFiring &&
+          event.alert.severity != model::Severity::kInfo)
+        return true;
+  }
+  return false;
 }
 
 void expect_notice(const WaitDefinition& row, const WaitCase& c) {
@@ -189,6 +221,9 @@ void expect_notice(const WaitDefinition& row, const WaitCase& c) {
   const auto warning = site.monitor.readiness.warning;
   EXPECT_EQ(warning ? std::optional(warning->obstacle.reason) : std::nullopt,
             row.notice == Notice::kWarning ? std::optional(row.reason) : std::nullopt);
+  if (row.notice == Notice::kOwnAlert && row.reason != Wait::kNotSaved) {
+    EXPECT_TRUE(fires(site, c.alert)) << c.alert;
+  }
   site.need(c.kind);
   ASSERT_TRUE(site.run_until([&] { return site.waits_for(row.reason); }))
       << site.monitor.loop().waiting_for();
@@ -201,7 +236,6 @@ void expect_notice(const WaitDefinition& row, const WaitCase& c) {
       EXPECT_TRUE(is_sent("RepairBlocked"));
       break;
     case Notice::kOwnAlert:
-      EXPECT_TRUE(is_sent(c.alert)) << c.alert;
       break;
     case Notice::kProposal:
       EXPECT_TRUE(site.is_proposed() && is_sent("RepairProposed"));
@@ -223,6 +257,19 @@ TEST(RepairWait, IsAnnouncedOrEndsByItself) {
     for (const auto& c : kWaitCases)
       if (c.reason == row.reason) expect_notice(row, c);
   }
+}
+
+TEST(RepairWait, EveryVerdictThatBlocksARepairFiresItsAlert) {
+  std::size_t blocking = 0;
+  for (const auto& each : model::check_definitions()) {
+    Site site;
+    site.add_verdict(each.check,
+                     each.subject == model::CheckSubject::kMember ? MemberId{2} : MemberId{});
+    if (find_obstacles(*site.cluster.view(), site.cluster.clock().now().steady).empty()) continue;
+    ++blocking;
+    EXPECT_TRUE(fires(site, each.name)) << each.name;
+  }
+  EXPECT_GT(blocking, 20U);
 }
 
 TEST(RepairWait, EndsWhenTheLoginWorksAgain) {

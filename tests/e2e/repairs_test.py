@@ -2,9 +2,11 @@
 """repairs_test.py ETCD_MONITOR [--newest] [-k TEST]: repairs of real clusters, while members die, the monitor restarts and
 operators interfere. --newest: only on the newest installed etcd."""
 
+import contextlib
 import json
 import signal
 import socket
+import sqlite3
 import statistics
 import subprocess
 import sys
@@ -331,6 +333,18 @@ class FullDatabase(RepairCase):
         steps = self.expect_recovery()
         self.assertEqual(len([step for step in steps if step.startswith("defragment")]), 4, steps)
 
+    def test_a_locked_state_file_is_reported_before_the_repair_waits_for_it(self) -> None:
+        self.start_cluster(self.QUOTA)
+        self.start()
+        with contextlib.closing(sqlite3.connect(self.folder / "monitor-state" / "state.db", timeout=30)) as state:
+            state.execute("BEGIN IMMEDIATE")
+            self.command("alerts", "silence", "add", "rule=BenchmarkRegression", "--for=1h")
+            self.wait("the alert", lambda: self.alert("StateNotSaved").get("state") == "firing")
+            self.fill()
+            self.wait("the reason", lambda: "cannot be saved" in self.next_step()["text"])
+            self.assertEqual(self.done_steps(), [])
+        self.expect_recovery()
+
     def test_a_learner_is_promoted_after_an_approval(self) -> None:
         self.start_cluster(self.QUOTA)
         self.add_learner("m4")
@@ -413,13 +427,17 @@ class OtherRepairs(RepairCase):
         self.start_monitor({"mode": "approve"})
         self.wait_until_healthy()
         self.cluster.kill(next(name for name in self.cluster.names if name != leader))
-        with subprocess.Popen([MONITOR, "repair", "move-leader", leader, f"--server=http://127.0.0.1:{self.port}"],
-                              stderr=subprocess.PIPE, text=True) as asked:
-            self.assertIn("prod waits", asked.stderr.readline())
-            asked.send_signal(signal.SIGINT)
-            self.assertIn("The request was withdrawn.", asked.stderr.read())
-        self.assertEqual(asked.returncode, 130)
-        self.assertEqual((self.newest()["state"], self.newest()["steps"]), ("rejected", []))
+        for number in (signal.SIGINT, signal.SIGHUP, signal.SIGKILL):
+            with subprocess.Popen([MONITOR, "repair", "move-leader", leader, f"--server=http://127.0.0.1:{self.port}"],
+                                  stderr=subprocess.PIPE, text=True) as asked:
+                self.assertIn("prod waits", asked.stderr.readline())
+                asked.send_signal(number)
+                output = asked.stderr.read()
+            if number == signal.SIGINT:
+                self.assertIn("The request was withdrawn.", output)
+                self.assertEqual((asked.returncode, self.newest()["state"]), (130, "rejected"))
+            self.assertEqual(self.wait_for_state("rejected", 30)["steps"], [])
+        self.assertEqual(len(self.repairs()["repairs"]), 3)
 
     def test_a_learner_that_has_caught_up_is_promoted(self) -> None:
         self.start_cluster()
