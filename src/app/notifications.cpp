@@ -8,6 +8,7 @@
 
 #include "alert/rules/about_monitor.hpp"
 #include "app/fleet_alerts.hpp"
+#include "app/orphaned_alerts.hpp"
 #include "app/state_directory.hpp"
 #include "async/when_all.hpp"
 #include "base/host_name.hpp"
@@ -142,7 +143,10 @@ Result<void> Notifications::start() {
                        alert::kStateNotSaved,
                        findings_about(failure, is_over, parts_.state.path(), clock_.now()));
                  });
-  if (parts_.state.fleet() != nullptr) scope_.spawn("alerts about the fleet", check_fleet());
+  if (parts_.state.fleet() != nullptr) {
+    scope_.spawn("alerts about the fleet", check_fleet());
+    scope_.spawn("alerts of other monitors", resolve_orphans(parts_.state, notifier_.router()));
+  }
   if (const auto& queue = shared_queue_) {
     queue->add_to(parts_.registry);
     auto open = [this] { return notifier_.router().open_incidents(clock_.now().wall); };

@@ -184,7 +184,8 @@ class ReadOnlyDatabase(DaysCase):
 
 
 class BadDaysNightly(DaysCase):
-    rules = [{"alert": f"Key{i}", "expr": f"etcd_debugging_mvcc_keys_total > {i}"} for i in range(1, 25)]
+    # On a busy machine a scrape may fail, and an alert that fires again would look like a duplicate.
+    rules = [{"alert": f"Key{i}", "expr": f"etcd_debugging_mvcc_keys_total > {i}", "keep_firing_for": "5m"} for i in range(1, 25)]
 
     def expect_page(self, number: int, within: float = 15) -> None:
         self.put(number, number + 1)
@@ -193,7 +194,7 @@ class BadDaysNightly(DaysCase):
     def expect_each_once(self, end: int) -> None:
         time.sleep(3)
         self.assertEqual({rule: len(times) for rule, times in self.receiver.pages().items() if rule.startswith("Key") and times},
-                         {f"Key{number}": 1 for number in range(1, end)})
+                         {f"Key{number}": 1 for number in range(1, end)}, f"{self.receiver.messages}\n{self.a.log()}\n{self.b.log()}")
 
     def silence(self, monitor: Monitor) -> str:
         return monitor.post("/api/v1/silences", {"matchers": ["alertname=NoLeader"], "for": "1h", "created_by": "ann"})["id"]
@@ -365,6 +366,20 @@ class RepairsNightly(DaysCase):
         for status in json.loads(self.cluster.ctl("endpoint", "status", "-w", "json")):
             self.assertLess(status["Status"]["dbSize"], 2 * MIB)
         self.put(0, 1)
+
+    def test_without_postgresql_a_warning_follows_and_no_step_starts(self) -> None:
+        self.start_pair()
+        self.postgres.stop()
+        stopped = time.monotonic()
+        self.leave_free_space()
+        self.wait("the warning", lambda: self.receiver.pages()["RepairBlocked"], 400)
+        self.assertGreater(self.receiver.pages()["RepairBlocked"][0] - stopped, 290)
+        warning = next(body for _, body in self.receiver.messages if body["alerts"][0]["rule"] == "RepairBlocked")
+        self.assertRegex(json.dumps(warning), "cannot repair prod: PostgreSQL.*restore the connection")
+        self.assertEqual(self.defragmentations(), [])
+        self.postgres.start()
+        self.wait("the repair", lambda: [each["state"] for each in self.repairs(self.a)] == ["done"], 180)
+        self.wait("the end of the warning", lambda: self.receiver.pages("resolved")["RepairBlocked"], 120)
 
     def test_killed(self) -> None:
         self.fail_at_each_step(Monitor.kill, Monitor.start)

@@ -100,9 +100,43 @@ class WithoutDatabaseNightly(LeaseCase):
         self.wait("the alert", lambda: self.receiver.pages()["PostgresUnavailable"], 150)
         gate.open()
         self.wait("it to stand by", self.a.stands_by, 40)
-        self.assertEqual(len(self.receiver.pages("resolved")["PostgresUnavailable"]), 1)
+        self.wait("the resolved notification", lambda: self.receiver.pages("resolved")["PostgresUnavailable"])
         kept, = self.a.folder.glob("state.db.replaced-*Z")
         self.wait("the status to name the file", lambda: kept.name in self.fleet(self.b, "status").stdout)
+        self.assertEqual(len(self.receiver.pages("resolved")["PostgresUnavailable"]), 1)
+
+    def test_the_owner_resolves_an_alert_that_only_the_standby_has_sent(self) -> None:
+        gate = Gate(self.postgres.port)
+        self.addCleanup(gate.close)
+        self.b.config = self.configure("gate", self.postgres.url.replace(str(self.postgres.port), str(gate.port)))
+        only_here = {"alert": "OnlyHere", "expr": "etcd_debugging_mvcc_keys_total > 0"}
+        self.reconfigure(self.b, alerts=json.loads(self.config.read_text())["alerts"] | {"rules": [*self.rules, only_here]})
+        self.start_pair()
+        gate.shut()
+        self.wait("the standby to watch too", self.b.watches, 60)
+        self.put(0, 1)
+        self.wait("the pages", lambda: self.receiver.pages()["OnlyHere"] and len(self.receiver.pages()["Key1"]) == 2)
+        # Nothing depends on the process that has sent them.
+        self.b.kill()
+        gate.open()
+        self.b.start()
+        self.wait("the resolved notification", lambda: self.receiver.pages("resolved")["OnlyHere"], 40)
+        self.wait("nothing to be left", lambda: self.postgres.sql("SELECT count(*) FROM etcd_monitor.fleet_orphan") == "0")
+        firing, resolved = (body for _, body in self.receiver.messages if body["alerts"][0]["rule"] == "OnlyHere")
+        self.assertEqual(firing["dedup_key"], resolved["dedup_key"])
+        self.assertEqual(self.receiver.pages("resolved")["Key1"], [], "it still fires")
+
+    def test_the_standby_watches_if_postgresql_serves_only_reads(self) -> None:
+        self.start_pair()
+        self.postgres.sql("CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE disk_full; END$$;" + "".join(
+            f"CREATE TRIGGER refuse BEFORE INSERT OR UPDATE ON etcd_monitor.{table} FOR EACH ROW EXECUTE FUNCTION refuse();"
+            for table in ("fleet_owner", "fleet_monitor")))
+        self.a.kill()
+        self.put(0, 1)
+        self.wait("the page", lambda: self.receiver.pages()["Key1"], 70)
+        self.assertNotIn("starts again as a standby", self.b.log())
+        self.postgres.sql("DROP FUNCTION refuse CASCADE")
+        self.wait("a confirmed change", lambda: self.b.watches() and self.silence(self.b)[0] == 201, 50)
 
     def test_the_standby_watches_if_the_owner_is_lost_too(self) -> None:
         self.start_pair()

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <system_error>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "app/daemon/standby_isolation.hpp"
+#include "app/orphaned_alerts.hpp"
 #include "app/state_directory.hpp"
 #include "async/timeout.hpp"
 #include "base/host_name.hpp"
@@ -122,17 +124,22 @@ Task<Result<TakenLease>> Standby::run() {
     auto owner = co_await table_->read();
     std::optional<TakenLease> lease;
     if (owner) {
-      unavailable_since.reset();
       if (auto checked = check_clusters(*owner); !checked) co_return std::move(checked).error();
       lease = co_await handle(*std::move(owner), asked);
-      if (!lease && asked >= next_report_) co_await report(asked);
+      if (!lease && asked >= reports_.next) co_await report(asked);
     } else {
       show({}, fmt::format("this monitor is a standby, and cannot read which one watches the "
                            "clusters: {}",
                            owner.error().message));
-      if (!unavailable_since) unavailable_since = asked;
-      lease = watch_without_database(*unavailable_since);
+      reports_ = {};
     }
+    // PostgreSQL may serve reads and fail all writes: with a full disk, or while it waits for a
+    // synchronous replica. No monitor can take the lease then.
+    if (owner && (reports_.is_stored || watch_->changed_at() == asked))
+      unavailable_since.reset();
+    else if (!unavailable_since)
+      unavailable_since = asked;
+    if (!lease && unavailable_since) lease = watch_without_database(*unavailable_since);
     if (lease) co_return std::move(*lease);
     co_await async::sleep_until(asked + LeaseTimes::kRenewEvery);
   }
@@ -155,14 +162,17 @@ Result<void> Standby::check_clusters(const store::Owner& owner) const {
 }
 
 Task<> Standby::report(SteadyTime asked) {
-  next_report_ = asked + store::FleetMember::kReportEvery;
+  reports_.next = asked + store::FleetMember::kReportEvery;
   store::MemberReport own{.holder = holder_, .facts = facts_, .is_ready = status_.is_ready};
   if (!own.is_ready)
     own.detail = status_.detail;
-  else if (!kept_as_.empty())
-    own.detail = fmt::format("changes that the fleet does not have are kept in {}", kept_as_);
+  else if (!replaced_.kept_as.empty())
+    own.detail =
+        fmt::format("changes that the fleet does not have are kept in {}", replaced_.kept_as);
   const auto members = co_await table_->report(std::move(own));
+  reports_.is_stored = members.has_value();
   if (!members) co_return;
+  co_await pass_on_orphans();
   bool has_standby = false;
   bool is_owner_isolated = false;
   for (const auto& member : *members) {
@@ -301,7 +311,7 @@ Task<bool> Standby::copy(store::Owner owner, SteadyTime until) {
                     : fmt::format("{} watches the clusters; this monitor cannot take over: {}",
                                   host, copied.error().message));
   status_.is_ready = copied.value_or(false);
-  if (status_.is_ready && !was_ready) next_report_ = {};
+  if (status_.is_ready && !was_ready) reports_.next = {};
   co_return status_.is_ready;
 }
 
@@ -356,6 +366,14 @@ Task<Result<void>> Standby::complete_copy(store::MonitorFacts owner) {
   const store::StateOrigin origin{.copied_from = std::move(owner.host),
                                   .beat = copy_.position.beat,
                                   .fleet = settings_.fleet.name};
+  // The alerts of another fleet concern other clusters.
+  auto find = [file = copy_.file, path = path_,
+               fleet = origin.fleet]() -> Result<store::UnsharedDeliveries> {
+    ETCDMON_TRY(const auto before, store::read_origin(path));
+    if (before.is_in_fleet() && before.fleet != fleet) return store::UnsharedDeliveries();
+    return file->unshared_deliveries();
+  };
+  const auto unshared = co_await files_.run(std::move(find));
   auto complete = [file = copy_.file, origin, since, spool] {
     // The owner has recorded the events of that time, too.
     if (since) static_cast<void>(store::remove_spooled_events(spool, *since).has_value());
@@ -368,7 +386,7 @@ Task<Result<void>> Standby::complete_copy(store::MonitorFacts owner) {
     co_return aside.error();
   }
   if (!aside->empty()) {
-    if (origin_.is_in_fleet()) kept_as_ = *aside;
+    if (origin_.is_in_fleet()) replaced_.kept_as = *aside;
     logger_.warn(
         "state.db was replaced by a copy of the active monitor's: silences, users and tokens that "
         "were only changed here no longer apply",
@@ -376,7 +394,22 @@ Task<Result<void>> Standby::complete_copy(store::MonitorFacts owner) {
   }
   origin_ = origin;
   copy_.is_complete = true;
+  // The routes were checked when the configuration was read.
+  if (auto routing = settings_.alerts.routes(); routing && unshared)
+    std::ranges::move(orphans_of(*unshared, *std::move(routing), SystemClock{}.now()),
+                      std::back_inserter(replaced_.orphans));
+  co_await pass_on_orphans();
   co_return Result<void>();
+}
+
+Task<> Standby::pass_on_orphans() {
+  if (replaced_.orphans.empty()) co_return;
+  const auto added = co_await table_->add_orphans(replaced_.orphans);
+  if (added)
+    replaced_.orphans.clear();
+  else
+    logger_.warn("alerts that only this monitor has sent cannot be passed to the active one yet",
+                 {{"why", added.error().message}});
 }
 
 void Standby::show(std::string owner, std::string detail) {

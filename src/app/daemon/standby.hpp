@@ -51,6 +51,8 @@ class Standby {
   Result<void> check_clusters(const store::Owner& owner) const;
   /// nullopt: it is too early.
   std::optional<store::TakenLease> watch_without_database(SteadyTime unavailable_since);
+  /// Lets the owner resolve the alerts that were only sent with the state.db that is replaced.
+  Task<> pass_on_orphans();
   /// The copy has all rows, and replaces state.db.
   Task<Result<void>> complete_copy(store::MonitorFacts owner);
   /// Before this monitor changes state.db.
@@ -69,7 +71,10 @@ class Standby {
   store::MonitorFacts facts_;
   std::string holder_;
   std::string path_;  ///< of state.db
-  SteadyTime next_report_{};
+  struct Reports {
+    SteadyTime next{};
+    bool is_stored = false;  ///< PostgreSQL has accepted the last one
+  } reports_;
   store::StateOrigin origin_;
   std::unique_ptr<store::OwnerTable> table_;
   std::optional<store::OwnerWatch> watch_;
@@ -80,7 +85,11 @@ class Standby {
     bool is_complete = false;
     bool has_new_records = false;
   } copy_;
-  std::string kept_as_;  ///< a replaced state.db with changes that the fleet does not have
+  /// What the fleet does not have of a state.db that was replaced.
+  struct Replaced {
+    std::string kept_as{};                       ///< the file, if it has changes by users
+    std::vector<model::Notification> orphans{};  ///< until PostgreSQL has them
+  } replaced_;
   net::Resolver resolver_;
   api::StandbyStatus status_;
   api::StandbyApi api_;

@@ -11,6 +11,7 @@
 #include "async/blocking_pool.hpp"
 #include "base/signals_blocked.hpp"
 #include "store/detail/fleet_database.hpp"
+#include "store/json.hpp"
 
 namespace etcdmon::store {
 
@@ -40,17 +41,28 @@ constexpr const char* kTables =
          holder text PRIMARY KEY, about text NOT NULL, ready boolean NOT NULL, detail text NOT NULL,
          reported timestamptz NOT NULL, clock_ahead_ms bigint NOT NULL);)";
 
+// Created when it is first needed, so that an upgrade alone needs no right to create tables.
+constexpr const char* kOrphanTable =
+    R"(CREATE TABLE IF NOT EXISTS fleet_orphan(
+         id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, body bytea NOT NULL);)";
+
 std::span<const std::uint8_t> bytes_of(const std::string& text) {
   return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
 }
 
-Result<void> create_tables(FleetDatabase& database) {
+Result<bool> has_fleet_table(FleetDatabase& database, const std::string& name) {
   ETCDMON_TRY(const auto there,
-              database.query("SELECT 1 WHERE to_regclass('fleet_monitor') IS NOT NULL"));
-  if (there.rows() > 0) return {};
+              database.query("SELECT 1 WHERE to_regclass('" + name + "') IS NOT NULL"));
+  return there.rows() > 0;
+}
+
+// `last`: the last table that `script` creates.
+Result<void> create_tables(FleetDatabase& database, const char* script, const std::string& last) {
+  ETCDMON_TRY(const bool exists, has_fleet_table(database, last));
+  if (exists) return {};
   return database.transaction([&]() -> Result<void> {
     if (auto locked = detail::lock_schema(database); !locked) return locked;
-    return database.script(kTables);
+    return database.script(script);
   });
 }
 
@@ -147,7 +159,7 @@ Result<void> OwnerTable::Connection::connect() {
   ETCDMON_TRY(const bool fresh, database.connect());
   if (has_tables && !fresh) return {};
   auto ready = detail::use_schema(database);
-  if (ready) ready = create_tables(database);
+  if (ready) ready = create_tables(database, kTables, "fleet_monitor");
   has_tables = ready.has_value();
   return ready;
 }
@@ -346,6 +358,42 @@ Task<Result<void>> OwnerTable::leave(std::string holder) {
         "(about::jsonb->>'host', about::jsonb->>'directory') IN (SELECT about::jsonb->>'host', "
         "about::jsonb->>'directory' FROM fleet_monitor WHERE holder=$1)",
         PgValues::of(std::string_view(holder)));
+  });
+}
+
+Task<Result<void>> OwnerTable::add_orphans(const std::vector<model::Notification>& notifications) {
+  std::vector<std::string> bodies;
+  bodies.reserve(notifications.size());
+  for (const auto& each : notifications) bodies.push_back(to_json(each));
+  return state_->run([bodies = std::move(bodies)](Connection& connection) -> Result<void> {
+    auto& database = connection.database;
+    if (auto made = create_tables(database, kOrphanTable, "fleet_orphan"); !made) return made;
+    PgValues values;
+    values.add_each(bodies, &bytes_of);
+    return database.run("INSERT INTO fleet_orphan(body) SELECT unnest($1)", values);
+  });
+}
+
+Task<Result<std::vector<Orphan>>> OwnerTable::orphans() {
+  return state_->run([](Connection& connection) -> Result<std::vector<Orphan>> {
+    std::vector<Orphan> found;
+    ETCDMON_TRY(const bool exists, has_fleet_table(connection.database, "fleet_orphan"));
+    if (!exists) return found;
+    ETCDMON_TRY(
+        const auto rows,
+        connection.database.query("SELECT id, body FROM fleet_orphan ORDER BY random() LIMIT 100"));
+    for (int i = 0; i < rows.rows(); ++i)
+      if (auto notification = parse_notification(rows.text(i, 1)))
+        found.push_back({rows.number(i, 0), *std::move(notification)});
+    return found;
+  });
+}
+
+Task<Result<void>> OwnerTable::remove_orphans(std::vector<std::int64_t> ids) {
+  return state_->run([ids = std::move(ids)](Connection& connection) {
+    PgValues values;
+    values.add_each(ids, [](std::int64_t id) { return id; });
+    return connection.database.run("DELETE FROM fleet_orphan WHERE id=ANY($1)", values);
   });
 }
 

@@ -10,6 +10,7 @@
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
+#include "model/notification.hpp"
 #include "store/fleet/changed_rows.hpp"
 #include "store/fleet/fleet_member.hpp"
 #include "store/fleet/lease.hpp"
@@ -51,9 +52,16 @@ struct CopiedRows {
   CopyPosition position;       ///< behind them
 };
 
-/// The tables `fleet_owner`, `fleet_state` and `fleet_monitor` of one fleet, in the schema of the
-/// history. They are created at the first use, and do not change the version of the schema. No
-/// transaction stays open between two statements, so a lost machine cannot block a take-over.
+/// The resolved notification for alerts that were sent by a monitor whose state.db was replaced.
+struct Orphan {
+  std::int64_t id = 0;
+  model::Notification notification{};
+};
+
+/// The tables `fleet_owner`, `fleet_state`, `fleet_monitor` and `fleet_orphan` of one fleet, in the
+/// schema of the history. They are created at the first use, and do not change the version of the
+/// schema. No transaction stays open between two statements, so a lost machine cannot block a
+/// take-over.
 ///
 /// Threads:  the loop only; libpq runs on its own thread.
 /// Lifetime: must outlive the loop's last run(). Call close() after all users have stopped.
@@ -93,6 +101,12 @@ class OwnerTable {
   Task<Result<std::vector<FleetMember>>> members();
   /// The monitor `holder` stops.
   Task<Result<void>> leave(std::string holder);
+
+  /// Leaves resolved notifications to the owner, which decides when they are due.
+  Task<Result<void>> add_orphans(const std::vector<model::Notification>& notifications);
+  /// At most 100, chosen at random: those that are not due yet must not hold up the others.
+  Task<Result<std::vector<Orphan>>> orphans();
+  Task<Result<void>> remove_orphans(std::vector<std::int64_t> ids);
 
   /// Renews the lease between the writes while the loop is busy, for `kMaxBusy` at most. Else a
   /// storm of alerts would move the lease from one overloaded monitor to the next.

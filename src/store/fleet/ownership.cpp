@@ -20,10 +20,6 @@ using std::chrono::steady_clock;
 constexpr std::chrono::milliseconds kCollectWithin{300};
 constexpr std::chrono::milliseconds kRetryAfter{200};
 constexpr std::int64_t kForgetEvery = 3'600;  // beats
-// After an outage this long, PostgresUnavailable may be firing. The monitor that has sent it must
-// also resolve it, since the owner may not know of it.
-constexpr std::chrono::minutes kReportedOutage{1};
-constexpr std::chrono::seconds kResolveWithin{12};
 
 }  // namespace
 
@@ -76,10 +72,13 @@ Task<> Ownership::renew() {
   }
 }
 
+MemberReport Ownership::own_report() const {
+  return {.holder = row().holder, .facts = options_.facts, .is_ready = true};
+}
+
 Task<> Ownership::report() {
   while (true) {
-    MemberReport own{.holder = row().holder, .facts = options_.facts, .is_ready = true};
-    auto members = co_await taken_.table->report(std::move(own));
+    auto members = co_await taken_.table->report(own_report());
     if (members)
       members_ = *std::move(members);
     else
@@ -103,7 +102,13 @@ Task<bool> Ownership::write(bool release) {
   if (clusters != stored_.clusters)
     change.about = nlohmann::json{{"clusters", clusters}}.dump(
         -1, ' ', false, nlohmann::json::error_handler_t::replace);
-  const auto reply = co_await taken_.table->write(row(), std::move(change));
+  auto reply = co_await taken_.table->write(row(), std::move(change));
+  if (reply && !reply->accepted) {
+    // A refusal writes nothing. If PostgreSQL serves only reads, the holder in it may be dead, and
+    // no monitor can replace it.
+    auto written = co_await taken_.table->report(own_report());
+    if (!written) reply = std::move(written).error();
+  }
   note_answer(reply ? std::string() : reply.error().message, asked);
   has_more_ = reply && changed.number > 0 && !changed.is_complete;
   const bool accepted = reply && reply->accepted;
@@ -117,7 +122,7 @@ Task<bool> Ownership::write(bool release) {
     stored_.clusters = std::move(clusters);
     if (reply->is_hand_over_requested) hand_over("`fleet hand-over` has requested it");
   } else if (reply) {
-    co_await on_refused(reply->row, asked - taken_.lease.failing_since().value_or(asked));
+    co_await on_refused(reply->row);
   }
   attempted_.set();
   co_return accepted;
@@ -135,12 +140,11 @@ void Ownership::note_answer(std::string failure, SteadyTime asked) {
   failure_ = std::move(failure);
 }
 
-Task<> Ownership::on_refused(OwnerRow found, Duration outage) {
+Task<> Ownership::on_refused(OwnerRow found) {
   has_more_ = true;
   const auto refusal = taken_.lease.on_refused(found);
   if (refusal == HeldLease::Refusal::kWritesLost) co_await take_again(std::move(found));
   if (refusal != HeldLease::Refusal::kReplaced || scope_.stopping()) co_return;
-  if (outage >= kReportedOutage) co_await async::sleep_for(kResolveWithin);
   const auto owner = co_await taken_.table->read();
   options_.on_replaced(owner ? *owner : Owner{});
 }

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "async/blocking_pool.hpp"
@@ -72,6 +73,11 @@ class Ownership {
   /// Why no step of a repair may begin; empty: it may.
   std::string repair_obstacle() const;
 
+  Task<Result<std::vector<Orphan>>> orphans() { return taken_.table->orphans(); }
+  Task<Result<void>> remove_orphans(std::vector<std::int64_t> ids) {
+    return taken_.table->remove_orphans(std::move(ids));
+  }
+
   const OwnerRow& row() const { return taken_.lease.row(); }
   const Secret& password() const { return options_.password; }
   std::optional<WallTime> last_owner_seen() const { return taken_.owner_seen; }
@@ -85,11 +91,11 @@ class Ownership {
  private:
   Task<> renew();
   Task<> report();
+  MemberReport own_report() const;
   /// False: it was not accepted.
   Task<bool> write(bool release);
   void note_answer(std::string failure, SteadyTime asked);
-  /// `outage`: for how long PostgreSQL had not answered before.
-  Task<> on_refused(OwnerRow found, Duration outage);
+  Task<> on_refused(OwnerRow found);
   Task<> take_again(OwnerRow found);
   Task<> copy_all();
   /// Saves the names of this monitor and the beat of its last change, if they have changed.

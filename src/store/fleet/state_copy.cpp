@@ -16,6 +16,7 @@
 #include "store/detail/file_lock.hpp"
 #include "store/detail/set_aside.hpp"
 #include "store/detail/sqlite.hpp"
+#include "store/json.hpp"
 
 namespace etcdmon::store {
 
@@ -50,6 +51,26 @@ bool has_all_changes_of(Database& copy, const std::string& path) {
   if (!has_entry || !*has_entry) return has_entry.has_value();
   auto same = copy.query("SELECT 1 FROM audit WHERE seq = ?1 AND at = ?2");
   return same.bind_all(newest.number(0), newest.number(1)).step().value_or(false);
+}
+
+Result<void> add_records(Database& database, Kind kind, std::vector<Record>& found) {
+  auto query = database.query("SELECT key, body FROM record WHERE kind = ?1 ORDER BY key");
+  query.bind_all(name_of(kind));
+  while (true) {
+    ETCDMON_TRY(const bool has_row, query.step());
+    if (!has_row) return {};
+    found.push_back({kind, query.text(0), query.text(1)});
+  }
+}
+
+Result<void> add_queued(Database& database, std::vector<model::Notification>& found) {
+  auto query = database.query("SELECT body FROM outbox ORDER BY seq");
+  while (true) {
+    ETCDMON_TRY(const bool has_row, query.step());
+    if (!has_row) return {};
+    ETCDMON_TRY(auto notification, parse_notification(query.text(0)));
+    found.push_back(std::move(notification));
+  }
 }
 
 }  // namespace
@@ -156,6 +177,28 @@ Result<void> StateCopy::put(std::span<const StateRow> rows) {
   return state_->writer->put(rows);
 }
 
+Result<UnsharedDeliveries> StateCopy::unshared_deliveries() {
+  UnsharedDeliveries found;
+  std::error_code unknown;
+  if (!std::filesystem::exists(state_->path, unknown)) return found;
+  ETCDMON_TRY(auto old, Database::open(state_->path, detail::Sharing::kShared));
+  // Both files have the same attempts up to the moment at which they diverged.
+  auto attempts = old.query("SELECT seq, at, channel, dedup_key FROM attempt ORDER BY seq DESC");
+  while (true) {
+    ETCDMON_TRY(const bool has_row, attempts.step());
+    if (!has_row) break;
+    auto same = state_->database.query("SELECT 1 FROM attempt WHERE seq = ?1 AND at = ?2");
+    ETCDMON_TRY(const bool is_shared, same.bind_all(attempts.number(0), attempts.number(1)).step());
+    if (is_shared) break;
+    found.keys.emplace(attempts.text(2), attempts.text(3));
+  }
+  if (found.keys.empty()) return found;
+  auto added = add_records(old, Kind::kGroup, found.groups);
+  if (added) added = add_queued(old, found.queued);
+  if (!added) return std::move(added).error();
+  return found;
+}
+
 Result<std::string> StateCopy::complete(const StateOrigin& origin) {
   const auto& path = state_->path;
   ETCDMON_TRY(const auto before, read_origin(path));
@@ -184,16 +227,9 @@ Result<std::string> StateCopy::complete(const StateOrigin& origin) {
 
 Result<std::vector<Record>> StateCopy::accounts() {
   std::vector<Record> found;
-  for (const auto kind : {Kind::kUser, Kind::kApiToken}) {
-    auto query =
-        state_->database.query("SELECT key, body FROM record WHERE kind = ?1 ORDER BY key");
-    query.bind_all(name_of(kind));
-    while (true) {
-      ETCDMON_TRY(const bool has_row, query.step());
-      if (!has_row) break;
-      found.push_back({kind, query.text(0), query.text(1)});
-    }
-  }
+  for (const auto kind : {Kind::kUser, Kind::kApiToken})
+    if (auto added = add_records(state_->database, kind, found); !added)
+      return std::move(added).error();
   return found;
 }
 

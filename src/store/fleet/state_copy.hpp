@@ -3,8 +3,10 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.hpp"
@@ -37,6 +39,14 @@ Result<void> save_origin(const std::string& state_path, const StateOrigin& origi
 /// The format of state.db that this program writes.
 std::int64_t state_format();
 
+/// What a monitor has sent without the fleet's knowledge.
+struct UnsharedDeliveries {
+  std::set<std::pair<std::string, std::string>> keys{};  ///< channel and deduplication key
+  /// The rest is from the same state.db, and empty if there are no keys.
+  std::vector<Record> groups{};
+  std::vector<model::Notification> queued{};
+};
+
 /// Threads:  one at a time; functions block.
 /// Lifetime: no other process can use the file until it is destroyed.
 class StateCopy {
@@ -51,6 +61,8 @@ class StateCopy {
   /// `format`.
   Result<void> begin(std::int64_t format);
   Result<void> put(std::span<const StateRow> rows);
+  /// Before complete(): compares state.db with the copy, which has all rows.
+  Result<UnsharedDeliveries> unshared_deliveries();
   /// The copy has all rows: it replaces state.db. A state.db from outside the fleet, or with a
   /// change by a user that the copy lacks, is kept under the returned name; empty: it is not kept.
   Result<std::string> complete(const StateOrigin& origin);
