@@ -27,6 +27,7 @@ namespace etcdmon::repair {
 /// Threads:  the loop only.
 /// Lifetime: the arguments of the constructor outlive it; run() and share() must have ended before
 ///           destruction.
+// lint: allow(members): each check of a precondition keeps one of them
 class RepairLoop {
  public:
   struct Parts {

@@ -182,7 +182,7 @@ const WaitCase kWaitCases[] = {
     {Wait::kMemberSilenced, [](Site& s) { s.mute(Wait::kMemberSilenced, 3min); }},
     {Wait::kRestarts,
      [](Site& s) {
-       s.cluster.adjust_view = [until = s.now() + 15min](ClusterView& view) {
+       s.cluster.adjust_view = [until = s.now() + 10min](ClusterView& view) {
          view.assessment.members[2].restarts_15m = view.assessment.at.wall < until ? 3 : 0;
        };
      }},

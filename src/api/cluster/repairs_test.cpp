@@ -70,12 +70,12 @@ class RepairRoutes : public testing::Test {
  protected:
   RepairRoutes() { endpoints_.add_to(router_); }
 
-  net::Response ask(std::string method, std::string path, const Caller& caller,
+  net::Response ask(std::string method, std::string_view target, const Caller& caller,
                     std::string body = {}) {
     net::Request request;
     request.body = std::move(body);
     request.method = std::move(method);
-    request.path = std::move(path);
+    EXPECT_TRUE(net::parse_target(target, request.path, request.query));
     return test::answer_of(router_.dispatch(request, caller));
   }
 
