@@ -57,7 +57,7 @@ TEST_F(AlertsCommand, ListsFiringAlerts) {
   EXPECT_EQ(all.status.code, 0);
   EXPECT_THAT(all.out, AllOf(HasSubstr("AlarmNospace"), HasSubstr("critical  firing")));
   EXPECT_EQ(alerts({"list", "--fail-on=critical"}).status.code, 3);
-  EXPECT_THAT(alerts({"list", "--rule=NoLeader"}).out, HasSubstr("no alert is"));
+  EXPECT_THAT(alerts({"list", "--rule=NoLeader"}).out, HasSubstr("no alerts are"));
   EXPECT_EQ(alerts({"list", "--rule=NoLeader", "--fail-on=info"}).status.code, 0);
   EXPECT_THAT(alerts({"history", "--limit=50"}).out, HasSubstr("AlarmNospace"));
   EXPECT_EQ(alerts_json({"channels"})["channels"], json::array());
@@ -100,7 +100,8 @@ TEST_F(AlertsCommand, AddsAndExpiresSilences) {
   EXPECT_THAT(expired.err, HasSubstr("none"));
   EXPECT_THAT(expired.out, HasSubstr(id + " has ended"));
   EXPECT_THAT(alerts({"silence", "list"}).out, Not(HasSubstr("active")));
-  EXPECT_EQ(alerts({"silence", "add", "rule=X"}).status.code, 2) << "without --for";
+  EXPECT_EQ(alerts({"silence", "add", "rule=X"}).status.code, 0) << "--for has a default";
+  EXPECT_EQ(alerts({"silence", "add", "rule=X", "--for=soon"}).status.code, 2);
   EXPECT_EQ(alerts({"silence", "add", "=", "--for=2h"}).status.code, 2) << "no matcher";
 }
 
