@@ -278,6 +278,11 @@ bool is_status_in_doubt(const model::ClusterView& view) {
              0;
 }
 
+// Only a complete health check finds a second cluster with the same id, for example.
+bool is_unchecked(const model::ClusterView& view) {
+  return view.assessment.healthy == true && !view.observation.last_health_check;
+}
+
 // The first page has only totals since the start of etcd, which hide what makes it slow now.
 bool is_slowness_unexplained(const model::ClusterView& view) {
   const auto is_slow = [](const model::MemberFacts& member) {
@@ -307,7 +312,8 @@ Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
            (is_quorum_in_doubt(*cluster.view()) || is_member_in_doubt(*cluster.view())))
       co_await async::sleep_for(std::chrono::milliseconds(50));
     while (steady_clock::now() < deadline &&
-           (is_read_in_doubt(*cluster.view()) || is_status_in_doubt(*cluster.view())))
+           (is_unchecked(*cluster.view()) || is_read_in_doubt(*cluster.view()) ||
+            is_status_in_doubt(*cluster.view())))
       co_await async::sleep_for(std::chrono::milliseconds(50));
     const auto second_page =
         std::min<Deadline>(deadline, steady_clock::now() + std::chrono::seconds(3));
