@@ -447,7 +447,7 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
     verdicts.add(
         {Check::kNewConnectionsFailing, Severity::kWarning, subject.facts->entry.id, subject.label,
          fmt::format("New connections to {} fail, although it works with its peers.", name),
-         "Its host accepts them, but etcd does not answer on them.", reach.not_well_since});
+         "They are accepted, but get no answer.", reach.not_well_since});
     return;
   }
   auto summary =
