@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/cause/cause_events.hpp"
+#include "alert/headline/headline.hpp"
 #include "alert/testing/scene.hpp"
 
 namespace etcdmon::alert {
@@ -429,6 +430,20 @@ TEST(CauseEvents, RecordEachLastingCauseOnce) {
     if (!event) continue;
     EXPECT_EQ(event->subject, "disk");
     EXPECT_EQ(event->text, "The disk of m1 is slow. One fsync in ten takes 0.4 s on m1.");
+  }
+}
+
+TEST(SlowDisk, IsInTheHeadlineBeforeItsAlertFires) {
+  for (const auto& [seconds, text] : {std::pair(0.004, "Healthy."), {0.241, "A disk is slow."}}) {
+    const auto scene = Scene::of(3);
+    model::ClusterView view;
+    view.observation = scene.seen;
+    view.assessment = scene.assessment;
+    view.assessment.healthy = true;
+    view.members = scene.members;
+    for (auto& member : view.members) member.recent.syncs = {{50, 0.002, 0.003}};
+    view.members[1].recent.syncs = {{50, seconds, seconds}};
+    EXPECT_EQ(headline_of(view).text, text);
   }
 }
 

@@ -358,15 +358,6 @@ INSTANTIATE_TEST_SUITE_P(
             "One member is down.", kOneDown, Tone::kWarning}),
     testing::PrintToStringParamName());
 
-TEST(HealthyHeadline, NamesASlowDiskBeforeItsAlertFires) {
-  for (const auto& [seconds, text] : {std::pair(0.004, "Healthy."), {0.241, "A disk is slow."}}) {
-    ClusterState state(3);
-    for (auto& member : state.view.members) member.recent.syncs = {{50, 0.002, 0.003}};
-    state.view.members[1].recent.syncs = {{50, seconds, seconds}};
-    EXPECT_EQ(headline_of(state.view).text, text);
-  }
-}
-
 TEST(AlertHeadline, DependsOnTheCluster) {
   ClusterState cluster(3);
   cluster.tolerates(0).finds(Check::kMemberUnreachable, kWarning, "infra3");
