@@ -125,7 +125,7 @@ Task<Result<TakenLease>> Standby::run() {
     std::optional<TakenLease> lease;
     if (owner) {
       if (auto checked = check_clusters(*owner); !checked) co_return std::move(checked).error();
-      lease = co_await handle(*std::move(owner), asked);
+      lease = co_await handle(*owner, asked);
       if (!lease && asked >= reports_.next) co_await report(asked);
     } else {
       show({}, fmt::format("this monitor is a standby, and cannot read which one watches the "
