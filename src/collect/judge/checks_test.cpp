@@ -351,13 +351,28 @@ TEST(MemberWhoseHostAloneAnswers, HangsUnlessItWorksWithItsPeers) {
     cluster.run(40);
     auto& facts = cluster.observation.members[1];
     facts.connection.state = model::ConnectionFacts::State::kDown;
-    facts.answers = 0;
+    facts.answers = facts.connection.connects = 0;
     facts.connection.failures = 1;
     facts.connection.last_error = Error{ErrorCode::kUnavailable, "no answer", Cause::kTimeout};
     facts.path = {.round_trip = 1ms, .tried_at = cluster.observation.at.steady, .silent_at = {}};
     cluster.judge_again();
     EXPECT_EQ(cluster.problems(), problems);
     EXPECT_EQ(cluster.assessment.healthy, false);
+  }
+}
+
+TEST(StarvedMember, IsNotTakenForACutLinkOfTheMonitor) {
+  for (const bool is_forwarded : {false, true}) {
+    TestCluster cluster(3);
+    cluster.run(31);
+    cluster["b"].mode = Mode::kBlackHoled;
+    cluster.run(40);
+    auto& facts = cluster.observation.members[1];
+    facts.fallback = is_forwarded;
+    facts.path = {.round_trip = 1ms, .tried_at = cluster.observation.at.steady, .silent_at = {}};
+    cluster.judge_again();
+    EXPECT_EQ(cluster.has(Check::kMemberHung, "b"), !is_forwarded);
+    EXPECT_EQ(cluster.assessment.healthy, is_forwarded);
   }
 }
 

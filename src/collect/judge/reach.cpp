@@ -265,11 +265,11 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
   return as_before(memory);
 }
 
-// The kernel completes a TCP handshake also for a process that accepts no connections.
-bool ignores_new_connections(const JudgeInput& input, const model::MemberFacts& facts,
-                             Cause cause) {
-  return cause == Cause::kTimeout && facts.connection.state != ConnectionFacts::State::kUp &&
-         facts.path.round_trip && facts.path.tried_at >= input.now - kHandshakeCounts;
+// The kernel completes a TCP handshake also for a process that is starved or accepts no
+// connections.
+bool only_host_answers(const JudgeInput& input, const model::MemberFacts& facts, Cause cause) {
+  return cause == Cause::kTimeout && facts.path.round_trip &&
+         facts.path.tried_at >= input.now - kHandshakeCounts;
 }
 
 // A container that stops loses its name, and another one may get its address. Its peers can tell
@@ -394,7 +394,7 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     recognise_stopped_container(input, members, facts, memory, results.back());
     const bool may_hang = facts.answers == 0 || memory.reach == Reach::kHung;
     if (may_hang && is_down(results.back().reach) &&
-        ignores_new_connections(input, facts, results.back().cause))
+        only_host_answers(input, facts, results.back().cause))
       results.back().reach = Reach::kHung;
     if (facts.answers == 0 && is_down(results.back().reach) && awaits_first_pages(input, memory))
       results.back() = {};
@@ -441,14 +441,23 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
   const auto& reach = context.memory.members[i].reach;
   const auto name = context.input.name_of(subject);
   const bool runs = context.reachable_by_peers[i];
-  // If an old connection has fallen silent too, the way to the member is at fault.
-  if (runs && subject.facts->answers == 0 &&
-      ignores_new_connections(context.input, *subject.facts, reach.cause)) {
-    verdicts.add(
-        {Check::kNewConnectionsFailing, Severity::kWarning, subject.facts->entry.id, subject.label,
-         fmt::format("New connections to {} fail, although it works with its peers.", name),
-         "They are accepted, but get no answer.", reach.not_well_since});
-    return;
+  const auto& facts = *subject.facts;
+  if (runs && only_host_answers(context.input, facts, reach.cause)) {
+    if (facts.connection.connects == 0) {
+      verdicts.add(
+          {Check::kNewConnectionsFailing, Severity::kWarning, facts.entry.id, subject.label,
+           fmt::format("New connections to {} fail, although it works with its peers.", name),
+           "They are accepted, but get no answer.", reach.not_well_since});
+      return;
+    }
+    // A published port or a tunnel says nothing about the way behind it.
+    if (!reach.is_forwarded) {
+      verdicts.add(
+          {Check::kMemberHung, Severity::kWarning, facts.entry.id, subject.label,
+           fmt::format("{} answers no request in time, although it reaches its peers.", name),
+           "Its host answers TCP handshakes, so the network to it works.", reach.not_well_since});
+      return;
+    }
   }
   auto summary =
       runs ? fmt::format("{} works, but this monitor cannot reach it.", name)
