@@ -65,7 +65,11 @@ bool is_reached_by_others(const std::string& name, const ClusterView& cluster) {
   const auto& peers = cluster.assessment.peers;
   const auto row =
       static_cast<std::size_t>(std::ranges::find(peers.names, name) - peers.names.begin());
-  return row < peers.members.size() && peers.at(row, row) == model::LinkState::kUp;
+  if (row < peers.members.size() && peers.at(row, row) == model::LinkState::kUp) return true;
+  // They did before the monitor lost them too, and have not reported again yet.
+  return std::ranges::any_of(cluster.assessment.verdicts, [&name](const model::Verdict& verdict) {
+    return verdict.monitor_only && verdict.subject == name;
+  });
 }
 
 // What the name of the rule does not tell.
