@@ -138,6 +138,8 @@ def main(options, path):
     folder = path.with_suffix(".files")
     folder.mkdir(exist_ok=True)
     run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+    # faketime names its semaphore by a pid, which other cells have too, and a killed PostgreSQL leaves its memory there.
+    run("mount", "-t", "tmpfs", "tmpfs", "/dev/shm")
     deployment = None
     try:
         deployment = cell.deployment(Network(folder), cell)
