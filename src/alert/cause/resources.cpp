@@ -22,6 +22,8 @@ constexpr double kSlowSync = 0.05;
 constexpr double kSlowCommit = 0.1;
 // Only some syncs of a member without CPU are delayed.
 constexpr double kDelayedSync = 0.02;
+// A lack of CPU may make syncs this slow, but does not rule out the disk.
+constexpr double kVerySlowSync = 0.3;
 // A disk differs from the others if it takes this many times as long.
 constexpr double kDiskStandsOut = 5;
 // On a busy machine, members with enough CPU took up to twice as long as the others.
@@ -174,6 +176,8 @@ std::string own_delay(const Patient& patient, const Highest& answer) {
   const auto sync = sync_time(patient, answer.member);
   // A slow disk delays most syncs, and by more than it delays anything else.
   if (sync && recent.syncs->p50 >= kSlowSync && sync > answer.value) return {};
+  // Such syncs delay the heartbeats too.
+  if (sync >= kVerySlowSync) return {};
   if (recent.failed_heartbeats > 0.1) return "It sends its heartbeats late";
   if (sync >= kDelayedSync && sync <= 2 * answer.value)
     return fmt::format("It also measures delays itself: {} for one fsync in ten",
@@ -277,7 +281,8 @@ void add_slow_disk(const Patient& patient, Candidates& candidates) {
       fmt::format("Sending its metrics, which needs no disk, takes {}", seconds_text(*answer));
   if (sync->value > 2 * *answer)
     found.weigh(1, text);
-  else if (patient.slow_answer(sync->member) && (median < kSlowSync || sync->value <= *answer))
+  else if (sync->value < kVerySlowSync && patient.slow_answer(sync->member) &&
+           (median < kSlowSync || sync->value <= *answer))
     found.weigh(-2, text);
 }
 
