@@ -169,9 +169,11 @@ Diagnosis reported_cause(const IncidentPast& past) {
   if (!past.alert || past.alert->detail.empty()) return {};
   // The details of these only say what was measured, or which request failed.
   using enum alert::Topic;
-  constexpr std::array kObserved{kSymptom, kLostMember, kCutOffMember, kNetwork, kMonitorIsolated};
+  constexpr std::array kObserved{kLostMember,      kCutOffMember, kNetwork,
+                                 kMonitorIsolated, kGrowth,       kSymptom};
   const auto* const rule = alert::find_rule(past.alert->rule);
-  if (rule != nullptr && std::ranges::count(kObserved, rule->topic) > 0) return {};
+  if (rule != nullptr && (rule->measures() || std::ranges::count(kObserved, rule->topic) > 0))
+    return {};
   return {.kind = CauseKind::kAlert, .text = past.alert->detail, .certainty = Certainty::kCertain};
 }
 
