@@ -358,6 +358,9 @@ TEST(MemberWhoseHostAloneAnswers, HangsUnlessItWorksWithItsPeers) {
     cluster.judge_again();
     EXPECT_EQ(cluster.problems(), problems);
     EXPECT_EQ(cluster.assessment.healthy, false);
+    add_endpoint(cluster, facts.endpoint, {TestCluster::id("a"), TestCluster::id("c")});
+    cluster.judge_again();
+    EXPECT_EQ(cluster.reach("b"), model::Reach::kUnreachable) << "a load balancer has answered";
   }
 }
 

@@ -268,8 +268,14 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
 // The kernel completes a TCP handshake also for a process that is starved or accepts no
 // connections.
 bool only_host_answers(const JudgeInput& input, const model::MemberFacts& facts, Cause cause) {
-  return cause == Cause::kTimeout && facts.path.round_trip &&
-         facts.path.tried_at >= input.now - kHandshakeCounts;
+  if (cause != Cause::kTimeout || !facts.path.round_trip ||
+      facts.path.tried_at < input.now - kHandshakeCounts)
+    return false;
+  // At a load balancer, the host of another member may have answered.
+  return std::ranges::none_of(input.observation.endpoints, [&facts](const auto& endpoint) {
+    return same_authority(endpoint.url, facts.endpoint) &&
+           std::ranges::count(endpoint.answered, facts.entry.id) < std::ssize(endpoint.answered);
+  });
 }
 
 // A container that stops loses its name, and another one may get its address. Its peers can tell
