@@ -19,8 +19,7 @@ if(ETCDMON_TESTS)
                              ETCDMON_BINARY_DIR="${PROJECT_BINARY_DIR}")
 endif()
 
-# In the order of src/layers.txt.
-set(modules base async config model distribution series net rpc etcd membership store auth collect alert repair notify etcdlog backup bench insight api client ctl app top cli)
+list(TRANSFORM ETCDMON_LAYERS REPLACE ":.*" "" OUTPUT_VARIABLE modules)
 if(ETCDMON_CLIENT_ONLY)
   set(modules base async model net rpc etcd client)
 endif()

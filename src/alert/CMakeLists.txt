@@ -8,4 +8,4 @@ add_custom_command(
   DEPENDS ${runbooks} ${runbook_files} runbook_pages.cmake
   VERBATIM)
 
-etcdmon_module(alert FUZZED GENERATED ${runbook_pages} LIBS re2)
+etcdmon_module(alert GENERATED ${runbook_pages} LIBS re2)

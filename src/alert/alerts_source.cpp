@@ -11,7 +11,7 @@ namespace {
 constexpr std::string_view kAlerts = "ALERTS";
 constexpr std::string_view kAlertsForState = "ALERTS_FOR_STATE";
 
-expr::Millis millis_of(WallTime at) {
+promql::Millis millis_of(WallTime at) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(at.time_since_epoch()).count();
 }
 
@@ -21,7 +21,7 @@ bool is_of_alerts(std::string_view metric) {
   return metric == kAlerts || metric == kAlertsForState;
 }
 
-void AlertsSource::newest(const expr::Selector& selector, expr::Millis at,
+void AlertsSource::newest(const promql::Selector& selector, promql::Millis at,
                           const TakeNewest& take) const {
   if (!is_of_alerts(selector.metric)) {
     members_.newest(selector, at, take);
@@ -34,10 +34,11 @@ void AlertsSource::newest(const expr::Selector& selector, expr::Millis at,
     auto labels = *alert.labels;
     const bool firing = alert.firing_since && (at >= now_ || millis_of(*alert.firing_since) <= at);
     if (selector.metric == kAlerts) labels["alertstate"] = firing ? "firing" : "pending";
-    if (!all_match(selector.matchers, labels)) continue;
+    if (!promql::all_match(selector.matchers, labels)) continue;
     constexpr double kMillis = 1e3;
     const double value = selector.metric == kAlerts ? 1 : static_cast<double>(since) / kMillis;
-    take(labels_.emplace_back(std::make_shared<const Labels>(std::move(labels))), {at, value});
+    take(labels_.emplace_back(std::make_shared<const promql::Labels>(std::move(labels))),
+         {at, value});
   }
 }
 

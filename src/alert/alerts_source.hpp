@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "alert/engine_state.hpp"
-#include "alert/expr/value.hpp"
+#include "promql/value.hpp"
 
 namespace etcdmon::alert {
 
@@ -18,23 +18,23 @@ bool is_of_alerts(std::string_view metric);
 /// times, because the wall clock may have been set back since.
 ///
 /// Lifetime: one round of evaluations; the references must outlive it.
-class AlertsSource final : public expr::Source {
+class AlertsSource final : public promql::Source {
  public:
-  AlertsSource(const expr::Source& members, const EngineState& alerts, expr::Millis now)
+  AlertsSource(const promql::Source& members, const EngineState& alerts, promql::Millis now)
       : members_(members), alerts_(alerts), now_(now) {}
 
-  void newest(const expr::Selector& selector, expr::Millis at,
+  void newest(const promql::Selector& selector, promql::Millis at,
               const TakeNewest& take) const override;
-  void between(const expr::Selector& selector, expr::Millis from, expr::Millis to,
+  void between(const promql::Selector& selector, promql::Millis from, promql::Millis to,
                const TakeRange& take) const override {
     members_.between(selector, from, to, take);
   }
 
  private:
-  const expr::Source& members_;
+  const promql::Source& members_;
   const EngineState& alerts_;
-  expr::Millis now_;
-  mutable std::deque<expr::LabelsPtr> labels_;  ///< those that were passed to `take`
+  promql::Millis now_;
+  mutable std::deque<promql::LabelsPtr> labels_;  ///< those that were passed to `take`
 };
 
 }  // namespace etcdmon::alert

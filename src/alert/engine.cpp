@@ -328,7 +328,7 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
   }
 }
 
-Labels Engine::labels_of(const Alert& alert, const Finding& finding) const {
+promql::Labels Engine::labels_of(const Alert& alert, const Finding& finding) const {
   auto labels = finding.labels;
   labels["alertname"] = alert.rule;
   labels["cluster"] = cluster_;

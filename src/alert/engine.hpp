@@ -115,7 +115,7 @@ class Engine {
   void take_evaluation(Slot& slot, Now now, const RuleInput& input, Events& events);
   void found(Slot& slot, Finding finding, Now now, Events& events);
   void renew(AlertRecord& record, Finding finding);
-  Labels labels_of(const model::Alert& alert, const Finding& finding) const;
+  promql::Labels labels_of(const model::Alert& alert, const Finding& finding) const;
   bool relabel(AlertRecord& record, const Finding& finding, model::Severity severity);
   AlertRecord& record_of(Slot& slot, const Finding& finding, Now now, Events& events);
   void skip_unobserved_time(AlertRecord& record, Now now);

@@ -10,8 +10,8 @@
 
 namespace etcdmon::alert {
 
-using expr::Millis;
-using expr::Point;
+using promql::Millis;
+using promql::Point;
 using std::chrono::duration_cast;
 using std::chrono::milliseconds;
 
@@ -48,14 +48,16 @@ bool LiveSource::reaches_back(Millis time) const {
   });
 }
 
-const std::vector<LiveSource::Place>& LiveSource::places_of(const expr::Selector& selector) const {
+const std::vector<LiveSource::Place>& LiveSource::places_of(
+    const promql::Selector& selector) const {
   auto& places = places_[&selector];
   if (std::exchange(places.layout, layout_) == layout_) return places.all;
   places.all.clear();
   for (std::size_t i = 0; i < members_.size(); ++i) {
     const auto& member = *members_[i];
     for (const auto column : member.columns_of(selector.metric)) {
-      if (all_match(selector.matchers, *member.labels(column))) places.all.push_back({i, column});
+      if (promql::all_match(selector.matchers, *member.labels(column)))
+        places.all.push_back({i, column});
     }
   }
   return places.all;
@@ -92,7 +94,7 @@ Point LiveSource::newest_in(const Place& place, SteadyTime after, SteadyTime unt
   return newest;
 }
 
-void LiveSource::newest(const expr::Selector& selector, Millis at, const TakeNewest& take) const {
+void LiveSource::newest(const promql::Selector& selector, Millis at, const TakeNewest& take) const {
   const auto until = steady(at);
   const auto after = until - milliseconds(kLookback);
   for (const auto& place : places_of(selector)) {
@@ -101,7 +103,7 @@ void LiveSource::newest(const expr::Selector& selector, Millis at, const TakeNew
   }
 }
 
-void LiveSource::between(const expr::Selector& selector, Millis from, Millis to,
+void LiveSource::between(const promql::Selector& selector, Millis from, Millis to,
                          const TakeRange& take) const {
   auto points = std::exchange(points_, {});
   for (const auto& place : places_of(selector)) {
@@ -116,25 +118,27 @@ void LiveSource::between(const expr::Selector& selector, Millis from, Millis to,
   points_ = std::move(points);
 }
 
-std::string LiveSource::missing(const expr::Selector& selector) const {
+std::string LiveSource::missing(const promql::Selector& selector) const {
   static constexpr std::array<std::string_view, 5> kOwn{"cluster", "job", "instance", "member",
                                                         "member_id"};
-  const auto can_meet = [](const Labels& labels, const LabelMatcher& matcher) {
+  const auto can_meet = [](const promql::Labels& labels, const promql::LabelMatcher& matcher) {
     const bool fixed = std::ranges::find(kOwn, matcher.name()) != kOwn.end();
     return matcher.matches(labels) || (!fixed && labels.contains(matcher.name()));
   };
-  std::vector<const LabelMatcher*> unmet;
+  std::vector<const promql::LabelMatcher*> unmet;
   for (const auto& matcher : selector.matchers) unmet.push_back(&matcher);
   bool has_metric = false;
   for (const auto& member : members_) {
     for (const auto column : member->columns_of(selector.metric)) {
       has_metric = true;
       const auto& labels = *member->labels(column);
-      const auto meets = [&](const LabelMatcher& matcher) { return can_meet(labels, matcher); };
+      const auto meets = [&](const promql::LabelMatcher& matcher) {
+        return can_meet(labels, matcher);
+      };
       if (std::ranges::all_of(selector.matchers, meets)) return {};
       // Names the conditions that no series meets, unless only their combination is the reason.
       auto fewer = unmet;
-      std::erase_if(fewer, [&](const LabelMatcher* matcher) { return meets(*matcher); });
+      std::erase_if(fewer, [&](const promql::LabelMatcher* matcher) { return meets(*matcher); });
       if (!fewer.empty()) unmet = std::move(fewer);
     }
   }

@@ -5,10 +5,10 @@
 
 #include <fmt/format.h>
 
-#include "alert/expr/lexer.hpp"
 #include "config/lookalikes.hpp"
 #include "config/suggest.hpp"
 #include "config/yaml.hpp"
+#include "promql/lexer.hpp"
 
 namespace etcdmon::alert {
 
@@ -71,7 +71,7 @@ std::string NodeReader::text_of(const Node* node, const std::string& path) {
 std::chrono::milliseconds NodeReader::span_of(const Node* node, const std::string& path) {
   const auto text = text_of(node, path);
   if (text.empty() || text == "0") return {};
-  const auto millis = expr::parse_millis(text);
+  const auto millis = promql::parse_millis(text);
   if (!millis)
     refuse(node->line, path,
            fmt::format("\"{}\" is not a duration{}; write for example 5m", text,

@@ -7,16 +7,16 @@
 
 #include <fmt/format.h>
 
-#include "alert/expr/evaluate.hpp"
-#include "alert/expr/parser.hpp"
 #include "config/lookalikes.hpp"
+#include "promql/evaluate.hpp"
+#include "promql/parser.hpp"
 
 namespace etcdmon::alert {
 
 namespace {
 
 using Named = std::map<std::string, std::string>;
-using Templates = std::vector<std::pair<std::string, Template>>;
+using Templates = std::vector<std::pair<std::string, promql::Template>>;
 
 bool is_plain_name(std::string_view name) {
   const auto is_letter = [](char c) {
@@ -42,7 +42,7 @@ Templates templates_of(std::string_view key, const Named& texts,
     // An unknown severity is a warning, which hides the typing error.
     const bool is_severity = key == "labels" && name == "severity";
     if (const auto fault = config::misquoted(text); is_severity && !fault.empty()) fail(fault);
-    auto made = Template::parse(text);
+    auto made = promql::Template::parse(text);
     if (made)
       out.emplace_back(name, *std::move(made));
     else
@@ -91,7 +91,7 @@ bool is_known_as(std::string_view name, std::string UserRule::Texts::* place) {
 
 // The monitor identifies a target by instance and by member, so dropping `instance` drops the
 // member's labels too.
-void forget_members(expr::Node& node) {
+void forget_members(promql::Node& node) {
   for (auto& child : node.children) forget_members(*child);
   const auto widen = [](std::vector<std::string>& left_out) {
     if (std::ranges::find(left_out, "instance") == left_out.end()) return;
@@ -102,27 +102,27 @@ void forget_members(expr::Node& node) {
 }
 
 // How far back a node reads, relative to the time of its evaluation.
-expr::Millis reach_of(const expr::Node& node, std::vector<const expr::Selector*>& selectors) {
-  expr::Millis reach = 0;
+promql::Millis reach_of(const promql::Node& node, std::vector<const promql::Selector*>& selectors) {
+  promql::Millis reach = 0;
   for (const auto& child : node.children) reach = std::max(reach, reach_of(*child, selectors));
-  if (node.kind == expr::Node::Kind::kSelector) {
+  if (node.kind == promql::Node::Kind::kSelector) {
     selectors.push_back(&node.selector);
-    return std::max(node.selector.range, expr::Source::kLookback) + node.selector.offset;
+    return std::max(node.selector.range, promql::Source::kLookback) + node.selector.offset;
   }
-  if (node.kind == expr::Node::Kind::kSubquery)
+  if (node.kind == promql::Node::Kind::kSubquery)
     return reach + node.selector.range + node.selector.offset;
   return reach;
 }
 
-expr::Millis look_back_of(const expr::Node& node) {
-  expr::Millis longest = 0;
+promql::Millis look_back_of(const promql::Node& node) {
+  promql::Millis longest = 0;
   for (const auto& child : node.children) longest = std::max(longest, look_back_of(*child));
   return longest + node.selector.range + node.selector.offset;
 }
 
-bool is_met_without_data(const expr::Node& node) {
-  using enum expr::Op;
-  if (node.kind == expr::Node::Kind::kBinary) {
+bool is_met_without_data(const promql::Node& node) {
+  using enum promql::Op;
+  if (node.kind == promql::Node::Kind::kBinary) {
     const bool left = look_back_of(*node.children[0]) > 0;
     const bool right = look_back_of(*node.children[1]) > 0;
     if ((left && (node.op == kLess || node.op == kLessEqual)) ||
@@ -134,14 +134,14 @@ bool is_met_without_data(const expr::Node& node) {
                              [](const auto& child) { return is_met_without_data(*child); });
 }
 
-TemplateValues values_of(const expr::Element& element) {
+promql::TemplateValues values_of(const promql::Element& element) {
   return {.labels = *element.labels, .value = element.value, .metric = element.name};
 }
 
-bool has_twins(const expr::Vector& vector) {
+bool has_twins(const promql::Vector& vector) {
   std::set<std::string> seen;
-  return !std::ranges::all_of(vector, [&seen](const expr::Element& element) {
-    return seen.insert(expr::detail::signature(*element.labels, false, {})).second;
+  return !std::ranges::all_of(vector, [&seen](const promql::Element& element) {
+    return seen.insert(promql::detail::signature(*element.labels, false, {})).second;
   });
 }
 
@@ -156,16 +156,16 @@ std::shared_ptr<const UserRule> UserRule::make(UserRuleText text,
   if (own.alert.empty()) faults.push_back({"alert", "is required: the name of the alert"});
   if (own.expr.empty()) {
     faults.push_back({"expr", "is required: the condition of the alert"});
-  } else if (auto root = expr::parse(own.expr)) {
+  } else if (auto root = promql::parse(own.expr)) {
     made->root_ = *std::move(root);
     forget_members(*made->root_);
-    if (made->root_->type != expr::Type::kVector)
+    if (made->root_->type != promql::Type::kVector)
       faults.push_back({"expr", fmt::format("returns {}; an alert needs a vector: compare a metric",
                                             name_of(made->root_->type))});
     made->reach_ = reach_of(*made->root_, made->selectors_);
     made->look_back_ = std::chrono::milliseconds(look_back_of(*made->root_));
     made->needs_whole_range_ = is_met_without_data(*made->root_);
-    if (made->reach_ > 2 * expr::kLongestRange)
+    if (made->reach_ > 2 * promql::kLongestRange)
       faults.push_back({"expr", "reads more than two days back; values are kept for one"});
   } else {
     faults.push_back({"expr", root.error().message});
@@ -193,12 +193,12 @@ std::shared_ptr<const UserRule> UserRule::make(UserRuleText text,
   return made;
 }
 
-model::Severity UserRule::severity(const expr::Element& element) const {
+model::Severity UserRule::severity(const promql::Element& element) const {
   const bool is_fixed = computed_severity_ == nullptr && text_.labels.contains("severity");
   return is_fixed ? severity_ : severity_named(severity_label(element));
 }
 
-std::string UserRule::severity_label(const expr::Element& element) const {
+std::string UserRule::severity_label(const promql::Element& element) const {
   if (computed_severity_ != nullptr) return computed_severity_->render(values_of(element));
   // ALERTS has the severities of other rules.
   const auto& labels = text_.labels.contains("severity") ? text_.labels : *element.labels;
@@ -206,7 +206,7 @@ std::string UserRule::severity_label(const expr::Element& element) const {
   return found == labels.end() ? std::string() : found->second;
 }
 
-Labels UserRule::labels(const expr::Element& element) const {
+promql::Labels UserRule::labels(const promql::Element& element) const {
   auto labels = *element.labels;
   for (const auto& [name, text] : labels_) {
     auto value = text.render(values_of(element));
@@ -219,7 +219,7 @@ Labels UserRule::labels(const expr::Element& element) const {
   return labels;
 }
 
-std::map<std::string, std::string> UserRule::annotations(const expr::Element& element) const {
+std::map<std::string, std::string> UserRule::annotations(const promql::Element& element) const {
   std::map<std::string, std::string> out;
   for (const auto& [name, text] : annotations_) out.emplace(name, text.render(values_of(element)));
   return out;
@@ -229,7 +229,7 @@ bool UserRule::has_summary() const {
   return std::ranges::find(places_, &Texts::summary) != places_.end();
 }
 
-UserRule::Texts UserRule::texts(const expr::Element& element) const {
+UserRule::Texts UserRule::texts(const promql::Element& element) const {
   Texts texts;
   std::string more;
   for (std::size_t i = 0; i < annotations_.size(); ++i) {
@@ -249,10 +249,10 @@ UserRule::Texts UserRule::texts(const expr::Element& element) const {
   return texts;
 }
 
-UserRuleResult evaluate(const UserRule& rule, const expr::Source& source, expr::Millis now,
+UserRuleResult evaluate(const UserRule& rule, const promql::Source& source, promql::Millis now,
                         const UserRuleResult& before) {
   UserRuleResult out;
-  expr::Evaluator evaluator(source, now);
+  promql::Evaluator evaluator(source, now);
   auto value = evaluator.evaluate(rule.root());
   out.cost = evaluator.cost();
   if (const auto& compared = evaluator.compared()) {
@@ -279,7 +279,7 @@ UserRuleResult evaluate(const UserRule& rule, const expr::Source& source, expr::
   return out;
 }
 
-std::string subject_of(const Labels& element) {
+std::string subject_of(const promql::Labels& element) {
   static constexpr std::array<std::string_view, 5> kKnown{"cluster", "job", "instance", "member",
                                                           "member_id"};
   std::string out;

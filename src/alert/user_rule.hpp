@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "alert/expr/ast.hpp"
-#include "alert/expr/value.hpp"
 #include "alert/rule.hpp"
-#include "alert/template.hpp"
+#include "promql/ast.hpp"
+#include "promql/template.hpp"
+#include "promql/value.hpp"
 
 namespace etcdmon::alert {
 
@@ -46,16 +46,16 @@ class UserRule {
   const UserRuleText& text() const { return text_; }
   /// The rule in the engine's format.
   const Rule& rule() const { return rule_; }
-  const expr::Node& root() const { return *root_; }
+  const promql::Node& root() const { return *root_; }
   /// The severity that the label `severity` stands for; a warning if a template computes it.
   model::Severity severity() const { return severity_; }
-  model::Severity severity(const expr::Element& element) const;
+  model::Severity severity(const promql::Element& element) const;
   /// The text of this label, such as "page"; empty if there is none.
-  std::string severity_label(const expr::Element& element) const;
+  std::string severity_label(const promql::Element& element) const;
   /// The metrics that it uses, in the order of the text.
-  const std::vector<const expr::Selector*>& selectors() const { return selectors_; }
+  const std::vector<const promql::Selector*>& selectors() const { return selectors_; }
   /// How far back it reads.
-  expr::Millis reach() const { return reach_; }
+  promql::Millis reach() const { return reach_; }
   /// How far back its result looks: the longest range; 0: it describes the present.
   std::chrono::milliseconds look_back() const { return look_back_; }
   /// Its condition may hold only because values of the range are missing, as in
@@ -63,8 +63,8 @@ class UserRule {
   bool needs_whole_range() const { return needs_whole_range_; }
 
   /// The alert's labels: those of the series, overridden by the rule's own.
-  Labels labels(const expr::Element& element) const;
-  std::map<std::string, std::string> annotations(const expr::Element& element) const;
+  promql::Labels labels(const promql::Element& element) const;
+  std::map<std::string, std::string> annotations(const promql::Element& element) const;
   /// The rendered annotations.
   struct Texts {
     std::string summary;  ///< empty: the rule has no text
@@ -72,7 +72,7 @@ class UserRule {
     std::string runbook;
     std::map<std::string, std::string> others;  ///< annotations without a field of their own
   };
-  Texts texts(const expr::Element& element) const;
+  Texts texts(const promql::Element& element) const;
   /// Whether an annotation is the summary of its alerts.
   bool has_summary() const;
 
@@ -80,36 +80,37 @@ class UserRule {
   UserRule() = default;
 
   UserRuleText text_;
-  expr::NodePtr root_;
-  std::vector<std::pair<std::string, Template>> labels_;
-  std::vector<std::pair<std::string, Template>> annotations_;
+  promql::NodePtr root_;
+  std::vector<std::pair<std::string, promql::Template>> labels_;
+  std::vector<std::pair<std::string, promql::Template>> annotations_;
   std::vector<std::string Texts::*>
       places_;  ///< where each annotation goes; null: appended to the detail
-  std::vector<const expr::Selector*> selectors_;
-  expr::Millis reach_ = 0;
+  std::vector<const promql::Selector*> selectors_;
+  promql::Millis reach_ = 0;
   std::chrono::milliseconds look_back_{0};
   bool needs_whole_range_ = false;
   model::Severity severity_ = model::Severity::kWarning;
-  const Template* computed_severity_ = nullptr;  ///< one of labels_; null: `severity_` counts
+  const promql::Template* computed_severity_ =
+      nullptr;  ///< one of labels_; null: `severity_` counts
   Rule rule_;
 };
 using UserRulePtr = std::shared_ptr<const UserRule>;
 
 /// The result of one evaluation of a rule.
 struct UserRuleResult {
-  expr::Vector found;      ///< each element is an alert
+  promql::Vector found;    ///< each element is an alert
   bool as_before = false;  ///< the same series as in the previous evaluation; values may differ
   std::optional<double> worst;  ///< of the compared values, within or beyond the threshold
-  expr::LabelsPtr worst_of;     ///< its series; null: none
+  promql::LabelsPtr worst_of;   ///< its series; null: none
   std::optional<double> threshold;
   std::string fault;     ///< why it could not be evaluated
   std::size_t cost = 0;  ///< number of values read
 };
-UserRuleResult evaluate(const UserRule& rule, const expr::Source& source, expr::Millis now,
+UserRuleResult evaluate(const UserRule& rule, const promql::Source& source, promql::Millis now,
                         const UserRuleResult& before = {});
 
 /// "infra2", "infra2 To=8e9e05c52164694d": the series of an alert, for display.
-std::string subject_of(const Labels& element);
+std::string subject_of(const promql::Labels& element);
 
 /// The metrics that must be read from the members' pages.
 struct Needs {

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "alert/alerts_source.hpp"
-#include "alert/expr/functions.hpp"
-#include "alert/scenario/series_notation.hpp"
 #include "base/units.hpp"
+#include "promql/functions.hpp"
+#include "promql/series_notation.hpp"
 
 namespace etcdmon::alert {
 
@@ -25,8 +25,8 @@ bool comes_late(std::string_view metric) {
 
 // Series that a part of a rule needs and no member has. One of several alternatives is enough, and
 // metrics that are only tested for absence are not needed.
-std::set<std::string> missing_series_of(const expr::Node& node, const LiveSource& source) {
-  using Kind = expr::Node::Kind;
+std::set<std::string> missing_series_of(const promql::Node& node, const LiveSource& source) {
+  using Kind = promql::Node::Kind;
   if (node.kind == Kind::kSelector) {
     if (is_of_alerts(node.selector.metric)) {
       if (node.selector.range == 0) return {};
@@ -45,13 +45,13 @@ std::set<std::string> missing_series_of(const expr::Node& node, const LiveSource
     auto of_child = missing_series_of(*child, source);
     one_has_data = one_has_data || of_child.empty();
     missing_series.merge(of_child);
-    if (node.kind == Kind::kBinary && node.op == expr::Op::kUnless) return missing_series;
+    if (node.kind == Kind::kBinary && node.op == promql::Op::kUnless) return missing_series;
   }
-  const bool alternatives = node.kind == Kind::kBinary && node.op == expr::Op::kOr;
+  const bool alternatives = node.kind == Kind::kBinary && node.op == promql::Op::kOr;
   return alternatives && one_has_data ? std::set<std::string>{} : missing_series;
 }
 
-MemberId member_of(const Labels& labels, const RuleInput& input) {
+MemberId member_of(const promql::Labels& labels, const RuleInput& input) {
   const auto id = labels.find("member_id");
   if (id != labels.end()) {
     if (const auto value = parse_hex(id->second)) return MemberId{*value};
@@ -65,7 +65,7 @@ MemberId member_of(const Labels& labels, const RuleInput& input) {
 }
 
 // For a rule without a text: "etcdmon_member_up of s3 of shop is 0."
-std::string describe_value(const UserRules::Slot& slot, const expr::Element& element,
+std::string describe_value(const UserRules::Slot& slot, const promql::Element& element,
                            std::string_view cluster) {
   const auto subject = subject_of(*element.labels);
   const auto place =
@@ -160,13 +160,13 @@ const UserRules::Slot* UserRules::find(const UserRule* rule) const {
   return found == slots_.end() ? nullptr : &*found;
 }
 
-void introduce(Finding& finding, const UserRule& rule, const expr::Element& element,
+void introduce(Finding& finding, const UserRule& rule, const promql::Element& element,
                const RuleInput& input) {
   finding.member = member_of(*element.labels, input);
   finding.labels = rule.labels(element);
 }
 
-Finding finding_of(const UserRules::Slot& slot, const expr::Element& element,
+Finding finding_of(const UserRules::Slot& slot, const promql::Element& element,
                    std::string_view cluster) {
   auto texts = slot.rule->texts(element);
   const bool has_summary = !texts.summary.empty();
@@ -197,13 +197,13 @@ std::vector<Finding> findings_of(const UserRules::Slot& slot, const std::string&
     unique = unique && subjects.insert(finding.subject).second;
   }
   for (std::size_t i = 0; i < findings.size(); ++i) {
-    if (!unique) findings[i].subject = scenario::text_of({}, *slot.result.found[i].labels);
+    if (!unique) findings[i].subject = promql::text_of({}, *slot.result.found[i].labels);
     findings[i].subject += tag;
   }
   return findings;
 }
 
-bool is_unnamed_series_of(const model::Alert& alert, const Labels& element) {
+bool is_unnamed_series_of(const model::Alert& alert, const promql::Labels& element) {
   const auto& known = *alert.labels;
   if (!element.contains("instance") || element.contains("member_id") ||
       !known.contains("member_id"))

@@ -55,16 +55,16 @@ class UserRules {
 };
 
 /// An element of the result as a finding for the engine; it has no subject yet.
-Finding finding_of(const UserRules::Slot& slot, const expr::Element& element,
+Finding finding_of(const UserRules::Slot& slot, const promql::Element& element,
                    std::string_view cluster);
 /// The current findings, in the order of slot.result.found.
 std::vector<Finding> findings_of(const UserRules::Slot& slot, const std::string& tag,
                                  std::string_view cluster);
 /// Whether `element` is from the member that the alert is about, although it names only an address:
 /// after a restart of the monitor, a member that is down may not be known yet.
-bool is_unnamed_series_of(const model::Alert& alert, const Labels& element);
+bool is_unnamed_series_of(const model::Alert& alert, const promql::Labels& element);
 /// Data that only a new alert needs: subject and labels.
-void introduce(Finding& finding, const UserRule& rule, const expr::Element& element,
+void introduce(Finding& finding, const UserRule& rule, const promql::Element& element,
                const RuleInput& input);
 
 }  // namespace etcdmon::alert

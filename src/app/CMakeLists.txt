@@ -1,9 +1,6 @@
-# The only etcd launcher: `demo` and the test kit use it.
-add_subdirectory(demo)
-
 etcdmon_module(app COLD
-  EXCEPT "^demo/|^monitor_service\\.cpp$"
-  LIBS etcdmon_wire etcdmon_local_etcd nlohmann_json::nlohmann_json)
+  EXCEPT "^monitor_service\\.cpp$"
+  LIBS etcdmon_wire nlohmann_json::nlohmann_json)
 
 # The library: std-only headers outside, everything else hidden inside.
 add_library(etcdmon ${ETCDMON_LIBRARY_TYPE} monitor_service.cpp)

@@ -11,13 +11,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/label_matcher.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/incident_text.hpp"
 #include "cli/detail/login_name.hpp"
 #include "config/suggest.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::cli {
 
@@ -348,8 +348,8 @@ int drop_dead(const MonitorClient& monitor, const ParsedFlags& flags, Arguments 
 // Whether the silence can mute alerts of this cluster.
 bool applies_to_cluster(const json& silence, const std::string& cluster) {
   const auto matchers =
-      alert::parse_matchers(silence.value("matchers", std::vector<std::string>()));
-  return !matchers || std::ranges::all_of(*matchers, [&cluster](const alert::LabelMatcher& each) {
+      promql::parse_matchers(silence.value("matchers", std::vector<std::string>()));
+  return !matchers || std::ranges::all_of(*matchers, [&cluster](const promql::LabelMatcher& each) {
     return each.name() != "cluster" || each.matches({{"cluster", cluster}});
   });
 }
@@ -548,18 +548,18 @@ void add_handling(json& alerts, const json& acknowledged, const json& silences) 
   std::map<std::string, std::string> acknowledged_by;
   for (const auto& each : acknowledged.value("acknowledgements", json::array()))
     acknowledged_by[json_text_of(each, "alert_id")] = json_text_of(each, "by");
-  std::map<std::string, std::vector<alert::LabelMatcher>> active;
+  std::map<std::string, std::vector<promql::LabelMatcher>> active;
   for (const auto& silence : silences.value("silences", json::array())) {
-    auto matchers = alert::parse_matchers(silence.value("matchers", std::vector<std::string>()));
+    auto matchers = promql::parse_matchers(silence.value("matchers", std::vector<std::string>()));
     if (json_text_of(silence, "state") == "active" && matchers)
       active.emplace(json_text_of(silence, "id"), *std::move(matchers));
   }
   for (auto& one : alerts) {
     const auto user = acknowledged_by.find(json_text_of(one, "id"));
     one["acknowledged_by"] = user == acknowledged_by.end() ? json() : json(user->second);
-    const auto labels = one.value("labels", alert::Labels());
+    const auto labels = one.value("labels", promql::Labels());
     const auto silence = std::ranges::find_if(
-        active, [&](const auto& entry) { return alert::all_match(entry.second, labels); });
+        active, [&](const auto& entry) { return promql::all_match(entry.second, labels); });
     one["silenced_by"] = silence == active.end() ? json() : json(silence->first);
   }
 }

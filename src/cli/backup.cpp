@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/demo/scratch_dir.hpp"
 #include "app/state_directory.hpp"
 #include "backup/bucket_storage.hpp"
 #include "backup/directory_storage.hpp"
@@ -21,6 +20,7 @@
 #include "cli/detail/connection_hint.hpp"
 #include "cli/detail/target.hpp"
 #include "cli/start_up.hpp"
+#include "launcher/scratch_dir.hpp"
 
 namespace etcdmon::cli {
 
@@ -207,11 +207,11 @@ std::string receiving_directory(const BackupRequest& request, const std::string&
 void remove_interrupted(const BackupRequest& request, const std::string& cluster,
                         const backup::BackupStorage& storage) {
   const auto& scratch = request.settings.backup.scratch_directory;
-  if (!scratch.empty()) app::demo::ScratchDir::remove_orphans(scratch);
+  if (!scratch.empty()) launcher::ScratchDir::remove_orphans(scratch);
   for (const auto& directory : {storage.work_directory(), local_work_directory(request, cluster)}) {
     std::error_code ignored;
     if (!std::filesystem::is_directory(directory, ignored)) continue;
-    app::demo::ScratchDir::remove_orphans(directory);
+    launcher::ScratchDir::remove_orphans(directory);
     // Deletes the files, unless a backup is being made.
     (void)backup::WorkDirectory::claim(directory);
   }

@@ -34,8 +34,7 @@ bool sign_for_loopback(X509* certificate, EVP_PKEY* key) {
 
 }  // namespace
 
-Result<app::demo::LocalEtcd::Tls> make_one_time_certificate(
-    const std::filesystem::path& directory) {
+Result<launcher::LocalEtcd::Tls> make_one_time_certificate(const std::filesystem::path& directory) {
   const auto certificate_file = (directory / "restore.crt").string();
   const auto key_file = (directory / "restore.key").string();
   const EvpKeyPtr key(EVP_EC_gen("P-256"));
@@ -51,13 +50,13 @@ Result<app::demo::LocalEtcd::Tls> make_one_time_certificate(
     return Error{ErrorCode::kInternal, "cannot write a certificate to " + directory.string(),
                  Cause::kLocal};
   }
-  return app::demo::LocalEtcd::Tls{.ca = certificate_file,
-                                   .cert = certificate_file,
-                                   .key = key_file,
-                                   .client_auth = true,
-                                   .peers = true,
-                                   .client_cert = certificate_file,
-                                   .client_key = key_file};
+  return launcher::LocalEtcd::Tls{.ca = certificate_file,
+                                  .cert = certificate_file,
+                                  .key = key_file,
+                                  .client_auth = true,
+                                  .peers = true,
+                                  .client_cert = certificate_file,
+                                  .client_key = key_file};
 }
 
 }  // namespace etcdmon::cli

@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "app/demo/scratch_dir.hpp"
 #include "async/blocking_pool.hpp"
 #include "async/run_on.hpp"
 #include "backup/data_loss.hpp"
@@ -24,15 +23,16 @@
 #include "etcd/bolt_file.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/snapshot.hpp"
+#include "launcher/scratch_dir.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::cli {
 
 namespace {
 
-using app::demo::ScratchDir;
 using backup::BackupRecord;
 using backup::DatabaseFile;
+using launcher::ScratchDir;
 namespace fs = std::filesystem;
 
 // Reads the whole file, so that the plan does not begin with a damaged one. `known`: its record.

@@ -10,8 +10,6 @@
 
 #include <fmt/format.h>
 
-#include "app/demo/local_etcd.hpp"
-#include "app/demo/scratch_dir.hpp"
 #include "async/subprocess.hpp"
 #include "backup/database_file.hpp"
 #include "base/units.hpp"
@@ -19,6 +17,8 @@
 #include "etcd/bolt_file.hpp"
 #include "etcd/endpoint_connection.hpp"
 #include "etcd/snapshot_contents.hpp"
+#include "launcher/local_etcd.hpp"
+#include "launcher/scratch_dir.hpp"
 #include "model/etcd_release.hpp"
 #include "net/endpoint.hpp"
 
@@ -137,8 +137,8 @@ Verification compare_restored(const RestoreTest& test, const RestoredData& data)
   return {.state = State::kRestored};
 }
 
-Task<Verification> query_restored(const RestoreTest& test, const app::demo::LocalEtcd& server,
-                                  const app::demo::LocalEtcd::Tls& tls, SteadyTime started,
+Task<Verification> query_restored(const RestoreTest& test, const launcher::LocalEtcd& server,
+                                  const launcher::LocalEtcd::Tls& tls, SteadyTime started,
                                   Deadline deadline) {
   const auto endpoint = net::parse_endpoint(server.member(0).client_url);
   auto context = net::TlsContext::client(
@@ -171,7 +171,7 @@ Task<Verification> query_restored(const RestoreTest& test, const app::demo::Loca
 Task<Verification> start_and_compare(const RestoreTest& test, const RestoreTools& tools,
                                      Deadline deadline) {
   auto scratch =
-      app::demo::ScratchDir::make(test.scratch_directory, app::demo::ScratchDir::Fate::kRemove);
+      launcher::ScratchDir::make(test.scratch_directory, launcher::ScratchDir::Fate::kRemove);
   if (!scratch) co_return not_verified(scratch.error().message);
   const auto tls = make_one_time_certificate(scratch->path());
   if (!tls) co_return not_verified(tls.error().message);
@@ -181,13 +181,13 @@ Task<Verification> start_and_compare(const RestoreTest& test, const RestoreTools
   if (failure) co_return *std::move(failure);
 
   const auto executor = co_await async::this_executor();
-  app::demo::LocalEtcd server(executor, {.binary = tools.etcd,
-                                         .members = 1,
-                                         .parent_directory = scratch->path().string(),
-                                         .flags = {{"data-dir", data_dir}, {"name", "restored"}},
-                                         .tls = *tls,
-                                         // Otherwise a large database would raise an alarm.
-                                         .quota_bytes = 2 * test.backup.bytes + kLogSpace});
+  launcher::LocalEtcd server(executor, {.binary = tools.etcd,
+                                        .members = 1,
+                                        .parent_directory = scratch->path().string(),
+                                        .flags = {{"data-dir", data_dir}, {"name", "restored"}},
+                                        .tls = *tls,
+                                        // Otherwise a large database would raise an alarm.
+                                        .quota_bytes = 2 * test.backup.bytes + kLogSpace});
   const auto ready = co_await server.start(deadline);
   if (!ready) {
     const bool is_fault =
@@ -236,7 +236,7 @@ Task<std::optional<RestoreTools>> find_restore_tools(std::vector<std::string> di
   for (auto& directory : path_directories()) directories.push_back(std::move(directory));
   const auto wanted = model::minor_release(version);
   for (const auto& directory : directories) {
-    auto etcd = co_await app::demo::query_etcd(directory, deadline);
+    auto etcd = co_await launcher::query_etcd(directory, deadline);
     if (!etcd || model::minor_release(etcd->version) != wanted) continue;
     const auto folder = std::filesystem::path(etcd->etcd).parent_path();
     auto restore = etcd->at_least(3, 5) ? (folder / "etcdutl").string() : etcd->etcdctl;

@@ -7,7 +7,6 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "app/demo/scratch_dir.hpp"
 #include "async/run_on.hpp"
 #include "backup/data_loss.hpp"
 #include "backup/database_file.hpp"
@@ -24,6 +23,7 @@
 #include "cli/detail/chosen_cluster.hpp"
 #include "cli/detail/interruptible.hpp"
 #include "cli/interrupt.hpp"
+#include "launcher/scratch_dir.hpp"
 
 namespace etcdmon::cli {
 
@@ -84,7 +84,7 @@ Verification compare_encrypted(const BackupRecord& record, const std::string& fi
 
 Task<Verification> fetch_and_restore(ChosenBackup& chosen, RestoreTest test, Deadline deadline) {
   const auto download =
-      app::demo::ScratchDir::make(test.scratch_directory, app::demo::ScratchDir::Fate::kRemove);
+      launcher::ScratchDir::make(test.scratch_directory, launcher::ScratchDir::Fate::kRemove);
   if (!download)
     co_return Verification{.state = State::kNotVerified, .why = download.error().message};
   if (chosen.storage) {

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/demo/scratch_dir.hpp"
 #include "async/subprocess.hpp"
 #include "backup/directory_storage.hpp"
 #include "backup/encryption.hpp"
@@ -19,6 +18,7 @@
 #include "cli/detail/interruptible.hpp"
 #include "cli/interrupt.hpp"
 #include "ctl/files/database_file.hpp"
+#include "launcher/scratch_dir.hpp"
 
 namespace etcdmon::cli {
 
@@ -87,17 +87,17 @@ Task<Result<etcd::MappedFile>> map_stored_file(std::string path) {
   auto record = backup::read_record_of(snapshot);
   if (!record) co_return require_decrypted(path).error();
   if (!path.ends_with(".age")) record->encryption.reset();
-  const auto scratch = app::demo::ScratchDir::make({}, app::demo::ScratchDir::Fate::kRemove);
+  const auto scratch = launcher::ScratchDir::make({}, launcher::ScratchDir::Fate::kRemove);
   if (!scratch) co_return scratch.error();
   const auto file = co_await unpack_for_ctl(*std::move(record), path, scratch->path());
   if (!file) co_return with_context(file.error(), path);
   co_return etcd::MappedFile::open(*file);
 }
 
-Result<app::demo::ScratchDir> scratch_for_ctl(const BackupRequest& request,
-                                              const std::string& cluster,
-                                              const backup::BackupStorage& storage) {
-  using app::demo::ScratchDir;
+Result<launcher::ScratchDir> scratch_for_ctl(const BackupRequest& request,
+                                             const std::string& cluster,
+                                             const backup::BackupStorage& storage) {
+  using launcher::ScratchDir;
   auto scratch =
       ScratchDir::make(request.settings.backup.scratch_directory, ScratchDir::Fate::kRemove);
   if (scratch) return scratch;

@@ -106,7 +106,7 @@ std::filesystem::path this_program() {
 }
 
 // The address of the dashboard comes first: it shows the rest.
-void print_suggestions(app::demo::LocalEtcd& etcd, const app::Daemon& daemon) {
+void print_suggestions(launcher::LocalEtcd& etcd, const app::Daemon& daemon) {
   const auto last = etcd.size() - 1;
   auto text = fmt::format(
       "\nOpen  {0}/ui/\n\n"
@@ -156,7 +156,7 @@ void add_demo_benchmark(app::Settings& settings) {
 }
 
 // A restore plan needs one data directory with a subfolder for each member.
-Result<std::string> link_demo_data(const app::demo::LocalEtcd& etcd) {
+Result<std::string> link_demo_data(const launcher::LocalEtcd& etcd) {
   const auto folder = std::filesystem::path(etcd.directory()) / "data";
   std::error_code error;
   std::filesystem::create_directory(folder, error);
@@ -189,12 +189,12 @@ void show_all_features(app::Settings& settings, const std::string& folder,
 
 /// What runs beside the monitor.
 struct DemoParts {
-  std::unique_ptr<app::demo::LocalEtcd> etcd;
+  std::unique_ptr<launcher::LocalEtcd> etcd;
   net::Resolver resolver;
   etcd::ClusterConnection application;
   async::TaskScope scope;
 
-  DemoParts(Executor executor, std::unique_ptr<app::demo::LocalEtcd> started, const Logger& logger)
+  DemoParts(Executor executor, std::unique_ptr<launcher::LocalEtcd> started, const Logger& logger)
       : etcd(std::move(started)),
         resolver(executor),
         application(executor, resolver, demo_connection(etcd->endpoints()), Logger{}),
@@ -216,7 +216,7 @@ Result<void> write_demo_configuration(const app::Settings& settings, const std::
   return Error{ErrorCode::kUnavailable, "cannot write to " + folder, Cause::kLocal};
 }
 
-int monitor_demo(Loop& loop, std::unique_ptr<app::demo::LocalEtcd> etcd, app::Loaded loaded) {
+int monitor_demo(Loop& loop, std::unique_ptr<launcher::LocalEtcd> etcd, app::Loaded loaded) {
   const bool is_idle = loaded.flags.is_on("idle");
   const auto logger = make_logger(loaded.settings.logging);
   DemoParts parts(loop.get_executor(), std::move(etcd), logger);
@@ -249,19 +249,19 @@ int start_demo(app::Loaded loaded) {
   const auto members = demo_number(loaded.flags, "members", 3, 7);
   if (!members) return demo_failed(members.error());
   Loop loop(1);
-  auto binary = run_on(loop, app::demo::find_etcd(steady_clock::now() + std::chrono::seconds(10)));
+  auto binary = run_on(loop, launcher::find_etcd(steady_clock::now() + std::chrono::seconds(10)));
   if (!binary) return demo_failed({ErrorCode::kInvalidArgument, binary.error().message});
   const bool is_idle = loaded.flags.is_on("idle");
-  app::demo::LocalEtcd::Options options{.binary = std::move(*binary),
-                                        .members = static_cast<std::size_t>(*members),
-                                        .keep = loaded.flags.is_on("keep")};
+  launcher::LocalEtcd::Options options{.binary = std::move(*binary),
+                                       .members = static_cast<std::size_t>(*members),
+                                       .keep = loaded.flags.is_on("keep")};
   if (!is_idle) {
     options.quota_bytes = kDemoQuota;
     // Only the extensive metrics have the latency of requests.
     options.flags = {{"auto-compaction-retention", "30m"}, {"metrics", "extensive"}};
   }
   options.progress = [](std::string_view line) { print_notice(fmt::format("{}\n", line)); };
-  auto etcd = std::make_unique<app::demo::LocalEtcd>(loop.get_executor(), options);
+  auto etcd = std::make_unique<launcher::LocalEtcd>(loop.get_executor(), options);
   const auto started = run_on(loop, etcd->start(steady_clock::now() + std::chrono::seconds(30)));
   if (!started) {
     return demo_failed({ErrorCode::kUnavailable, "cannot start etcd: " + started.error().message});

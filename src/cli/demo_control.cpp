@@ -78,7 +78,7 @@ std::string last_lines_of(const std::string& file, std::size_t count) {
 /// Answers one request at a time, so that two of them never change a member at once.
 class DemoControl {
  public:
-  DemoControl(app::demo::LocalEtcd& etcd, std::string monitor_url)
+  DemoControl(launcher::LocalEtcd& etcd, std::string monitor_url)
       : etcd_(&etcd), monitor_url_(std::move(monitor_url)) {}
 
   Task<> answer(ControlSocket& client) {
@@ -156,7 +156,7 @@ class DemoControl {
   }
   const std::string& name_of(std::size_t i) const { return etcd_->member(i).name; }
 
-  app::demo::LocalEtcd* etcd_;
+  launcher::LocalEtcd* etcd_;
   std::string monitor_url_;
   std::set<std::size_t> hung_;
 };
@@ -204,7 +204,7 @@ Task<json> exchange_with_demo(ControlSocket& socket, json request) {
 
 }  // namespace
 
-Result<Task<>> listen_for_demo_requests(Executor executor, app::demo::LocalEtcd& etcd,
+Result<Task<>> listen_for_demo_requests(Executor executor, launcher::LocalEtcd& etcd,
                                         std::string monitor_url) {
   const auto path = fmt::format("{}/{}{}", etcd.directory(), kControlSocketPrefix,
                                 monitor_url.substr(monitor_url.rfind(':') + 1));

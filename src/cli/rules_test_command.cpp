@@ -76,7 +76,7 @@ Tested tested(const std::string& name) {
   return out;
 }
 
-std::string moment(alert::expr::Millis at) {
+std::string moment(promql::Millis at) {
   return format_duration(std::chrono::milliseconds(at));
 }
 

@@ -71,7 +71,7 @@ model::AlertEvent transition(What what, const std::string& rule, const std::stri
   alert.subject = subject;
   alert.state = what == What::kPending ? kPending : what == What::kResolved ? kResolved : kFiring;
   alert.summary = rule + " in prod-a.";
-  alert.labels = alert::Labels{{"alertname", rule}, {"cluster", "prod-a"}, {"subject", subject}};
+  alert.labels = promql::Labels{{"alertname", rule}, {"cluster", "prod-a"}, {"subject", subject}};
   alert.next = model::Advice{.text = "Start infra1."};
   alert.pending_since = event.at;
   return event;

@@ -7,7 +7,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "app/demo/reserved_port.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/fake_http_server.hpp"
 #include "kit/fault_proxy.hpp"
@@ -15,6 +14,7 @@
 #include "kit/recorded_monitor.hpp"
 #include "kit/split_port.hpp"
 #include "kit/versions.hpp"
+#include "launcher/reserved_port.hpp"
 
 namespace etcdmon {
 namespace {
@@ -49,7 +49,7 @@ class Endpoints : public testing::TestWithParam<kit::EtcdVersion> {};
 TEST_P(Endpoints, UnusableEndpointsAreNamedBesideAHealthyCluster) {
   const EtcdCluster cluster({.version = GetParam()});
   const FakeHttpServer web_server;
-  const auto reserved = app::demo::ReservedPort::take("127.0.0.1");
+  const auto reserved = launcher::ReservedPort::take("127.0.0.1");
   FaultProxy black_hole(cluster.endpoint(0));
   black_hole.ignore();
   const std::map<std::string, std::string> bad = {

@@ -14,11 +14,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "app/demo/reserved_port.hpp"
 #include "kit/command.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/monitor.hpp"
 #include "kit/temp_dir.hpp"
+#include "launcher/reserved_port.hpp"
 
 namespace etcdmon {
 namespace {
@@ -230,7 +230,7 @@ TEST(Binary, CheckPermissionsTestsBothUsers) {
 }
 
 TEST(Binary, CheckExplainsAnUnreachableEndpoint) {
-  const auto port = app::demo::ReservedPort::take("127.0.0.1");
+  const auto port = launcher::ReservedPort::take("127.0.0.1");
   const auto endpoint = fmt::format("--endpoints=127.0.0.1:{}", port->number());
   const auto began = steady_clock::now();
   const auto unreachable = run_monitor({"check", endpoint});
@@ -241,7 +241,7 @@ TEST(Binary, CheckExplainsAnUnreachableEndpoint) {
 }
 
 TEST(Binary, ExplainsAnAddressInUse) {
-  const auto port = app::demo::ReservedPort::take("127.0.0.1");
+  const auto port = launcher::ReservedPort::take("127.0.0.1");
   kit::Program holder({"python3", "-c",
                        fmt::format("import socket, time; s = socket.socket(); "
                                    "s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1); "

@@ -10,7 +10,6 @@
 
 #include "alert/advice/advice.hpp"
 #include "alert/rule.hpp"
-#include "app/demo/reserved_port.hpp"
 #include "kit/command.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/monitor.hpp"
@@ -18,6 +17,7 @@
 #include "kit/run.hpp"
 #include "kit/temp_dir.hpp"
 #include "kit/versions.hpp"
+#include "launcher/reserved_port.hpp"
 
 namespace etcdmon {
 namespace {
@@ -137,7 +137,7 @@ TEST_P(NextStep, ReplacesALostMember) {
 // The proxy names only itself, but its command names the members.
 TEST_P(NextStep, LeadsFromAGrpcProxyToTheMembers) {
   EtcdCluster cluster({.version = GetParam()});
-  const auto port = app::demo::ReservedPort::take("127.0.0.1");
+  const auto port = launcher::ReservedPort::take("127.0.0.1");
   ASSERT_TRUE(port) << port.error().message;
   const auto address = fmt::format("127.0.0.1:{}", port->number());
   const kit::Program proxy({GetParam().etcd, "grpc-proxy", "start",

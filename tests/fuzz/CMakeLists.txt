@@ -9,7 +9,7 @@ etcdmon_fuzz(session SOURCES session_fuzz.cpp LIBS etcdmon_rpc)
 # Options of every shape: the product's own would need the modules that declare them.
 etcdmon_fuzz(config SOURCES config_fuzz.cpp LIBS etcdmon_config)
 etcdmon_fuzz(jwt SOURCES jwt_fuzz.cpp LIBS etcdmon_api nlohmann_json::nlohmann_json OpenSSL::Crypto)
-etcdmon_fuzz(expression SOURCES expression_fuzz.cpp LIBS etcdmon_alert)
+etcdmon_fuzz(expression SOURCES expression_fuzz.cpp LIBS etcdmon_promql)
 etcdmon_fuzz(api_query SOURCES api_query_fuzz.cpp LIBS etcdmon_api etcdmon_wire nlohmann_json::nlohmann_json)
 etcdmon_fuzz(etcd_log SOURCES etcd_log_fuzz.cpp LIBS etcdmon_etcdlog)
 etcdmon_fuzz(database SOURCES database_fuzz.cpp LIBS etcdmon_etcd)

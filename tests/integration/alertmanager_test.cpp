@@ -5,10 +5,10 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "app/demo/reserved_port.hpp"
 #include "kit/loop_test.hpp"
 #include "kit/program.hpp"
 #include "kit/temp_dir.hpp"
+#include "launcher/reserved_port.hpp"
 #include "notify/testing/samples.hpp"
 
 namespace etcdmon::test {
@@ -20,7 +20,7 @@ using nlohmann::json;
 class AlertmanagerTest : public kit::LoopTest {
  protected:
   void SetUp() override {
-    auto port = app::demo::ReservedPort::take("127.0.0.1");
+    auto port = launcher::ReservedPort::take("127.0.0.1");
     ASSERT_TRUE(port);
     port_ = *std::move(port);
     address_ = "127.0.0.1:" + std::to_string(port_.number());
@@ -52,7 +52,7 @@ class AlertmanagerTest : public kit::LoopTest {
   }
 
   kit::TempDir dir_;
-  app::demo::ReservedPort port_;
+  launcher::ReservedPort port_;
   std::string address_;
   std::optional<kit::Program> server_;
   SystemClock clock_;

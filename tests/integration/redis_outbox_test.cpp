@@ -344,9 +344,9 @@ TEST_F(RedisTest, ConnectsAgainWhenTheServerHasBecomeAReplica) {
 }
 
 TEST_F(RedisTest, FollowsTheRedirectionsOfACluster) {
-  const auto asked_bus = app::demo::ReservedPort::take("127.0.0.1").value();
-  const auto owner_bus = app::demo::ReservedPort::take("127.0.0.1").value();
-  const auto in_cluster = [](const app::demo::ReservedPort& bus) {
+  const auto asked_bus = launcher::ReservedPort::take("127.0.0.1").value();
+  const auto owner_bus = launcher::ReservedPort::take("127.0.0.1").value();
+  const auto in_cluster = [](const launcher::ReservedPort& bus) {
     return std::vector<std::string>{"--cluster-enabled", "yes", "--cluster-port",
                                     std::to_string(bus.number())};
   };

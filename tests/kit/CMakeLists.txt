@@ -6,7 +6,7 @@ etcdmon_unity(etcdmon_kit)
 target_include_directories(etcdmon_kit PUBLIC ${PROJECT_SOURCE_DIR}/tests)
 target_compile_options(etcdmon_kit PRIVATE $<$<CONFIG:Release>:-O1>)
 target_precompile_headers(etcdmon_kit REUSE_FROM etcdmon_pch)
-target_link_libraries(etcdmon_kit PUBLIC etcdmon_local_etcd etcdmon_pch etcdmon_folders PRIVATE OpenSSL::Crypto)
+target_link_libraries(etcdmon_kit PUBLIC etcdmon_launcher etcdmon_pch etcdmon_folders PRIVATE OpenSSL::Crypto)
 
 add_library(etcdmon_real_timers SHARED real_timers.cpp)
 set_target_properties(etcdmon_real_timers PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)

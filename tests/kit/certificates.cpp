@@ -152,9 +152,9 @@ void CertificateAuthority::renew(const Files& files, const Request& request) {
   write_files(files, cert.get(), key.get());
 }
 
-app::demo::LocalEtcd::Tls CertificateAuthority::etcd_tls(ClientAuth client_auth) {
+launcher::LocalEtcd::Tls CertificateAuthority::etcd_tls(ClientAuth client_auth) {
   const auto member = server();
-  app::demo::LocalEtcd::Tls tls{.ca = ca(), .cert = member.cert, .key = member.key};
+  launcher::LocalEtcd::Tls tls{.ca = ca(), .cert = member.cert, .key = member.key};
   if (client_auth == ClientAuth::kRequired) {
     // Without a name: etcd's JSON gateway refuses certificates that name a user.
     const auto user = client("");

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "app/demo/local_etcd.hpp"
+#include "launcher/local_etcd.hpp"
 
 namespace etcdmon::kit {
 
@@ -59,7 +59,7 @@ class CertificateAuthority {
 
   /// For a cluster whose members and etcdctl use certificates of this authority.
   enum class ClientAuth { kNo, kRequired };
-  app::demo::LocalEtcd::Tls etcd_tls(ClientAuth client_auth);
+  launcher::LocalEtcd::Tls etcd_tls(ClientAuth client_auth);
 
  private:
   struct State;

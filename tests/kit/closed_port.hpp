@@ -4,7 +4,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "app/demo/reserved_port.hpp"
+#include "launcher/reserved_port.hpp"
 
 namespace etcdmon::kit {
 
@@ -12,7 +12,7 @@ namespace etcdmon::kit {
 class ClosedPort {
  public:
   ClosedPort() {
-    auto port = app::demo::ReservedPort::take("127.0.0.1");
+    auto port = launcher::ReservedPort::take("127.0.0.1");
     if (!port) throw std::runtime_error(port.error().message);
     port_ = *std::move(port);
   }
@@ -20,7 +20,7 @@ class ClosedPort {
   std::string address() const { return "127.0.0.1:" + std::to_string(port_.number()); }
 
  private:
-  app::demo::ReservedPort port_;
+  launcher::ReservedPort port_;
 };
 
 }  // namespace etcdmon::kit

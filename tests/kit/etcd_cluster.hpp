@@ -11,23 +11,23 @@
 #include <string>
 #include <vector>
 
-#include "app/demo/local_etcd.hpp"
 #include "async/task.hpp"
 #include "base/ids.hpp"
+#include "launcher/local_etcd.hpp"
 
-namespace etcdmon::app::demo {
+namespace etcdmon::launcher {
 
 /// How GoogleTest shows the parameter of a suite: ctest makes it part of a test's name.
 inline void PrintTo(const EtcdBinary& binary, std::ostream* out) {
   *out << "etcd " << binary.version;
 }
 
-}  // namespace etcdmon::app::demo
+}  // namespace etcdmon::launcher
 
 namespace etcdmon::kit {
 
-using EtcdVersion = app::demo::EtcdBinary;
-using app::demo::LocalEtcd;
+using EtcdVersion = launcher::EtcdBinary;
+using launcher::LocalEtcd;
 
 /// The versions to test, oldest first: all of installed_etcd(), or the one that $ETCDMON_ETCD_ONLY
 /// names ("3.7"). For INSTANTIATE_TEST_SUITE_P(Versions, Suite,

@@ -14,9 +14,9 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/write.hpp>
 
-#include "app/demo/reserved_port.hpp"
 #include "async/task_scope.hpp"
 #include "kit/loop_thread.hpp"
+#include "launcher/reserved_port.hpp"
 
 namespace etcdmon::kit {
 
@@ -97,7 +97,7 @@ void close(Socket& socket, FaultProxy::CloseBy how) {
 struct FaultProxy::State {
   explicit State(const std::string& to)
       : target(endpoint_of(to)), acceptor(thread.executor()), scope(thread.executor(), Logger{}) {
-    auto taken = app::demo::ReservedPort::take("127.0.0.1");
+    auto taken = launcher::ReservedPort::take("127.0.0.1");
     if (!taken) throw std::runtime_error(taken.error().message);
     reserved = *std::move(taken);
   }
@@ -105,7 +105,7 @@ struct FaultProxy::State {
   // Only the proxy's thread uses the following members.
   LoopThread thread;
   tcp::endpoint target;
-  app::demo::ReservedPort reserved;
+  launcher::ReservedPort reserved;
   Acceptor acceptor;
   std::list<ConnectionPtr> connections;
   Faults up;

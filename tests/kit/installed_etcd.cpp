@@ -25,7 +25,7 @@ std::string variable_or_empty(const char* name) {
 
 Result<EtcdVersion> etcd_in(const std::string& folder) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
-  return run(app::demo::query_etcd(folder, deadline));
+  return run(launcher::query_etcd(folder, deadline));
 }
 
 // A mistake in the variable must not let the tests pass on other versions.

@@ -8,7 +8,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "app/demo/reserved_port.hpp"
 #include "kit/certificates.hpp"
 #include "kit/command.hpp"
 #include "kit/etcd_cluster.hpp"
@@ -22,6 +21,7 @@
 #include "kit/run.hpp"
 #include "kit/temp_dir.hpp"
 #include "kit/versions.hpp"
+#include "launcher/reserved_port.hpp"
 
 namespace etcdmon::kit {
 namespace {
@@ -214,11 +214,11 @@ TEST(EtcdCluster, LeavesNoProcessWhenTheTestIsKilled) {
 }
 
 TEST(ReservedPort, IsNotAssignedToOtherSockets) {
-  const auto port = app::demo::ReservedPort::take("127.0.0.1");
+  const auto port = launcher::ReservedPort::take("127.0.0.1");
   ASSERT_TRUE(port);
-  std::vector<Result<app::demo::ReservedPort>> others;
+  std::vector<Result<launcher::ReservedPort>> others;
   for (int i = 0; i < 2000; ++i) {
-    others.push_back(app::demo::ReservedPort::take("127.0.0.1"));
+    others.push_back(launcher::ReservedPort::take("127.0.0.1"));
     ASSERT_TRUE(others.back());
     ASSERT_NE(others.back()->number(), port->number());
   }
@@ -363,7 +363,7 @@ TEST(Fetch, ReturnsStatusHeadersAndBody) {
   EXPECT_EQ(fetched.status, 503);
   EXPECT_EQ(fetched.body, "no");
   EXPECT_THAT(fetched.headers, HasSubstr("X-Kit: 7"));
-  const auto closed = app::demo::ReservedPort::take("127.0.0.1");
+  const auto closed = launcher::ReservedPort::take("127.0.0.1");
   ASSERT_TRUE(closed);
   const auto refused = fetch(fmt::format("http://127.0.0.1:{}/", closed->number()));
   EXPECT_EQ(refused.status, 0);

@@ -10,10 +10,10 @@
 #include <unistd.h>
 #include <vector>
 
-#include "app/demo/reserved_port.hpp"
 #include "kit/command.hpp"
 #include "kit/program.hpp"
 #include "kit/temp_dir.hpp"
+#include "launcher/reserved_port.hpp"
 
 namespace etcdmon::kit {
 
@@ -24,7 +24,7 @@ class PostgresServer {
  public:
   /// Does not start it.
   PostgresServer() {
-    auto port = app::demo::ReservedPort::take("127.0.0.1");
+    auto port = launcher::ReservedPort::take("127.0.0.1");
     if (!port) throw std::runtime_error(port.error().message);
     port_ = *std::move(port);
     // Not over dir_ itself, which would hide its lock from those who remove forgotten folders.
@@ -102,7 +102,7 @@ class PostgresServer {
 
   TempDir dir_;
   std::filesystem::path disk_ = dir_.path() / "disk";
-  app::demo::ReservedPort port_;
+  launcher::ReservedPort port_;
   bool own_disk_ = false;
   std::optional<Program> server_;
 };

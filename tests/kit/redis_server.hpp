@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
-#include "app/demo/reserved_port.hpp"
 #include "kit/command.hpp"
 #include "kit/program.hpp"
 #include "kit/temp_dir.hpp"
+#include "launcher/reserved_port.hpp"
 
 namespace etcdmon::kit {
 
@@ -21,7 +21,7 @@ class RedisServer {
  public:
   /// Does not start it. `more`: further arguments. `tls`: the port accepts TLS only.
   explicit RedisServer(bool tls = false, std::vector<std::string> more = {}) {
-    auto port = app::demo::ReservedPort::take("127.0.0.1");
+    auto port = launcher::ReservedPort::take("127.0.0.1");
     if (!port) throw std::runtime_error(port.error().message);
     port_ = *std::move(port);
     argv_ = {"redis-server",       "--bind",       "127.0.0.1", "--save",        "",      "--dir",
@@ -51,7 +51,7 @@ class RedisServer {
 
  private:
   TempDir dir_;
-  app::demo::ReservedPort port_;
+  launcher::ReservedPort port_;
   std::vector<std::string> argv_;
   std::optional<Program> server_;
 };

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "app/demo/scratch_dir.hpp"
+#include "launcher/scratch_dir.hpp"
 
 namespace etcdmon::kit {
 
@@ -33,13 +33,13 @@ class TempDir {
   }
 
  private:
-  static app::demo::ScratchDir make(std::filesystem::path parent) {
-    auto dir = app::demo::ScratchDir::make(std::move(parent), app::demo::ScratchDir::Fate::kRemove);
+  static launcher::ScratchDir make(std::filesystem::path parent) {
+    auto dir = launcher::ScratchDir::make(std::move(parent), launcher::ScratchDir::Fate::kRemove);
     if (!dir) throw std::runtime_error(dir.error().message);
     return *std::move(dir);
   }
 
-  app::demo::ScratchDir dir_;
+  launcher::ScratchDir dir_;
 };
 
 }  // namespace etcdmon::kit

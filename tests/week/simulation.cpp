@@ -124,7 +124,7 @@ void Simulation::acknowledge(const std::string& cluster, const std::string& user
 void Simulation::silence(const std::string& matcher, Duration duration) {
   check_.mute({}, matcher.substr(matcher.find('=') + 1), now(), now() + duration);
   value_of(notifier_->add_silence({.id = {},
-                                   .matchers = value_of(alert::parse_matchers({matcher})),
+                                   .matchers = value_of(promql::parse_matchers({matcher})),
                                    .starts_at = now(),
                                    .ends_at = now() + duration,
                                    .created_by = "ann",

@@ -14,18 +14,19 @@
 #include <vector>
 
 #include "alert/incident/consequences.hpp"
-#include "alert/label_matcher.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "model/alert.hpp"
 #include "model/incident.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::alert {
 
 /// An incident with what a restart must not forget.
 struct IncidentRecord {
   model::Incident incident;
-  Labels opened_by;  ///< the labels of the alert that opened it: they decide its group of messages
+  promql::Labels
+      opened_by;  ///< the labels of the alert that opened it: they decide its group of messages
 };
 
 /// An alert joins an incident that has the same problem, or if the table of consequences connects

@@ -27,7 +27,7 @@ model::Alert alert_of(const std::string& cluster, const std::string& rule,
   alert.severity = severity;
   alert.state = model::AlertState::kFiring;
   alert.summary = rule + " " + subject;
-  alert.labels = Labels{{"alertname", rule}};
+  alert.labels = promql::Labels{{"alertname", rule}};
   return alert;
 }
 

@@ -23,15 +23,16 @@ bool is_late(const MaintainedMember& member, WallTime starts_at, WallTime now) {
          now - std::max(*member.stopped_at, starts_at) >= kLongestStop;
 }
 
-LabelMatcher matcher(std::string name, LabelMatcher::Op op, std::string value) {
-  auto made = LabelMatcher::make(std::move(name), op, std::move(value));
+promql::LabelMatcher matcher(std::string name, promql::LabelMatcher::Op op, std::string value) {
+  auto made = promql::LabelMatcher::make(std::move(name), op, std::move(value));
   ETCDMON_ASSERT(made);
   return *std::move(made);
 }
 
-std::vector<LabelMatcher> matchers_for(const Maintenance& maintenance, bool Relations::* relation) {
-  using Op = LabelMatcher::Op;
-  std::vector<LabelMatcher> all;
+std::vector<promql::LabelMatcher> matchers_for(const Maintenance& maintenance,
+                                               bool Relations::* relation) {
+  using Op = promql::LabelMatcher::Op;
+  std::vector<promql::LabelMatcher> all;
   all.push_back(matcher("cluster", Op::kEqual, maintenance.cluster));
   all.push_back(matcher("alertname", Op::kMatches, names_of_rules(relation)));
   return all;
@@ -69,8 +70,8 @@ ExpectedAlerts expected_alerts(const Maintenance& maintenance, WallTime now) {
   std::ranges::sort(names);
   if (!names.empty()) {
     expected.of_members = matchers_for(maintenance, &Relations::caused_by_stopped_member);
-    expected.of_members.push_back(
-        matcher("subject", LabelMatcher::Op::kMatches, fmt::format("{}", fmt::join(names, "|"))));
+    expected.of_members.push_back(matcher("subject", promql::LabelMatcher::Op::kMatches,
+                                          fmt::format("{}", fmt::join(names, "|"))));
   }
   if (!maintenance.has_unplanned_loss)
     expected.of_cluster = matchers_for(maintenance, &Relations::caused_by_maintenance);

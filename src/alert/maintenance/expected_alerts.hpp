@@ -7,11 +7,11 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/label_matcher.hpp"
 #include "alert/rule.hpp"
 #include "base/clock.hpp"
 #include "base/ids.hpp"
 #include "model/maintenance.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::alert {
 
@@ -36,8 +36,8 @@ bool is_expected(const model::Maintenance& maintenance, std::string_view rule,
 /// Matchers of the silences that mute exactly these alerts: one list for the chosen members, and
 /// one for the cluster. Empty lists: nothing of this kind is expected now.
 struct ExpectedAlerts {
-  std::vector<LabelMatcher> of_members{};
-  std::vector<LabelMatcher> of_cluster{};
+  std::vector<promql::LabelMatcher> of_members{};
+  std::vector<promql::LabelMatcher> of_cluster{};
 };
 ExpectedAlerts expected_alerts(const model::Maintenance& maintenance, WallTime now);
 

@@ -431,9 +431,10 @@ TEST(ExpectedAlerts, AreOnlyThoseThatTheWorkCauses) {
     EXPECT_EQ(is_expected(work.maintenance, rule, subject, work.now()), is_expected_now)
         << rule << " " << subject;
     // The silences mute exactly the same.
-    const Labels labels{
+    const promql::Labels labels{
         {"cluster", "prod"}, {"alertname", std::string(rule)}, {"subject", std::string(subject)}};
-    EXPECT_EQ(all_match(expected.of_members, labels) || all_match(expected.of_cluster, labels),
+    EXPECT_EQ(promql::all_match(expected.of_members, labels) ||
+                  promql::all_match(expected.of_cluster, labels),
               is_expected_now)
         << rule << " " << subject;
   }
@@ -477,8 +478,9 @@ TEST(ExpectedAlerts, MatchOnlyWholeNames) {
   work.maintenance.members[0].name = "m.1";
   const auto expected = expected_alerts(work.maintenance, work.now());
   const auto matches = [&](const char* name) {
-    return all_match(expected.of_members,
-                     {{"cluster", "prod"}, {"alertname", "MemberUnreachable"}, {"subject", name}});
+    return promql::all_match(
+        expected.of_members,
+        {{"cluster", "prod"}, {"alertname", "MemberUnreachable"}, {"subject", name}});
   };
   EXPECT_TRUE(matches("m.1"));
   EXPECT_FALSE(matches("mx1"));

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "alert/label_matcher.hpp"
 #include "base/clock.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::alert {
 
@@ -14,7 +14,7 @@ struct AlertRouting {
   /// A channel of one of its routes.
   struct Target {
     std::string channel;
-    Labels group;  ///< alerts with the same values share a message
+    promql::Labels group;  ///< alerts with the same values share a message
     /// Names of the route's mute times that apply now, or of all its active times if none applies.
     std::vector<std::string> muted_by{};
   };

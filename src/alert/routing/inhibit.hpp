@@ -8,15 +8,15 @@
 #include <string>
 #include <vector>
 
-#include "alert/label_matcher.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::alert {
 
 /// While an alert that matches `source` fires, alerts that match `target` and have the same values
 /// of the `equal` labels are muted. The rule never mutes an alert that matches both.
 struct InhibitRule {
-  std::vector<LabelMatcher> source;
-  std::vector<LabelMatcher> target;
+  std::vector<promql::LabelMatcher> source;
+  std::vector<promql::LabelMatcher> target;
   std::vector<std::string> equal;
   bool is_default = false;
 };
@@ -35,11 +35,12 @@ class Inhibitor {
       : sources_(rules.size()), rules_(std::move(rules)) {}
 
   /// An alert that fires. True if it is a source that was not known.
-  bool add(const std::string& alert_id, const Labels& labels);
+  bool add(const std::string& alert_id, const promql::Labels& labels);
   /// True if it was a source.
-  bool remove(const std::string& alert_id, const Labels& labels);
+  bool remove(const std::string& alert_id, const promql::Labels& labels);
   /// The id of an alert that mutes an alert with these labels.
-  std::optional<std::string> inhibited_by(const Labels& labels, Rules rules = Rules::kAll) const;
+  std::optional<std::string> inhibited_by(const promql::Labels& labels,
+                                          Rules rules = Rules::kAll) const;
 
  private:
   /// For each rule: ids of alerts that fire, by the values of the equal labels.

@@ -15,7 +15,7 @@ namespace etcdmon::alert {
 
 namespace {
 
-using Matchers = std::vector<LabelMatcher>;
+using Matchers = std::vector<promql::LabelMatcher>;
 using Names = std::vector<std::string>;
 
 bool contains(const Names& names, const std::string& name) {
@@ -112,7 +112,7 @@ class UnmetConditions {
   Names take() { return std::move(found_); }
 
  private:
-  static bool is_met(const LabelMatcher& matcher, const Names& values) {
+  static bool is_met(const promql::LabelMatcher& matcher, const Names& values) {
     return std::ranges::any_of(values, [&matcher](const std::string& value) {
       return matcher.matches({{matcher.name(), value}});
     });
@@ -128,18 +128,18 @@ class UnmetConditions {
   }
 
   // nullptr: the values are not known.
-  const Names* values_of(const LabelMatcher& matcher) const {
+  const Names* values_of(const promql::LabelMatcher& matcher) const {
     if (matcher.name() == "severity") return &known_.severities;
     if (matcher.name() == "alertname") return &known_.rules;
     // A pattern may be meant for clusters of other monitors with the same configuration.
-    const bool exact = matcher.op() == LabelMatcher::Op::kEqual;
+    const bool exact = matcher.op() == promql::LabelMatcher::Op::kEqual;
     return matcher.name() == "cluster" && exact ? &known_.clusters : nullptr;
   }
 
   static Names exact_values(const Matchers& all, const std::string& label) {
     Names values;
     for (const auto& matcher : all) {
-      if (matcher.name() == label && matcher.op() == LabelMatcher::Op::kEqual)
+      if (matcher.name() == label && matcher.op() == promql::LabelMatcher::Op::kEqual)
         values.push_back(matcher.value());
     }
     return values;
@@ -150,7 +150,7 @@ class UnmetConditions {
     if (values.empty() && label == "severity") values = known_.severities;
     if (values.empty() && label == "alertname") values = known_.rules;
     return !values.empty() && std::ranges::none_of(values, [&](const std::string& value) {
-      return std::ranges::all_of(all, [&](const LabelMatcher& matcher) {
+      return std::ranges::all_of(all, [&](const promql::LabelMatcher& matcher) {
         return matcher.name() != label || matcher.matches({{label, value}});
       });
     });

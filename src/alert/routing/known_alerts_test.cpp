@@ -34,7 +34,7 @@ TEST_P(UnmetConditions, AreFoundInRoutesAndInhibitionRules) {
   auto options = without_inhibition();
   auto* route = &options.root;
   for (const auto* matchers : GetParam().matchers) {
-    route->routes = {{.name = "root/a", .matchers = parse_matcher_list(matchers).value()}};
+    route->routes = {{.name = "root/a", .matchers = promql::parse_matcher_list(matchers).value()}};
     route = &route->routes[0];
   }
   const auto found = unmet_matchers(options, known_alerts());
@@ -44,7 +44,7 @@ TEST_P(UnmetConditions, AreFoundInRoutesAndInhibitionRules) {
   }
   EXPECT_THAT(found, ElementsAre(HasSubstr(GetParam().warning)));
   if (GetParam().matchers.size() > 1) return;
-  const auto matchers = parse_matcher_list(GetParam().matchers[0]).value();
+  const auto matchers = promql::parse_matcher_list(GetParam().matchers[0]).value();
   options.root.routes.clear();
   options.inhibit = {{matchers, {}, {}}, {{}, matchers, {}}};
   EXPECT_THAT(unmet_matchers(options, known_alerts()),
@@ -82,7 +82,8 @@ TEST(KnownAlertLabels, OfUserRulesMayComeFromTheirSeries) {
   known.words = {"sum", "by", "zone"};
   auto options = without_inhibition();
   const auto found = [&](const char* matcher) {
-    options.root.routes = {{.name = "root/a", .matchers = parse_matcher_list(matcher).value()}};
+    options.root.routes = {
+        {.name = "root/a", .matchers = promql::parse_matcher_list(matcher).value()}};
     return unmet_matchers(options, known);
   };
   for (const auto* fine : {"team=db", "zone=a", "grpc_code=Unavailable"})

@@ -14,19 +14,20 @@ using model::Severity;
 
 namespace {
 
-LabelMatcher label_is(const char* name, std::string_view value) {
-  return LabelMatcher::make(name, LabelMatcher::Op::kEqual, std::string(value)).value();
+promql::LabelMatcher label_is(const char* name, std::string_view value) {
+  return promql::LabelMatcher::make(name, promql::LabelMatcher::Op::kEqual, std::string(value))
+      .value();
 }
 
-LabelMatcher is_from_monitor() {
+promql::LabelMatcher is_from_monitor() {
   std::vector<std::string_view> names;
   for (const auto& rules : {catalogue(), rules_about_monitor()}) {
     for (const auto& rule : rules) {
       if (rule.from_monitor) names.push_back(rule.name);
     }
   }
-  return LabelMatcher::make("alertname", LabelMatcher::Op::kMatches,
-                            fmt::format("{}", fmt::join(names, "|")))
+  return promql::LabelMatcher::make("alertname", promql::LabelMatcher::Op::kMatches,
+                                    fmt::format("{}", fmt::join(names, "|")))
       .value();
 }
 
@@ -56,11 +57,11 @@ Route route_around(const std::string& channel, const RoutingOptions& options,
   auto around = default_route(options, severity, failing);
   around.name = fmt::format("root/(without {})", channel);
   around.matchers = {label_is("alertname", kChannelBroken), label_is("channel", channel)};
-  const Labels labels{{"alertname", std::string(kChannelBroken)},
-                      {"channel", channel},
-                      {"cluster", std::string(kThisMonitor)},
-                      {"severity", std::string(name_of(severity))},
-                      {"subject", channel}};
+  const promql::Labels labels{{"alertname", std::string(kChannelBroken)},
+                              {"channel", channel},
+                              {"cluster", std::string(kThisMonitor)},
+                              {"severity", std::string(name_of(severity))},
+                              {"subject", channel}};
   const auto fails = [&failing](const std::string& name) { return failing.contains(name); };
   const auto accepts = [&](const std::string& name) {
     return options.filter_of(name).accepts_firing(severity);

@@ -484,12 +484,12 @@ void NotificationRouter::step_group(const std::string& key, Now now, Step& step)
   if (is_finished) groups_.erase(found);
 }
 
-bool NotificationRouter::is_muted_by_user(const Labels& labels, WallTime at) const {
+bool NotificationRouter::is_muted_by_user(const promql::Labels& labels, WallTime at) const {
   return !silences_.matching(labels, at).empty() ||
          inhibitor_.inhibited_by(labels, Inhibitor::Rules::kOfUser);
 }
 
-std::string NotificationRouter::muted_by_labels(const Labels& labels, WallTime at) const {
+std::string NotificationRouter::muted_by_labels(const promql::Labels& labels, WallTime at) const {
   if (const auto silences = silences_.matching(labels, at); !silences.empty())
     return "silence " + silences.front()->id;
   if (const auto by = inhibitor_.inhibited_by(labels)) return "inhibited by " + *by;

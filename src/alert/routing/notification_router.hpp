@@ -150,9 +150,9 @@ class NotificationRouter {
   /// The deduplication keys under which this channel shows the alert as firing.
   std::set<std::string> open_keys(const std::string& alert_id, const std::string& channel) const;
   bool fires_elsewhere(const model::NotifiedAlert& alert, const std::string& channel) const;
-  bool is_muted_by_user(const Labels& labels, WallTime at) const;
+  bool is_muted_by_user(const promql::Labels& labels, WallTime at) const;
   std::string muted_by_route(const Route& route, WallTime at) const;
-  std::string muted_by_labels(const Labels& labels, WallTime at) const;
+  std::string muted_by_labels(const promql::Labels& labels, WallTime at) const;
   const Route& route_named(const std::string& name) const;
 
   RoutingOptions options_;

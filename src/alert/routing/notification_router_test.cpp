@@ -326,7 +326,8 @@ TEST(NotificationRouter, ReportsTheChannelsOfAnAlertAndAllThatMutesIt) {
   EXPECT_THAT(routing.inhibited_by, ElementsAre(lost));
   ASSERT_EQ(routing.targets.size(), 1U) << "the webhook receives critical alerts only";
   EXPECT_EQ(routing.targets[0].channel, "slack");
-  EXPECT_EQ(routing.targets[0].group, (Labels{{"alertname", "QuorumLost"}, {"cluster", "prod"}}))
+  EXPECT_EQ(routing.targets[0].group,
+            (promql::Labels{{"alertname", "QuorumLost"}, {"cluster", "prod"}}))
       << "it belongs to the incident";
   EXPECT_THAT(routing.targets[0].muted_by, ElementsAre("night"));
 
@@ -430,7 +431,8 @@ TEST(NotificationRouter, ListsOpenIncidents) {
 
 TEST(NotificationRouter, RefusesInvalidSilences) {
   RouterScene scene;
-  const auto refused = [&](std::vector<LabelMatcher> matchers, Duration from, Duration until) {
+  const auto refused = [&](std::vector<promql::LabelMatcher> matchers, Duration from,
+                           Duration until) {
     Silence silence;
     silence.matchers = std::move(matchers);
     silence.starts_at = scene.now.wall + from;

@@ -19,7 +19,7 @@ constexpr std::chrono::seconds kMoreAcknowledgements{5};
 void NotificationRouter::schedule_matching(const Silence& silence, Now now) {
   for (const auto& [key, group] : groups_) {
     const bool concerned = std::ranges::any_of(group.entries, [&silence](const auto& item) {
-      return all_match(silence.matchers, item.second.alert.labels);
+      return promql::all_match(silence.matchers, item.second.alert.labels);
     });
     if (concerned) schedule(key, now.steady);
   }

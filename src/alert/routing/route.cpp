@@ -7,10 +7,11 @@ namespace etcdmon::alert {
 
 namespace {
 
-void collect_matches(const Route& route, const Labels& labels, std::vector<const Route*>& found) {
+void collect_matches(const Route& route, const promql::Labels& labels,
+                     std::vector<const Route*>& found) {
   bool has_match = false;
   for (const auto& child : route.routes) {
-    if ((child.built_in && has_match) || !all_match(child.matchers, labels)) continue;
+    if ((child.built_in && has_match) || !promql::all_match(child.matchers, labels)) continue;
     collect_matches(child, labels, found);
     has_match = true;
     if (!child.continue_matching) break;
@@ -25,7 +26,7 @@ ChannelFilter RoutingOptions::filter_of(const std::string& channel) const {
   return found == channels.end() ? ChannelFilter{} : found->second;
 }
 
-std::vector<const Route*> routes_for(const Route& root, const Labels& labels) {
+std::vector<const Route*> routes_for(const Route& root, const promql::Labels& labels) {
   std::vector<const Route*> found;
   collect_matches(root, labels, found);
   return found;

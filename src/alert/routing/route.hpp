@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "alert/label_matcher.hpp"
 #include "alert/routing/inhibit.hpp"
 #include "alert/routing/mute_time.hpp"
 #include "base/clock.hpp"
 #include "model/verdict.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::alert {
 
@@ -20,7 +20,7 @@ namespace etcdmon::alert {
 /// children with `continue_matching`. If no child matches, the alert belongs to this node.
 struct Route {
   std::string name;  ///< "root/db-team": part of the keys of its groups, so it must not change
-  std::vector<LabelMatcher> matchers;
+  std::vector<promql::LabelMatcher> matchers;
   std::vector<std::string> channels;  ///< by configured name
   /// Alerts with the same values of these labels share a message. "..." alone: each alert has its
   /// own.
@@ -67,7 +67,7 @@ struct RoutingOptions {
 };
 
 /// The nodes that an alert with these labels belongs to, in the order of the tree. Never empty.
-std::vector<const Route*> routes_for(const Route& root, const Labels& labels);
+std::vector<const Route*> routes_for(const Route& root, const promql::Labels& labels);
 
 /// Names of the mute times of the route that apply at this time, or of all its active times if none
 /// of these applies. Empty: the route sends messages.

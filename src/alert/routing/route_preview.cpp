@@ -12,7 +12,7 @@ void add_once(std::vector<std::string>& names, const std::string& name) {
   if (std::ranges::find(names, name) == names.end()) names.push_back(name);
 }
 
-Severity severity_in(const Labels& labels) {
+Severity severity_in(const promql::Labels& labels) {
   const auto found = labels.find("severity");
   if (found != labels.end()) {
     for (const auto severity : {Severity::kInfo, Severity::kWarning})
@@ -53,8 +53,8 @@ std::vector<RoutePreview> preview_routes(const RoutingOptions& options, WallTime
   return previews;
 }
 
-std::vector<RoutePreview> preview_routes(const RoutingOptions& options, const Labels& labels,
-                                         WallTime at) {
+std::vector<RoutePreview> preview_routes(const RoutingOptions& options,
+                                         const promql::Labels& labels, WallTime at) {
   std::vector<RoutePreview> previews;
   for (const auto* route : routes_for(options.root, labels))
     previews.push_back(preview_of(options, *route, severity_in(labels), at));

@@ -24,8 +24,8 @@ struct RoutePreview {
 /// All routes, in the order of the tree, with the channels that they notify of critical alerts.
 std::vector<RoutePreview> preview_routes(const RoutingOptions& options, WallTime at);
 /// The routes of an alert with these labels. Without `severity`, it is critical.
-std::vector<RoutePreview> preview_routes(const RoutingOptions& options, const Labels& labels,
-                                         WallTime at);
+std::vector<RoutePreview> preview_routes(const RoutingOptions& options,
+                                         const promql::Labels& labels, WallTime at);
 
 /// Each route once, with all channels. `a` and `b` are at the same time.
 std::vector<RoutePreview> merge_routes(std::vector<RoutePreview> a,

@@ -16,12 +16,12 @@ constexpr WallTime kMondayNoon{std::chrono::sys_days(std::chrono::year(2026) / 1
 RoutingOptions example_routing() {
   RoutingOptions options;
   Route team{.name = "root/db-team",
-             .matchers = {*LabelMatcher::parse("alertname=~Quota.*")},
+             .matchers = {*promql::LabelMatcher::parse("alertname=~Quota.*")},
              .channels = {"pagerduty", "slack"},
              .escalate_after = 10min,
              .escalate_to = {"sms"}};
   Route night{.name = "root/night",
-              .matchers = {*LabelMatcher::parse("cluster=test")},
+              .matchers = {*promql::LabelMatcher::parse("cluster=test")},
               .channels = {"slack"},
               .mute_times = {"noon"}};
   options.root = {

@@ -19,7 +19,7 @@ using config::ValueError;
 using namespace std::chrono_literals;
 
 ValueError matcher_error(const std::string& text) {
-  const auto matchers = parse_matcher_list(text);
+  const auto matchers = promql::parse_matcher_list(text);
   return matchers ? std::nullopt : ValueError(matchers.error().message);
 }
 
@@ -228,7 +228,8 @@ class RouteBuilder {
                              settings.name.empty() ? std::to_string(position) : settings.name);
     const auto label = "route " + route.name;
     // The schema has checked the syntax.
-    if (auto matchers = parse_matchers(settings.match)) route.matchers = *std::move(matchers);
+    if (auto matchers = promql::parse_matchers(settings.match))
+      route.matchers = *std::move(matchers);
     route.channels =
         settings.channels.empty() ? parent.channels : check_channels(settings.channels, label);
     route.group_by = settings.group_by.empty() ? parent.group_by : to_labels(settings.group_by);
@@ -286,8 +287,8 @@ Result<RoutingOptions> routing_options(const RoutingSettings& settings,
   options.dedup_window = settings.dedup_window;
   if (!settings.default_inhibit_rules) options.inhibit.clear();
   for (const auto& rule : settings.inhibit_rules) {
-    ETCDMON_TRY(auto source, parse_matchers(rule.source));
-    ETCDMON_TRY(auto target, parse_matchers(rule.target));
+    ETCDMON_TRY(auto source, promql::parse_matchers(rule.source));
+    ETCDMON_TRY(auto target, promql::parse_matchers(rule.target));
     options.inhibit.push_back({std::move(source), std::move(target), to_labels(rule.equal)});
   }
   for (const auto& time : settings.mute_times) {

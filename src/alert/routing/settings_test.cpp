@@ -57,7 +57,8 @@ TEST(KnownAlerts, MatchersThatNoAlertMeetsAreNamed) {
   RoutingOptions options;
   options.inhibit.clear();
   const auto unmet = [&](const char* matchers) {
-    options.root.routes = {{.name = "root/a", .matchers = parse_matcher_list(matchers).value()}};
+    options.root.routes = {
+        {.name = "root/a", .matchers = promql::parse_matcher_list(matchers).value()}};
     return unmet_matchers(options, known);
   };
   for (const auto* fine : {"severity=critical", "severity!=crit", "severity=~crit.*",

@@ -5,18 +5,18 @@
 #include <string>
 #include <vector>
 
-#include "alert/label_matcher.hpp"
 #include "base/clock.hpp"
 #include "model/headline.hpp"
 #include "model/verdict.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::alert {
 
 /// No message is sent for alerts that match, from `starts_at` until `ends_at`, except the resolved
 /// messages of alerts that were sent before. A maintenance window is a silence for a whole cluster.
 struct Silence {
-  std::string id;                      ///< set by the router
-  std::vector<LabelMatcher> matchers;  ///< never empty
+  std::string id;                              ///< set by the router
+  std::vector<promql::LabelMatcher> matchers;  ///< never empty
   WallTime starts_at;
   WallTime ends_at;
   std::string created_by;

@@ -9,7 +9,7 @@ namespace etcdmon::alert {
 
 SilenceSet::Key SilenceSet::key_of(const Silence& silence) {
   for (const auto& matcher : silence.matchers) {
-    if (matcher.op() == LabelMatcher::Op::kEqual && !matcher.value().empty())
+    if (matcher.op() == promql::LabelMatcher::Op::kEqual && !matcher.value().empty())
       return {matcher.name(), matcher.value()};
   }
   return {};
@@ -65,14 +65,15 @@ const Silence* SilenceSet::find(std::string_view id) const {
   return found == silences_.end() ? nullptr : &found->second;
 }
 
-std::vector<const Silence*> SilenceSet::matching(const Labels& labels, WallTime at) const {
+std::vector<const Silence*> SilenceSet::matching(const promql::Labels& labels, WallTime at) const {
   std::vector<const Silence*> found;
   const auto add_matching = [&](const Key& key) {
     const auto ids = ids_.find(key);
     if (ids == ids_.end()) return;
     for (const auto& id : ids->second) {
       const auto& silence = silences_.find(id)->second;
-      if (silence.active(at) && all_match(silence.matchers, labels)) found.push_back(&silence);
+      if (silence.active(at) && promql::all_match(silence.matchers, labels))
+        found.push_back(&silence);
     }
   };
   for (const auto& [name, value] : labels) add_matching({name, value});

@@ -34,7 +34,7 @@ class SilenceSet {
   /// nullptr: unknown. Valid until the next change.
   const Silence* find(std::string_view id) const;
   /// The active silences that match. Valid until the next change.
-  std::vector<const Silence*> matching(const Labels& labels, WallTime at) const;
+  std::vector<const Silence*> matching(const promql::Labels& labels, WallTime at) const;
   /// Sorted by start.
   std::vector<Silence> all() const;
 

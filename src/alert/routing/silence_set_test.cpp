@@ -13,7 +13,7 @@ TEST(SilenceSet, FindsWhatMatches) {
   const WallTime start{1h};
   const auto put = [&](std::string id, const std::vector<std::string>& matchers) {
     set.put({.id = std::move(id),
-             .matchers = parse_matchers(matchers).value(),
+             .matchers = promql::parse_matchers(matchers).value(),
              .starts_at = start,
              .ends_at = start + 1h,
              .created_by = {},
@@ -22,7 +22,7 @@ TEST(SilenceSet, FindsWhatMatches) {
   put("a", {"cluster=~prod.*", "severity=info"});
   put("b", {"subject=", "alertname!=x"});
   put("c", {"cluster=prod"});
-  const auto id_of = [&](const Labels& labels, WallTime at) {
+  const auto id_of = [&](const promql::Labels& labels, WallTime at) {
     std::string ids;
     for (const auto* silence : set.matching(labels, at)) ids += silence->id;
     return ids;
@@ -45,7 +45,7 @@ TEST(SilenceSet, HasALimitThatExpiredOnesDoNotReach) {
   const WallTime now{1h};
   for (std::size_t i = 0; i < SilenceSet::kMost; ++i) {
     set.put({.id = std::to_string(i),
-             .matchers = parse_matchers({"cluster=prod"}).value(),
+             .matchers = promql::parse_matchers({"cluster=prod"}).value(),
              .starts_at = now,
              .ends_at = now + 1h,
              .created_by = {},

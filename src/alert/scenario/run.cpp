@@ -8,18 +8,18 @@
 
 #include <fmt/format.h>
 
-#include "alert/expr/evaluate.hpp"
-#include "alert/expr/parser.hpp"
+#include "promql/evaluate.hpp"
+#include "promql/parser.hpp"
 
 namespace etcdmon::alert::scenario {
 
 namespace {
 
-using expr::Millis;
+using promql::Millis;
 
 // One alert of one rule over time.
 struct Active {
-  Labels labels;
+  promql::Labels labels;
   std::map<std::string, std::string> annotations;
   Millis since = 0;
   bool firing = false;
@@ -30,12 +30,12 @@ class Course {
  public:
   explicit Course(const UserRule& rule) : rule_(rule) {}
 
-  void step(const expr::Source& source, Millis at) {
+  void step(const promql::Source& source, Millis at) {
     const auto seen = evaluate(rule_, source, at);
     fault_ = seen.fault;
     std::set<std::string> found;
     for (const auto& element : seen.found) {
-      const auto key = expr::detail::signature(*element.labels, false, {});
+      const auto key = promql::detail::signature(*element.labels, false, {});
       found.insert(key);
       const auto [place, fresh] = active_.try_emplace(key);
       auto& active = place->second;
@@ -56,8 +56,8 @@ class Course {
   }
 
   // As Prometheus does after each evaluation, so that later rules can use them.
-  void store_alerts(MemorySource& source, Millis at) {
-    std::map<std::pair<std::string, Labels>, double> series;
+  void store_alerts(promql::MemorySource& source, Millis at) {
+    std::map<std::pair<std::string, promql::Labels>, double> series;
     for (const auto& [key, active] : active_) {
       constexpr double kMillis = 1e3;
       series[{"ALERTS_FOR_STATE", active.labels}] = static_cast<double>(active.since) / kMillis;
@@ -84,15 +84,16 @@ class Course {
  private:
   const UserRule& rule_;
   std::map<std::string, Active> active_;
-  std::map<std::pair<std::string, Labels>, double> stored_;  ///< by store_alerts(), the last time
+  std::map<std::pair<std::string, promql::Labels>, double>
+      stored_;  ///< by store_alerts(), the last time
   std::string fault_;
 };
 
-std::string text_of_alert(const Labels& labels,
+std::string text_of_alert(const promql::Labels& labels,
                           const std::map<std::string, std::string>& annotations) {
   auto shown = labels;
   shown.erase("alertname");
-  auto text = text_of({}, shown);
+  auto text = promql::text_of({}, shown);
   for (const auto& [name, value] : annotations) text += fmt::format("\n    {}: {}", name, value);
   return text;
 }
@@ -114,8 +115,8 @@ void compare_annotations(const ExpectedAlert& expected, const Active& active,
     const auto a = quoted(wanted, expected.annotations);
     const auto b = quoted(is, active.annotations);
     if (a != b)
-      lines.push_back(
-          fmt::format("annotation {} of {}: expected {}, is {}", name, text_of({}, shown), a, b));
+      lines.push_back(fmt::format("annotation {} of {}: expected {}, is {}", name,
+                                  promql::text_of({}, shown), a, b));
   }
 }
 
@@ -160,16 +161,16 @@ bool is_same(double a, double b) {
   return std::abs(a - b) <= kRounding * std::max(std::abs(a), std::abs(b));
 }
 
-std::vector<std::string> compare(const ExpressionCase& wanted, const expr::Source& source) {
-  const auto root = expr::parse(wanted.expression);
+std::vector<std::string> compare(const ExpressionCase& wanted, const promql::Source& source) {
+  const auto root = promql::parse(wanted.expression);
   if (!root) return {root.error().message};
   const auto type = (*root)->type;
-  if (type == expr::Type::kRange || type == expr::Type::kString)
-    return {fmt::format("cannot be evaluated: it returns {}", expr::name_of(type))};
-  auto value = expr::Evaluator(source, wanted.at).evaluate(**root);
+  if (type == promql::Type::kRange || type == promql::Type::kString)
+    return {fmt::format("cannot be evaluated: it returns {}", promql::name_of(type))};
+  auto value = promql::Evaluator(source, wanted.at).evaluate(**root);
   if (!value) return {fmt::format("cannot be evaluated: {}", value.error().message)};
   if (value->is_scalar)
-    value->vector.push_back({std::make_shared<const Labels>(), {}, value->scalar});
+    value->vector.push_back({std::make_shared<const promql::Labels>(), {}, value->scalar});
   std::vector<std::string> lines;
   auto missing = wanted.expected;
   for (const auto& element : value->vector) {
@@ -178,14 +179,15 @@ std::vector<std::string> compare(const ExpressionCase& wanted, const expr::Sourc
              is_same(expected.value, element.value);
     });
     if (match == missing.end())
-      lines.push_back(fmt::format("not expected: {} {}", text_of(element.name, *element.labels),
-                                  go_number(element.value)));
+      lines.push_back(fmt::format("not expected: {} {}",
+                                  promql::text_of(element.name, *element.labels),
+                                  promql::go_number(element.value)));
     else
       missing.erase(match);
   }
   for (const auto& expected : missing)
-    lines.push_back(fmt::format("missing: {} {}", text_of(expected.metric, expected.labels),
-                                go_number(expected.value)));
+    lines.push_back(fmt::format("missing: {} {}", promql::text_of(expected.metric, expected.labels),
+                                promql::go_number(expected.value)));
   return lines;
 }
 
@@ -204,7 +206,7 @@ bool needs_alerts(const Test& test, const std::vector<UserRulePtr>& rules) {
 std::vector<Difference> run(const Test& test, Millis evaluation_interval,
                             const std::vector<UserRulePtr>& rules) {
   std::vector<Difference> differences;
-  MemorySource source(test.interval);
+  promql::MemorySource source(test.interval);
   for (const auto& input : test.input) {
     if (auto added = source.add(input.series, input.values); !added)
       return {{test.name, 0, input.series, {added.error().message}}};

@@ -14,14 +14,14 @@ using testing::IsEmpty;
 using testing::SizeIs;
 
 std::string steps(std::string_view text) {
-  const auto made = parse_steps(text);
+  const auto made = promql::parse_steps(text);
   if (!made) return made.error().message;
   std::string out;
   for (const auto& step : *made) {
     if (!out.empty()) out += ' ';
-    out += step.what == Step::What::kValue   ? go_number(step.value)
-           : step.what == Step::What::kEnded ? "end"
-                                             : "_";
+    out += step.what == promql::Step::What::kValue   ? promql::go_number(step.value)
+           : step.what == promql::Step::What::kEnded ? "end"
+                                                     : "_";
   }
   return out;
 }
@@ -59,7 +59,7 @@ Test down_from_2_to_6() {
   return test;
 }
 
-AlertCase at(expr::Millis minute, std::vector<ExpectedAlert> expected) {
+AlertCase at(promql::Millis minute, std::vector<ExpectedAlert> expected) {
   return {.at = minute * 60'000, .alert = "Down", .expected = std::move(expected)};
 }
 

@@ -5,15 +5,15 @@
 
 #include <fmt/format.h>
 
-#include "alert/expr/parser.hpp"
 #include "alert/node_reader.hpp"
+#include "promql/parser.hpp"
 
 namespace etcdmon::alert::scenario {
 
 namespace {
 
 using config::Node;
-using expr::Millis;
+using promql::Millis;
 
 constexpr Millis kDefaultInterval = 60'000;
 
@@ -74,14 +74,14 @@ class Reader : private NodeReader {
       if (!is_section(*entry, path, {"series", "values"})) continue;
       InputSeries input{text_of(entry->find("series"), path + ".series"),
                         text_of(entry->find("values"), path + ".values")};
-      const auto name = parse_series_name(input.series);
+      const auto name = promql::parse_series_name(input.series);
       if (!name) refuse(entry->line, path + ".series", name.error().message);
-      if (auto steps = parse_steps(input.values); !steps)
+      if (auto steps = promql::parse_steps(input.values); !steps)
         refuse(entry->line, path + ".values", steps.error().message);
       if (!name) continue;
       // As in promtool, a repeated series replaces the one before.
       const auto [place, is_new] =
-          places.emplace(scenario::text_of(name->metric, name->labels), test.input.size());
+          places.emplace(promql::text_of(name->metric, name->labels), test.input.size());
       if (is_new)
         test.input.push_back(std::move(input));
       else
@@ -109,14 +109,14 @@ class Reader : private NodeReader {
     ExpressionCase made{.at = span_of(node.find("eval_time"), path + ".eval_time").count(),
                         .expression = text_of(node.find("expr"), path + ".expr"),
                         .expected = {}};
-    if (auto parsed = expr::parse(made.expression); !parsed)
+    if (auto parsed = promql::parse(made.expression); !parsed)
       refuse(node.line, path + ".expr", parsed.error().message);
     for (const auto* entry : entries(node.find("exp_samples"), path + ".exp_samples")) {
       if (!is_section(*entry, path + ".exp_samples", {"labels", "value"})) continue;
       const auto labels = text_of(entry->find("labels"), path + ".labels");
-      auto name = parse_series_name(labels.empty() ? "{}" : labels);
+      auto name = promql::parse_series_name(labels.empty() ? "{}" : labels);
       const auto value = text_of(entry->find("value"), path + ".value");
-      const auto steps = parse_steps(without_yaml_dot(value));
+      const auto steps = promql::parse_steps(without_yaml_dot(value));
       if (!name) {
         refuse(entry->line, path + ".labels", name.error().message);
       } else if (!steps || steps->size() != 1) {

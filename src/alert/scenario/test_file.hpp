@@ -8,31 +8,31 @@
 #include <vector>
 
 #include "alert/rule_file.hpp"
-#include "alert/scenario/memory_source.hpp"
 #include "base/result.hpp"
 #include "config/issue.hpp"
+#include "promql/memory_source.hpp"
 
 namespace etcdmon::alert::scenario {
 
 struct ExpectedAlert {
-  Labels labels;
+  promql::Labels labels;
   std::map<std::string, std::string> annotations;
 };
 
 struct AlertCase {
-  expr::Millis at = 0;
+  promql::Millis at = 0;
   std::string alert;
   std::vector<ExpectedAlert> expected;
 };
 
 struct ExpectedSample {
   std::string metric;
-  Labels labels;
+  promql::Labels labels;
   double value = 0;
 };
 
 struct ExpressionCase {
-  expr::Millis at = 0;
+  promql::Millis at = 0;
   std::string expression;
   std::vector<ExpectedSample> expected;
 };
@@ -44,7 +44,7 @@ struct InputSeries {
 
 struct Test {
   std::string name;  ///< "test 2", or the name in the file
-  expr::Millis interval = 0;
+  promql::Millis interval = 0;
   std::vector<InputSeries> input;
   std::vector<AlertCase> alerts;
   std::vector<ExpressionCase> expressions;
@@ -52,7 +52,7 @@ struct Test {
 
 struct TestFile {
   std::vector<std::string> rule_files;  ///< relative to the file's folder
-  expr::Millis evaluation_interval = 0;
+  promql::Millis evaluation_interval = 0;
   std::vector<Test> tests;
   std::vector<config::Issue> issues;  ///< not empty: the file must not be used
 };

@@ -15,8 +15,8 @@ namespace etcdmon::alert {
 
 using namespace std::chrono_literals;
 
-inline std::vector<LabelMatcher> matching(const std::vector<std::string>& texts) {
-  return parse_matchers(texts).value();
+inline std::vector<promql::LabelMatcher> matching(const std::vector<std::string>& texts) {
+  return promql::parse_matchers(texts).value();
 }
 
 inline RoutingOptions to_slack() {
@@ -38,10 +38,10 @@ struct RouterScene {
     alert.severity = severity;
     alert.state = model::AlertState::kFiring;
     alert.summary = fmt::format("{} of prod is down.", subject);
-    alert.labels = Labels{{"alertname", rule},
-                          {"cluster", "prod"},
-                          {"severity", std::string(model::name_of(severity))},
-                          {"subject", subject}};
+    alert.labels = promql::Labels{{"alertname", rule},
+                                  {"cluster", "prod"},
+                                  {"severity", std::string(model::name_of(severity))},
+                                  {"subject", subject}};
     return alert;
   }
   std::string fire(const std::string& rule, const std::string& subject = "infra1",

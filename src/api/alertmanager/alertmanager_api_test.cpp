@@ -30,7 +30,7 @@ model::AlertPtr sample_alert(std::string id, model::AlertState state) {
   alert.state = state;
   alert.summary = "The disk of s1 is slow.";
   alert.runbook = "docs/runbooks/FsyncSlow.md";
-  alert.labels = alert::Labels{{"alertname", "FsyncSlow"}, {"cluster", "prod"}, {"subject", ""}};
+  alert.labels = promql::Labels{{"alertname", "FsyncSlow"}, {"cluster", "prod"}, {"subject", ""}};
   alert.pending_since = kNoon - 1h;
   return std::make_shared<const model::Alert>(std::move(alert));
 }

@@ -17,8 +17,8 @@ namespace etcdmon::api::alertmanager {
 
 namespace {
 
-using alert::LabelMatcher;
 using alert::Silence;
+using promql::LabelMatcher;
 
 // A firing alert has no end, but the API requires one: Alertmanager's default `resolve_timeout`.
 constexpr std::chrono::minutes kResolveTimeout{5};
@@ -36,7 +36,7 @@ void write_time(JsonWriter& out, std::string_view name, WallTime time) {
 }
 
 // Prometheus and Alertmanager have no labels without a value.
-void write_labels(JsonWriter& out, std::string_view name, const alert::Labels& labels) {
+void write_labels(JsonWriter& out, std::string_view name, const promql::Labels& labels) {
   out.key(name).begin_object();
   for (const auto& [label, value] : labels) {
     if (!value.empty()) out.member(label, value);
@@ -70,7 +70,7 @@ void write_matcher(JsonWriter& out, const LabelMatcher& matcher) {
 }  // namespace
 
 std::vector<AlertGroup> groups_of(std::span<const ListedAlert> alerts, const AlertQuery& query) {
-  std::map<std::pair<alert::Labels, std::string>, AlertGroup> groups;
+  std::map<std::pair<promql::Labels, std::string>, AlertGroup> groups;
   for (const auto& listed : alerts) {
     for (const auto& target : listed.routing.targets) {
       if (!query.selects_receiver(target.channel) || (!query.muted && !target.muted_by.empty()))

@@ -13,7 +13,7 @@ namespace etcdmon::api::alertmanager {
 
 namespace {
 
-using alert::LabelMatcher;
+using promql::LabelMatcher;
 
 Result<bool> includes(const net::Request& request, std::string_view name) {
   return request.parameter(name) ? boolean_parameter(request, name) : Result<bool>(true);
@@ -30,7 +30,7 @@ Result<std::vector<LabelMatcher>> read_filter(const net::Request& request) {
   for (const auto& [name, value] : request.query) {
     if (name == "filter") texts.push_back(value);
   }
-  auto filter = alert::parse_matchers(texts);
+  auto filter = promql::parse_matchers(texts);
   if (filter) return filter;
   return Error{filter.error().code, fmt::format("filter: {}", filter.error().message)};
 }
@@ -53,11 +53,11 @@ bool AlertQuery::selects_receiver(std::string_view name) const {
   return !receiver || receiver->matches({{"receiver", std::string(name)}});
 }
 
-bool AlertQuery::selects(const alert::Labels& labels, const alert::AlertRouting& routing) const {
+bool AlertQuery::selects(const promql::Labels& labels, const alert::AlertRouting& routing) const {
   const bool is_silenced = !routing.silenced_by.empty();
   const bool is_inhibited = !routing.inhibited_by.empty();
   return (active || is_silenced || is_inhibited) && (silenced || !is_silenced) &&
-         (inhibited || !is_inhibited) && alert::all_match(filter, labels) &&
+         (inhibited || !is_inhibited) && promql::all_match(filter, labels) &&
          std::ranges::any_of(routing.targets, [this](const auto& target) {
            return selects_receiver(target.channel);
          });

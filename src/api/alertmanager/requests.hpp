@@ -5,19 +5,19 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/label_matcher.hpp"
 #include "alert/routing/alert_routing.hpp"
 #include "alert/routing/silence.hpp"
 #include "base/result.hpp"
 #include "net/http_server_message.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::api::alertmanager {
 
 /// Which alerts a client asks for.
 struct AlertQuery {
-  std::vector<alert::LabelMatcher> filter{};
-  std::optional<alert::LabelMatcher> receiver{};  ///< a pattern for the label "receiver"
-  bool active = true;                             ///< also alerts that nothing suppresses
+  std::vector<promql::LabelMatcher> filter{};
+  std::optional<promql::LabelMatcher> receiver{};  ///< a pattern for the label "receiver"
+  bool active = true;                              ///< also alerts that nothing suppresses
   bool silenced = true;
   bool inhibited = true;
   bool muted = true;  ///< also groups that are muted by a mute time
@@ -25,16 +25,16 @@ struct AlertQuery {
   /// Errors: kInvalidArgument.
   static Result<AlertQuery> read(const net::Request& request);
 
-  bool selects(const alert::Labels& labels, const alert::AlertRouting& routing) const;
+  bool selects(const promql::Labels& labels, const alert::AlertRouting& routing) const;
   bool selects_receiver(std::string_view name) const;
 };
 
 /// The parameters `filter`, each a matcher. Errors: kInvalidArgument.
-Result<std::vector<alert::LabelMatcher>> read_filter(const net::Request& request);
+Result<std::vector<promql::LabelMatcher>> read_filter(const net::Request& request);
 
 /// Which silences a client asks for.
 struct SilenceQuery {
-  std::vector<alert::LabelMatcher> filter{};
+  std::vector<promql::LabelMatcher> filter{};
   std::vector<std::string_view> states{};
 
   /// Errors: kInvalidArgument.

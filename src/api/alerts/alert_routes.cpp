@@ -10,11 +10,11 @@ namespace etcdmon::api {
 
 namespace {
 
-using alert::LabelMatcher;
+using promql::LabelMatcher;
 
-Result<alert::Labels> labels_in(const std::string& text) {
-  ETCDMON_TRY(const auto matchers, alert::parse_matcher_list(text));
-  alert::Labels labels;
+Result<promql::Labels> labels_in(const std::string& text) {
+  ETCDMON_TRY(const auto matchers, promql::parse_matcher_list(text));
+  promql::Labels labels;
   for (const auto& matcher : matchers) {
     if (matcher.op() != LabelMatcher::Op::kEqual)
       return Error{
@@ -60,7 +60,7 @@ net::Response show_routes(const net::Request& request, const alert::Notification
     if (!labels) return refusal(request, labels.error());
     write_routes(out, alert::preview_routes(alerts.options(), *labels, now));
     for (const auto& silence : alerts.silences()) {
-      if (silence.active(now) && alert::all_match(silence.matchers, *labels))
+      if (silence.active(now) && promql::all_match(silence.matchers, *labels))
         silences.push_back(silence.id);
     }
   }

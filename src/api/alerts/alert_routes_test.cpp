@@ -19,7 +19,7 @@ TEST(AlertRoutes, NameTheChannelsOfAnAlertAndOfAllRoutes) {
   alert::RoutingOptions options;
   options.root.channels = {"slack", "pagerduty"};
   options.root.routes = {
-      {.name = "root/test", .matchers = {*alert::LabelMatcher::parse("cluster=test")}}};
+      {.name = "root/test", .matchers = {*promql::LabelMatcher::parse("cluster=test")}}};
   options.channels["pagerduty"].min_severity = model::Severity::kCritical;
 
   const auto alert =

@@ -11,8 +11,8 @@ namespace etcdmon::api {
 
 namespace {
 
-using alert::LabelMatcher;
 using alert::Silence;
+using promql::LabelMatcher;
 using Names = std::vector<std::string>;
 
 constexpr std::string_view kCluster = "cluster";

@@ -24,6 +24,6 @@ std::optional<alert::Silence> visible_part(const Caller& caller, alert::Silence 
                                            const std::vector<std::string>& clusters);
 
 /// A matcher for these clusters: `cluster=~"a|b"`.
-alert::LabelMatcher cluster_matcher(const std::vector<std::string>& names);
+promql::LabelMatcher cluster_matcher(const std::vector<std::string>& names);
 
 }  // namespace etcdmon::api

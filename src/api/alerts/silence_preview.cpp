@@ -23,7 +23,7 @@ using SilenceList = std::vector<alert::Silence>;
 
 bool is_muted_by(const model::Alert& alert, const SilenceList& silences) {
   return std::ranges::any_of(silences, [&alert](const alert::Silence& silence) {
-    return alert::all_match(silence.matchers, *alert.labels);
+    return promql::all_match(silence.matchers, *alert.labels);
   });
 }
 

@@ -24,10 +24,10 @@ namespace etcdmon::api {
 
 namespace {
 
-using alert::LabelMatcher;
 using alert::Silence;
 using net::Request;
 using net::Response;
+using promql::LabelMatcher;
 
 constexpr std::size_t kMaxSilencesPage = 1'000;
 // Rendering more at once would delay other tasks of the loop.

@@ -128,9 +128,9 @@ model::Alert disk_alert(std::string id, model::Severity severity) {
   alert.cluster = "prod";
   alert.severity = severity;
   alert.state = model::AlertState::kFiring;
-  alert.labels = alert::Labels{{"alertname", "FsyncSlow"},
-                               {"cluster", "prod"},
-                               {"severity", std::string(name_of(severity))}};
+  alert.labels = promql::Labels{{"alertname", "FsyncSlow"},
+                                {"cluster", "prod"},
+                                {"severity", std::string(name_of(severity))}};
   return alert;
 }
 

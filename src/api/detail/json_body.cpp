@@ -13,8 +13,8 @@
 
 namespace etcdmon::api {
 
-using alert::LabelMatcher;
 using nlohmann::json;
+using promql::LabelMatcher;
 
 namespace {
 
@@ -102,7 +102,7 @@ std::vector<LabelMatcher> JsonBody::matchers(const char* name) {
     if (error_) break;
     // One text may have several.
     auto read =
-        each.is_string() ? alert::parse_matcher_list(each.get<std::string>()) : read_matcher(each);
+        each.is_string() ? promql::parse_matcher_list(each.get<std::string>()) : read_matcher(each);
     if (!read) {
       fail(fmt::format("{}: {}", name, read.error().message));
       break;

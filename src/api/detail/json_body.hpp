@@ -7,10 +7,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "alert/label_matcher.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "net/http_server_message.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::api {
 
@@ -28,7 +28,7 @@ class JsonBody {
   std::optional<bool> boolean(const char* name);
   /// At most 64, each as a text, "cluster=prod", or as an object of Alertmanager's API:
   /// {"name": "cluster", "value": "prod", "isRegex": false, "isEqual": true}.
-  std::vector<alert::LabelMatcher> matchers(const char* name);
+  std::vector<promql::LabelMatcher> matchers(const char* name);
   /// nullopt if the field is missing or null. An empty text is an error: a script without a value
   /// must not get the default.
   std::optional<WallTime> time(const char* name);
@@ -46,7 +46,7 @@ class JsonBody {
   explicit JsonBody(nlohmann::json document) : document_(std::move(document)) {}
   std::optional<nlohmann::json> take(const char* name);
   std::optional<std::string> filled_text(const char* name);
-  static Result<std::vector<alert::LabelMatcher>> read_matcher(const nlohmann::json& object);
+  static Result<std::vector<promql::LabelMatcher>> read_matcher(const nlohmann::json& object);
 
   nlohmann::json document_;
   std::optional<Error> error_;

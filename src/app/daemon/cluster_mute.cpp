@@ -11,9 +11,9 @@ namespace {
 // Empty: at least one of these routes sends notifications.
 std::string find_mute_time(const std::string& cluster, const alert::RoutingOptions& routing,
                            WallTime now) {
-  const alert::Labels labels{{"cluster", cluster},
-                             {"alertname", std::string(name_of(model::Check::kAlarmNospace))},
-                             {"severity", "critical"}};
+  const promql::Labels labels{{"cluster", cluster},
+                              {"alertname", std::string(name_of(model::Check::kAlarmNospace))},
+                              {"severity", "critical"}};
   std::string name;
   for (const auto* const route : alert::routes_for(routing.root, labels)) {
     const auto time = std::ranges::find_if(routing.mute_times, [&](const alert::MuteTime& each) {
@@ -35,16 +35,16 @@ repair::Obstacles find_mutes(const model::ClusterView& view,
   repair::Obstacles found;
   for (const auto& silence : silences) {
     if (!silence.active(now)) continue;
-    if (alert::all_match(silence.matchers, {{"cluster", view.cluster}})) {
+    if (promql::all_match(silence.matchers, {{"cluster", view.cluster}})) {
       found.push_back({Wait::kSilenced, fmt::format("silence {} mutes the cluster", silence.id)});
       continue;
     }
     for (const auto& member : view.assessment.members) {
-      const alert::Labels labels{
+      const promql::Labels labels{
           {"cluster", view.cluster}, {"subject", member.name}, {"member_id", to_hex(member.id)}};
       // A repair does not touch a dead member or the address of a former one.
       const bool is_touched = !member.id.none() && member.presence != model::Presence::kDown;
-      if (is_touched && alert::all_match(silence.matchers, labels))
+      if (is_touched && promql::all_match(silence.matchers, labels))
         found.push_back(
             {Wait::kMemberSilenced, fmt::format("silence {} mutes {}", silence.id, member.name)});
     }

@@ -12,8 +12,8 @@ using repair::Wait;
 
 constexpr WallTime kMutedAt{std::chrono::hours(500'000)};
 
-alert::LabelMatcher label_equals(const char* name, const char* value) {
-  return alert::LabelMatcher::make(name, alert::LabelMatcher::Op::kEqual, value).value();
+promql::LabelMatcher label_equals(const char* name, const char* value) {
+  return promql::LabelMatcher::make(name, promql::LabelMatcher::Op::kEqual, value).value();
 }
 
 std::optional<Wait> first_mute(const std::vector<alert::Silence>& silences,

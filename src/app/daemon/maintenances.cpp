@@ -217,7 +217,7 @@ void Maintenances::set_mutes(const Maintenance& maintenance, Cluster& cluster) {
 }
 
 void Maintenances::set_mute(const Maintenance& maintenance,
-                            std::vector<alert::LabelMatcher> matchers, Mute& mute) {
+                            std::vector<promql::LabelMatcher> matchers, Mute& mute) {
   if (matchers.empty()) return end_mute(mute);
   auto wanted = to_rfc3339(maintenance.until);
   for (const auto& matcher : matchers) wanted += " " + matcher.text();

@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "alert/label_matcher.hpp"
 #include "api/cluster/maintenance.hpp"
 #include "base/clock.hpp"
 #include "base/log.hpp"
@@ -17,6 +16,7 @@
 #include "model/cluster_view.hpp"
 #include "model/event.hpp"
 #include "model/maintenance.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::app {
 
@@ -76,7 +76,7 @@ class Maintenances final : public api::MaintenanceService {
   Result<std::pair<std::string, Cluster*>> find(std::string_view id);
   void finish(const std::string& name, Cluster& cluster, std::string by);
   void set_mutes(const model::Maintenance& maintenance, Cluster& cluster);
-  void set_mute(const model::Maintenance& maintenance, std::vector<alert::LabelMatcher> matchers,
+  void set_mute(const model::Maintenance& maintenance, std::vector<promql::LabelMatcher> matchers,
                 Mute& mute);
   void end_mute(Mute& mute);
   void save(const std::string& name, Cluster& cluster);

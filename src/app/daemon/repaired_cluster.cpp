@@ -226,7 +226,7 @@ void Repairs::Cluster::update_alerts(const repair::RemediationSettings& settings
 }
 
 std::string Repairs::Cluster::silence_consequences(const repair::Plan& plan, std::string silence) {
-  using alert::LabelMatcher;
+  using promql::LabelMatcher;
   auto same_cluster = LabelMatcher::make("cluster", LabelMatcher::Op::kEqual, name_);
   auto consequences =
       LabelMatcher::make("alertname", LabelMatcher::Op::kMatches,

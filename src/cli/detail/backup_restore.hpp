@@ -6,15 +6,15 @@
 #include <string_view>
 #include <vector>
 
-#include "app/demo/etcd_binary.hpp"
 #include "backup/record.hpp"
 #include "etcd/client.hpp"
+#include "launcher/etcd_binary.hpp"
 
 namespace etcdmon::cli {
 
 /// The programs of one minor release of etcd.
 struct RestoreTools {
-  app::demo::EtcdBinary etcd{};
+  launcher::EtcdBinary etcd{};
   std::string restore{};  ///< etcdutl; of 3.4 etcdctl
 };
 /// Searches `directories`, then those in PATH. nullopt: this minor release is not there.

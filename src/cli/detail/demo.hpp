@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "app/demo/local_etcd.hpp"
 #include "async/task.hpp"
 #include "base/result.hpp"
 #include "etcd/cluster_connection.hpp"
+#include "launcher/local_etcd.hpp"
 
 namespace etcdmon::cli {
 
@@ -44,7 +44,7 @@ inline constexpr const char* kDemoConfigFile = "config.yaml";
 
 /// Listens at once, and returns the task that answers until it is cancelled.
 /// Lifetime: `etcd` outlives the task.
-Result<Task<>> listen_for_demo_requests(Executor executor, app::demo::LocalEtcd& etcd,
+Result<Task<>> listen_for_demo_requests(Executor executor, launcher::LocalEtcd& etcd,
                                         std::string monitor_url);
 
 /// Blocks. `api_port` chooses among several demos of this user. Errors: kInvalidArgument: there is

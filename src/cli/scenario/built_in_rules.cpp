@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "alert/engine.hpp"
-#include "alert/scenario/series_notation.hpp"
 #include "cli/scenario/simulated_cluster.hpp"
+#include "promql/series_notation.hpp"
 
 namespace etcdmon::cli::scenario {
 
@@ -17,9 +17,9 @@ namespace {
 using alert::scenario::AlertCase;
 using alert::scenario::Difference;
 using alert::scenario::ExpectedAlert;
-using alert::scenario::text_of;
+using promql::text_of;
 
-alert::Labels labels_of(const model::Alert& alert) {
+promql::Labels labels_of(const model::Alert& alert) {
   auto labels = *alert.labels;
   for (const auto* given : {"alertname", "cluster", "member_id"}) labels.erase(given);
   return labels;
@@ -74,7 +74,7 @@ std::vector<AlertCase> take_built_in(alert::scenario::Test& test,
 }
 
 std::vector<Difference> run_built_in(const alert::scenario::Test& test,
-                                     alert::expr::Millis evaluation_interval,
+                                     promql::Millis evaluation_interval,
                                      std::vector<AlertCase> cases) {
   std::vector<Difference> differences;
   if (cases.empty()) return differences;
@@ -90,7 +90,7 @@ std::vector<Difference> run_built_in(const alert::scenario::Test& test,
   std::ranges::stable_sort(cases, {}, &AlertCase::at);
   const alert::Thresholds thresholds;
   auto next = cases.begin();
-  for (alert::expr::Millis at = 0; next != cases.end(); at += evaluation_interval) {
+  for (promql::Millis at = 0; next != cases.end(); at += evaluation_interval) {
     auto& seen = **cluster;
     seen.look(at);
     for (auto& [name, engine] : engines)

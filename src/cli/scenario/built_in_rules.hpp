@@ -15,7 +15,7 @@ std::vector<alert::scenario::AlertCase> take_built_in(
 /// Evaluates each rule alone with its defaults, ignoring precedence. Compares the labels severity
 /// and subject (a member), and the expected annotations: summary, description.
 std::vector<alert::scenario::Difference> run_built_in(
-    const alert::scenario::Test& test, alert::expr::Millis evaluation_interval,
+    const alert::scenario::Test& test, promql::Millis evaluation_interval,
     std::vector<alert::scenario::AlertCase> cases);
 
 }  // namespace etcdmon::cli::scenario

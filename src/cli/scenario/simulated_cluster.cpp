@@ -7,15 +7,15 @@
 
 #include <fmt/format.h>
 
-#include "alert/template.hpp"
 #include "collect/scrape/derive.hpp"
+#include "promql/template.hpp"
 
 namespace etcdmon::cli::scenario {
 
 namespace {
 
 using namespace std::chrono_literals;
-using alert::scenario::Step;
+using promql::Step;
 
 constexpr std::string_view kOwnPrefix = "etcdmon_member_";
 constexpr std::string_view kVerdict = "etcdmon_verdict";
@@ -32,12 +32,12 @@ constexpr SteadyTime kBegin{1'000h};
 const Error kRefused{ErrorCode::kUnavailable, "connect: connection refused", Cause::kRefused};
 const Error kNoAnswer{ErrorCode::kDeadlineExceeded, "no answer in time", Cause::kTimeout};
 
-std::string taken_label(alert::Labels& labels, const char* name) {
+std::string taken_label(promql::Labels& labels, const char* name) {
   const auto found = labels.extract(name);
   return found.empty() ? std::string() : found.mapped();
 }
 
-std::string label_in(const alert::Labels& labels, const char* name) {
+std::string label_in(const promql::Labels& labels, const char* name) {
   const auto found = labels.find(name);
   return found == labels.end() ? std::string() : found->second;
 }
@@ -89,8 +89,8 @@ Result<std::unique_ptr<SimulatedCluster>> SimulatedCluster::make(const alert::sc
 }
 
 Result<void> SimulatedCluster::add(const alert::scenario::InputSeries& input) {
-  ETCDMON_TRY(auto name, alert::scenario::parse_series_name(input.series));
-  ETCDMON_TRY(auto steps, alert::scenario::parse_steps(input.values));
+  ETCDMON_TRY(auto name, promql::parse_series_name(input.series));
+  ETCDMON_TRY(auto steps, promql::parse_steps(input.values));
   auto instance = taken_label(name.labels, "instance");
   for (const auto* added : {"job", "member", "member_id", "cluster", "pod", "namespace"})
     name.labels.erase(added);
@@ -145,8 +145,8 @@ std::string SimulatedCluster::page_of(const Member& member, MemberId id) const {
   for (const auto& series : member.series) {
     const auto value = value_of(series);
     if (!value || series.metric == "up" || series.metric.starts_with("etcdmon_")) continue;
-    page += fmt::format("{} {}\n", alert::scenario::text_of(series.metric, series.labels),
-                        alert::go_number(*value));
+    page += fmt::format("{} {}\n", promql::text_of(series.metric, series.labels),
+                        promql::go_number(*value));
   }
   const auto or_else = [&](std::string_view metric, double value) {
     if (!value_of(member, metric)) page += fmt::format("{} {}\n", metric, value);

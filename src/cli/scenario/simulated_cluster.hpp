@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "alert/scenario/series_notation.hpp"
 #include "alert/scenario/test_file.hpp"
 #include "collect/judge/judge.hpp"
 #include "collect/scrape/member_metrics.hpp"
 #include "model/cluster_view.hpp"
+#include "promql/series_notation.hpp"
 
 namespace etcdmon::cli::scenario {
 
@@ -30,7 +30,7 @@ namespace etcdmon::cli::scenario {
 /// Time starts at 1970, as in promtool.
 class SimulatedCluster {
  public:
-  using Millis = alert::expr::Millis;
+  using Millis = promql::Millis;
 
   /// Errors: kInvalidArgument: an invalid series.
   static Result<std::unique_ptr<SimulatedCluster>> make(const alert::scenario::Test& test,
@@ -48,8 +48,8 @@ class SimulatedCluster {
  private:
   struct Series {
     std::string metric;
-    alert::Labels labels;  ///< without the labels that a scraper adds
-    std::vector<alert::scenario::Step> steps;
+    promql::Labels labels;  ///< without the labels that a scraper adds
+    std::vector<promql::Step> steps;
   };
   struct Member {
     std::string name;

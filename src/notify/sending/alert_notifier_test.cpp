@@ -27,7 +27,7 @@ model::AlertEvent no_leader() {
   event.alert.rule = "NoLeader";
   event.alert.severity = model::Severity::kCritical;
   event.alert.state = model::AlertState::kFiring;
-  event.alert.labels = alert::Labels{{"alertname", "NoLeader"}, {"cluster", "prod"}};
+  event.alert.labels = promql::Labels{{"alertname", "NoLeader"}, {"cluster", "prod"}};
   return event;
 }
 

@@ -282,7 +282,7 @@ model::IncidentAnalysis decode_analysis(const Json& json) {
   return analysis;
 }
 
-Json texts_of(const std::vector<alert::LabelMatcher>& matchers) {
+Json texts_of(const std::vector<promql::LabelMatcher>& matchers) {
   Json texts = Json::array();
   for (const auto& matcher : matchers) texts.push_back(matcher.text());
   return texts;
@@ -397,7 +397,7 @@ Result<alert::Silence> parse_silence(const store::Record& record) {
   return parse(record, [&](const Json& json) {
     alert::Silence silence;
     silence.id = record.key;
-    auto matchers = alert::parse_matchers(json.at("matchers").get<std::vector<std::string>>());
+    auto matchers = promql::parse_matchers(json.at("matchers").get<std::vector<std::string>>());
     if (matchers) silence.matchers = *std::move(matchers);
     silence.starts_at = time_of(json.at("starts_at"));
     silence.ends_at = time_of(json.at("ends_at"));
@@ -446,7 +446,7 @@ Result<alert::IncidentRecord> parse_incident(const store::Record& record) {
       incident.notes.push_back(decode_note(note));
     if (const auto found = json.find("analysis"); found != json.end())
       incident.analysis = decode_analysis(*found);
-    read.opened_by = json.at("opened_by").get<alert::Labels>();
+    read.opened_by = json.at("opened_by").get<promql::Labels>();
     return read;
   });
 }

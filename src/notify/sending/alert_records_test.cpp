@@ -126,7 +126,7 @@ TEST(GroupRecord, OfRelease010StillNeedsResolvedMessagesOfClosedIncidents) {
 TEST(SilenceRecord, IsReadAsItWasWritten) {
   alert::Silence silence{
       .id = "5f",
-      .matchers = alert::parse_matchers({"rule=~\"a\\\\w+\"", "cluster!=x"}).value(),
+      .matchers = promql::parse_matchers({"rule=~\"a\\\\w+\"", "cluster!=x"}).value(),
       .starts_at = kThen.wall,
       .ends_at = kLater.wall,
       .created_by = "ops",

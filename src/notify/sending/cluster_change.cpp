@@ -42,7 +42,7 @@ std::optional<ClusterChange> change_of(const model::Event& event) {
 std::optional<ClusterChange> change_of(const alert::Silence& silence) {
   if (silence.matchers.size() != 1) return std::nullopt;
   const auto& matcher = silence.matchers.front();
-  if (matcher.name() != "cluster" || matcher.op() != alert::LabelMatcher::Op::kEqual)
+  if (matcher.name() != "cluster" || matcher.op() != promql::LabelMatcher::Op::kEqual)
     return std::nullopt;
   return ClusterChange{
       .cluster = matcher.value(),

@@ -8,7 +8,7 @@ namespace {
 
 std::optional<ClusterChange> change_of_silence(const std::vector<std::string>& matchers) {
   alert::Silence silence;
-  silence.matchers = *alert::parse_matchers(matchers);
+  silence.matchers = *promql::parse_matchers(matchers);
   silence.created_by = "ann";
   silence.comment = "new disks";
   return change_of(silence);

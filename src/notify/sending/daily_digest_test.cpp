@@ -30,7 +30,7 @@ model::AlertEvent event(Duration ago, const std::string& rule, const std::string
   alert.severity = severity;
   alert.state = state;
   alert.summary = member + " has " + rule + ".";
-  alert.labels = alert::Labels{{"alertname", rule}, {"cluster", "shop"}, {"member", member}};
+  alert.labels = promql::Labels{{"alertname", rule}, {"cluster", "shop"}, {"member", member}};
   return event;
 }
 
@@ -60,7 +60,7 @@ class DailyDigestTest : public testing::Test {
     return lines;
   }
   void silence(Duration began, Duration ended) {
-    silences_.push_back({.matchers = {alert::LabelMatcher::parse("member=s1").value()},
+    silences_.push_back({.matchers = {promql::LabelMatcher::parse("member=s1").value()},
                          .starts_at = kMonday - began,
                          .ends_at = kMonday - ended});
   }

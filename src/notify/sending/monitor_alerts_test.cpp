@@ -30,7 +30,7 @@ class TestClock final : public Clock {
 
 alert::Route route_to(Texts channels, const std::string& matcher) {
   return {.name = "root/1",
-          .matchers = alert::parse_matchers({matcher}).value(),
+          .matchers = promql::parse_matchers({matcher}).value(),
           .channels = std::move(channels)};
 }
 
@@ -222,7 +222,7 @@ TEST_F(MonitorAlertsTest, AnAlertCanBeSilenced) {
   start({"email"});
   const auto now = clock_.now().wall;
   ASSERT_TRUE(
-      notifier_->add_silence({.matchers = alert::parse_matchers({"rule=StateNotSaved"}).value(),
+      notifier_->add_silence({.matchers = promql::parse_matchers({"rule=StateNotSaved"}).value(),
                               .starts_at = now,
                               .ends_at = now + 1h,
                               .created_by = "ann"}));

@@ -78,9 +78,9 @@ std::optional<ReleasedAlert> parse_released_alert(const store::Record& record) {
   alert.pending_since = parse_rfc3339(since).value_or(SystemClock{}.now().wall);
   alert.firing_since = alert.pending_since;
   // As they were sent, since Alertmanager identifies an alert by its labels.
-  alert::Labels labels{{"alertname", alert.rule},
-                       {"cluster", std::string(alert::kThisMonitor)},
-                       {"severity", std::string(name_of(alert.severity))}};
+  promql::Labels labels{{"alertname", alert.rule},
+                        {"cluster", std::string(alert::kThisMonitor)},
+                        {"severity", std::string(name_of(alert.severity))}};
   if (alert.rule == alert::kChannelBroken) labels.emplace("channel", alert.subject);
   alert.labels = std::move(labels);
   return released;

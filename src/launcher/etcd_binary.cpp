@@ -1,0 +1,74 @@
+#include "launcher/etcd_binary.hpp"
+
+#include <cstdlib>
+#include <filesystem>
+#include <string_view>
+#include <unistd.h>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "async/subprocess.hpp"
+
+namespace etcdmon::launcher {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr const char* kFetched = ".deps/etcd-3.5/usr/bin/etcd";
+
+bool is_program(const fs::path& path) {
+  std::error_code ignored;
+  return fs::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) == 0;
+}
+
+// "etcd Version: 3.4.23\nGit SHA: …"
+bool read_version(std::string_view text, EtcdBinary& binary) {
+  constexpr std::string_view kIntro = "etcd Version: ";
+  const auto start = text.find(kIntro);
+  if (start == std::string_view::npos) return false;
+  text.remove_prefix(start + kIntro.size());
+  binary.version = text.substr(0, text.find('\n'));
+  return std::sscanf(binary.version.c_str(), "%d.%d", &binary.major, &binary.minor) == 2;
+}
+
+}  // namespace
+
+Task<Result<EtcdBinary>> query_etcd(std::string path, Deadline deadline) {
+  EtcdBinary binary;
+  std::error_code ignored;
+  const fs::path program =
+      fs::is_directory(path, ignored) ? fs::path(path) / "etcd" : fs::path(path);
+  if (!is_program(program)) {
+    co_return Error{ErrorCode::kNotFound, fmt::format("no etcd at {}", program.string())};
+  }
+  binary.etcd = fs::absolute(program).lexically_normal().string();
+  binary.etcdctl = (fs::path(binary.etcd).parent_path() / "etcdctl").string();
+  if (!is_program(binary.etcdctl)) {
+    co_return Error{ErrorCode::kNotFound, fmt::format("no etcdctl beside {}", binary.etcd)};
+  }
+  async::Subprocess::Options options;
+  options.argv = {binary.etcd, "--version"};
+  options.unset = {"ETCD_*"};
+  auto output = co_await async::capture(std::move(options), "", deadline);
+  if (!output) co_return output.error();
+  if (!output->status.ok() || !read_version(output->out, binary)) {
+    co_return Error{ErrorCode::kFailedPrecondition,
+                    fmt::format("unexpected output of {} --version", binary.etcd)};
+  }
+  co_return binary;
+}
+
+Task<Result<EtcdBinary>> find_etcd(Deadline deadline) {
+  // A version that was requested by name is used or refused, never replaced.
+  if (const char* chosen = std::getenv("ETCD_BIN"); chosen != nullptr && *chosen != '\0')
+    co_return co_await query_etcd(chosen, deadline);
+  if (auto found = async::find_program("etcd"))
+    co_return co_await query_etcd(*std::move(found), deadline);
+  if (is_program(kFetched)) co_return co_await query_etcd(kFetched, deadline);
+  co_return Error{ErrorCode::kNotFound,
+                  "no etcd found: not in $ETCD_BIN, not in PATH, not in .deps/etcd-3.5"};
+}
+
+}  // namespace etcdmon::launcher

@@ -1,0 +1,42 @@
+// launcher/scratch_dir.hpp: a temporary folder that is removed with its owner.
+#pragma once
+
+#include <filesystem>
+#include <utility>
+
+#include "base/result.hpp"
+
+namespace etcdmon::launcher {
+
+/// A new folder "etcdmon-XXXXXX", removed with its contents by the destructor. It is locked while
+/// its owner is alive; make() removes folders of owners that were killed.
+class ScratchDir {
+ public:
+  enum class Fate { kRemove, kKeep };
+
+  /// `parent` empty: the system's temporary directory. A kept folder is named "etcdmon-kept-XXXXXX"
+  /// and never removed. Errors: kNotFound, kPermissionDenied, kResourceExhausted from mkdtemp.
+  static Result<ScratchDir> make(std::filesystem::path parent, Fate fate);
+  /// Removes the folders below `parent` whose owners were killed.
+  static void remove_orphans(const std::filesystem::path& parent);
+
+  ScratchDir(ScratchDir&& other) noexcept
+      : path_(std::exchange(other.path_, {})),
+        lock_(std::exchange(other.lock_, -1)),
+        fate_(other.fate_) {}
+  ScratchDir& operator=(ScratchDir&& other) noexcept;
+  ~ScratchDir() { remove(); }
+
+  const std::filesystem::path& path() const { return path_; }
+
+ private:
+  ScratchDir(std::filesystem::path path, int lock, Fate fate)
+      : path_(std::move(path)), lock_(lock), fate_(fate) {}
+  void remove();
+
+  std::filesystem::path path_;
+  int lock_ = -1;
+  Fate fate_ = Fate::kRemove;
+};
+
+}  // namespace etcdmon::launcher
