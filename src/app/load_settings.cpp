@@ -14,7 +14,7 @@
 #include "alert/routing/known_alerts.hpp"
 #include "alert/rule_file.hpp"
 #include "alert/runbooks.hpp"
-#include "app/fleet_alerts.hpp"
+#include "app/fleet_settings.hpp"
 #include "app/named_files.hpp"
 #include "distribution/distribution.hpp"
 

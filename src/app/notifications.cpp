@@ -7,14 +7,14 @@
 #include <fmt/format.h>
 
 #include "alert/rules/about_monitor.hpp"
-#include "app/fleet_alerts.hpp"
-#include "app/orphaned_alerts.hpp"
 #include "app/state_directory.hpp"
 #include "async/when_all.hpp"
 #include "base/host_name.hpp"
 #include "config/describe.hpp"
 #include "config/time_zones.hpp"
 #include "notify/sending/digest_time.hpp"
+#include "standby/fleet_alerts.hpp"
+#include "standby/orphaned_alerts.hpp"
 #include "store/json.hpp"
 
 namespace etcdmon::app {
@@ -145,7 +145,12 @@ Result<void> Notifications::start() {
                  });
   if (parts_.state.fleet() != nullptr) {
     scope_.spawn("alerts about the fleet", check_fleet());
-    scope_.spawn("alerts of other monitors", resolve_orphans(parts_.state, notifier_.router()));
+    scope_.spawn("alerts of other monitors",
+                 standby::resolve_orphans({.store = parts_.state.store(),
+                                           .writer = writer(),
+                                           .fleet = *parts_.state.fleet(),
+                                           .saved = [this] { return saved(); }},
+                                          notifier_.router()));
   }
   if (const auto& queue = shared_queue_) {
     queue->add_to(parts_.registry);
@@ -167,7 +172,7 @@ Task<> Notifications::check_fleet() {
   while (true) {
     co_await async::sleep_for(store::FleetMember::kReportEvery);
     const auto& fleet = *parts_.state.fleet();
-    for (auto& [rule, findings] : fleet_findings(fleet.members(), fleet.failure()))
+    for (auto& [rule, findings] : standby::fleet_findings(fleet.members(), fleet.failure()))
       monitor_alerts_.set_findings(rule, std::move(findings));
   }
 }

@@ -15,7 +15,6 @@
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 #include "app/cluster_options.hpp"
-#include "app/filling.hpp"
 #include "async/when_all.hpp"
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
@@ -26,6 +25,7 @@
 #include "config/list.hpp"
 #include "etcd/errors.hpp"
 #include "etcd/member_connections.hpp"
+#include "prefixes/filling.hpp"
 
 namespace etcdmon::cli {
 
@@ -329,10 +329,10 @@ Task<> find_filling_keys(app::ClusterMonitor& cluster, Executor executor, net::R
                          const app::ClusterSettings& settings) {
   const auto view = cluster.view();
   auto connection = root_connection(settings);
-  if (!connection || !app::needs_filling(*view)) co_return;
+  if (!connection || !prefixes::needs_filling(*view)) co_return;
   etcd::ClusterConnections connections(executor, resolver, {.connection = *std::move(connection)},
                                        {});
-  auto filling = co_await app::find_filling(connections.cluster(), view);
+  auto filling = co_await prefixes::find_filling(connections.cluster(), view);
   co_await connections.close();
   if (!filling) co_return;
   cluster.set_filling(*std::move(filling));

@@ -13,7 +13,7 @@ etcdmon_test(integration_test
 # Counts what its program allocates.
 etcdmon_test(bench_run_test SOURCES bench_run_test.cpp LIBS etcdmon_kit etcdmon_bench LABEL integration)
 etcdmon_test(key_usage_test SOURCES key_usage_test.cpp
-             LIBS etcdmon_kit etcdmon_app etcdmon_insight etcdmon_etcd etcdmon_wire etcdmon_net LABEL integration)
+             LIBS etcdmon_kit etcdmon_prefixes etcdmon_insight etcdmon_etcd etcdmon_wire etcdmon_net LABEL integration)
 
 # Hundreds of starts of both programs in a case, each of them half a second with the sanitizers: a label of their own, for
 # the program as it is shipped.

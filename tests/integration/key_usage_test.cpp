@@ -9,17 +9,17 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "app/daemon/prefix_reader.hpp"
-#include "app/daemon/prefix_writes.hpp"
 #include "async/task_scope.hpp"
 #include "etcd/cluster_connection.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/loop_test.hpp"
 #include "kit/versions.hpp"
 #include "net/resolver.hpp"
+#include "prefixes/prefix_reader.hpp"
+#include "prefixes/prefix_writes.hpp"
 #include "wire/rpc.pb.h"
 
-namespace etcdmon::app {
+namespace etcdmon::prefixes {
 namespace {
 
 using namespace std::chrono_literals;
@@ -179,4 +179,4 @@ TEST_P(KeyUsage, IsNotWatchedWithoutThePermission) {
 ETCDMON_NEWEST_AND_NIGHTLY(KeyUsage);
 
 }  // namespace
-}  // namespace etcdmon::app
+}  // namespace etcdmon::prefixes

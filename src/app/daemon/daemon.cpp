@@ -13,17 +13,17 @@
 #include "app/daemon/benchmarks.hpp"
 #include "app/daemon/cluster_access.hpp"
 #include "app/daemon/insight.hpp"
-#include "app/daemon/maintenances.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/repairs.hpp"
 #include "app/daemon/settings_changes.hpp"
-#include "app/daemon/standby.hpp"
-#include "app/daemon/standby_isolation.hpp"
+#include "app/fleet_settings.hpp"
 #include "app/notifications.hpp"
 #include "app/state_directory.hpp"
 #include "base/terminal_colours.hpp"
 #include "config/describe.hpp"
+#include "maintenance/maintenances.hpp"
 #include "notify/console.hpp"
+#include "standby/isolation.hpp"
 #include "store/history/history_recorder.hpp"
 #include "store/leader_changes.hpp"
 
@@ -177,12 +177,20 @@ Result<void> Daemon::start_backups() {
 
 Result<void> Daemon::load_maintenances() {
   workers_.maintenances =
-      std::make_unique<Maintenances>(Maintenances::Parts{.clusters = *clusters_,
-                                                         .notifications = *notifications_,
-                                                         .state = *state_,
-                                                         .access = *access_,
-                                                         .events = *this,
-                                                         .logger = logger_});
+      std::make_unique<maintenance::Maintenances>(maintenance::Maintenances::Parts{
+          .views = *clusters_,
+          .alerts = *notifications_,
+          .store = state_->store(),
+          .writer = state_->writer(),
+          .access =
+              [this](const std::string& cluster) {
+                const auto* const monitor = clusters_->find(cluster);
+                return monitor == nullptr ? nullptr : &monitor->access();
+              },
+          .repair_in_progress =
+              [this](const std::string& cluster) { return access_->repair_in_progress(cluster); },
+          .publish = [this](const model::Event& event) { publish(event); },
+          .logger = logger_});
   return workers_.maintenances->load();
 }
 
@@ -288,13 +296,13 @@ Result<void> Daemon::start_insight() {
 
 void Daemon::watch_isolation() {
   if (state_->fleet() == nullptr) return;
-  isolation_ = std::make_unique<IsolationWatch>(
+  isolation_ = std::make_unique<standby::IsolationWatch>(
       loop_.get_executor(),
-      IsolationWatch::Parts{.settings = settings_,
-                            .fleet = *state_->fleet(),
-                            .resolver = clusters_->resolver(),
-                            .clusters = [this] { return clusters_->statuses(); },
-                            .channels = [this] { return notifications_->channels(); }},
+      standby::IsolationWatch::Parts{.fleet = *state_->fleet(),
+                                     .resolver = clusters_->resolver(),
+                                     .addresses = [this] { return member_addresses(settings_); },
+                                     .clusters = [this] { return clusters_->statuses(); },
+                                     .channels = [this] { return notifications_->channels(); }},
       logger_);
   lifecycle_.started("isolation", stop_of(*isolation_));
 }

@@ -26,14 +26,19 @@ namespace etcdmon::store {
 class HistoryRecorder;
 }
 
+namespace etcdmon::maintenance {
+class Maintenances;
+}
+namespace etcdmon::standby {
+class IsolationWatch;
+}
+
 namespace etcdmon::app {
 
 class Backups;
 class Benchmarks;
 class ClusterAccess;
 class Insight;
-class IsolationWatch;
-class Maintenances;
 class MonitoredClusters;
 class Notifications;
 class Repairs;
@@ -82,7 +87,7 @@ class Daemon final : private EventPublisher {
     std::unique_ptr<Backups> backups;
     std::unique_ptr<Benchmarks> benchmarks;
     std::unique_ptr<Repairs> repairs;
-    std::unique_ptr<Maintenances> maintenances;
+    std::unique_ptr<maintenance::Maintenances> maintenances;
   };
 
   void configure_console();
@@ -121,7 +126,7 @@ class Daemon final : private EventPublisher {
   std::unique_ptr<ClusterAccess> access_;
   Workers workers_;
   std::unique_ptr<Insight> insight_;
-  std::unique_ptr<IsolationWatch> isolation_;  ///< null: there is no fleet
+  std::unique_ptr<standby::IsolationWatch> isolation_;  ///< null: there is no fleet
   std::unique_ptr<api::ApiServer> api_;
 };
 

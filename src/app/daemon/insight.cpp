@@ -1,19 +1,49 @@
 #include "app/daemon/insight.hpp"
 
+#include "alert/rules/prefix_growth.hpp"
 #include "api/api_server.hpp"
 #include "app/daemon/anomalies.hpp"
+#include "app/daemon/cluster_access.hpp"
 #include "app/daemon/forecasts.hpp"
+#include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/objectives.hpp"
-#include "app/daemon/prefixes.hpp"
 #include "app/daemon/reports.hpp"
+#include "app/state_database.hpp"
+#include "prefixes/key_counter.hpp"
 
 namespace etcdmon::app {
+
+namespace {
+
+std::unique_ptr<prefixes::KeyCounter> make_key_counter(const Insight::Parts& parts) {
+  return std::make_unique<prefixes::KeyCounter>(prefixes::KeyCounter::Parts{
+      .executor = parts.executor,
+      .settings = parts.settings.key_usage,
+      .views = parts.clusters,
+      .connections = parts.access,
+      .resolver = parts.clusters.resolver(),
+      .store = parts.state.store(),
+      .writer = parts.state.writer(),
+      .work_in_progress =
+          [&access = parts.access](const std::string& cluster) {
+            return access.work_in_progress(cluster);
+          },
+      .on_findings =
+          [&clusters = parts.clusters](const std::string& cluster,
+                                       std::vector<alert::Finding> findings) {
+            if (auto* const monitor = clusters.find(cluster))
+              monitor->set_findings(alert::kPrefixGrowth, std::move(findings));
+          },
+      .logger = parts.logger});
+}
+
+}  // namespace
 
 Insight::Insight(const Parts& parts)
     : objectives_(std::make_unique<Objectives>(parts)),
       reports_(std::make_unique<Reports>(parts, *objectives_)),
       anomalies_(std::make_unique<Anomalies>(parts)),
-      prefixes_(std::make_unique<Prefixes>(parts)),
+      key_counter_(make_key_counter(parts)),
       forecasts_(std::make_unique<Forecasts>(parts)) {}
 
 Insight::~Insight() = default;
@@ -29,26 +59,26 @@ Task<> Insight::stop() {
   co_await reports_->stop();
   objectives_->save();
   co_await anomalies_->stop();
-  co_await prefixes_->stop();
+  co_await key_counter_->stop();
   co_await forecasts_->stop();
 }
 
 Result<void> Insight::reload() {
   if (auto done = objectives_->reload(); !done) return done;
   if (auto done = anomalies_->reload(); !done) return done;
-  return prefixes_->reload();
+  return key_counter_->reload();
 }
 
 Task<> Insight::remove(std::string cluster) {
   objectives_->remove(cluster);
   co_await anomalies_->remove(cluster);
-  co_await prefixes_->remove(cluster);
+  co_await key_counter_->remove(cluster);
 }
 
 void Insight::add(const model::ClusterView& view) {
   objectives_->add(view);
   anomalies_->add(view);
-  prefixes_->add(view);
+  key_counter_->add(view);
   forecasts_->add(view);
 }
 
@@ -56,7 +86,7 @@ api::InsightServices Insight::services() {
   return {.objectives = *objectives_,
           .reports = *reports_,
           .anomalies = *anomalies_,
-          .key_usage = *prefixes_};
+          .key_usage = *key_counter_};
 }
 
 }  // namespace etcdmon::app

@@ -15,6 +15,9 @@ struct InsightServices;
 namespace etcdmon::net {
 class OutboundTransport;
 }
+namespace etcdmon::prefixes {
+class KeyCounter;
+}
 namespace etcdmon::store {
 class HistoryRecorder;
 }
@@ -30,11 +33,9 @@ class MonitoredClusters;
 class Notifications;
 class StateDatabase;
 class Objectives;
-class Prefixes;
 class Reports;
 
-/// Starts, feeds and stops the parts that learn from the past of the clusters. Each part is a
-/// class of its own beside this one.
+/// Starts, feeds and stops the parts that learn from the past of the clusters.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction.
@@ -78,7 +79,7 @@ class Insight {
   std::unique_ptr<Objectives> objectives_;
   std::unique_ptr<Reports> reports_;
   std::unique_ptr<Anomalies> anomalies_;
-  std::unique_ptr<Prefixes> prefixes_;
+  std::unique_ptr<prefixes::KeyCounter> key_counter_;
   std::unique_ptr<Forecasts> forecasts_;
 };
 

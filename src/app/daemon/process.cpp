@@ -14,12 +14,13 @@
 #include <fmt/format.h>
 
 #include "app/daemon/restart.hpp"
-#include "app/daemon/standby.hpp"
+#include "app/fleet_settings.hpp"
 #include "app/settings_check.hpp"
 #include "app/state_directory.hpp"
 #include "async/blocking_pool.hpp"
 #include "async/timeout.hpp"
 #include "base/duplicate_signals.hpp"
+#include "standby/standby.hpp"
 
 namespace etcdmon::app {
 
@@ -97,8 +98,8 @@ struct Process {
   ProcessOptions options;
   const Logger& logger;
   Daemon daemon;
-  Lifecycle lifecycle;                 ///< for parts outside the daemon
-  std::unique_ptr<Standby> standby{};  ///< null: there is no fleet
+  Lifecycle lifecycle;                          ///< for parts outside the daemon
+  std::unique_ptr<standby::Standby> standby{};  ///< null: there is no fleet
   bool stands_by = false;
   async::TaskScope scope;
   async::TaskScope standing_by;
@@ -255,8 +256,10 @@ Task<> stop_standby(Process& process) {
 }
 
 void start_standby(Process& process) {
-  process.standby = std::make_unique<Standby>(process.loop.get_executor(),
-                                              process.options.loaded.settings, process.logger);
+  auto options = standby_options(process.options.loaded.settings);
+  if (!options) return fail_to_start(process, options.error());
+  process.standby = std::make_unique<standby::Standby>(process.loop.get_executor(),
+                                                       *std::move(options), process.logger);
   process.stands_by = true;
   process.lifecycle.started("standby", [&process] { return stop_standby(process); });
   const auto started = process.standby->start();

@@ -11,8 +11,8 @@
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/repair_alerts.hpp"
 #include "app/daemon/repair_backup.hpp"
-#include "app/filling.hpp"
 #include "app/notifications.hpp"
+#include "prefixes/filling.hpp"
 #include "repair/steps.hpp"
 
 namespace etcdmon::app {
@@ -154,12 +154,12 @@ Task<> Repairs::Cluster::update_filling() {
   if (!seen || is_known || filling_connections_) co_return;
   auto connection = parts_.access.connection_options(name_);
   std::optional<alert::Filling> found;
-  if (connection && needs_filling(*seen)) {
+  if (connection && prefixes::needs_filling(*seen)) {
     filling_at_ = now;
     filling_connections_ = std::make_unique<etcd::ClusterConnections>(
         parts_.executor, parts_.clusters.resolver(),
         etcd::ClusterConnections::Options{.connection = *std::move(connection)}, parts_.logger);
-    found = co_await find_filling(filling_connections_->cluster(), seen);
+    found = co_await prefixes::find_filling(filling_connections_->cluster(), seen);
     co_await filling_connections_->close();
     filling_connections_.reset();
   }

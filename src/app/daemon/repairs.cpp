@@ -9,8 +9,8 @@
 #include "app/daemon/event_publisher.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/repaired_cluster.hpp"
-#include "app/filling.hpp"
 #include "app/notifications.hpp"
+#include "prefixes/filling.hpp"
 
 namespace etcdmon::app {
 
@@ -104,7 +104,7 @@ Result<void> Repairs::reload() {
 }
 
 void Repairs::look_at_database(const model::ClusterView& view) {
-  if (!needs_filling(view)) return;
+  if (!prefixes::needs_filling(view)) return;
   if (auto* const found = find(view.cluster)) found->look_at_database();
 }
 

@@ -1,0 +1,102 @@
+#include "app/fleet_settings.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <filesystem>
+#include <sys/vfs.h>
+
+#include <fmt/format.h>
+
+#include "app/state_directory.hpp"
+#include "base/host_name.hpp"
+#include "base/version.hpp"
+#include "config/describe.hpp"
+
+namespace etcdmon::app {
+
+namespace {
+
+// FNV-1a, since std::hash differs between builds.
+std::string hash_of(const std::string& text) {
+  std::uint64_t hash = 14695981039346656037U;
+  for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
+  return fmt::format("{:016x}", hash);
+}
+
+std::vector<std::string> names_of_clusters(const Settings& settings) {
+  std::vector<std::string> names;
+  for (const auto& cluster : settings.clusters) names.push_back(cluster.name);
+  return names;
+}
+
+bool is_on_network_disk(std::filesystem::path directory) {
+  // NFS, SMB 2, CIFS, CephFS, FUSE (GlusterFS, buckets)
+  constexpr std::array<std::uint32_t, 5> kTypes{0x6969, 0xfe534d42, 0xff534d42, 0x00c36400,
+                                                0x65735546};
+  struct statfs disk{};
+  while (::statfs(directory.c_str(), &disk) != 0) {
+    if (!directory.has_relative_path()) return false;
+    directory = directory.parent_path();
+  }
+  return std::ranges::find(kTypes, static_cast<std::uint32_t>(disk.f_type)) != kTypes.end();
+}
+
+}  // namespace
+
+store::MonitorFacts monitor_facts(const Settings& settings) {
+  auto shared = settings;
+  // These may differ between the machines.
+  shared.storage.directory.clear();
+  shared.api.host.clear();
+  shared.api.port = 0;
+  shared.logging = {};
+  auto clusters = names_of_clusters(settings);
+  std::ranges::sort(clusters);
+  clusters.resize(std::min(clusters.size(), store::MonitorFacts::kMaxClusters));
+  return {.host = host_name(),
+          .version = std::string(version()),
+          .format = store::state_format(),
+          .configuration = hash_of(config::to_yaml(config::dump(shared))),
+          .directory = state_path(settings).value_or(std::string()),
+          .clusters = std::move(clusters)};
+}
+
+std::vector<std::string> member_addresses(const Settings& settings) {
+  std::vector<std::string> all;
+  for (const auto& cluster : settings.clusters) {
+    all.insert(all.end(), cluster.endpoints.begin(), cluster.endpoints.end());
+    if (!cluster.endpoints.empty()) continue;
+    for (const auto& member : cluster.known.members)
+      all.insert(all.end(), member.client_urls.begin(), member.client_urls.end());
+  }
+  return all;
+}
+
+Result<standby::Standby::Options> standby_options(const Settings& settings) {
+  ETCDMON_TRY(auto path, state_path(settings));
+  ETCDMON_TRY(auto routing, settings.alerts.routes());
+  return standby::Standby::Options{
+      .fleet = settings.fleet.name,
+      .postgres = store::postgres_options(settings.storage.postgres, settings.fleet),
+      .path = std::move(path),
+      .facts = monitor_facts(settings),
+      .clusters = names_of_clusters(settings),
+      .addresses = member_addresses(settings),
+      .api = settings.api,
+      .external_url = settings.alerts.external_url,
+      .routing = std::move(routing)};
+}
+
+std::vector<std::string> fleet_warnings(const Settings& settings) {
+  const auto& backup = settings.backup;
+  if (!settings.fleet.enabled || backup.directory.empty() || !backup.s3.bucket.empty() ||
+      is_on_network_disk(backup.directory))
+    return {};
+  return {
+      fmt::format("backup.directory: {} is on a local disk, so a standby that takes over does not "
+                  "have the backups. Use backup.s3, or a directory that all monitors share",
+                  backup.directory)};
+}
+
+}  // namespace etcdmon::app

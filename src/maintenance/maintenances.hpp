@@ -1,0 +1,94 @@
+// maintenance/maintenances.hpp: planned work on the clusters: saves it, silences what it causes,
+// and ends it.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "alert/maintenance/steps.hpp"
+#include "api/alerts/alerting.hpp"
+#include "api/cluster/maintenance.hpp"
+#include "api/view_source.hpp"
+#include "base/clock.hpp"
+#include "base/log.hpp"
+#include "base/result.hpp"
+#include "model/alert.hpp"
+#include "model/cluster_view.hpp"
+#include "model/event.hpp"
+#include "model/maintenance.hpp"
+#include "promql/label_matcher.hpp"
+#include "store/state_writer.hpp"
+
+namespace etcdmon::maintenance {
+
+/// Threads:  the loop only.
+/// Lifetime: the parts outlive it.
+class Maintenances final : public api::MaintenanceService {
+ public:
+  struct Parts {
+    const api::ViewSource& views;
+    api::AlertService& alerts;
+    store::StateStore& store;
+    store::StateWriter& writer;
+    /// How the configuration reaches a cluster, for the commands of the steps. Null: it was
+    /// removed.
+    std::function<const alert::EtcdAccess*(const std::string& cluster)> access;
+    /// "A repair is running", during which no other member may be stopped. Empty: none is.
+    std::function<std::string(const std::string& cluster)> repair_in_progress;
+    std::function<void(const model::Event&)> publish;
+    Logger logger;
+  };
+
+  explicit Maintenances(Parts parts) : parts_(std::move(parts)) {}
+
+  /// Blocks while it loads what was saved before a restart. Errors: those of StateStore::load();
+  /// kDataLoss.
+  Result<void> load();
+
+  /// Follows the cluster with each new view. Returns the maintenance that runs there; null: none.
+  model::MaintenancePtr update(const model::ClusterView& view);
+  /// Notes changes of alerts that are not sent because of a maintenance.
+  void add(const model::AlertEvent& event);
+
+  std::vector<model::Maintenance> maintenance() const override;
+  Result<model::Maintenance> plan(const api::NewMaintenance& wanted) const override;
+  Result<model::Maintenance> start(const api::NewMaintenance& wanted) override;
+  Result<model::Maintenance> extend(std::string_view id, WallTime until) override;
+  Result<model::Maintenance> end(std::string_view id, std::string by) override;
+
+ private:
+  /// A silence for a part of what the maintenance causes.
+  struct Mute {
+    std::string id{};       ///< of the silence; empty: there was none yet
+    std::string present{};  ///< what it mutes now, and until when; empty: nothing
+  };
+  struct Cluster {
+    std::vector<model::Maintenance> all{};  ///< the newest last; only that may not have ended
+    Mute members{};
+    Mute cluster{};
+    std::string saved{};  ///< the record in state.db
+    bool is_announced = false;
+  };
+
+  /// The one that has not ended; nullptr: none.
+  static model::Maintenance* current_of(Cluster& cluster);
+  /// Errors: kNotFound; kFailedPrecondition: it has ended.
+  Result<std::pair<std::string, Cluster*>> find(std::string_view id);
+  void finish(const std::string& name, Cluster& cluster, std::string by);
+  void set_mutes(const model::Maintenance& maintenance, Cluster& cluster);
+  void set_mute(const model::Maintenance& maintenance, std::vector<promql::LabelMatcher> matchers,
+                Mute& mute);
+  void end_mute(Mute& mute);
+  void save(const std::string& name, Cluster& cluster);
+  void publish(model::EventKind kind, const model::Maintenance& maintenance, std::string text);
+
+  Parts parts_;
+  SystemClock clock_;
+  std::map<std::string, Cluster, std::less<>> clusters_{};
+};
+
+}  // namespace etcdmon::maintenance

@@ -1,0 +1,1 @@
+etcdmon_module(prefixes COLD LIBS etcdmon_wire)

@@ -1,0 +1,107 @@
+#include "prefixes/counted_member.hpp"
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace etcdmon::prefixes {
+namespace {
+
+using namespace std::chrono_literals;
+using model::ClusterView;
+
+const SteadyTime kJudgedAt{24h};
+
+// m1 leads; m3 is closer to it than m2.
+ClusterView idle_cluster() {
+  ClusterView view{.version = 1};
+  auto& judged = view.assessment;
+  judged.at.steady = kJudgedAt;
+  judged.healthy = true;
+  judged.quorum = {
+      .voters = 3, .quorum_size = 2, .available = 3, .failures_tolerated = 1, .has_quorum = true};
+  judged.leader.leader = MemberId{1};
+  for (std::uint64_t id = 1; id <= 3; ++id) {
+    const auto name = "m" + std::to_string(id);
+    auto& seen = view.observation.members.emplace_back();
+    seen.entry = {.id = MemberId{id}, .name = name};
+    seen.endpoint = "http://" + name;
+    judged.members.push_back({.id = MemberId{id},
+                              .name = name,
+                              .reach = model::Reach::kReachable,
+                              .leader = id == 1,
+                              .healthy = true,
+                              .lag = 10 * (3 - id)});
+  }
+  view.members.resize(3);
+  return view;
+}
+
+void set_slow_disk(ClusterView& view, std::size_t member) {
+  view.members[member].recent.syncs = {.count = 60, .p50 = 0.4, .p90 = 0.4, .p95 = 0.4, .p99 = 0.4};
+}
+
+TEST(CountedMember, IsAFollowerOfAClusterWithNothingElseToDo) {
+  struct Case {
+    const char* name;
+    std::function<void(ClusterView&)> change;
+    const char* obstacle;
+  };
+  const Case cases[] = {
+      {"Idle", [](ClusterView&) {}, ""},
+      {"Unhealthy, also if only because it is full",
+       [](ClusterView& v) {
+         v.assessment.healthy = false;
+         v.assessment.verdicts = {{.check = model::Check::kAlarmNospace, .summary = "Full."}};
+       },
+       "unhealthy"},
+      {"NoLeader", [](ClusterView& v) { v.assessment.leader.leader.reset(); }, "no leader"},
+      {"AfterAnElection",
+       [](ClusterView& v) {
+         v.assessment.leader.history = {{.to = MemberId{1}, .at_steady = kJudgedAt - 5s}};
+       },
+       "has just changed"},
+      {"Defragmented",
+       [](ClusterView& v) { v.assessment.members[1].reach = model::Reach::kDefragmenting; },
+       "m2 is defragmenting"},
+      {"NoReserve", [](ClusterView& v) { v.assessment.quorum.failures_tolerated = 0; },
+       "one more member"},
+      {"SlowDisk", [](ClusterView& v) { set_slow_disk(v, 2); }, "disk of m3 is slow"},
+      {"SlowReads",
+       [](ClusterView& v) {
+         v.alerts = std::vector{std::make_shared<const model::Alert>(
+             model::Alert{.cluster = "prod", .rule = "HighLatency"})};
+       },
+       "HighLatency"},
+      {"Behind",
+       [](ClusterView& v) {
+         v.assessment.members[1].lag = 10'000;
+         v.assessment.members[2].lag = 10'000;
+       },
+       "caught up"},
+  };
+  for (const auto& c : cases) {
+    SCOPED_TRACE(c.name);
+    auto view = idle_cluster();
+    c.change(view);
+    const auto chosen = choose_counted_member(view, kJudgedAt + 1s);
+    EXPECT_THAT(chosen.obstacle, testing::HasSubstr(c.obstacle));
+    EXPECT_EQ(chosen.obstacle.empty(), *c.obstacle == '\0') << chosen.obstacle;
+    EXPECT_EQ(chosen.endpoint, *c.obstacle == '\0' ? "http://m3" : "");
+  }
+}
+
+TEST(CountedMember, StaysTheSameDuringACount) {
+  auto view = idle_cluster();
+  EXPECT_EQ(choose_counted_member(view, kJudgedAt, MemberId{2}).obstacle, "");
+  EXPECT_THAT(choose_counted_member(view, kJudgedAt, MemberId{1}).obstacle,
+              testing::HasSubstr("no longer a follower"))
+      << "it became the leader";
+}
+
+}  // namespace
+}  // namespace etcdmon::prefixes

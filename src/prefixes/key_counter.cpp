@@ -1,0 +1,398 @@
+#include "prefixes/key_counter.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "alert/rules/prefix_growth.hpp"
+#include "base/units.hpp"
+#include "etcd/member_connections.hpp"
+#include "insight/prefixes/growth.hpp"
+#include "prefixes/prefix_writes.hpp"
+
+namespace etcdmon::prefixes {
+
+using namespace std::chrono_literals;
+using insight::KeyCount;
+using insight::UsageHistory;
+using std::chrono::steady_clock;
+
+namespace {
+
+// Until the monitor knows the cluster, and how often its keys are written.
+constexpr auto kFirstMeasurement = 3min;
+constexpr auto kRetryAfter = 10min;
+constexpr auto kCheckEvery = 1min;
+// An unfinished count is continued until then. Its first keys may have changed since.
+constexpr auto kMaxCountAge = 12h;
+constexpr auto kSaveCountEvery = 1min;
+constexpr auto kLogCountEvery = 5min;
+// Several values of the largest size that etcd accepts by default.
+constexpr std::size_t kMaxUsagePage = 64U << 20U;
+// An older count says nothing about the present growth.
+constexpr auto kOldCount = 4 * 24h;
+// After a watch that found the growing keys. Rapid growth that lasts is not watched again.
+constexpr auto kBetweenWatches = 1h;
+// After a watch during a pause of the writes.
+constexpr auto kWatchAgainAfter = 10min;
+// The keys that were seen explain the growth if they have at least this part of its rate.
+constexpr double kExplainingPart = 0.25;
+
+std::string usage_key(const std::string& cluster) {
+  return "key_usage/" + cluster;
+}
+
+std::string count_key(const std::string& cluster) {
+  return "key_count/" + cluster;
+}
+
+// nullopt: nothing was saved, or it is damaged.
+template <class Value>
+std::optional<Value> parse_saved(const std::vector<store::Record>& records, const std::string& key,
+                                 const Logger& logger) {
+  const auto saved = std::ranges::find(records, key, &store::Record::key);
+  if (saved == records.end()) return std::nullopt;
+  auto value = Value::parse(saved->body);
+  if (value) return *std::move(value);
+  logger.error("saved key usage cannot be read: it begins again",
+               {{"record", key}, {"why", value.error().message}});
+  return std::nullopt;
+}
+
+Task<> close(std::unique_ptr<etcd::ClusterConnections>& connections) {
+  if (!connections) co_return;
+  co_await connections->close();
+  connections.reset();
+}
+
+bool is_rapid(double bytes, const model::ClusterView& view) {
+  const auto quota = static_cast<double>(view.metrics.db_quota.value_or(0));
+  return quota > 0 && 100 * bytes > alert::kRapidGrowthLimit * quota;
+}
+
+std::string explain(const Error& error) {
+  if (error.code == ErrorCode::kPermissionDenied)
+    return "the monitor's user may not read all keys: grant it the permission to read the prefix "
+           "\"\", or set key_usage.interval to 0";
+  return error.message;
+}
+
+}  // namespace
+
+struct KeyCounter::Cluster {
+  std::string name;
+  UsageHistory history{};
+  RecentRevisions revisions{};
+  SteadyTime not_before{};          ///< of the next attempt to count
+  std::string problem{};            ///< why no keys are read although a count is due
+  std::optional<KeyCount> count{};  ///< unfinished
+  SteadyTime count_saved{};
+  SteadyTime count_logged{};
+  bool is_judged = false;  ///< since the start
+  /// While its keys are read.
+  std::unique_ptr<etcd::ClusterConnections> connections{};
+
+  insight::DatabaseSizes sizes{};
+  std::optional<alert::RapidGrowth> rapid_growth{};  ///< while it lasts
+  bool is_watched = false;
+  bool may_watch = true;  ///< the monitor's user has the permission
+  SteadyTime no_watch_before{};
+  std::unique_ptr<etcd::ClusterConnections> watch_connections{};
+  std::unique_ptr<async::TaskScope> scope{};
+};
+
+KeyCounter::KeyCounter(Parts parts) : parts_(std::move(parts)) {}
+KeyCounter::~KeyCounter() = default;
+
+Result<void> KeyCounter::reload() {
+  std::vector<store::Record> records;
+  if (clusters_.size() < parts_.views.clusters().size()) {
+    ETCDMON_TRY(records, parts_.store.load(store::Kind::kMonitor));
+  }
+  // The monitor may have another user now.
+  for (const auto& [name, cluster] : clusters_) cluster->may_watch = true;
+  changed_.set();
+  changed_.reset();
+  for (const auto& name : parts_.views.clusters()) {
+    if (clusters_.contains(name)) continue;
+    auto& cluster = *(clusters_[name] = std::make_unique<Cluster>());
+    cluster.name = name;
+    cluster.not_before = SystemClock{}.now().steady + kFirstMeasurement;
+    cluster.history = parse_saved<UsageHistory>(records, usage_key(cluster.name), parts_.logger)
+                          .value_or(UsageHistory());
+    cluster.count = parse_saved<KeyCount>(records, count_key(cluster.name), parts_.logger);
+    cluster.scope = std::make_unique<async::TaskScope>(parts_.executor, parts_.logger);
+    cluster.scope->spawn("key usage of " + cluster.name, run(cluster));
+  }
+  return {};
+}
+
+Task<> KeyCounter::remove(std::string name) {
+  auto* const cluster = find(name);
+  if (cluster == nullptr) co_return;
+  co_await cluster->scope->close();
+  co_await close(cluster->connections);
+  co_await close(cluster->watch_connections);
+  save_count(*cluster);
+  clusters_.erase(name);
+}
+
+Task<> KeyCounter::stop() {
+  for (const auto& [name, cluster] : clusters_) cluster->scope->cancel();
+  while (!clusters_.empty()) co_await remove(clusters_.begin()->first);
+}
+
+void KeyCounter::add(const model::ClusterView& view) {
+  auto* const cluster = find(view.cluster);
+  if (cluster == nullptr) return;
+  std::int64_t revision = 0;
+  for (const auto& member : view.observation.members)
+    if (member.status) revision = std::max(revision, member.status->revision);
+  if (revision > 0) cluster->revisions.add({view.observation.at.steady, revision});
+  follow_growth(*cluster, view);
+  // The findings of the time before a restart.
+  if (!cluster->is_judged && view.metrics.db_quota) {
+    cluster->is_judged = true;
+    judge(*cluster);
+  }
+}
+
+KeyCounter::Cluster* KeyCounter::find(std::string_view name) const {
+  const auto found = clusters_.find(name);
+  return found == clusters_.end() ? nullptr : found->second.get();
+}
+
+std::optional<WallTime> KeyCounter::next_at(const Cluster& cluster) const {
+  const Duration interval = parts_.settings.interval;
+  if (interval == 0s) return std::nullopt;
+  const auto now = SystemClock{}.now();
+  const auto earliest = now.wall + (cluster.not_before - now.steady);
+  // The second condition: the clock was set back.
+  if (cluster.history.empty() || cluster.history.times().back() > now.wall) return earliest;
+  return std::max(earliest, cluster.history.times().back() + interval);
+}
+
+CountedMember KeyCounter::choose_member(const Cluster& cluster, MemberId current) const {
+  if (parts_.settings.interval == 0s) return {.obstacle = "key_usage.interval is 0"};
+  if (auto work = parts_.work_in_progress(cluster.name); !work.empty())
+    return {.obstacle = std::move(work)};
+  const auto view = parts_.views.view(cluster.name);
+  if (!view) return {.obstacle = "the cluster has not been checked yet"};
+  return choose_counted_member(*view, steady_clock::now(), current);
+}
+
+Task<> KeyCounter::run(Cluster& cluster) {
+  while (true) {
+    const auto now = SystemClock{}.now().wall;
+    const auto next = next_at(cluster);
+    if (next && *next <= now) {
+      co_await measure(cluster);
+      continue;
+    }
+    // The last count may have become too old, or counts are off now.
+    if (cluster.is_judged) judge(cluster);
+    // The wall clock may change.
+    const auto wait = next ? std::min<Duration>(*next - now, kCheckEvery) : kCheckEvery;
+    co_await changed_.wait_until(steady_clock::now() + wait);
+  }
+}
+
+Task<> KeyCounter::measure(Cluster& cluster) {
+  if (places_.available() == 0) cluster.problem = "the keys of another cluster are counted first";
+  const auto place = co_await places_.acquire(Deadline::max());
+  const auto member = choose_member(cluster);
+  if (!member.obstacle.empty()) {
+    postpone(cluster, {ErrorCode::kFailedPrecondition, member.obstacle});
+    co_return;
+  }
+  cluster.problem.clear();
+  const auto read = co_await read_keys(cluster, member);
+  co_await close(cluster.connections);
+  if (!read) {
+    postpone(cluster, read.error());
+    co_return;
+  }
+  cluster.not_before = steady_clock::now() + kRetryAfter;
+  cluster.history.add(cluster.count->counter.take(cluster.count->begun));
+  cluster.count.reset();
+  parts_.writer.add(store::Change{
+      .put = {{store::Kind::kMonitor, usage_key(cluster.name), cluster.history.to_json()}},
+      .remove = {{store::Kind::kMonitor, count_key(cluster.name)}}});
+  judge(cluster);
+}
+
+void KeyCounter::postpone(Cluster& cluster, const Error& why) const {
+  const bool is_obstacle = why.code == ErrorCode::kFailedPrecondition;
+  cluster.not_before = steady_clock::now() + (is_obstacle ? Duration(kCheckEvery) : kRetryAfter);
+  auto problem = explain(why);
+  if (problem != cluster.problem)
+    parts_.logger.info(
+        cluster.count ? "the count of keys pauses" : "the keys cannot be counted now",
+        {{"cluster", cluster.name}, {"why", problem}});
+  cluster.problem = std::move(problem);
+  save_count(cluster);
+}
+
+void KeyCounter::save_count(Cluster& cluster) const {
+  if (!cluster.count) return;
+  cluster.count_saved = steady_clock::now();
+  parts_.writer.add(store::Change{
+      .put = {{store::Kind::kMonitor, count_key(cluster.name), cluster.count->to_json()}}});
+}
+
+void KeyCounter::begin_count(Cluster& cluster) const {
+  const auto now = SystemClock{}.now().wall;
+  const bool is_recent =
+      cluster.count && cluster.count->begun <= now && now - cluster.count->begun < kMaxCountAge;
+  if (!is_recent)
+    cluster.count =
+        KeyCount{.begun = now, .counter = insight::UsageCounter(cluster.history.merged())};
+}
+
+Task<Result<void>> KeyCounter::read_keys(Cluster& cluster, CountedMember member) {
+  auto options = parts_.connections.connection_options(cluster.name);
+  if (!options) co_return std::move(options).error();
+  options->max_message = kMaxUsagePage;
+  cluster.connections = std::make_unique<etcd::ClusterConnections>(
+      parts_.executor, parts_.resolver,
+      etcd::ClusterConnections::Options{.connection = *std::move(options)}, parts_.logger);
+  const auto connection = cluster.connections->connect_to_member(member.endpoint);
+  if (!connection) co_return connection.error();
+  begin_count(cluster);
+  const auto begun = steady_clock::now();
+  cluster.count_logged = cluster.count_saved = begun;
+  parts_.logger.info("counting the keys",
+                     {{"cluster", cluster.name},
+                      {"member", member.endpoint},
+                      {"counted_before", cluster.count->counter.counts().total.keys}});
+  PrefixReader reader(**connection, cluster.revisions, *cluster.count,
+                      {.bytes_per_second = parts_.settings.bytes_per_second.value,
+                       .obstacle = [this, &cluster, id = member.id] {
+                         report_progress(cluster);
+                         return choose_member(cluster, id).obstacle;
+                       }});
+  auto read = co_await reader.read();
+  const auto& cost = reader.cost();
+  if (read)
+    parts_.logger.info("keys counted",
+                       {{"cluster", cluster.name},
+                        {"member", member.endpoint},
+                        {"keys", cluster.count->counter.counts().total.keys},
+                        {"requests", cost.requests},
+                        {"read", human_bytes(static_cast<std::uint64_t>(cost.bytes))},
+                        {"took", human_duration(steady_clock::now() - begun)},
+                        {"member_busy", human_duration(cost.busy)}});
+  co_return read;
+}
+
+void KeyCounter::report_progress(Cluster& cluster) const {
+  const auto now = steady_clock::now();
+  if (now - cluster.count_saved >= kSaveCountEvery) save_count(cluster);
+  if (now - cluster.count_logged < kLogCountEvery) return;
+  cluster.count_logged = now;
+  parts_.logger.info("counting the keys", {{"cluster", cluster.name},
+                                           {"counted", cluster.count->counter.counts().total.keys},
+                                           {"of", cluster.count->expected}});
+}
+
+void KeyCounter::follow_growth(Cluster& cluster, const model::ClusterView& view) {
+  const auto now = view.observation.at.steady;
+  if (!view.metrics.db_size_in_use) return;
+  cluster.sizes.add(now, static_cast<double>(*view.metrics.db_size_in_use));
+  const double bytes = cluster.sizes.growth().bytes;
+  if (cluster.rapid_growth) {
+    if (is_rapid(2 * bytes, view)) return;
+    cluster.rapid_growth.reset();
+    judge(cluster);
+  }
+  const bool may_watch = cluster.may_watch && !cluster.is_watched &&
+                         parts_.settings.interval != 0s && now >= cluster.no_watch_before;
+  if (!may_watch || !is_rapid(bytes, view)) return;
+  // A benchmark or a restored backup explains the growth.
+  if (!parts_.work_in_progress(cluster.name).empty()) return;
+  cluster.is_watched = true;
+  cluster.scope->spawn("writes to " + cluster.name, find_growing_keys(cluster));
+}
+
+Task<> KeyCounter::find_growing_keys(Cluster& cluster) {
+  const auto view = parts_.views.view(cluster.name);
+  const auto endpoint = choose_watched_member(*view);
+  auto options = parts_.connections.connection_options(cluster.name);
+  const auto begun = steady_clock::now();
+  cluster.no_watch_before = begun + kWatchAgainAfter;
+  if (!options || endpoint.empty()) {
+    cluster.is_watched = false;
+    co_return;
+  }
+  options->max_message = kMaxUsagePage;
+  cluster.watch_connections = std::make_unique<etcd::ClusterConnections>(
+      parts_.executor, parts_.resolver,
+      etcd::ClusterConnections::Options{.connection = *std::move(options)}, parts_.logger);
+  const auto connection = cluster.watch_connections->connect_to_member(endpoint);
+  Result<insight::WriteSample> sample = insight::WriteSample();
+  if (connection) sample = co_await watch_writes(**connection);
+  const std::chrono::duration<double> took = steady_clock::now() - begun;
+  co_await close(cluster.watch_connections);
+  cluster.is_watched = false;
+  if (!sample) {
+    cluster.may_watch = sample.error().code != ErrorCode::kPermissionDenied;
+    parts_.logger.info("the keys that make the database grow could not be watched",
+                       {{"cluster", cluster.name}, {"why", sample.error().message}});
+    co_return;
+  }
+  parts_.logger.info("the database grows rapidly: its writes were watched",
+                     {{"cluster", cluster.name},
+                      {"member", endpoint},
+                      {"read", human_bytes(static_cast<std::uint64_t>(sample->bytes()))}});
+  const auto growth = cluster.sizes.growth();
+  const double rate = growth.bytes / std::chrono::duration<double>(growth.within).count();
+  auto found = sample->largest();
+  if (!found || static_cast<double>(sample->bytes()) < kExplainingPart * rate * took.count())
+    co_return;
+  found->bytes = growth.bytes;
+  found->within = growth.within;
+  found->bytes_per_second = growth.bytes_per_second;
+  found->in_use = static_cast<double>(view->metrics.db_size_in_use.value_or(0));
+  found->quota = static_cast<double>(view->metrics.db_quota.value_or(0));
+  cluster.no_watch_before = begun + kBetweenWatches;
+  cluster.rapid_growth = *std::move(found);
+  judge(cluster);
+}
+
+void KeyCounter::judge(const Cluster& cluster) const {
+  const auto view = parts_.views.view(cluster.name);
+  if (!view || !view->metrics.db_quota) return;
+  std::vector<alert::Finding> findings;
+  const auto quota = static_cast<double>(*view->metrics.db_quota);
+  const bool is_current = next_at(cluster) && !cluster.history.empty() &&
+                          SystemClock{}.now().wall - cluster.history.times().back() < kOldCount;
+  if (is_current) {
+    for (const auto& growth : insight::find_unusual_growth(cluster.history, quota))
+      findings.push_back(alert::describe_growth(growth, cluster.name));
+  }
+  if (cluster.rapid_growth) {
+    auto rapid = alert::describe_growth(*cluster.rapid_growth, cluster.name);
+    std::erase_if(findings, [&rapid](const alert::Finding& finding) {
+      return finding.subject == rapid.subject;
+    });
+    findings.push_back(std::move(rapid));
+  }
+  parts_.on_findings(cluster.name, std::move(findings));
+}
+
+api::KeyUsage KeyCounter::key_usage(std::string_view name) const {
+  const auto& cluster = *find(name);
+  const auto next = next_at(cluster);
+  api::KeyUsage usage{.history = cluster.history,
+                      .next_at = cluster.connections ? std::nullopt : next,
+                      .problem = next ? cluster.problem : "disabled: key_usage.interval is 0"};
+  if (next && cluster.count)
+    usage.progress = insight::CountProgress{.begun = cluster.count->begun,
+                                            .keys = cluster.count->counter.counts().total.keys,
+                                            .expected = cluster.count->expected};
+  return usage;
+}
+
+}  // namespace etcdmon::prefixes

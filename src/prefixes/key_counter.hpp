@@ -1,0 +1,95 @@
+// prefixes/key_counter.hpp: counts the keys of each prefix of the clusters on a schedule.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "alert/rule_input.hpp"
+#include "api/cluster/key_reader.hpp"
+#include "api/past/key_usage.hpp"
+#include "api/view_source.hpp"
+#include "async/event.hpp"
+#include "async/semaphore.hpp"
+#include "async/task_scope.hpp"
+#include "insight/prefixes/history.hpp"
+#include "insight/prefixes/settings.hpp"
+#include "net/resolver.hpp"
+#include "prefixes/counted_member.hpp"
+#include "prefixes/prefix_reader.hpp"
+#include "store/state_writer.hpp"
+
+namespace etcdmon::prefixes {
+
+/// Counts the keys of each cluster every `key_usage.interval`, one cluster at a time, and keeps the
+/// results in state.db. A count that was interrupted continues, also after a restart.
+///
+/// Threads:  the loop only.
+/// Lifetime: stop() must have completed before destruction.
+class KeyCounter final : public api::KeyUsageSource {
+ public:
+  /// Everything outlives the counter.
+  struct Parts {
+    Executor executor;
+    const insight::KeyUsageSettings& settings;
+    const api::ViewSource& views;
+    const api::ConnectionSource& connections;
+    net::Resolver& resolver;
+    store::StateStore& store;
+    store::StateWriter& writer;
+    /// Other work on a cluster, such as "a repair is running". Empty: none.
+    std::function<std::string(const std::string& cluster)> work_in_progress;
+    /// Receives the findings of the rule PrefixGrowth.
+    std::function<void(const std::string& cluster, std::vector<alert::Finding>)> on_findings;
+    Logger logger;
+  };
+
+  explicit KeyCounter(Parts parts);
+  ~KeyCounter() override;
+  KeyCounter(const KeyCounter&) = delete;
+  KeyCounter& operator=(const KeyCounter&) = delete;
+
+  /// Applies the settings. Blocks while it loads the saved usage of clusters that are new.
+  /// Errors: those of StateStore::load().
+  Result<void> reload();
+  Task<> remove(std::string name);
+  Task<> stop();
+  void add(const model::ClusterView& view);
+
+  api::KeyUsage key_usage(std::string_view cluster) const override;
+
+ private:
+  struct Cluster;
+
+  Cluster* find(std::string_view name) const;
+  Task<> run(Cluster& cluster);
+  /// When the next measurement may begin; nullopt: never, with these settings.
+  std::optional<WallTime> next_at(const Cluster& cluster) const;
+  /// `current`: see choose_counted_member().
+  CountedMember choose_member(const Cluster& cluster, MemberId current = {}) const;
+  /// Begins a count, or continues an unfinished one.
+  Task<> measure(Cluster& cluster);
+  Task<Result<void>> read_keys(Cluster& cluster, CountedMember member);
+  void begin_count(Cluster& cluster) const;
+  void postpone(Cluster& cluster, const Error& why) const;
+  /// Also saves the count from time to time.
+  void report_progress(Cluster& cluster) const;
+  void save_count(Cluster& cluster) const;
+  /// Starts find_growing_keys() when the database begins to grow rapidly.
+  void follow_growth(Cluster& cluster, const model::ClusterView& view);
+  /// Watches the writes of the cluster for some seconds, once.
+  Task<> find_growing_keys(Cluster& cluster);
+  /// Sets the findings of the rule PrefixGrowth.
+  void judge(const Cluster& cluster) const;
+
+  Parts parts_;
+  std::map<std::string, std::unique_ptr<Cluster>, std::less<>> clusters_;  ///< by name
+  async::Semaphore places_{1};
+  async::Event changed_;  ///< settings
+};
+
+}  // namespace etcdmon::prefixes

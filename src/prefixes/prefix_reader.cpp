@@ -1,0 +1,166 @@
+#include "prefixes/prefix_reader.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/key_prefix.hpp"
+#include "wire/rpc.pb.h"
+
+namespace etcdmon::prefixes {
+
+namespace {
+
+using namespace std::chrono_literals;
+using std::chrono::steady_clock;
+
+constexpr auto kWindow = 2min;
+constexpr auto kMarkEvery = 5s;
+constexpr auto kPageTimeout = 10s;
+
+// A member holds a whole page in memory, and the size of the next values is unknown: the first page
+// of each prefix is small, and no later one has more than kMaxKeys.
+constexpr std::int64_t kFirstKeys = 50;
+constexpr std::int64_t kMaxKeys = 500;
+// If a page has keys of several prefixes.
+constexpr std::int64_t kMaxMixedKeys = 200;
+constexpr std::int64_t kPageSize = 1 << 20;
+constexpr int kPausePerWork = 9;
+
+insight::KeyVersion version_of(const wire::KeyValue& kv) {
+  return {.key = kv.key(),
+          .created = kv.create_revision(),
+          .modified = kv.mod_revision(),
+          .version = kv.version()};
+}
+
+// How often it was written cannot be seen without its earlier version.
+bool needs_earlier_version(const wire::KeyValue& kv, std::int64_t since) {
+  return kv.mod_revision() > since && kv.create_revision() <= since;
+}
+
+// Keys with the same resource, or the same first path segment, have similar sizes. Empty: there are
+// many small segments.
+std::string_view similar_prefix(const wire::RangeResponse& page) {
+  const std::string_view last = page.kvs(page.kvs_size() - 1).key();
+  const auto resource = kubernetes_prefix(last);
+  if (!resource.empty()) return resource;
+  const auto segment = path_prefix(last, "", 1);
+  return page.kvs(0).key().starts_with(segment) ? segment : std::string_view();
+}
+
+}  // namespace
+
+void RecentRevisions::add(Mark mark) {
+  if (!marks_.empty() && mark.at - marks_.back().at < kMarkEvery) return;
+  marks_.push_back(mark);
+  while (marks_.size() > 1 && mark.at - marks_[1].at >= kWindow) marks_.pop_front();
+}
+
+std::optional<RecentRevisions::Mark> RecentRevisions::before(SteadyTime now) const {
+  const auto young =
+      std::ranges::find_if(marks_, [now](const Mark& mark) { return now - mark.at < kWindow; });
+  if (young == marks_.begin()) return std::nullopt;
+  return *std::prev(young);
+}
+
+PrefixReader::PrefixReader(etcd::ClusterConnection& connection, const RecentRevisions& revisions,
+                           insight::KeyCount& count, Options options)
+    : kv_(connection),
+      revisions_(revisions),
+      count_(count),
+      options_(std::move(options)),
+      ranges_(count.next),
+      page_keys_(kFirstKeys) {}
+
+Task<Result<wire::RangeResponse>> PrefixReader::request(etcd::GetOptions options) {
+  options.consistency = etcd::Consistency::kSerializable;
+  const auto begun = steady_clock::now();
+  auto page = co_await kv_.get(std::move(options), begun + kPageTimeout);
+  const Duration busy = steady_clock::now() - begun;
+  const auto bytes = page ? static_cast<std::int64_t>(page->ByteSizeLong()) : 0;
+  ++cost_.requests;
+  cost_.bytes += bytes;
+  cost_.busy += busy;
+  co_await pause(busy, bytes);
+  co_return page;
+}
+
+Task<> PrefixReader::pause(Duration busy, std::int64_t bytes) const {
+  const std::chrono::duration<double> transfer(static_cast<double>(bytes) /
+                                               static_cast<double>(options_.bytes_per_second));
+  const auto rest = std::chrono::duration_cast<Duration>(transfer) - busy;
+  co_await async::sleep_until(steady_clock::now() + std::max(kPausePerWork * busy, rest));
+}
+
+// The latest revision, because a compaction may remove an earlier one during the measurement.
+Task<Result<wire::RangeResponse>> PrefixReader::next_page() {
+  while (true) {
+    etcd::GetOptions options{.range = ranges_.range(), .limit = page_keys_};
+    auto page = co_await request(std::move(options));
+    const bool is_too_large = !page && page.error().code == ErrorCode::kResourceExhausted;
+    if (!is_too_large || page_keys_ == 1) co_return page;
+    page_keys_ = std::max<std::int64_t>(1, page_keys_ / 8);
+  }
+}
+
+Task<> PrefixReader::add(wire::RangeResponse page) {
+  const auto now = steady_clock::now();
+  const auto mark = revisions_.before(now);
+  wire::RangeResponse earlier;
+  const bool has_changes = mark && std::ranges::any_of(page.kvs(), [&mark](const auto& kv) {
+                             return needs_earlier_version(kv, mark->revision);
+                           });
+  if (has_changes) {
+    // Many keys may have been deleted since. Those beyond the limit count as one write each.
+    etcd::GetOptions options{
+        .limit = std::int64_t{2} * page.kvs_size(), .revision = mark->revision, .keys_only = true};
+    options.range = {page.kvs(0).key(), page.kvs(page.kvs_size() - 1).key() + '\0'};
+    auto read = co_await request(std::move(options));
+    // If that revision was compacted, each changed key counts as one write.
+    if (read) earlier = *std::move(read);
+  }
+  auto before = earlier.kvs().begin();
+  for (const auto& kv : page.kvs()) {
+    insight::Usage usage{.keys = 1,
+                         .bytes = static_cast<std::int64_t>(kv.key().size() + kv.value().size())};
+    if (mark) {
+      while (before != earlier.kvs().end() && before->key() < kv.key()) ++before;
+      const bool is_known = before != earlier.kvs().end() && before->key() == kv.key();
+      const auto known = is_known ? version_of(*before) : insight::KeyVersion{};
+      const auto writes =
+          insight::writes_since(version_of(kv), mark->revision, is_known ? &known : nullptr);
+      usage.writes_per_second =
+          static_cast<double>(writes) / std::chrono::duration<double>(now - mark->at).count();
+    }
+    count_.counter.add(kv.key(), usage);
+  }
+  // Without a suspension in between: the count may be saved at any time.
+  count_.next = ranges_.next();
+}
+
+void PrefixReader::advance(const wire::RangeResponse& page) {
+  if (count_.expected == 0) count_.expected = page.count();
+  if (page.more()) {
+    similar_ = similar_prefix(page);
+    const auto key_size = 1 + static_cast<std::int64_t>(page.ByteSizeLong()) / page.kvs_size();
+    const auto most = similar_.empty() ? kMaxMixedKeys : kMaxKeys;
+    page_keys_ = std::clamp<std::int64_t>(kPageSize / key_size, 1, std::min(most, 4 * page_keys_));
+  }
+  ranges_.advance(page, similar_);
+  if (!ranges_.prefix().starts_with(similar_)) page_keys_ = kFirstKeys;
+}
+
+Task<Result<void>> PrefixReader::read() {
+  while (!ranges_.done()) {
+    auto why = options_.obstacle();
+    if (!why.empty()) co_return Error{ErrorCode::kFailedPrecondition, std::move(why)};
+    auto page = co_await next_page();
+    if (!page) co_return std::move(page).error();
+    advance(*page);
+    co_await add(*std::move(page));
+  }
+  co_return Result<void>{};
+}
+
+}  // namespace etcdmon::prefixes

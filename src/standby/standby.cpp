@@ -1,0 +1,385 @@
+#include "standby/standby.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <iterator>
+#include <system_error>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "async/timeout.hpp"
+#include "standby/isolation.hpp"
+#include "standby/orphaned_alerts.hpp"
+#include "store/history/spooled_history.hpp"
+
+namespace etcdmon::standby {
+
+namespace {
+
+using std::chrono::steady_clock;
+using store::LeaseTimes;
+using store::TakenLease;
+
+// The lease must be read in time while a large state.db is copied.
+constexpr std::chrono::milliseconds kCopySlice{700};
+
+bool has_state_file(const std::string& path) {
+  std::error_code unknown;
+  return std::filesystem::exists(path, unknown);
+}
+
+}  // namespace
+
+Standby::Standby(Executor executor, Options options, const Logger& logger)
+    : options_(std::move(options)),
+      logger_(logger),
+      holder_(store::new_holder(options_.facts.host)),
+      resolver_(executor),
+      api_(api_parts(executor), options_.api) {
+  show({}, "this monitor starts, and has not read yet which one watches the clusters");
+}
+
+Result<void> Standby::start() {
+  ETCDMON_TRY(auto copy, store::StateCopy::open(options_.path));
+  copy_.file = std::make_shared<store::StateCopy>(std::move(copy));
+  ETCDMON_TRY(origin_, store::read_origin(options_.path));
+  // The beats of another fleet say nothing about this one.
+  if (origin_.fleet != options_.fleet) origin_ = {};
+  const bool is_older = !origin_.is_in_fleet() && has_state_file(options_.path);
+  const bool yields = origin_.hands_over || origin_.short_runs >= LeaseTimes::kMaxShortRuns;
+  watch_.emplace(holder_, store::OwnerWatch::LocalState{.holders = origin_.holders,
+                                                        .is_older_than_fleet = is_older,
+                                                        .beat = origin_.beat,
+                                                        .is_fork = origin_.is_fork,
+                                                        .yields = yields});
+  table_ = std::make_unique<store::OwnerTable>(options_.postgres);
+  return api_.start();
+}
+
+api::StandbyApiParts Standby::api_parts(Executor executor) {
+  return {.executor = executor,
+          .logger = logger_,
+          .postgres = options_.postgres,
+          .holder = holder_,
+          .clusters = options_.clusters,
+          .external_url = options_.external_url,
+          .status = [this] {
+            auto status = status_;
+            if (watch_) status.owner_seen = watch_->changed_at();
+            return status;
+          }};
+}
+
+Task<> Standby::stop(Deadline deadline) {
+  co_await api_.stop(deadline);
+  if (table_) static_cast<void>(co_await table_->leave(holder_));
+  if (table_) co_await table_->close(deadline);
+  co_await files_.close(deadline);
+  copy_.file.reset();
+}
+
+Task<Result<TakenLease>> Standby::run() {
+  std::optional<SteadyTime> unavailable_since;
+  while (true) {
+    const auto asked = steady_clock::now();
+    auto owner = co_await table_->read();
+    std::optional<TakenLease> lease;
+    if (owner) {
+      if (auto checked = check_clusters(*owner); !checked) co_return std::move(checked).error();
+      lease = co_await handle(*owner, asked);
+      if (!lease && asked >= reports_.next) co_await report(asked);
+    } else {
+      show({}, fmt::format("this monitor is a standby, and cannot read which one watches the "
+                           "clusters: {}",
+                           owner.error().message));
+      reports_ = {};
+    }
+    // PostgreSQL may serve reads and fail all writes: with a full disk, or while it waits for a
+    // synchronous replica. No monitor can take the lease then.
+    if (owner && (reports_.is_stored || watch_->changed_at() == asked))
+      unavailable_since.reset();
+    else if (!unavailable_since)
+      unavailable_since = asked;
+    if (!lease && unavailable_since) lease = watch_without_database(*unavailable_since);
+    if (lease) co_return std::move(*lease);
+    co_await async::sleep_until(asked + LeaseTimes::kRenewEvery);
+  }
+}
+
+Result<void> Standby::check_clusters(const store::Owner& owner) const {
+  const auto other = store::parse_monitor_facts(owner.about);
+  const auto& own = watch_->local().holders;
+  if (!store::watch_other_clusters(options_.facts, other) ||
+      std::ranges::find(own, owner.row.holder) != own.end())
+    return {};
+  const auto& name = options_.fleet;
+  return Error{
+      ErrorCode::kFailedPrecondition,
+      fmt::format("{} in this PostgreSQL schema watches other clusters, such as {} (monitor on "
+                  "{}). Set {} fleet.name for the monitors of {}. To replace all clusters of a "
+                  "fleet, add the new ones first, and remove the old ones later",
+                  name.empty() ? "the default fleet" : "the fleet " + name, other.clusters.front(),
+                  other.host, name.empty() ? "a" : "another", options_.facts.clusters.front())};
+}
+
+Task<> Standby::report(SteadyTime asked) {
+  reports_.next = asked + store::FleetMember::kReportEvery;
+  store::MemberReport own{.holder = holder_, .facts = options_.facts, .is_ready = status_.is_ready};
+  if (!own.is_ready)
+    own.detail = status_.detail;
+  else if (!replaced_.kept_as.empty())
+    own.detail =
+        fmt::format("changes that the fleet does not have are kept in {}", replaced_.kept_as);
+  const auto members = co_await table_->report(std::move(own));
+  reports_.is_stored = members.has_value();
+  if (!members) co_return;
+  co_await pass_on_orphans();
+  bool has_standby = false;
+  bool is_owner_isolated = false;
+  for (const auto& member : *members) {
+    if (!member.answers() || member.report.holder == holder_) continue;
+    has_standby |= !member.is_owner && member.report.facts.format >= options_.facts.format;
+    is_owner_isolated |= member.is_owner && member.report.facts.connectivity.has_value();
+  }
+  if (!has_standby) watch_->stop_yielding();
+  options_.facts.connectivity.reset();
+  if (is_owner_isolated)
+    options_.facts.connectivity = co_await measure_connectivity(resolver_, options_.addresses);
+}
+
+Task<std::optional<TakenLease>> Standby::handle(store::Owner owner, SteadyTime asked) {
+  const auto finding = watch_->add(owner.row, asked, owner.changed);
+  if (finding == Finding::kIsNewest) co_return co_await take_with_own_state(std::move(owner));
+  if (owner.row.beat == 0) {
+    show({}, "no monitor watches the clusters yet");
+    co_return std::nullopt;
+  }
+  if (finding == Finding::kYields) {
+    show({}, origin_.hands_over
+                 ? "this monitor has handed over, and waits for a standby to take over"
+                 : "this monitor has failed repeatedly after its start, and waits for a standby to "
+                   "take over");
+    co_return std::nullopt;
+  }
+  if (finding == Finding::kIsBehind) {
+    show(store::parse_monitor_facts(owner.about).host,
+         "PostgreSQL lacks the newest changes: this monitor keeps its state.db until they are "
+         "stored again, or takes over with it");
+    co_return std::nullopt;
+  }
+  const bool is_copied = co_await copy(owner, asked + kCopySlice);
+  if (finding == Finding::kWorks || !is_copied) co_return std::nullopt;
+  co_return co_await take_with_copy(std::move(owner));
+}
+
+Task<std::optional<TakenLease>> Standby::take_with_copy(store::Owner owner) {
+  const auto host = store::parse_monitor_facts(owner.about).host;
+  auto asked = steady_clock::now();
+  store::LeaseReply reply{.accepted = true, .row = owner.row};
+  // Else the reply to the take-over was lost.
+  if (owner.row.holder != holder_) {
+    auto facts = options_.facts;
+    facts.owner_since = SystemClock{}.now().wall;
+    const auto taken = co_await table_->take(owner.row, holder_, to_json(facts));
+    if (!taken || !taken->accepted) co_return std::nullopt;
+    reply = *taken;
+  }
+  logger_.warn(owner.row.released ? "the active monitor has stopped: this one takes over"
+                                  : "the active monitor does not answer: this one takes over",
+               {{"monitor", host}});
+  // The last rows of the former owner.
+  while (true) {
+    const bool is_copied = co_await copy(owner, steady_clock::now() + kCopySlice);
+    if (is_copied) break;
+    asked = steady_clock::now();
+    const auto renewed = co_await table_->write(reply.row, {});
+    if (renewed && !renewed->accepted) co_return std::nullopt;
+    if (renewed) reply = *renewed;
+  }
+  save_origin({.holders = {holder_}, .beat = reply.row.beat, .short_runs = 1});
+  auto lease = taken({reply.row, {holder_}, asked});
+  lease.copies_all = store::parse_monitor_facts(owner.about).format != options_.facts.format;
+  lease.owner_seen = SystemClock{}.now().wall - (steady_clock::now() - watch_->changed_at());
+  co_return std::move(lease);
+}
+
+Task<std::optional<TakenLease>> Standby::take_with_own_state(store::Owner owner) {
+  // Before the lease is taken, since the reply may be lost.
+  watch_->claim();
+  auto holders = watch_->local().holders;
+  const auto changed = watch_->local().beat;
+  // Once for each process: on a slow disk, PostgreSQL may need several attempts.
+  if (origin_.holders != holders)
+    save_origin({.holders = holders, .beat = changed, .short_runs = origin_.short_runs + 1});
+  const auto asked = steady_clock::now();
+  auto facts = options_.facts;
+  const bool is_of_other =
+      owner.row.beat > 0 && std::ranges::find(holders, owner.row.holder) == holders.end();
+  facts.owner_since =
+      is_of_other ? SystemClock{}.now().wall : store::parse_monitor_facts(owner.about).owner_since;
+  const auto reply = co_await table_->take(std::move(owner.row), holder_, to_json(facts), changed);
+  if (!reply)
+    show({}, fmt::format("this monitor cannot take the lease: {}", reply.error().message));
+  if (!reply || !reply->accepted) co_return std::nullopt;
+  auto lease = taken({reply->row, std::move(holders), asked});
+  lease.copies_all = true;
+  if (is_of_other) {
+    logger_.warn("PostgreSQL lacks the newest changes: this monitor takes over with its state.db");
+    lease.owner_seen = SystemClock{}.now().wall - (steady_clock::now() - watch_->changed_at());
+  }
+  co_return std::move(lease);
+}
+
+std::optional<TakenLease> Standby::watch_without_database(SteadyTime unavailable_since) {
+  const auto now = steady_clock::now();
+  const bool was_owner = !origin_.holders.empty();
+  const auto wait =
+      was_owner || origin_.is_fork ? LeaseTimes::kContinueAfter : LeaseTimes::kWatchAfter;
+  if (now - unavailable_since < wait) return std::nullopt;
+  logger_.warn(
+      was_owner ? "PostgreSQL is unavailable: this monitor continues, since it was the active one"
+                : "PostgreSQL is unavailable: this monitor watches too, since the active one may "
+                  "have failed");
+  // A state.db from before the fleet stays one.
+  if (!was_owner && !watch_->local().is_older_than_fleet) save_origin(origin_.forked());
+  origin_.hands_over = false;
+  store::HeldLease lease({.holder = was_owner ? origin_.holders.back() : holder_}, origin_.holders,
+                         SteadyTime{}, origin_.beat);
+  lease.on_failed(unavailable_since, now);
+  auto continued = taken(std::move(lease));
+  continued.copies_all = true;
+  return continued;
+}
+
+void Standby::save_origin(store::StateOrigin origin) {
+  origin_ = std::move(origin);
+  origin_.fleet = options_.fleet;
+  const auto saved = store::save_origin(options_.path, origin_);
+  if (!saved) logger_.warn("a restart may lose new silences", {{"why", saved.error().message}});
+}
+
+TakenLease Standby::taken(store::HeldLease lease) {
+  return {.table = std::move(table_),
+          .lease = std::move(lease),
+          .origin = origin_,
+          .at = steady_clock::now()};
+}
+
+Task<bool> Standby::copy(store::Owner owner, SteadyTime until) {
+  const bool was_ready = status_.is_ready;
+  const auto copied = co_await copy_rows(owner, until);
+  const auto host = store::parse_monitor_facts(owner.about).host;
+  show(host, copied ? fmt::format("{} watches the clusters; this monitor is a standby", host)
+                    : fmt::format("{} watches the clusters; this monitor cannot take over: {}",
+                                  host, copied.error().message));
+  status_.is_ready = copied.value_or(false);
+  if (status_.is_ready && !was_ready) reports_.next = {};
+  co_return status_.is_ready;
+}
+
+Task<Result<bool>> Standby::copy_rows(store::Owner owner, SteadyTime until) {
+  if (watch_->is_copied()) co_return true;
+  const auto facts = store::parse_monitor_facts(owner.about);
+  if (copy_.generation != watch_->generation()) {
+    api_.on_new_owner();
+    auto begin = [file = copy_.file, format = facts.format] { return file->begin(format); };
+    const auto begun = co_await files_.run(std::move(begin));
+    if (!begun) co_return begun.error();
+    copy_ = {.file = copy_.file, .generation = watch_->generation()};
+  }
+  while (steady_clock::now() < until) {
+    auto next = co_await table_->rows_after(copy_.position);
+    if (!next) co_return std::move(next).error();
+    const bool is_last = next->rows.empty();
+    if (!is_last) {
+      copy_.has_new_records |= std::ranges::any_of(
+          next->rows, [](const store::StateRow& row) { return row.table == "record"; });
+      auto put = [file = copy_.file, rows = std::move(next->rows)] { return file->put(rows); };
+      const auto written = co_await files_.run(std::move(put));
+      if (!written) co_return written.error();
+      copy_.position = std::move(next->position);
+      continue;
+    }
+    if (!copy_.is_complete) {
+      const auto completed = co_await complete_copy(facts);
+      if (!completed) co_return completed.error();
+    } else if (origin_.beat < copy_.position.beat) {
+      origin_.beat = copy_.position.beat;
+      auto save = [path = options_.path, origin = origin_] {
+        return store::save_origin(path, origin);
+      };
+      // A full disk also fails the copy, which reports it.
+      static_cast<void>(co_await files_.run(std::move(save)));
+    }
+    if (std::exchange(copy_.has_new_records, false)) {
+      auto read = [file = copy_.file] { return file->accounts(); };
+      auto accounts = co_await files_.run(std::move(read));
+      if (!accounts) co_return std::move(accounts).error();
+      api_.set_accounts(*std::move(accounts));
+    }
+    watch_->set_copied(copy_.position.beat);
+    co_return true;
+  }
+  co_return false;
+}
+
+Task<Result<void>> Standby::complete_copy(store::MonitorFacts owner) {
+  const bool has_watched = !origin_.holders.empty() || origin_.is_fork;
+  const auto since = has_watched ? owner.owner_since : std::nullopt;
+  const auto spool =
+      std::filesystem::path(options_.path).replace_filename(store::kSpoolFile).string();
+  const store::StateOrigin origin{
+      .copied_from = std::move(owner.host), .beat = copy_.position.beat, .fleet = options_.fleet};
+  // The alerts of another fleet concern other clusters.
+  auto find = [file = copy_.file, path = options_.path,
+               fleet = origin.fleet]() -> Result<store::UnsharedDeliveries> {
+    ETCDMON_TRY(const auto before, store::read_origin(path));
+    if (before.is_in_fleet() && before.fleet != fleet) return store::UnsharedDeliveries();
+    return file->unshared_deliveries();
+  };
+  const auto unshared = co_await files_.run(std::move(find));
+  auto complete = [file = copy_.file, origin, since, spool] {
+    // The owner has recorded the events of that time, too.
+    if (since) static_cast<void>(store::remove_spooled_events(spool, *since).has_value());
+    return file->complete(origin);
+  };
+  const auto aside = co_await files_.run(std::move(complete));
+  if (!aside) {
+    // The next attempt begins a new copy.
+    copy_.generation = 0;
+    co_return aside.error();
+  }
+  if (!aside->empty()) {
+    if (origin_.is_in_fleet()) replaced_.kept_as = *aside;
+    logger_.warn(
+        "state.db was replaced by a copy of the active monitor's: silences, users and tokens that "
+        "were only changed here no longer apply",
+        {{"kept_as", *aside}});
+  }
+  origin_ = origin;
+  copy_.is_complete = true;
+  if (unshared)
+    std::ranges::move(orphans_of(*unshared, options_.routing, SystemClock{}.now()),
+                      std::back_inserter(replaced_.orphans));
+  co_await pass_on_orphans();
+  co_return Result<void>();
+}
+
+Task<> Standby::pass_on_orphans() {
+  if (replaced_.orphans.empty()) co_return;
+  const auto added = co_await table_->add_orphans(replaced_.orphans);
+  if (added)
+    replaced_.orphans.clear();
+  else
+    logger_.warn("alerts that only this monitor has sent cannot be passed to the active one yet",
+                 {{"why", added.error().message}});
+}
+
+void Standby::show(std::string owner, std::string detail) {
+  if (status_.detail == detail) return;
+  logger_.info(detail);
+  status_ = {.owner = std::move(owner), .detail = std::move(detail), .is_ready = false};
+}
+
+}  // namespace etcdmon::standby
