@@ -22,6 +22,7 @@
 #include "api/metrics/prometheus.hpp"
 #include "api/rest/common.hpp"
 #include "base/ascii_case.hpp"
+#include "base/units.hpp"
 #include "base/version.hpp"
 #include "net/event_sink.hpp"
 #include "net/http_client.hpp"
@@ -276,9 +277,8 @@ Response StandbyApi::State::not_answered(const Request& request, const Error& er
   if (!status.owner.empty()) {
     const auto age = std::chrono::duration<double>(clock.now().steady - status.owner_seen).count();
     why = fmt::format(
-        "the active monitor, {}, has not answered this request: {}. It was last active {:.0f} s "
-        "ago",
-        status.owner, error.message, age);
+        "the active monitor, {}, has not answered this request: {}. It was last active {} ago",
+        status.owner, error.message, human_seconds(age));
   }
   if (!has_safe_method(request))
     why += error.code == ErrorCode::kDeadlineExceeded

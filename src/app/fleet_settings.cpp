@@ -10,19 +10,13 @@
 
 #include "app/state_directory.hpp"
 #include "base/host_name.hpp"
+#include "base/stable_hash.hpp"
 #include "base/version.hpp"
 #include "config/describe.hpp"
 
 namespace etcdmon::app {
 
 namespace {
-
-// FNV-1a, since std::hash differs between builds.
-std::string hash_of(const std::string& text) {
-  std::uint64_t hash = 14695981039346656037U;
-  for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
-  return fmt::format("{:016x}", hash);
-}
 
 std::vector<std::string> names_of_clusters(const Settings& settings) {
   std::vector<std::string> names;
@@ -57,7 +51,7 @@ store::MonitorFacts monitor_facts(const Settings& settings) {
   return {.host = host_name(),
           .version = std::string(version()),
           .format = store::state_format(),
-          .configuration = hash_of(config::to_yaml(config::dump(shared))),
+          .configuration = stable_hash(config::to_yaml(config::dump(shared))),
           .directory = state_path(settings).value_or(std::string()),
           .clusters = std::move(clusters)};
 }

@@ -6,6 +6,7 @@
 
 #include "auth/detail/openssl.hpp"
 #include "base/base64.hpp"
+#include "base/digest.hpp"
 
 namespace etcdmon::auth {
 
@@ -44,10 +45,7 @@ bool is_api_token(std::string_view text) {
 }
 
 std::string hash_api_token(std::string_view token) {
-  std::string hash(kHashPrefix);
-  for (const char byte : sha256(token))
-    hash += fmt::format("{:02x}", static_cast<unsigned char>(byte));
-  return hash;
+  return std::string(kHashPrefix) + sha256_hex(token);
 }
 
 Result<ApiTokens> ApiTokens::make(std::vector<ApiToken> tokens) {

@@ -9,6 +9,7 @@
 #include <openssl/rsa.h>
 
 #include "auth/detail/openssl.hpp"
+#include "base/digest.hpp"
 
 namespace etcdmon::auth {
 

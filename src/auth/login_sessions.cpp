@@ -8,6 +8,7 @@
 
 #include "auth/detail/openssl.hpp"
 #include "base/base64.hpp"
+#include "base/digest.hpp"
 
 namespace etcdmon::auth {
 
@@ -55,7 +56,7 @@ std::string LoginSessions::open(Identity who, std::string proof, Now now) {
     order_.erase(removed);
   }
   const auto id = encode_base64(detail::random_bytes(kIdSize));
-  auto digest = detail::sha256(id);
+  auto digest = sha256(id);
   order_.push_back(digest);
   // The expiry of the original credential no longer applies.
   who.expires = now.wall + options_.keep;
@@ -70,7 +71,7 @@ const LoginSessions::LoginSession* LoginSessions::find_session(const net::Reques
   if (entries_.empty()) return nullptr;
   const auto id = cookie_of(request, kSessionCookie);
   if (!id) return nullptr;
-  const auto found = entries_.find(detail::sha256(*id));
+  const auto found = entries_.find(sha256(*id));
   return found == entries_.end() || now.steady >= found->second.until ? nullptr : &found->second;
 }
 
@@ -95,7 +96,7 @@ bool LoginSessions::close_all(const net::Request& request, const Identity& who, 
 
 std::string LoginSessions::close(const net::Request& request) {
   if (const auto id = cookie_of(request, kSessionCookie)) {
-    const auto digest = detail::sha256(*id);
+    const auto digest = sha256(*id);
     if (entries_.erase(digest) > 0) order_.erase(std::ranges::find(order_, digest));
   }
   return cookie(kSessionCookie, "", std::chrono::seconds(0));

@@ -10,6 +10,7 @@
 #include "auth/detail/openssl.hpp"
 #include "auth/detail/strict_json.hpp"
 #include "base/base64.hpp"
+#include "base/digest.hpp"
 
 namespace etcdmon::auth {
 
@@ -57,7 +58,7 @@ std::optional<OidcLogin> OidcLogin::from_cookie(std::string_view cookie) {
 }
 
 std::string OidcLogin::derived(std::string_view what) const {
-  return encode_base64(detail::hmac_sha256(seed_, what));
+  return encode_base64(hmac_sha256(seed_, what));
 }
 
 bool OidcLogin::is_answered_by(std::string_view given) const {
@@ -65,7 +66,7 @@ bool OidcLogin::is_answered_by(std::string_view given) const {
 }
 
 std::string OidcLogin::authorization_url(std::string_view endpoint, const Client& client) const {
-  const auto challenge = encode_base64(detail::sha256(verifier()));
+  const auto challenge = encode_base64(sha256(verifier()));
   return fmt::format("{}{}{}", endpoint, endpoint.find('?') == std::string_view::npos ? "?" : "&",
                      form_of({{"response_type", "code"},
                               {"client_id", client.id},

@@ -5,6 +5,7 @@
 
 #include "auth/detail/openssl.hpp"
 #include "base/base64.hpp"
+#include "base/digest.hpp"
 
 namespace etcdmon::auth {
 namespace {
@@ -48,7 +49,7 @@ TEST(OidcLogin, AsksByTheBook) {
                  HasSubstr("&redirect_uri=https%3A%2F%2Fm.example%2Fauth%2Fcallback&"),
                  HasSubstr("&scope=openid%20groups&"), HasSubstr("&state=" + login.state() + "&"),
                  HasSubstr("&nonce=" + login.nonce() + "&"),
-                 HasSubstr("&code_challenge=" + encode_base64(detail::sha256(login.verifier()))),
+                 HasSubstr("&code_challenge=" + encode_base64(sha256(login.verifier()))),
                  HasSubstr("&code_challenge_method=S256"), Not(HasSubstr(login.verifier()))));
   EXPECT_THAT(login.authorization_url("https://issuer/auth?tenant=1", kClient),
               StartsWith("https://issuer/auth?tenant=1&response_type=code&"));

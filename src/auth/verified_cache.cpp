@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "auth/detail/openssl.hpp"
+#include "base/digest.hpp"
 
 namespace etcdmon::auth {
 
@@ -16,7 +17,7 @@ VerifiedCache::VerifiedCache(Options options)
     : options_(options), key_(detail::random_bytes(kCacheKeySize)) {}
 
 std::string VerifiedCache::digest_of(std::string_view credentials) const {
-  return detail::hmac_sha256(key_, credentials);
+  return hmac_sha256(key_, credentials);
 }
 
 void VerifiedCache::put(std::string_view credentials, Identity identity, Now now) {

@@ -8,9 +8,9 @@
 
 #include "async/retry.hpp"
 #include "backup/credential_request.hpp"
-#include "backup/detail/digest.hpp"
 #include "backup/detail/xml.hpp"
 #include "backup/signature.hpp"
+#include "base/digest.hpp"
 #include "net/percent_encoding.hpp"
 
 namespace etcdmon::backup {
@@ -96,7 +96,7 @@ Task<Result<net::HttpReply>> BucketClient::attempt(const Request& request) {
       // Otherwise a service that refuses a large part closes the connection before it is read.
       .waits_for_continue = true};
   // A bucket with Object Lock requires a checksum, and all services know this one.
-  if (const auto md5 = detail::md5_base64(request.body); has_object && md5)
+  if (const auto md5 = md5_base64(request.body); has_object && md5)
     http.headers.emplace_back("Content-MD5", Secret(*md5));
   if (!request.range.empty()) http.headers.emplace_back("Range", Secret(request.range));
   sign_request(http, *keys, address_.region, SystemClock{}.now().wall);

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "backup/detail/digest.hpp"
 #include "backup/detail/xml.hpp"
 #include "backup/restore_plan.hpp"
+#include "base/digest.hpp"
 #include "net/percent_encoding.hpp"
 
 namespace etcdmon::backup {
@@ -68,7 +68,7 @@ std::string BucketStorage::download_command(const BackupRecord& record,
       "${{S3_TOKEN:+-H\"x-amz-security-token: $S3_TOKEN\"}} "
       "--header 'x-amz-content-sha256: {}' --output {} {} || "
       "{{ echo 'The download needs curl 7.87 or newer, and valid credentials.' >&2; false; }}",
-      shell_word(fmt::format("aws:amz:{}:s3", region)), detail::sha256_hex({}), shell_word(file),
+      shell_word(fmt::format("aws:amz:{}:s3", region)), sha256_hex({}), shell_word(file),
       shell_word(fmt::format("{}/{}", url, percent_encoded(key_of(record), "/"))));
   if (file == path) return command;
   return fmt::format("{} && {} && rm -f {}", command, unpack_command(record, file, path),

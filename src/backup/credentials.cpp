@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "backup/bucket_address.hpp"
+#include "base/trim.hpp"
 #include "net/endpoint.hpp"
 
 namespace etcdmon::backup {
@@ -28,30 +29,23 @@ Error invalid(std::string message) {
   return {ErrorCode::kInvalidArgument, std::move(message), Cause::kLocal};
 }
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r";
-  const auto begin = text.find_first_not_of(kSpace);
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(kSpace) + 1 - begin);
-}
-
 // The settings below [name] or [profile name].
 void read_profile(const std::string& text, std::string_view name, Profile& profile) {
   std::istringstream lines(text);
   bool is_chosen = false;
   for (std::string line; std::getline(lines, line);) {
-    const auto content = trimmed(line);
+    const auto content = trim(line);
     if (content.empty() || content.starts_with('#') || content.starts_with(';')) continue;
     if (content.starts_with('[')) {
-      auto title = trimmed(content.substr(1, content.find(']') - 1));
-      if (title.starts_with("profile ")) title = trimmed(title.substr(8));
+      auto title = trim(content.substr(1, content.find(']') - 1));
+      if (title.starts_with("profile ")) title = trim(title.substr(8));
       is_chosen = title == name;
       continue;
     }
     const auto equals = content.find('=');
     if (!is_chosen || equals == std::string_view::npos) continue;
     // The credentials file, which is read first, has precedence.
-    profile.emplace(trimmed(content.substr(0, equals)), trimmed(content.substr(equals + 1)));
+    profile.emplace(trim(content.substr(0, equals)), trim(content.substr(equals + 1)));
   }
 }
 

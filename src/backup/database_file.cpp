@@ -7,8 +7,8 @@
 #include <unistd.h>
 #include <utility>
 
-#include "backup/detail/digest.hpp"
 #include "backup/distribution/distribution.hpp"
+#include "base/digest.hpp"
 #include "base/key_prefix.hpp"
 #include "etcd/bolt_file.hpp"
 #include "etcd/snapshot_contents.hpp"
@@ -72,7 +72,7 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept) 
   DatabaseFile found{.record = {.name = std::filesystem::path(path).filename().string(),
                                 .cluster_version = std::move(contents->cluster_version),
                                 .bytes = file.bytes().size(),
-                                .sha256 = detail::sha256_hex(file.bytes()),
+                                .sha256 = sha256_hex(file.bytes()),
                                 .revision = contents->revision(),
                                 .newest_entry = contents->newest_entry == contents->revision()
                                                     ? std::nullopt

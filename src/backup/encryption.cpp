@@ -11,8 +11,8 @@
 #include <fmt/ranges.h>
 
 #include "async/subprocess.hpp"
-#include "backup/detail/digest.hpp"
 #include "backup/restore_plan.hpp"
+#include "base/digest.hpp"
 #include "etcd/bolt_file.hpp"
 
 namespace etcdmon::backup {
@@ -73,7 +73,7 @@ Task<Result<Encryption>> encrypt_file(std::vector<std::string> recipients, std::
   const auto file = etcd::MappedFile::open(to);
   if (!file) co_return file.error();
   encryption.bytes = file->bytes().size();
-  encryption.sha256 = detail::sha256_hex(file->bytes());
+  encryption.sha256 = sha256_hex(file->bytes());
   co_return encryption;
 }
 

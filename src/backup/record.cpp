@@ -11,7 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "backup/database_file.hpp"
-#include "backup/detail/digest.hpp"
+#include "base/digest.hpp"
 #include "base/rfc3339.hpp"
 #include "etcd/bolt_file.hpp"
 
@@ -264,7 +264,7 @@ Result<BackupRecord> parse_record(std::string_view text) {
 
 Result<std::string> sha256_of_file(const std::string& path) {
   ETCDMON_TRY(const auto file, etcd::MappedFile::open(path));
-  return detail::sha256_hex(file.bytes());
+  return sha256_hex(file.bytes());
 }
 
 Result<BackupRecord> inspect_snapshot(const std::string& path) {

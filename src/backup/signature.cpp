@@ -8,8 +8,8 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include "backup/detail/digest.hpp"
 #include "base/ascii_case.hpp"
+#include "base/digest.hpp"
 
 namespace etcdmon::backup {
 
@@ -41,7 +41,7 @@ void sign_request(net::HttpRequest& request, const Credentials& credentials,
       std::chrono::time_point_cast<std::chrono::system_clock::duration>(now));
   const auto time = fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(seconds));
   const auto date = time.substr(0, time.find('T'));
-  const auto body_hash = detail::sha256_hex(request.body);
+  const auto body_hash = sha256_hex(request.body);
   request.headers.emplace_back("Host", Secret(std::string(url.host)));
   request.headers.emplace_back("x-amz-date", Secret(time));
   request.headers.emplace_back("x-amz-content-sha256", Secret(body_hash));
@@ -59,17 +59,16 @@ void sign_request(net::HttpRequest& request, const Credentials& credentials,
   const auto canonical = fmt::format("{}\n{}\n{}\n{}\n{}\n{}", request.method, url.path, url.query,
                                      lines, names, body_hash);
   const auto scope = fmt::format("{}/{}/s3/aws4_request", date, region);
-  const auto text =
-      fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, detail::sha256_hex(canonical));
+  const auto text = fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, sha256_hex(canonical));
   auto key = "AWS4" + credentials.secret_key.reveal();
   for (const auto part :
        std::initializer_list<std::string_view>{date, region, "s3", "aws4_request"})
-    key = detail::hmac_sha256(key, part);
+    key = hmac_sha256(key, part);
   request.headers.emplace_back(
       "Authorization",
       Secret(fmt::format("AWS4-HMAC-SHA256 Credential={}/{}, SignedHeaders={}, Signature={}",
                          credentials.access_key, scope, names,
-                         detail::hex_digits(detail::hmac_sha256(key, text)))));
+                         hex_digits(hmac_sha256(key, text)))));
 }
 
 }  // namespace etcdmon::backup

@@ -189,6 +189,30 @@ std::string human_duration(std::chrono::duration<double> duration) {
   return two_units(seconds, {kDay, "days"}, {kHour, "h"});
 }
 
+std::string human_seconds(double seconds) {
+  return human_duration(std::chrono::duration<double>(seconds));
+}
+
+std::string exact_duration(std::chrono::duration<double> duration) {
+  using std::chrono::minutes;
+  const auto whole = std::chrono::round<std::chrono::seconds>(duration);
+  if (whole < minutes(1) || whole >= std::chrono::hours(1) || whole % minutes(1) == whole.zero())
+    return human_duration(whole);
+  return fmt::format("{} min {} s", whole / minutes(1), (whole % minutes(1)).count());
+}
+
+std::string coarse_duration(std::chrono::duration<double> duration) {
+  using std::chrono::hours;
+  using std::chrono::minutes;
+  if (duration >= hours(2)) return human_duration(std::chrono::floor<hours>(duration));
+  if (duration >= minutes(1)) return human_duration(std::chrono::floor<minutes>(duration));
+  return human_duration(duration);
+}
+
+std::string format_milliseconds(std::chrono::duration<double, std::nano> duration) {
+  return fmt::format("{:.2f} ms", duration.count() / 1e6);
+}
+
 std::string human_bytes(std::uint64_t bytes) {
   constexpr std::array kNames = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
   auto value = static_cast<double>(bytes);

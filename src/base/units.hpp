@@ -46,6 +46,13 @@ std::string format_bytes(Bytes bytes);
 
 /// "12 ms", "0.15 s", "45 s", "3 min 40 s", "2 h 5 min", "3 days 4 h".
 std::string human_duration(std::chrono::duration<double> duration);
+std::string human_seconds(double seconds);
+/// The same, but to the second below an hour: "21 min 38 s".
+std::string exact_duration(std::chrono::duration<double> duration);
+/// Rounded down to one unit, for an age that is read at a glance: "13 min", "4 h".
+std::string coarse_duration(std::chrono::duration<double> duration);
+/// For columns of latencies: "1.25 ms".
+std::string format_milliseconds(std::chrono::duration<double, std::nano> duration);
 /// In decimal units, as etcdctl writes them: "2.6 GB".
 std::string human_bytes(std::uint64_t bytes);
 /// "88 %", "1.2 %"; "100 %" only if nothing is missing.

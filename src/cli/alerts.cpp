@@ -71,10 +71,6 @@ std::string subcommands_using(AlertsSubcommands subcommands, std::string_view fl
   return fmt::format("{}", fmt::join(users, ", "));
 }
 
-std::string time_text(std::chrono::microseconds took) {
-  return fmt::format("{:.1f} ms", static_cast<double>(took.count()) / 1e3);
-}
-
 void report(const notify::TestMessageResult& trial) {
   for (const auto& step : trial.steps) {
     if (step.name == "send") {
@@ -82,7 +78,7 @@ void report(const notify::TestMessageResult& trial) {
       continue;
     }
     fmt::print("{:<9} {:<7} {:>9}{}{}\n", step.name, step.ok ? "ok" : "FAILED",
-               time_text(step.took), step.detail.empty() ? "" : "  ", step.detail);
+               format_milliseconds(step.took), step.detail.empty() ? "" : "  ", step.detail);
   }
   const auto& outcome = trial.outcome;
   if (outcome.delivered()) {

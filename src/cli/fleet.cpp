@@ -12,6 +12,7 @@
 #include "async/run_on.hpp"
 #include "async/timeout.hpp"
 #include "base/printable_text.hpp"
+#include "base/units.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/alerts_subcommands.hpp"
 #include "cli/start_up.hpp"
@@ -184,8 +185,8 @@ Task<Result<HandOver>> request_hand_over(store::OwnerTable& table) {
         fmt::format("no standby has taken over, so {} is active again", from.host));
   }
   co_return no_hand_over(
-      fmt::format("no standby has taken over within {} s: see `etcd-monitor fleet status`",
-                  kHandOverWithin.count()));
+      fmt::format("no standby has taken over within {}: see `etcd-monitor fleet status`",
+                  human_duration(kHandOverWithin)));
 }
 
 int hand_over_fleet(const StartUp& start) {

@@ -69,7 +69,7 @@ std::string text_after(std::optional<double> seconds) {
   if (!seconds) return "never";
   if (*seconds < 1) return "within 1 s";
   const std::chrono::duration<double> time(*seconds);
-  return "after " + alert::exact_duration(std::chrono::duration_cast<Duration>(time));
+  return "after " + exact_duration(std::chrono::duration_cast<Duration>(time));
 }
 
 class IncidentPage {

@@ -182,11 +182,10 @@ std::string members_text(const json& maintenance) {
     const auto behind = member.value("behind", json());
     auto state = maintenance_text(member, "state");
     std::ranges::replace(state, '_', ' ');
-    rows.push_back(
-        {maintenance_text(member, "name"), maintenance_text(member, "role"), std::move(state),
-         moment_text(member, "stopped_at"),
-         down.is_number() ? human_duration(std::chrono::duration<double>(down.get<double>())) : "-",
-         behind.is_number() ? behind.dump() : "-", versions_text(member)});
+    rows.push_back({maintenance_text(member, "name"), maintenance_text(member, "role"),
+                    std::move(state), moment_text(member, "stopped_at"),
+                    down.is_number() ? human_seconds(down.get<double>()) : "-",
+                    behind.is_number() ? behind.dump() : "-", versions_text(member)});
   }
   return columns(std::move(rows));
 }

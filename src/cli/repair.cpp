@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/printable_text.hpp"
+#include "base/units.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/alerts_subcommands.hpp"
 #include "cli/detail/monitor_client.hpp"
@@ -361,9 +362,9 @@ int decide_repair(const MonitorClient& monitor, const config::ParsedFlags& flags
   if (*begun) return print_answer(flags, **begun);
   return repair_failed(
       {ErrorCode::kDeadlineExceeded,
-       fmt::format("the monitor that repairs {} did not begin repair {} within {} s; its log has "
+       fmt::format("the monitor that repairs {} did not begin repair {} within {}; its log has "
                    "the reason",
-                   repair_text(*answer, "cluster"), id, kMaxApproval.count())});
+                   repair_text(*answer, "cluster"), id, human_duration(kMaxApproval))});
 }
 
 // The leader must not move at a time when nobody expects it any more.

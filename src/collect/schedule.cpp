@@ -5,6 +5,8 @@
 
 #include <boost/asio/this_coro.hpp>
 
+#include "base/stable_hash.hpp"
+
 namespace etcdmon::collect {
 
 SteadyTime Timeline::to_slot(SteadyTime when) {
@@ -71,9 +73,7 @@ SteadyTime Timeline::next() const {
 }
 
 Duration phase_of(std::string_view name, Duration interval) {
-  // FNV-1a, since std::hash may differ between processes and versions.
-  std::uint64_t hash = 14695981039346656037U;
-  for (const char c : name) hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
+  const auto hash = fnv1a(name);
   return Duration(static_cast<std::int64_t>(hash % static_cast<std::uint64_t>(interval.count())));
 }
 

@@ -14,6 +14,8 @@
 
 #include <fmt/format.h>
 
+#include "base/stable_hash.hpp"
+
 namespace etcdmon::etcd {
 
 namespace {
@@ -43,15 +45,6 @@ T number_at(std::string_view bytes, std::size_t offset) {
 
 Error damaged(std::string message) {
   return Error{ErrorCode::kDataLoss, "damaged: " + std::move(message)};
-}
-
-std::uint64_t fnv1a(std::string_view bytes) {
-  std::uint64_t hash = 0xcbf29ce484222325U;
-  for (const char c : bytes) {
-    hash ^= static_cast<std::uint8_t>(c);
-    hash *= 0x100000001b3U;
-  }
-  return hash;
 }
 
 struct Meta {

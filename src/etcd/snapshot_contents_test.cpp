@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/stable_hash.hpp"
 #include "etcd/bolt_file.hpp"
 #include "etcd/key_log.hpp"
 #include "wire/rpc.pb.h"
@@ -25,12 +26,6 @@ constexpr std::uint16_t kMeta = 4;
 template <class T>
 void put(std::string& bytes, std::size_t at, T value) {
   std::memcpy(bytes.data() + at, &value, sizeof(T));
-}
-
-std::uint64_t fnv1a(std::string_view bytes) {
-  std::uint64_t hash = 0xcbf29ce484222325U;
-  for (const char c : bytes) hash = (hash ^ static_cast<std::uint8_t>(c)) * 0x100000001b3U;
-  return hash;
 }
 
 struct Entry {

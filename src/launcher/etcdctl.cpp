@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "async/subprocess.hpp"
+#include "base/trim.hpp"
 
 namespace etcdmon::launcher {
 
@@ -26,11 +27,6 @@ std::vector<std::string> split(std::string_view text, std::string_view separator
     if (at == std::string_view::npos) return parts;
     text.remove_prefix(at + separator.size());
   }
-}
-
-std::string trimmed(std::string text) {
-  while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
-  return text;
 }
 
 bool contains_any(std::string_view message, std::initializer_list<std::string_view> texts) {
@@ -98,9 +94,8 @@ Task<Result<std::string>> Etcdctl::run(std::vector<std::string> endpoints,
   auto output = co_await async::capture(std::move(options), std::move(input), deadline);
   if (!output) co_return output.error();
   if (output->status.ok()) co_return std::move(output->out);
-  co_return Error{
-      ErrorCode::kUnknown,
-      fmt::format("etcdctl {}: {}: {}", doing, to_string(output->status), trimmed(output->err))};
+  co_return Error{ErrorCode::kUnknown, fmt::format("etcdctl {}: {}: {}", doing,
+                                                   to_string(output->status), trim(output->err))};
 }
 
 Task<Result<void>> Etcdctl::retry(std::vector<std::string> endpoints, std::vector<std::string> args,

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/units.hpp"
 #include "etcd/auth.hpp"
 #include "etcd/defragmentation.hpp"
 #include "etcd/errors.hpp"
@@ -164,9 +165,7 @@ class StepWatch {
     if (now - begun_ >= limit) {
       if (error.code == ErrorCode::kFailedPrecondition) return error;
       return Error{ErrorCode::kDeadlineExceeded,
-                   fmt::format("gave up after {} s: {}",
-                               std::chrono::duration_cast<std::chrono::seconds>(limit).count(),
-                               error.message)};
+                   fmt::format("gave up after {}: {}", human_duration(limit), error.message)};
     }
     if (options_.on_wait && now - reported_ >= kReportInterval && error.message != last_report_) {
       reported_ = now;

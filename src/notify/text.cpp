@@ -100,23 +100,13 @@ std::string state_of(const NotifiedIncident& incident) {
                        : "Acknowledged by " + joined(users, 3);
 }
 
-// "4 h", "13 min": the rest does not matter.
-std::string age_text(Duration age) {
-  using namespace std::chrono;
-  if (age >= hours(2))
-    age = floor<hours>(age);
-  else if (age >= minutes(1))
-    age = floor<minutes>(age);
-  return human_duration(age);
-}
-
 // What is new about the incident: its state, unless the message has another reason.
 std::string news_of(const Notification& notification, const NotifiedIncident& incident) {
   if (incident.resolved() || !incident.acknowledged_by().empty()) return state_of(incident);
   switch (notification.kind) {
     case NotificationKind::kRepeat:
       return fmt::format("Reminder ({})",
-                         age_text(notification.created_at - incident.started_at()));
+                         coarse_duration(notification.created_at - incident.started_at()));
     case NotificationKind::kEscalated:
       return "Escalated";
     default:
@@ -457,12 +447,6 @@ std::string without_mentions(std::string_view text) {
     if (mention || command || link) plain += kInvisible;
   }
   return plain;
-}
-
-std::string stable_hash(std::string_view text) {
-  std::uint64_t hash = 14695981039346656037U;
-  for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
-  return fmt::format("{:016x}", hash);
 }
 
 std::string truncated(std::string text, std::size_t limit) {

@@ -100,7 +100,4 @@ std::string truncated(std::string text, std::size_t limit);
 /// fit: its truncated form, and the whole text.
 std::pair<std::string, std::string> split_sentences(const std::string& text, std::size_t limit);
 
-/// FNV-1a in 16 hex digits: the same on every machine and in every version.
-std::string stable_hash(std::string_view text);
-
 }  // namespace etcdmon::notify

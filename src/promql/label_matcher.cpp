@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "base/trim.hpp"
 #include "config/lookalikes.hpp"
 
 namespace etcdmon::promql {
@@ -32,13 +33,6 @@ constexpr std::size_t kMostMatchers = 64;
 
 Error wrong(std::string message) {
   return Error{ErrorCode::kInvalidArgument, std::move(message)};
-}
-
-std::string_view trim(std::string_view text) {
-  constexpr std::string_view kBlank = " \t\r\n";
-  const auto begin = text.find_first_not_of(kBlank);
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(kBlank) - begin + 1);
 }
 
 bool is_digit(char c) {

@@ -9,6 +9,7 @@
 
 #include "alert/rules/about_monitor.hpp"
 #include "base/host_name.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::standby {
 
@@ -52,8 +53,8 @@ std::string other_clock(std::span<const FleetMember> members) {
   if (slowest == nullptr) return {};
   const auto difference = fastest->clock_ahead - slowest->clock_ahead;
   if (difference <= kMaxClockDifference) return {};
-  return fmt::format("The clock of {} is {} s ahead of that of {}.", fastest->report.facts.host,
-                     std::chrono::round<std::chrono::seconds>(difference).count(),
+  return fmt::format("The clock of {} is {} ahead of that of {}.", fastest->report.facts.host,
+                     human_duration(std::chrono::round<std::chrono::seconds>(difference)),
                      slowest->report.facts.host);
 }
 

@@ -34,10 +34,6 @@ Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::str
                                                      .member = std::move(member)}});
 }
 
-std::string seconds_text(double seconds) {
-  return human_duration(std::chrono::duration<double>(seconds));
-}
-
 std::size_t Patient::size() const {
   return std::min(
       {symptoms_.seen.members.size(), symptoms_.members.size(), assessment().members.size()});
@@ -56,9 +52,9 @@ std::optional<std::size_t> Patient::find(MemberId id) const {
 
 std::string Patient::compare(std::string_view what, const Highest& seconds) const {
   auto text =
-      fmt::format("{} takes {} on {}", what, seconds_text(seconds.value), name(seconds.member));
+      fmt::format("{} takes {} on {}", what, human_seconds(seconds.value), name(seconds.member));
   if (seconds.next)
-    text += fmt::format(", and at most {} on the others", seconds_text(*seconds.next));
+    text += fmt::format(", and at most {} on the others", human_seconds(*seconds.next));
   return text;
 }
 

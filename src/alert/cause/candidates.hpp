@@ -87,8 +87,6 @@ class Patient {
   Symptoms symptoms_;
 };
 
-std::string seconds_text(double seconds);
-
 // resources.cpp: disks, CPU, and what keeps them busy.
 void add_stalled_disks(const Patient& patient, Candidates& candidates);
 void add_slow_resources(const Patient& patient, Candidates& candidates);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "alert/cause/candidates.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::alert {
 
@@ -51,11 +52,11 @@ void add_slow_link(const Patient& patient, std::size_t a, std::size_t b, Candida
   found.cause.peer = to;
   found.weigh(kLikely,
               fmt::format("A round trip between them takes {}, and {} through a third member",
-                          seconds_text(*time), seconds_text(*detour)));
+                          human_seconds(*time), human_seconds(*detour)));
   for (const auto end : {a, b}) {
     if (const auto answer = patient.slow_answer(end))
       found.weigh(-kSign, fmt::format("{} also needs {} to answer this monitor", patient.name(end),
-                                      seconds_text(*answer)));
+                                      human_seconds(*answer)));
   }
 }
 
@@ -78,7 +79,7 @@ void add_slow_links_of_member(const Patient& patient, Candidates& candidates) {
   const auto answer = patient.view(links->member).metrics_time_1m;
   if (answer && patient.reads_slowly(links->member))
     found.weigh(2, fmt::format("{} answers this monitor in {}, so it has enough CPU", name,
-                               seconds_text(*answer)));
+                               human_seconds(*answer)));
 }
 
 }  // namespace

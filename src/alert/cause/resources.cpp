@@ -167,7 +167,7 @@ void add_load(const Patient& patient, Candidates& candidates) {
                           human_number(patient.recent(busy->member).requests.value_or(0))));
   if (const auto answer = patient.slow_answer(busy->member))
     found.weigh(kExplainsOthers,
-                fmt::format("It needs {} to send its metrics", seconds_text(*answer)));
+                fmt::format("It needs {} to send its metrics", human_seconds(*answer)));
 }
 
 // What etcd measures within its own process. Empty: nothing shows a delay that is not the disk's.
@@ -181,7 +181,7 @@ std::string own_delay(const Patient& patient, const Highest& answer) {
   if (recent.failed_heartbeats > 0.1) return "It sends its heartbeats late";
   if (sync >= kDelayedSync && sync <= 2 * answer.value)
     return fmt::format("It also measures delays itself: {} for one fsync in ten",
-                       seconds_text(*sync));
+                       human_seconds(*sync));
   return {};
 }
 
@@ -219,12 +219,12 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
   if (const auto handshake = patient.handshake(i)) {
     const auto text =
         fmt::format("A TCP handshake with the host of {}, which does not need etcd, takes {}", name,
-                    seconds_text(*handshake));
+                    human_seconds(*handshake));
     const bool is_slow = *handshake >= kDelayedSync && *handshake >= answer->value / 10;
     weigh(is_slow ? -kSign : 1, is_slow ? kSign : -1, text);
     if (!is_slow && is_far_for_peers)
       cpu.weigh(1, fmt::format("All its peers wait for it too, at least {}",
-                               seconds_text(*patient.fastest_link(i))));
+                               human_seconds(*patient.fastest_link(i))));
   }
   if (patient.was_silent(i))
     weigh(-kSign, kSign,
@@ -235,7 +235,7 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
   } else if (status && *status < kDelayedSync) {
     weigh(-1, 1,
           fmt::format("Half of its answers take at most {}, as if only some packets were lost",
-                      seconds_text(*status)));
+                      human_seconds(*status)));
   }
   cpu.weigh(0, fmt::format("etcd on {} gets {:.2f} cores", name, *patient.recent(i).cpu_cores));
   // The monitor itself may be slow.
@@ -274,11 +274,11 @@ void add_slow_disk(const Patient& patient, Candidates& candidates) {
   found.weigh(stands_out ? kSign + 1 : kSign, patient.compare("One fsync in ten", *sync));
   const double median = patient.recent(sync->member).syncs->p50;
   if (median >= kSlowSync)
-    found.weigh(1, fmt::format("Half of all syncs take at least {}", seconds_text(median)));
+    found.weigh(1, fmt::format("Half of all syncs take at least {}", human_seconds(median)));
   const auto answer = patient.view(sync->member).metrics_time_1m;
   if (!answer) return;
   const auto text =
-      fmt::format("Sending its metrics, which needs no disk, takes {}", seconds_text(*answer));
+      fmt::format("Sending its metrics, which needs no disk, takes {}", human_seconds(*answer));
   if (sync->value > 2 * *answer)
     found.weigh(1, text);
   else if (sync->value < kVerySlowSync && patient.slow_answer(sync->member) &&

@@ -86,8 +86,7 @@ std::string fill(std::string_view text, const Problem& problem, std::string_view
                  Duration lasted) {
   const auto count = problem.members.size();
   const bool one = count <= 1;
-  const auto limit = problem.limit ? human_duration(std::chrono::duration<double>(*problem.limit))
-                                   : std::string("the limit");
+  const auto limit = problem.limit ? human_seconds(*problem.limit) : std::string("the limit");
   return fmt::format(fmt::runtime(text), fmt::arg("members", members),
                      fmt::arg("number", one ? "One member" : fmt::format("{} members", count)),
                      fmt::arg("are", one ? "is" : "are"), fmt::arg("were", one ? "was" : "were"),
@@ -183,14 +182,6 @@ std::optional<WallTime> whole_seconds(std::optional<WallTime> time) {
 }
 
 }  // namespace
-
-std::string exact_duration(Duration lasted) {
-  using std::chrono::minutes;
-  const auto whole = std::chrono::round<std::chrono::seconds>(lasted);
-  if (whole < minutes(1) || whole >= std::chrono::hours(1) || whole % minutes(1) == whole.zero())
-    return human_duration(whole);
-  return fmt::format("{} min {} s", whole / minutes(1), (whole % minutes(1)).count());
-}
 
 ProblemKind kind_of(std::string_view rule, std::string_view subject) {
   const auto* const known = find_rule(rule);

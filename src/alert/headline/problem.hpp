@@ -36,9 +36,6 @@ struct Problem {
   model::Impact worst_of_incident = model::Impact::kNone;
 };
 
-/// Below an hour to the second: "21 min 38 s".
-std::string exact_duration(Duration lasted);
-
 /// What the name and the subject of an alert tell; the state of the cluster may tell more.
 ProblemKind kind_of(std::string_view rule, std::string_view subject);
 /// The member that a subject names: "infra2" of "infra2 client url".

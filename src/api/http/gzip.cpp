@@ -9,6 +9,7 @@
 #include <zlib.h>
 
 #include "api/http/time_slice.hpp"
+#include "base/trim.hpp"
 
 namespace etcdmon::api {
 
@@ -67,14 +68,9 @@ Task<std::string> deflated(std::string_view text) {
   co_return out;
 }
 
-std::string_view trimmed(std::string_view text) {
-  const auto begin = std::min(text.find_first_not_of(" \t"), text.size());
-  return text.substr(begin, text.find_last_not_of(" \t") + 1 - begin);
-}
-
 // "q=0", "q=0.000"
 bool refuses(std::string_view parameters) {
-  parameters = trimmed(parameters);
+  parameters = trim(parameters);
   return parameters.starts_with("q=0") &&
          parameters.substr(2).find_first_not_of("0.") == std::string_view::npos;
 }
@@ -90,7 +86,7 @@ bool takes_gzip(const net::Request& request) {
     // Not string_view::find(): g++ 12 -O2 warns about its bound.
     const auto semicolon =
         static_cast<std::size_t>(std::ranges::find(coding, ';') - coding.begin());
-    const auto name = trimmed(coding.substr(0, semicolon));
+    const auto name = trim(coding.substr(0, semicolon));
     if (name != "gzip" && name != "x-gzip") continue;
     return !refuses(coding.substr(std::min(semicolon + 1, coding.size())));
   }

@@ -11,6 +11,7 @@
 
 #include "base/ascii_case.hpp"
 #include "base/rfc3339.hpp"
+#include "base/trim.hpp"
 #include "base/units.hpp"
 #include "config/suggest.hpp"
 
@@ -188,8 +189,7 @@ bool matches_etag(std::string_view if_none_match, std::string_view etag) {
     const auto end = std::min(if_none_match.find(','), if_none_match.size());
     auto candidate = if_none_match.substr(0, end);
     if_none_match.remove_prefix(std::min(end + 1, if_none_match.size()));
-    candidate.remove_prefix(std::min(candidate.find_first_not_of(" \t"), candidate.size()));
-    candidate = candidate.substr(0, candidate.find_last_not_of(" \t") + 1);
+    candidate = trim(candidate);
     // Weak comparison (RFC 9110): the weakness of a tag is ignored.
     if (candidate.starts_with("W/")) candidate.remove_prefix(2);
     if (candidate == etag || candidate == "*") return true;

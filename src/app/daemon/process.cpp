@@ -20,6 +20,7 @@
 #include "async/blocking_pool.hpp"
 #include "async/timeout.hpp"
 #include "base/duplicate_signals.hpp"
+#include "base/units.hpp"
 #include "standby/standby.hpp"
 
 namespace etcdmon::app {
@@ -162,7 +163,7 @@ Task<Result<Loaded>> load_again(LoadRequest request) {
   co_await files.close(deadline);
   if (loaded) co_return std::move(*loaded);
   co_return Error{ErrorCode::kDeadlineExceeded,
-                  fmt::format("its files could not be read within {} s", kReadWithin.count()),
+                  fmt::format("its files could not be read within {}", human_duration(kReadWithin)),
                   Cause::kLocal};
 }
 

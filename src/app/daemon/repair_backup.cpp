@@ -9,6 +9,7 @@
 #include "app/cluster_options.hpp"
 #include "app/daemon/backup_command.hpp"
 #include "app/daemon/backups.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::app {
 
@@ -39,7 +40,7 @@ Task<std::string> run_backup(Executor executor, BackupInput input, std::chrono::
   const auto output = co_await finish_backup_command(*std::move(child), std::move(input), deadline);
   if (output) co_return std::string();
   if (output.error().code == ErrorCode::kDeadlineExceeded)
-    co_return fmt::format("it took longer than {} s", limit.count());
+    co_return fmt::format("it took longer than {}", human_duration(limit));
   co_return output.error().message;
 }
 

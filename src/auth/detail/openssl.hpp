@@ -1,4 +1,4 @@
-// auth/detail/openssl.hpp: key material, digests, random bytes and constant-time comparison.
+// auth/detail/openssl.hpp: key material, random bytes and constant-time comparison.
 #pragma once
 
 #include <string>
@@ -26,9 +26,6 @@ inline unsigned char* bytes_of(std::string& text) {
   return reinterpret_cast<unsigned char*>(text.data());
 }
 
-/// 32 bytes.
-std::string sha256(std::string_view text);
-std::string hmac_sha256(std::string_view key, std::string_view text);
 /// The duration does not depend on where the texts differ, only on whether their lengths differ.
 bool equal_in_constant_time(std::string_view one, std::string_view other);
 /// From the operating system, for keys and salts. At most 256 bytes.

@@ -8,6 +8,7 @@
 #include "auth/detail/openssl.hpp"
 #include "base/assert.hpp"
 #include "base/base64.hpp"
+#include "base/digest.hpp"
 
 namespace etcdmon::auth::test {
 

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "backup/detail/digest.hpp"
+#include "base/digest.hpp"
 #include "model/etcd_release.hpp"
 #include "net/endpoint.hpp"
 
@@ -32,12 +32,12 @@ std::optional<ClusterId> cluster_id_of(const PlanFacts& facts) {
   for (const auto& member : facts.voters) {
     std::vector<std::string> urls(member.peer_urls.begin(), member.peer_urls.end());
     std::ranges::sort(urls);
-    const auto hash = detail::sha1(fmt::format("{}{}", fmt::join(urls, ""), facts.token));
+    const auto hash = sha1(fmt::format("{}{}", fmt::join(urls, ""), facts.token));
     if (!hash) return std::nullopt;
     member_ids.push_back(hash->substr(0, sizeof(MemberId::value)));
   }
   std::ranges::sort(member_ids);
-  const auto hash = detail::sha1(fmt::format("{}", fmt::join(member_ids, "")));
+  const auto hash = sha1(fmt::format("{}", fmt::join(member_ids, "")));
   if (!hash) return std::nullopt;
   ClusterId id;
   for (const char byte : hash->substr(0, sizeof(id.value)))

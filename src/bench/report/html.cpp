@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/html_text.hpp"
+#include "base/units.hpp"
 #include "bench/report/chart.hpp"
 #include "bench/report/formats.hpp"
 
@@ -124,7 +125,8 @@ Chart latency_timeline(const RunResult& result) {
 void append_facts(std::string& out, const RunResult& result) {
   const auto quantile = [&result](double share) {
     const auto value = result.latency.quantile(share);
-    return value ? fmt::format("{:.2f} ms", ms(*value)) : std::string("-");
+    return value ? format_milliseconds(std::chrono::duration<double, std::nano>(*value))
+                 : std::string("-");
   };
   const std::array<std::pair<const char*, std::string>, 5> facts{
       {{"operations a second", fmt::format("{:.2f}", result.throughput())},

@@ -107,7 +107,7 @@ SloVerdict p99_verdict(const RunResult& result, const SloTargets& targets) {
     verdict.outcome = Outcome::kMissed;
     return verdict;
   }
-  verdict.measured = fmt::format("{:.2f} ms", ms(*p99));
+  verdict.measured = format_milliseconds(std::chrono::duration<double, std::nano>(*p99));
   const auto limit_ns = static_cast<std::uint64_t>(std::chrono::nanoseconds(limit).count());
   const auto excess = *p99 - std::min(*p99, limit_ns);
   decide(verdict, *p99 < limit_ns, false, client_limit_reason(result.client, excess));

@@ -13,7 +13,8 @@ constexpr std::size_t kMaxRows = 20;
 constexpr std::chrono::milliseconds kMinRowLength{100};
 
 std::string milliseconds(std::optional<std::uint64_t> nanoseconds) {
-  return nanoseconds ? fmt::format("{:.2f} ms", ms(*nanoseconds)) : "-";
+  return nanoseconds ? format_milliseconds(std::chrono::duration<double, std::nano>(*nanoseconds))
+                     : "-";
 }
 
 void append_block(std::string& out, const RunResult& result) {
@@ -30,8 +31,9 @@ void append_block(std::string& out, const RunResult& result) {
   out += "\n\nLatency:\n";
   const auto& latency = result.latency;
   const bool any = latency.count() > 0;
-  out += fmt::format("  Average:        {}\n",
-                     any ? fmt::format("{:.2f} ms", ms(latency.mean())) : "-");
+  out += fmt::format(
+      "  Average:        {}\n",
+      any ? format_milliseconds(std::chrono::duration<double, std::nano>(latency.mean())) : "-");
   out += fmt::format("  P50:            {}\n", milliseconds(latency.quantile(0.50)));
   out += fmt::format("  P95:            {}\n", milliseconds(latency.quantile(0.95)));
   out += fmt::format("  P99:            {}\n", milliseconds(latency.quantile(0.99)));

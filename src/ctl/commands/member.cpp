@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/trim.hpp"
 #include "ctl/changes/change_plans.hpp"
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
@@ -54,7 +55,7 @@ Parsed<std::vector<std::string>> parse_peer_urls(const Request& request) {
   if (text.empty()) return misuse("member peer urls not provided");
   auto urls = split_list(text);
   for (auto& url : urls) {
-    url = std::string(trimmed(url));
+    url = std::string(trim(url));
     if (auto error = check_peer_url(url); !error.empty())
       return tl::unexpected(Exit{ExitCode::kError, std::move(error)});
   }

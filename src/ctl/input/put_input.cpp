@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/trim.hpp"
 #include "ctl/text/go_text.hpp"
 #include "ctl/text/words.hpp"
 #include "etcd/kubernetes.hpp"
@@ -30,7 +31,7 @@ std::optional<Exit> refuse_placeholder(std::string_view key, std::string_view va
       "refused to write {} to {}: a terminal shows this text instead of a Kubernetes Secret. Save "
       "the Secret itself with `get KEY --print-value-only | head -c -1 >FILE`, or print it with "
       "--show-secrets",
-      go_quoted(trimmed(value)), go_quoted(key)));
+      go_quoted(trim(value)), go_quoted(key)));
 }
 
 std::string remove_added_newline(std::string& value) {

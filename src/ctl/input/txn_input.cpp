@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/trim.hpp"
 #include "ctl/command_line/command_line.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/text/go_text.hpp"
@@ -158,7 +159,7 @@ tl::expected<TxnOperation, Exit> parse_operation(std::string_view line) {
 }
 
 std::optional<Exit> TxnReader::add_line(std::string_view line) {
-  line = trimmed(line);
+  line = trim(line);
   if (line.empty()) {
     if (part_ != Part::kDone) part_ = static_cast<Part>(static_cast<int>(part_) + 1);
     return std::nullopt;

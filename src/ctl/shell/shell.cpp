@@ -18,6 +18,7 @@
 #include <editline/readline.h>
 #include <fmt/format.h>
 
+#include "base/trim.hpp"
 #include "ctl/command.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/state_folder.hpp"
@@ -164,7 +165,7 @@ int run_in_child(const Words& words) {
 
 // Returns false if the shell is to end.
 bool run_line(const std::string& text, const Words& flags, const RunCommand& run, int& code) {
-  if (trimmed(text).starts_with('#')) return true;
+  if (trim(text).starts_with('#')) return true;
   auto words = split_words(text);
   if (!words) {
     fmt::print(stderr, "Error: {}\n", words.error().message);
@@ -240,7 +241,7 @@ Exit run_prompt(const Words& flags) {
     if (typed == nullptr) break;
     const std::string line(typed);
     std::free(typed);
-    if (!trimmed(line).empty() && belongs_in_history(line)) add_history(line.c_str());
+    if (!trim(line).empty() && belongs_in_history(line)) add_history(line.c_str());
     if (!run_line(line, flags, &run_in_child, code)) break;
   }
   if (!file.empty()) {

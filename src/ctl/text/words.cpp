@@ -21,12 +21,6 @@ std::size_t quoted_length(std::string_view text) {
 
 }  // namespace
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kAll = " \t\n\v\f\r";
-  text.remove_prefix(std::min(text.find_first_not_of(kAll), text.size()));
-  return text.substr(0, text.find_last_not_of(kAll) + 1);
-}
-
 std::string upper_case(std::string_view text) {
   std::string out(text);
   for (char& c : out) {

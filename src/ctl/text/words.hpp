@@ -18,9 +18,6 @@ Result<std::vector<std::string>> split_words(std::string_view line);
 /// Splits at commas and keeps empty items.
 std::vector<std::string> split_list(std::string_view text);
 
-/// Without white space at both ends.
-std::string_view trimmed(std::string_view text);
-
 /// With ASCII letters in upper case.
 std::string upper_case(std::string_view text);
 

@@ -36,7 +36,7 @@ std::string share_text(double percent) {
 
 std::string time_text(const std::optional<Duration>& time) {
   if (!time) return "–";
-  return *time < std::chrono::seconds(1) ? "under 1 s" : alert::exact_duration(*time);
+  return *time < std::chrono::seconds(1) ? "under 1 s" : exact_duration(*time);
 }
 
 std::string amount_text(double amount, std::string_view unit) {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/ascii_case.hpp"
+#include "base/stable_hash.hpp"
 #include "net/endpoint.hpp"
 #include "notify/email/mail_document.hpp"
 #include "notify/email/mail_html.hpp"

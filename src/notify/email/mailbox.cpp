@@ -5,15 +5,11 @@
 #include <fmt/format.h>
 
 #include "base/base64.hpp"
+#include "base/trim.hpp"
 
 namespace etcdmon::notify {
 
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
 
 bool is_ascii_text(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c >= 0x20 && c < 0x7F; });
@@ -39,12 +35,12 @@ std::string without_quotes(std::string_view text) {
 }  // namespace
 
 std::optional<Mailbox> parse_mailbox(std::string_view text) {
-  text = trimmed(text);
+  text = trim(text, kSpaceAndTab);
   Mailbox mailbox{.name = {}, .address = std::string(text)};
   if (text.ends_with('>')) {
     const auto open = text.rfind('<');
     if (open == std::string_view::npos) return std::nullopt;
-    mailbox.name = without_quotes(trimmed(text.substr(0, open)));
+    mailbox.name = without_quotes(trim(text.substr(0, open), kSpaceAndTab));
     mailbox.address = text.substr(open + 1, text.size() - open - 2);
   }
   const bool has_line_break = mailbox.name.find_first_of("\r\n") != std::string::npos;

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/base64.hpp"
-#include "base/openssl.hpp"
+#include "base/digest.hpp"
 #include "notify/detail/json.hpp"
 #include "notify/http_channel.hpp"
 #include "notify/text.hpp"
@@ -259,13 +259,7 @@ Result<std::string> webhook_signature(const Secret& secret, std::string_view id,
   if (key.empty())
     return Error{ErrorCode::kInvalidArgument, "the signing secret is no base64", Cause::kLocal};
   const auto content = fmt::format("{}.{}.{}", id, timestamp, body);
-  std::string digest(EVP_MAX_MD_SIZE, '\0');
-  unsigned int length = 0;
-  HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-       reinterpret_cast<const unsigned char*>(content.data()), content.size(),
-       reinterpret_cast<unsigned char*>(digest.data()), &length);
-  digest.resize(length);
-  return fmt::format("v1,{}", encode_base64(digest, Base64::kPadded));
+  return fmt::format("v1,{}", encode_base64(hmac_sha256(key, content), Base64::kPadded));
 }
 
 std::unique_ptr<Channel> make_webhook(const WebhookOptions& options,

@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "base/stable_hash.hpp"
+
 namespace etcdmon::series::anomaly {
 
 namespace {
@@ -36,12 +38,8 @@ double stepped(double from, double to, double values) {
   return from + (to - from) / values;
 }
 
-// FNV-1a: finds damage, not forgery.
 std::uint64_t checksum_of(std::span<const std::byte> bytes) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const auto byte : bytes)
-    hash = (hash ^ std::to_integer<std::uint64_t>(byte)) * 0x100000001b3;
-  return hash;
+  return fnv1a({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }
 
 }  // namespace

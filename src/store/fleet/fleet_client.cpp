@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "async/timeout.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::store {
 
@@ -115,8 +116,9 @@ void FleetClient::handle_withdrawal(const std::vector<std::string>& asked,
     if (found != requests_.end()) found->second->is_taken = true;
   }
   for (const auto& id : withdrawn)
-    finish(id, Error{ErrorCode::kUnavailable,
-                     fmt::format("no reply within {} s", ExchangeTables::kTakenWithin.count())});
+    finish(id,
+           Error{ErrorCode::kUnavailable,
+                 fmt::format("no reply within {}", human_duration(ExchangeTables::kTakenWithin))});
 }
 
 void FleetClient::handle(FleetReply reply) {

@@ -1,4 +1,4 @@
-#include "backup/detail/digest.hpp"
+#include "base/digest.hpp"
 
 #include <array>
 
@@ -8,11 +8,11 @@
 #include "base/base64.hpp"
 #include "base/openssl.hpp"
 
-namespace etcdmon::backup::detail {
+namespace etcdmon {
 
 namespace {
 
-std::optional<std::string> digest(const EVP_MD* algorithm, std::string_view bytes) {
+std::optional<std::string> digest_with(const EVP_MD* algorithm, std::string_view bytes) {
   std::array<char, EVP_MAX_MD_SIZE> sum{};
   unsigned length = 0;
   auto* const out = reinterpret_cast<unsigned char*>(sum.data());
@@ -23,10 +23,14 @@ std::optional<std::string> digest(const EVP_MD* algorithm, std::string_view byte
 
 }  // namespace
 
-std::string sha256_hex(std::string_view bytes) {
-  const auto sum = digest(EVP_sha256(), bytes);
+std::string sha256(std::string_view bytes) {
+  const auto sum = digest_with(EVP_sha256(), bytes);
   ETCDMON_ASSERT(sum.has_value());
-  return hex_digits(*sum);
+  return *sum;
+}
+
+std::string sha256_hex(std::string_view bytes) {
+  return hex_digits(sha256(bytes));
 }
 
 std::string hmac_sha256(std::string_view key, std::string_view bytes) {
@@ -46,13 +50,13 @@ std::string hex_digits(std::string_view bytes) {
 }
 
 std::optional<std::string> sha1(std::string_view bytes) {
-  return digest(EVP_sha1(), bytes);
+  return digest_with(EVP_sha1(), bytes);
 }
 
 std::optional<std::string> md5_base64(std::string_view bytes) {
-  const auto sum = digest(EVP_md5(), bytes);
+  const auto sum = digest_with(EVP_md5(), bytes);
   if (!sum) return std::nullopt;
   return encode_base64(*sum, Base64::kPadded);
 }
 
-}  // namespace etcdmon::backup::detail
+}  // namespace etcdmon

@@ -1,12 +1,14 @@
-// backup/detail/digest.hpp: checksums of a text.
+// base/digest.hpp: checksums of a text.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 
-namespace etcdmon::backup::detail {
+namespace etcdmon {
 
+/// The 32 bytes.
+std::string sha256(std::string_view bytes);
 std::string sha256_hex(std::string_view bytes);
 /// The 32 bytes.
 std::string hmac_sha256(std::string_view key, std::string_view bytes);
@@ -16,4 +18,4 @@ std::optional<std::string> sha1(std::string_view bytes);
 /// As in the header Content-MD5. nullopt: this system does not allow MD5 (FIPS mode).
 std::optional<std::string> md5_base64(std::string_view bytes);
 
-}  // namespace etcdmon::backup::detail
+}  // namespace etcdmon
