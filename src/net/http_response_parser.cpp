@@ -1,26 +1,22 @@
 #include "net/http_response_parser.hpp"
 
 #include <algorithm>
-#include <charconv>
+#include <limits>
 
+#include <boost/asio/buffer.hpp>
+#include <boost/beast/http/basic_parser.hpp>
+#include <boost/beast/http/error.hpp>
 #include <fmt/format.h>
 
-#include "base/ascii_case.hpp"
-#include "base/assert.hpp"
-
 namespace etcdmon::net {
+
+namespace beast = boost::beast;
+namespace http = boost::beast::http;
 
 namespace {
 
 constexpr std::string_view kVersion = "HTTP/1.";
-constexpr int kSwitchingProtocols = 101;
-constexpr int kNoContent = 204;
-constexpr int kNotModified = 304;
-
-Error malformed(std::string_view what) {
-  return Error{ErrorCode::kInternal, fmt::format("the answer is no valid HTTP: {}", what),
-               Cause::kProtocol};
-}
+constexpr std::string_view kShortestLastChunk = "0\r\n\r\n";
 
 // The first byte shows whether this is HTTP.
 Error no_http(std::string_view bytes) {
@@ -33,244 +29,164 @@ Error no_http(std::string_view bytes) {
                Cause::kProtocol};
 }
 
-std::string_view trim(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
-// The next member of a comma-separated list; false at its end.
-bool next_token(std::string_view& list, std::string_view& token) {
-  while (!list.empty()) {
-    const auto comma = list.find(',');
-    token = trim(list.substr(0, comma));
-    list.remove_prefix(comma == std::string_view::npos ? list.size() : comma + 1);
-    if (!token.empty()) return true;
-  }
-  return false;
-}
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-
 }  // namespace
+
+// Beast's parser calls back with the parts of one message, and cannot be reused.
+class HttpResponseParser::Message final : public http::basic_parser<false> {
+ public:
+  Message(std::string& body, std::uint64_t max_body) : body_(body) {
+    eager(true);
+    header_limit(std::numeric_limits<std::uint32_t>::max());  // see take_line()
+    body_limit(max_body);
+  }
+
+  int code() const { return code_; }
+  /// The bytes that belong to the body for certain, if they come next.
+  std::uint64_t body_ahead() const { return body_ahead_; }
+  /// Why a callback has stopped the parser. Empty: none has.
+  std::string_view refusal() const { return refusal_; }
+
+ private:
+  void on_response_impl(int code, beast::string_view /*reason*/, int /*version*/,
+                        beast::error_code& error) override {
+    code_ = code;
+    if (code < 100) error = http::error::bad_status;
+    if (code == 101) refuse("it changes to another protocol", error);
+  }
+
+  void on_field_impl(http::field field, beast::string_view /*name*/, beast::string_view value,
+                     beast::error_code& error) override {
+    if (is_header_done()) return;  // trailers
+    if (field == http::field::content_encoding && !value.empty() &&
+        !beast::iequals(value, "identity"))
+      refuse("its body has a content coding, which was not requested", error);
+    if (field == http::field::transfer_encoding && !beast::iequals(value, "chunked"))
+      refuse("its Transfer-Encoding is not chunked", error);
+  }
+
+  void on_header_impl(beast::error_code& /*error*/) override {
+    if (!chunked() && !is_done())
+      body_ahead_ = content_length().value_or(std::numeric_limits<std::uint64_t>::max());
+  }
+  void on_chunk_header_impl(std::uint64_t size, beast::string_view /*extensions*/,
+                            beast::error_code& /*error*/) override {
+    body_ahead_ = size;
+  }
+  std::size_t on_body_impl(beast::string_view body, beast::error_code& /*error*/) override {
+    body_.append(body.data(), body.size());
+    body_ahead_ -= body.size();
+    return body.size();
+  }
+  std::size_t on_chunk_body_impl(std::uint64_t /*remain*/, beast::string_view body,
+                                 beast::error_code& error) override {
+    return on_body_impl(body, error);
+  }
+  void on_request_impl(http::verb /*verb*/, beast::string_view /*method*/,
+                       beast::string_view /*target*/, int /*version*/,
+                       beast::error_code& /*error*/) override {}
+  void on_body_init_impl(const boost::optional<std::uint64_t>& /*length*/,
+                         beast::error_code& /*error*/) override {}
+  void on_finish_impl(beast::error_code& /*error*/) override {}
+
+  void refuse(std::string_view why, beast::error_code& error) {
+    refusal_ = why;
+    error = http::error::bad_value;
+  }
+
+  std::string& body_;
+  int code_ = 0;
+  std::uint64_t body_ahead_ = 0;
+  std::string_view refusal_;
+};
+
+HttpResponseParser::HttpResponseParser(std::uint64_t max_body) : max_body_(max_body) {}
+HttpResponseParser::~HttpResponseParser() = default;
 
 void HttpResponseParser::reset(std::string& body) {
   body.clear();
   body_ = &body;
-  line_.clear();
-  state_ = State::kStatusLine;
-  status_ = 0;
-  head_size_ = 0;
-  left_ = 0;
+  message_ = std::make_unique<Message>(body, max_body_);
+  pending_.clear();
+  framing_ = 0;
   begun_ = false;
-  keep_alive_ = false;
-  chunked_ = false;
-  has_length_ = false;
 }
 
+// Beast gets whole lines, or bytes of the body. The result then does not depend on how the response
+// is split, and the body is copied only once.
 Result<std::size_t> HttpResponseParser::feed(std::string_view bytes) {
   std::string_view rest = bytes;
   begun_ = begun_ || !bytes.empty();
-  while (!rest.empty() && state_ != State::kDone) {
-    if (state_ == State::kLength || state_ == State::kUntilEnd || state_ == State::kChunk) {
-      if (auto taken = take_body(rest); !taken) return std::move(taken).error();
-      continue;
+  while (!rest.empty() && !done()) {
+    if (pending_.empty() && message_->body_ahead() > 0) {
+      const auto size = std::min<std::uint64_t>(rest.size(), message_->body_ahead());
+      ETCDMON_TRY(const auto used, parse(rest.substr(0, size)));
+      rest.remove_prefix(used);
+    } else if (auto taken = take_line(rest); !taken) {
+      return std::move(taken).error();
     }
-    ETCDMON_TRY(const Line line, take_line(rest));
-    if (!line.complete) break;
-    auto taken = on_line(line.text);
-    line_.clear();
-    if (!taken) return std::move(taken).error();
   }
   return bytes.size() - rest.size();
 }
 
+Result<void> HttpResponseParser::take_line(std::string_view& rest) {
+  const auto line = rest.substr(0, std::min(rest.find('\n'), rest.size() - 1) + 1);
+  rest.remove_prefix(line.size());
+  pending_ += line.substr(0, kMaxHead + 1);
+  // Data that is not HTTP may never contain a newline.
+  if (message_->code() == 0 && !kVersion.starts_with(pending_.substr(0, kVersion.size())))
+    return no_http(pending_);
+  framing_ += line.size();
+  if (framing_ > kMaxHead) {
+    return Error{ErrorCode::kResourceExhausted,
+                 fmt::format("the response header is larger than {} bytes", kMaxHead)};
+  }
+  if (!line.ends_with('\n')) return {};
+  // Beast wrongly asserts that it never sees a shorter last chunk than it has asked for.
+  if (has_head() && pending_.size() < kShortestLastChunk.size()) return {};
+  ETCDMON_TRY(const auto used, parse(pending_));
+  pending_.erase(0, used);
+  if (done() && status() < 200) message_ = std::make_unique<Message>(*body_, max_body_);
+  return {};
+}
+
+Result<std::size_t> HttpResponseParser::parse(std::string_view bytes) {
+  const auto size_before = body_->size();
+  beast::error_code error;
+  const auto used = message_->put(boost::asio::buffer(bytes.data(), bytes.size()), error);
+  if (body_->size() > size_before) framing_ = 0;
+  if (!error || error == http::error::need_more) return used;
+  if (error == http::error::body_limit) {
+    return Error{ErrorCode::kResourceExhausted,
+                 fmt::format("the response body is larger than {} bytes", max_body_)};
+  }
+  const auto why = message_->refusal().empty() ? error.message() : std::string(message_->refusal());
+  return Error{ErrorCode::kInternal, fmt::format("the response is not valid HTTP: {}", why),
+               Cause::kProtocol};
+}
+
 Result<void> HttpResponseParser::end() {
-  if (state_ == State::kUntilEnd) state_ = State::kDone;
-  if (state_ == State::kDone) return {};
+  if (!done() && has_head() && message_->need_eof()) {
+    beast::error_code never;
+    message_->put_eof(never);
+  }
+  if (done()) return {};
   return Error{ErrorCode::kUnavailable,
                begun_ ? "the peer ended the connection in the middle of its answer"
                       : "the peer ended the connection without an answer",
                Cause::kReset};
 }
 
-Result<HttpResponseParser::Line> HttpResponseParser::take_line(std::string_view& rest) {
-  const auto newline = rest.find('\n');
-  auto piece = rest.substr(0, newline);
-  const bool complete = newline != std::string_view::npos;
-  rest.remove_prefix(complete ? newline + 1 : rest.size());
-  // The number of chunks is unlimited; the length of each size line is limited.
-  head_size_ =
-      state_ == State::kChunkSize || state_ == State::kChunkEnd ? line_.size() : head_size_;
-  head_size_ += piece.size() + (complete ? 1 : 0);
-  if (head_size_ > kMaxHead) {
-    return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("the head of the answer is larger than {} bytes", kMaxHead)};
-  }
-  if (!complete || !line_.empty()) {
-    line_ += piece;
-    piece = line_;
-  }
-  if (state_ == State::kStatusLine) {
-    // Data that is not HTTP may never contain a newline.
-    const auto length = std::min(piece.size(), kVersion.size());
-    if (length > 0 && piece.substr(0, length) != kVersion.substr(0, length)) return no_http(piece);
-  }
-  if (complete && piece.ends_with('\r')) piece.remove_suffix(1);
-  return Line{complete, piece};
+bool HttpResponseParser::done() const {
+  return !message_ || message_->is_done();
 }
-
-Result<void> HttpResponseParser::on_line(std::string_view line) {
-  switch (state_) {
-    case State::kStatusLine:
-      return on_status_line(line);
-    case State::kHeader:
-      return line.empty() ? on_head_end() : on_header(line);
-    case State::kChunkSize:
-      return on_chunk_size(line);
-    case State::kChunkEnd:
-      if (!line.empty()) return malformed("a chunk is longer than its size");
-      state_ = State::kChunkSize;
-      return {};
-    case State::kTrailer:
-      if (line.empty()) state_ = State::kDone;
-      return {};
-    default:
-      break;
-  }
-  assertion_failed("a line where a body is", __FILE__, __LINE__);
+bool HttpResponseParser::has_head() const {
+  return message_ && message_->is_header_done();
 }
-
-// "HTTP/1.1 200 OK"; the reason phrase is optional.
-Result<void> HttpResponseParser::on_status_line(std::string_view line) {
-  constexpr std::size_t kCode = 9;
-  if (line.size() < kCode + 3 || !line.starts_with(kVersion) || !is_digit(line[7]) ||
-      line[8] != ' ' || (line.size() > kCode + 3 && line[kCode + 3] != ' ') || line[kCode] < '1' ||
-      line[kCode] > '9' || !is_digit(line[kCode + 1]) || !is_digit(line[kCode + 2])) {
-    return malformed("its status line");
-  }
-  status_ = (line[kCode] - '0') * 100 + (line[kCode + 1] - '0') * 10 + (line[kCode + 2] - '0');
-  if (status_ == kSwitchingProtocols) return malformed("it changes to another protocol");
-  keep_alive_ = line[7] != '0';
-  state_ = State::kHeader;
-  return {};
+int HttpResponseParser::status() const {
+  return message_ ? message_->code() : 0;
 }
-
-Result<void> HttpResponseParser::on_header(std::string_view line) {
-  const auto colon = line.find(':');
-  const auto name = line.substr(0, colon);
-  if (colon == std::string_view::npos || name.empty() ||
-      name.find_first_of(" \t") != std::string_view::npos) {
-    return malformed("a header line");
-  }
-  const auto value = trim(line.substr(colon + 1));
-  if (equal_ignoring_case(name, "content-length")) return on_content_length(value);
-  if (equal_ignoring_case(name, "transfer-encoding")) return on_transfer_encoding(value);
-  if (equal_ignoring_case(name, "connection")) on_connection(value);
-  if (equal_ignoring_case(name, "content-encoding") && !value.empty() &&
-      !equal_ignoring_case(value, "identity")) {
-    return malformed("its body has a content coding, which was not asked for");
-  }
-  return {};
-}
-
-// Several equal lengths are valid.
-Result<void> HttpResponseParser::on_content_length(std::string_view value) {
-  std::string_view token;
-  if (value.empty()) return malformed("its Content-Length");
-  while (next_token(value, token)) {
-    std::uint64_t length = 0;
-    const auto [end, error] = std::from_chars(token.data(), token.data() + token.size(), length);
-    if (error != std::errc{} || end != token.data() + token.size() ||
-        (has_length_ && length != left_)) {
-      return malformed("its Content-Length");
-    }
-    left_ = length;
-    has_length_ = true;
-  }
-  return {};
-}
-
-Result<void> HttpResponseParser::on_transfer_encoding(std::string_view value) {
-  std::string_view token;
-  while (next_token(value, token)) {
-    if (equal_ignoring_case(token, "identity")) continue;
-    if (chunked_ || !equal_ignoring_case(token, "chunked")) {
-      return malformed("its Transfer-Encoding is not just chunked");
-    }
-    chunked_ = true;
-  }
-  return {};
-}
-
-void HttpResponseParser::on_connection(std::string_view value) {
-  std::string_view token;
-  while (next_token(value, token)) {
-    if (equal_ignoring_case(token, "close")) keep_alive_ = false;
-    if (equal_ignoring_case(token, "keep-alive")) keep_alive_ = true;
-  }
-}
-
-Result<void> HttpResponseParser::on_head_end() {
-  if (status_ < 200) {
-    chunked_ = false;
-    has_length_ = false;
-    left_ = 0;
-    state_ = State::kStatusLine;
-    return {};
-  }
-  if (status_ == kNoContent || status_ == kNotModified) {
-    state_ = State::kDone;
-  } else if (chunked_) {
-    // A length beside it may be request smuggling: the connection must not be reused.
-    keep_alive_ = keep_alive_ && !has_length_;
-    state_ = State::kChunkSize;
-  } else if (has_length_) {
-    if (left_ > max_body_) return too_large();
-    state_ = left_ == 0 ? State::kDone : State::kLength;
-  } else {
-    keep_alive_ = false;
-    state_ = State::kUntilEnd;
-  }
-  return {};
-}
-
-// "1a2b", "1a2b;name=value"
-Result<void> HttpResponseParser::on_chunk_size(std::string_view line) {
-  left_ = 0;
-  const auto* last = line.data() + line.size();
-  const auto [end, error] = std::from_chars(line.data(), last, left_, 16);
-  const auto after = trim({end, static_cast<std::size_t>(last - end)});
-  if (error == std::errc::result_out_of_range) return too_large();
-  if (error != std::errc{} || (!after.empty() && after.front() != ';')) {
-    return malformed("the size of a chunk");
-  }
-  if (left_ > max_body_ - body_->size()) return too_large();
-  state_ = left_ == 0 ? State::kTrailer : State::kChunk;
-  if (left_ == 0) head_size_ = 0;
-  return {};
-}
-
-Result<void> HttpResponseParser::take_body(std::string_view& rest) {
-  auto piece = rest;
-  if (state_ == State::kUntilEnd) {
-    if (piece.size() > max_body_ - body_->size()) return too_large();
-  } else {
-    piece = piece.substr(0, static_cast<std::size_t>(std::min<std::uint64_t>(left_, piece.size())));
-    left_ -= piece.size();
-  }
-  body_->append(piece);
-  rest.remove_prefix(piece.size());
-  if (state_ == State::kLength && left_ == 0) state_ = State::kDone;
-  if (state_ == State::kChunk && left_ == 0) state_ = State::kChunkEnd;
-  return {};
-}
-
-Error HttpResponseParser::too_large() const {
-  return Error{ErrorCode::kResourceExhausted,
-               fmt::format("the body of the answer is larger than {} bytes", max_body_)};
+bool HttpResponseParser::keep_alive() const {
+  return has_head() && message_->keep_alive();
 }
 
 }  // namespace etcdmon::net

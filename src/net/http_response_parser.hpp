@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -10,19 +11,21 @@
 
 namespace etcdmon::net {
 
-/// A parser without I/O. Supports Content-Length, chunked (with extensions and trailers), bodies
-/// that end with the connection, and HTTP/1.0; skips 1xx. Refuses bodies with a content coding,
-/// since identity was requested.
+/// Wraps Beast's parser, and does no I/O. Skips 1xx responses. Refuses bodies with a content
+/// coding, since identity was requested.
 ///
 /// Errors: kInternal with Cause::kProtocol if it is not HTTP, kResourceExhausted above a limit,
 /// kUnavailable with Cause::kReset if the connection ends too early. After an error only reset()
 /// may be called.
 class HttpResponseParser {
  public:
-  /// Status line, headers and trailers of one response, including 1xx.
+  /// Of the head, including 1xx responses; also of the line before a chunk, and of the trailers.
   static constexpr std::size_t kMaxHead = 64U << 10U;
 
-  explicit HttpResponseParser(std::uint64_t max_body) : max_body_(max_body) {}
+  explicit HttpResponseParser(std::uint64_t max_body);
+  ~HttpResponseParser();
+  HttpResponseParser(const HttpResponseParser&) = delete;
+  HttpResponseParser& operator=(const HttpResponseParser&) = delete;
 
   /// Starts a new response. Clears `body`, which keeps its capacity and must outlive the parsing.
   void reset(std::string& body);
@@ -33,52 +36,26 @@ class HttpResponseParser {
   Result<void> end();
 
   bool begun() const { return begun_; }
-  bool done() const { return state_ == State::kDone; }
+  bool done() const;
   /// The head is complete; status() and keep_alive() are valid.
-  bool has_head() const { return state_ > State::kHeader; }
-  int status() const { return status_; }
-  bool keep_alive() const { return keep_alive_; }
+  bool has_head() const;
+  int status() const;
+  bool keep_alive() const;
 
  private:
-  enum class State : std::uint8_t {
-    kStatusLine,
-    kHeader,
-    kLength,
-    kUntilEnd,
-    kChunkSize,
-    kChunk,
-    kChunkEnd,
-    kTrailer,
-    kDone,
-  };
-  struct Line {
-    bool complete = false;
-    std::string_view text;  ///< without line end; valid until the next line
-  };
+  class Message;
 
-  Result<Line> take_line(std::string_view& rest);
-  Result<void> on_line(std::string_view line);
-  Result<void> on_status_line(std::string_view line);
-  Result<void> on_header(std::string_view line);
-  Result<void> on_content_length(std::string_view value);
-  Result<void> on_transfer_encoding(std::string_view value);
-  void on_connection(std::string_view value);
-  Result<void> on_head_end();
-  Result<void> on_chunk_size(std::string_view line);
-  Result<void> take_body(std::string_view& rest);
-  Error too_large() const;
+  /// Moves the bytes up to the next newline into pending_, and parses them if the line is complete.
+  Result<void> take_line(std::string_view& rest);
+  /// Returns the number of bytes that Beast has used.
+  Result<std::size_t> parse(std::string_view bytes);
 
   std::uint64_t max_body_;
   std::string* body_ = nullptr;
-  std::string line_;  // a line that arrived in pieces
-  State state_ = State::kDone;
-  int status_ = 0;
-  std::size_t head_size_ = 0;
-  std::uint64_t left_ = 0;  // remaining bytes of the body or the chunk
+  std::unique_ptr<Message> message_;
+  std::string pending_;      ///< not used by Beast yet
+  std::size_t framing_ = 0;  ///< bytes since the last one of the body
   bool begun_ = false;
-  bool keep_alive_ = false;
-  bool chunked_ = false;
-  bool has_length_ = false;
 };
 
 }  // namespace etcdmon::net
