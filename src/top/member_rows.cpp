@@ -46,17 +46,9 @@ const StateWord* word_of(const std::array<StateWord, N>& words, std::string_view
   return found == words.end() ? nullptr : &*found;
 }
 
-// On the side of a partition that has no leader.
 bool is_cut_off(const json& status, const std::string& name) {
-  const auto leader = text_in(status, "leader");
-  const auto& groups = list_in(field_in(status, "partition"), "groups");
-  if (leader.empty() || groups.size() < 2) return false;
-  return std::ranges::any_of(groups.get_ref<const json::array_t&>(), [&](const json& group) {
-    const auto has = [&group](const std::string& member) {
-      return std::find(group.begin(), group.end(), json(member)) != group.end();
-    };
-    return has(name) && !has(leader);
-  });
+  const auto& names = list_in(field_in(status, "partition"), "cut_off");
+  return std::find(names.begin(), names.end(), json(name)) != names.end();
 }
 
 void describe_state(const Pages& pages, const json& member, const json& metrics, MemberRow& row) {

@@ -321,6 +321,7 @@ function status(each) {
       text: verdicts(each)[0]?.summary ?? null,
       cut_links: [],
       groups: split ? sides : [],
+      cut_off: split ? sides[1] : [],
     },
     verdicts: verdicts(each),
     backup: {

@@ -50,6 +50,9 @@ void write_partition(JsonWriter& json, const ClusterView& view) {
     for (const auto member : group) json.value(name_in(view, member));
     json.end_array();
   }
+  json.end_array();
+  json.key("cut_off").begin_array();
+  for (const auto& name : partition.cut_off) json.value(name);
   json.end_array().end_object();
 }
 

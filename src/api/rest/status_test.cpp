@@ -47,7 +47,8 @@ TEST(StatusPage, HasAdditionalFields) {
     "leader": "infra1", "failures_tolerated": 1, "has_quorum": true, "voters": 3, "learners": 0,
     "available": 3, "member_list_age_seconds": 12, "leader_disputed": false,
     "split_brain": false, "distribution": null, "version_min": "3.5.16", "version_max": "3.5.16", "verdicts": [],
-    "partition": {"kind": "none", "suspected": false, "text": null, "cut_links": [], "groups": []},
+    "partition": {"kind": "none", "suspected": false, "text": null, "cut_links": [], "groups": [],
+                  "cut_off": []},
     "monitor": {"pulse_on": true, "pulse_rounds": 600, "voided": 0, "round_void": false,
                 "missed_ticks": 0, "loop_lag_ms": 0, "auth_required": false, "login_error": null}
   })json"));
@@ -81,6 +82,7 @@ TEST(StatusPage, ShowsFindings) {
   view.assessment.partition.text = "infra2 and infra3 do not see each other";
   view.assessment.partition.cut_links = {{kSecond, kThird}};
   view.assessment.partition.groups = {{kSecond, kLeader}, {kThird}};
+  view.assessment.partition.cut_off = {"infra3"};
   const auto page = json::parse(status_page(view));
   EXPECT_EQ(page["state"], "unhealthy");
   EXPECT_EQ(page["network_partition"], true);
@@ -95,7 +97,7 @@ TEST(StatusPage, ShowsFindings) {
     "kind": "pairwise", "suspected": false, "text": "infra2 and infra3 do not see each other",
     "cut_links": [{"from_id": 17, "from_id_hex": "11", "from": "infra2",
                    "to_id": 18, "to_id_hex": "12", "to": "infra3"}],
-    "groups": [["infra2", "infra1"], ["infra3"]]})json"));
+    "groups": [["infra2", "infra1"], ["infra3"]], "cut_off": ["infra3"]})json"));
 }
 
 TEST(StatusPage, ShowsTheNextStep) {

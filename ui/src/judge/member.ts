@@ -35,14 +35,10 @@ const REACHES: Partial<Record<Member["reach"], [Tone, string]>> = {
   unknown: ["unknown", "unknown"],
 };
 
-/** Members on the side of a partition that has no leader, and for how many seconds. */
+/** The members that are cut off from the leader, and for how many seconds. */
 export function cutOff(status: ClusterStatus | undefined): ReadonlyMap<string, number | null> {
-  const groups = status?.partition.groups ?? [];
-  const leading = groups.find((group) => status?.leader && group.includes(status.leader));
-  if (!leading) return new Map();
   const seconds = status?.verdicts.find((verdict) => verdict.check === "Partition")?.since_seconds ?? null;
-  const others = groups.filter((group) => group !== leading).flat();
-  return new Map(others.map((name) => [name, seconds]));
+  return new Map(status?.partition.cut_off.map((name) => [name, seconds]));
 }
 
 export function isDown(member: Member): boolean {

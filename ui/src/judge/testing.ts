@@ -41,7 +41,7 @@ export function statusOf(changes: Partial<ClusterStatus> = {}): ClusterStatus {
     split_brain: false,
     version_min: "3.6.12",
     version_max: "3.6.12",
-    partition: { kind: "none", suspected: false, text: null, cut_links: [], groups: [] },
+    partition: { kind: "none", suspected: false, text: null, cut_links: [], groups: [], cut_off: [] },
     verdicts: [],
     backup: { state: "unknown", last: null, source: null, trouble: null },
     endpoints: [],
