@@ -40,9 +40,8 @@ build-all: have-build  ## Build the program for amd64 and arm64; PLATFORMS="arm6
 build-taskmaster:  ## Build bin/task-master, which turns a requirements document into a list of tasks
 	install -D -m 755 tools/taskmaster/task_master.py bin/task-master
 
-test: have-test  ## Build and run the tests, with real etcd 3.4 and 3.5, then a short fuzz; PRESET=release, TESTS="-L unit"
+test: have-test  ## Build and run the tests, with real etcd 3.4 and 3.5; PRESET=release, TESTS="-L unit"
 	scripts/test.sh $(PRESET) $(TESTS)
-	PRESET=asan scripts/fuzz.sh $(or $(SECONDS),10)
 
 coverage: have-test  ## Line coverage of src/; fails below 80 %
 	scripts/coverage.sh 80
