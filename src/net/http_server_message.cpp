@@ -227,7 +227,9 @@ void append_response_head(std::string& out, const Response& response,
     out += "Content-Type: ";
     append_field_value(out, response.content_type);
     out += "\r\nX-Content-Type-Options: nosniff\r\n";
-    if (!response.events) {
+    if (response.stream) {
+      if (!framing.http10) out += "Transfer-Encoding: chunked\r\n";
+    } else if (!response.events) {
       out += "Content-Length: ";
       const fmt::format_int length(response.bytes().size());
       out.append(length.data(), length.size());

@@ -11,6 +11,7 @@
 
 namespace etcdmon::net {
 
+class BodyStream;
 class EventSink;
 
 struct HttpField {
@@ -47,6 +48,8 @@ struct Response {
   std::string body;
   /// Sent instead of `body` if set: bytes that several responses share.
   std::shared_ptr<const std::string> shared_body;
+  /// If set, the response has no body of its own; the pieces of this stream follow.
+  std::shared_ptr<BodyStream> stream;
   /// If set, the response has no body of its own; the texts of this sink follow.
   std::shared_ptr<EventSink> events;
 

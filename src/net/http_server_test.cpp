@@ -8,6 +8,7 @@
 
 #include "async/event.hpp"
 #include "async/when_all.hpp"
+#include "net/body_stream.hpp"
 #include "net/event_sink.hpp"
 #include "net/resolver.hpp"
 #include "net/stream.hpp"
@@ -44,6 +45,19 @@ HttpServerOptions impatient() {
   return options;
 }
 
+class TwoPieces final : public BodyStream {
+ public:
+  explicit TwoPieces(bool fails) : fails_(fails) {}
+  std::optional<std::string> next() override {
+    if (++asked_ <= 2) return asked_ == 1 ? "first " : "and the second";
+    return fails_ ? std::nullopt : std::optional<std::string>("");
+  }
+
+ private:
+  bool fails_;
+  int asked_ = 0;
+};
+
 // Answers with the request's data; "/big", "/events" and "/throw" are special, "/hold" waits.
 struct Echo {
   async::Event release;
@@ -61,7 +75,9 @@ struct Echo {
     if (request.path == "/throw") throw std::logic_error("on purpose");
     if (request.path == "/hold") co_await release.wait();
     if (request.path == "/events") response.events = events;
-    if (request.path == "/big") {
+    if (request.path.starts_with("/pieces")) {
+      response.stream = std::make_shared<TwoPieces>(request.path == "/pieces/failing");
+    } else if (request.path == "/big") {
       response.shared_body = std::make_shared<const std::string>(std::string(8U << 20U, 'x'));
     } else {
       response.body = request.method + " " + request.path + " " + request.body;
@@ -156,6 +172,25 @@ TEST(HttpServer, AnswersAndKeepsTheConnection) {
   EXPECT_EQ(server.http->counts().connections, 1U);
   EXPECT_EQ(server.http->counts().responses[2], 2U);
   EXPECT_EQ(server.http->counts().connections_open, 0U);
+}
+
+TEST(HttpServer, StreamsABody) {
+  const std::string next(kGetAndClose);
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"GET /pieces HTTP/1.1\r\nHost: h\r\n\r\n" + next,
+       "\r\n\r\n6\r\nfirst \r\ne\r\nand the second\r\n0\r\n\r\nHTTP/1.1 200 OK"},
+      {"GET /pieces/failing HTTP/1.1\r\nHost: h\r\n\r\n", "e\r\nand the second\r\n[end]"},
+      {"GET /pieces HTTP/1.0\r\nConnection: keep-alive\r\n\r\n",
+       "close\r\n\r\nfirst and the second[end]"},
+      {"HEAD /pieces HTTP/1.1\r\nHost: h\r\n\r\n" + next, "\r\n\r\nHTTP/1.1 200 OK"}};
+  for (const auto& [request, expected] : cases) {
+    Server server;
+    const auto received = server.with(ask(server, request));
+    EXPECT_THAT(received, HasSubstr(expected)) << request;
+    EXPECT_EQ(received.find("chunked") != std::string::npos,
+              request.find("HTTP/1.0") == std::string::npos)
+        << request;
+  }
 }
 
 TEST(HttpServer, PipelinedRequestsAreAnsweredInOrder) {

@@ -207,7 +207,7 @@ TEST_P(ReleasedInterface, ServesEveryMetricFamily) {
                                    "--storage-directory=" + dir.file("state")}});
   const api::ClusterExposition clusters({view_with_all_metrics()});
   FamilyList families;
-  for (std::size_t i = 0; i < clusters.families(); ++i) clusters.append(families, i);
+  for (std::size_t i = 0; i < clusters.parts(); ++i) clusters.append(families, i);
   const auto recorded = without(found_in(text("metric-families.txt"), "(.+)"), families.names);
   // Objectives have values after the first evaluations.
   Names missing;

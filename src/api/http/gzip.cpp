@@ -10,6 +10,7 @@
 
 #include "api/http/time_slice.hpp"
 #include "base/trim.hpp"
+#include "net/body_stream.hpp"
 
 namespace etcdmon::api {
 
@@ -50,6 +51,26 @@ class Deflater {
 
  private:
   z_stream stream_{};
+};
+
+class DeflatedStream final : public net::BodyStream {
+ public:
+  explicit DeflatedStream(std::shared_ptr<net::BodyStream> plain) : plain_(std::move(plain)) {}
+
+  std::optional<std::string> next() override {
+    std::string out;
+    while (plain_ && out.empty()) {
+      const auto piece = plain_->next();
+      if (!piece) return std::nullopt;
+      deflater_.add(*piece, piece->empty(), out);
+      if (piece->empty()) plain_.reset();
+    }
+    return out;
+  }
+
+ private:
+  std::shared_ptr<net::BodyStream> plain_;  ///< null: it has ended
+  Deflater deflater_;
 };
 
 Task<std::string> deflated(std::string_view text) {
@@ -141,9 +162,11 @@ Task<net::Response> Gzip::compress(net::Response response) {
   const bool encoded = std::ranges::any_of(response.headers, [](const net::HttpField& field) {
     return field.name == "Content-Encoding";
   });
-  if (response.status != 200 || response.events || encoded || response.bytes().size() < kMinSize)
-    co_return response;
-  if (response.shared_body) {
+  const bool is_small = !response.stream && response.bytes().size() < kMinSize;
+  if (response.status != 200 || response.events || encoded || is_small) co_return response;
+  if (response.stream) {
+    response.stream = std::make_shared<DeflatedStream>(std::move(response.stream));
+  } else if (response.shared_body) {
     response.shared_body = co_await shared(response.shared_body);
   } else {
     auto text = co_await deflated(response.body);

@@ -31,7 +31,7 @@ class Gzip {
   /// Compressing smaller bodies would not save a packet.
   static constexpr std::size_t kMinSize = 1'400;
 
-  /// Returns small, encoded and incomplete responses unchanged.
+  /// Returns small and encoded responses, and event streams, unchanged.
   Task<net::Response> compress(net::Response response);
 
  private:

@@ -325,7 +325,17 @@ constexpr std::array kFreeRows = std::to_array<FreeRow>({
      write_link_rtts},
 });
 
-constexpr std::string_view kMemberPrefix = "etcdmon_member_";
+constexpr std::size_t kClustersOfPart = 64;
+
+const std::vector<std::string>& member_metric_names() {
+  static const auto kNames = [] {
+    std::vector<std::string> names;
+    for (const auto& metric : model::metric_definitions())
+      names.push_back("etcdmon_member_" + std::string(metric.name));
+    return names;
+  }();
+  return kNames;
+}
 
 Kind kind_of(std::string_view name) {
   return name.ends_with("_total") ? Kind::kCounter : Kind::kGauge;
@@ -333,8 +343,6 @@ Kind kind_of(std::string_view name) {
 
 void append_metric(ExpositionWriter& writer, const model::MetricDefinition& doc,
                    Clusters clusters) {
-  const std::string name = std::string(kMemberPrefix) + std::string(doc.name);
-  writer.family(name, doc.help, kind_of(doc.name));
   for (const auto& cluster : clusters) {
     for (std::size_t i = 0; i < cluster.members.size(); ++i) {
       const auto* member = measured(*cluster.view, i);
@@ -371,15 +379,24 @@ ClusterExposition::ClusterExposition(std::vector<model::ClusterViewPtr> views) {
   }
 }
 
-std::size_t ClusterExposition::families() const {
-  return kClusterRows.size() + kFreeRows.size() + kMemberRows.size() + model::kMetricCount;
+std::size_t ClusterExposition::parts_of_family() const {
+  return clusters_.size() / kClustersOfPart + 1;
 }
 
-void ClusterExposition::append(ExpositionWriter& writer, std::size_t family) const {
+std::size_t ClusterExposition::parts() const {
+  return parts_of_family() *
+         (kClusterRows.size() + kFreeRows.size() + kMemberRows.size() + model::kMetricCount);
+}
+
+void ClusterExposition::append(ExpositionWriter& writer, std::size_t part) const {
+  auto family = part / parts_of_family();
+  const auto first = part % parts_of_family() * kClustersOfPart;
+  const auto clusters =
+      Clusters(clusters_).subspan(first, std::min(kClustersOfPart, clusters_.size() - first));
   if (family < kClusterRows.size()) {
     const auto& row = kClusterRows[family];
-    writer.family(row.name, row.help, row.kind);
-    for (const auto& cluster : clusters_) {
+    if (first == 0) writer.family(row.name, row.help, row.kind);
+    for (const auto& cluster : clusters) {
       if (const auto value = row.read(*cluster.view)) writer.sample(cluster.labels, *value);
     }
     return;
@@ -387,15 +404,15 @@ void ClusterExposition::append(ExpositionWriter& writer, std::size_t family) con
   family -= kClusterRows.size();
   if (family < kFreeRows.size()) {
     const auto& row = kFreeRows[family];
-    writer.family(row.name, row.help, row.kind);
-    for (const auto& cluster : clusters_) row.write(writer, cluster);
+    if (first == 0) writer.family(row.name, row.help, row.kind);
+    for (const auto& cluster : clusters) row.write(writer, cluster);
     return;
   }
   family -= kFreeRows.size();
   if (family < kMemberRows.size()) {
     const auto& row = kMemberRows[family];
-    writer.family(row.name, row.help, row.kind);
-    for (const auto& cluster : clusters_) {
+    if (first == 0) writer.family(row.name, row.help, row.kind);
+    for (const auto& cluster : clusters) {
       for (std::size_t i = 0; i < cluster.members.size(); ++i) {
         if (cluster.members[i].empty()) continue;
         if (const auto value = row.read(*cluster.view, i)) {
@@ -405,7 +422,10 @@ void ClusterExposition::append(ExpositionWriter& writer, std::size_t family) con
     }
     return;
   }
-  append_metric(writer, model::metric_definitions()[family - kMemberRows.size()], clusters_);
+  family -= kMemberRows.size();
+  const auto& metric = model::metric_definitions()[family];
+  if (first == 0) writer.family(member_metric_names()[family], metric.help, kind_of(metric.name));
+  append_metric(writer, metric, clusters);
 }
 
 void append_build(ExpositionWriter& writer, std::string_view version, std::string_view build,

@@ -11,8 +11,8 @@
 
 namespace etcdmon::api {
 
-/// Writes one family at a time, so that the loop can run other tasks in between: a thousand members
-/// have about 10 MB of metrics. Unknown values have no sample.
+/// Writes a part at a time, since a thousand members have about 10 MB of metrics: one family of a
+/// few clusters. The parts must be written in order, to one writer. Unknown values have no sample.
 ///
 /// Threads: one at a time.
 class ClusterExposition {
@@ -20,8 +20,8 @@ class ClusterExposition {
   /// Null views are left out.
   explicit ClusterExposition(std::vector<model::ClusterViewPtr> views);
 
-  std::size_t families() const;
-  void append(ExpositionWriter& writer, std::size_t family) const;
+  std::size_t parts() const;
+  void append(ExpositionWriter& writer, std::size_t part) const;
 
   /// A view with the labels that its samples share.
   struct Labelled {
@@ -31,6 +31,8 @@ class ClusterExposition {
   };
 
  private:
+  std::size_t parts_of_family() const;
+
   std::vector<Labelled> clusters_;
 };
 

@@ -24,7 +24,7 @@ std::string page(std::vector<model::ClusterViewPtr> views) {
   const ClusterExposition exposition(std::move(views));
   std::string out;
   TextWriter writer(out);
-  for (std::size_t i = 0; i < exposition.families(); ++i) exposition.append(writer, i);
+  for (std::size_t i = 0; i < exposition.parts(); ++i) exposition.append(writer, i);
   return out;
 }
 

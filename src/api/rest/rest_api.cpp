@@ -98,8 +98,9 @@ RestApi::RestApi(ViewSource& source, RestApiOptions options)
               [this](const Request& r, const PathParameters&, const Caller& caller) {
                 return answered(health(r, caller));
               });
-  router_.add({"GET", "/metrics", Access::monitor(Action::kRead), "metrics for Prometheus"},
-              [this](const Request& r, const PathParameters&) { return metrics_page(r); });
+  router_.add(
+      {"GET", "/metrics", Access::monitor(Action::kRead), "metrics for Prometheus"},
+      [this](const Request& r, const PathParameters&) { return answered(metrics_page(r)); });
   router_.add(
       {"GET", "/openapi.json", Access::open(), "this API as an OpenAPI 3.1 document"},
       [this](const Request& r, const PathParameters&) { return answered(openapi_page(r)); });
@@ -223,12 +224,16 @@ net::Response RestApi::openapi_page(const net::Request& request) {
 Task<> RestApi::write_series(ExpositionWriter& out) const {
   const ClusterExposition clusters(source_.views());
   TimeSlice slice;
-  for (std::size_t family = 0; family < clusters.families(); ++family) {
-    clusters.append(out, family);
+  for (std::size_t part = 0; part < clusters.parts(); ++part) {
+    clusters.append(out, part);
     if (!slice.is_over()) continue;
     co_await async::yield();
     slice = {};
   }
+  write_own_series(out);
+}
+
+void RestApi::write_own_series(ExpositionWriter& out) const {
   const auto monitor = source_.monitor();
   append_build(out, monitor.version, monitor.build,
                std::chrono::duration<double>(monitor.uptime).count());
@@ -237,39 +242,24 @@ Task<> RestApi::write_series(ExpositionWriter& out) const {
   append_process_stats(out, ProcessStats::read());
 }
 
-// Rendered once for all requests that arrive while it is rendered.
-Task<SharedText::Text> RestApi::exposition(TextFormat format) {
-  auto& current = expositions_.at(static_cast<std::size_t>(format));
-  if (const auto other = current.lock(); other && !other->done()) {
-    co_await other->wait();
-    if (other->text()) co_return other->text();
-  }
-  const auto shared = std::make_shared<SharedText>();
-  current = shared;
-  SharedText::Renderer renderer(shared);
-  co_await async::yield();
-  std::string body;
-  body.reserve(metrics_size_ + metrics_size_ / 8);
-  TextWriter writer(body, format);
-  co_await write_series(writer);
-  writer.finish();
-  metrics_size_ = body.size();
-  auto text = std::make_shared<const std::string>(std::move(body));
-  renderer.set(text);
-  co_return text;
-}
-
-Task<net::Response> RestApi::metrics_page(const net::Request& request) {
+net::Response RestApi::metrics_page(const net::Request& request) {
   constexpr std::string_view kOpenMetrics = "application/openmetrics-text";
   const auto accepted = request.header("accept").value_or("");
   const bool open = accepted.find(kOpenMetrics) != std::string_view::npos;
   const auto format = open ? TextFormat::kOpenMetrics : TextFormat::kPrometheus;
   net::Response response;
-  response.shared_body = co_await exposition(format);
+  const auto body = std::make_shared<MetricsBody>(
+      source_.views(), format, [this](ExpositionWriter& out) { write_own_series(out); });
+  response.body = body->next().value_or("");
+  if (!body->is_rendered()) {
+    body->put_back(std::exchange(response.body, {}));
+    metrics_readers_.add(body);
+    response.stream = body;
+  }
   response.content_type = open ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
                                : "text/plain; version=0.0.4; charset=utf-8";
   response.headers = {{"Cache-Control", "no-store"}, {"Vary", "Accept"}};
-  co_return response;
+  return response;
 }
 
 }  // namespace etcdmon::api

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "api/http/http_router.hpp"
-#include "api/http/shared_text.hpp"
 #include "api/metrics/exposition.hpp"
+#include "api/metrics/metrics_body.hpp"
 #include "api/rest/cluster_rows.hpp"
 #include "api/view_source.hpp"
 #include "async/task.hpp"
@@ -64,8 +64,8 @@ class RestApi {
   net::Response clusters_page(const net::Request& request, const Caller& caller);
   net::Response health(const net::Request& request, const Caller& caller) const;
   net::Response index(const Caller& caller) const;
-  Task<net::Response> metrics_page(const net::Request& request);
-  Task<SharedText::Text> exposition(TextFormat format);
+  net::Response metrics_page(const net::Request& request);
+  void write_own_series(ExpositionWriter& out) const;
   net::Response openapi_page(const net::Request& request);
 
   void render(Page& page, std::uint64_t version, std::string body) const;
@@ -81,8 +81,7 @@ class RestApi {
   std::map<std::vector<std::string>, Page> overviews_;  ///< current, by the clusters in them
   std::uint64_t overviews_rendered_ = 0;
   Page openapi_;
-  std::array<std::weak_ptr<SharedText>, 2> expositions_;  ///< being rendered, by format
-  std::size_t metrics_size_ = 0;  ///< of the last /metrics page, to reserve memory for the next
+  MetricsReaders metrics_readers_;
 };
 
 }  // namespace etcdmon::api

@@ -8,7 +8,6 @@
 #include "api/testing/answer.hpp"
 #include "api/testing/callers.hpp"
 #include "api/testing/views.hpp"
-#include "async/when_all.hpp"
 #include "net/testing/loop.hpp"
 
 namespace etcdmon::api {
@@ -229,19 +228,16 @@ TEST_F(RestApiTest, MetricsIncludeClustersRegistryAndProcess) {
             HasSubstr("\nprocess_resident_memory_bytes ")));
 }
 
-TEST_F(RestApiTest, RendersMetricsOnceForConcurrentRequests) {
+TEST_F(RestApiTest, StreamsOnlyLargeMetrics) {
   source.set("prod", shared(example_view()));
-  net::Request request;
-  request.method = "GET";
-  request.path = "/metrics";
-  std::vector<Task<net::Response>> all;
-  for (int i = 0; i < 3; ++i) all.push_back(api.handle(request));
-  Loop loop{1};
-  const auto answers = net::test::run(loop, async::when_all(std::move(all)));
-  EXPECT_FALSE(answers[0].bytes().empty());
-  for (const auto& answer : answers) EXPECT_EQ(answer.shared_body, answers[0].shared_body);
-  EXPECT_NE(get("/metrics").shared_body, answers[0].shared_body)
-      << "a later request gets new values";
+  EXPECT_EQ(get("/metrics").stream, nullptr);
+  auto view = example_view();
+  view.cluster = std::string(2000, 'x');
+  source.set("prod", shared(std::move(view)));
+  const auto response = get("/metrics");
+  ASSERT_NE(response.stream, nullptr);
+  EXPECT_EQ(response.bytes(), "");
+  EXPECT_TRUE(response.stream->next().value_or("").starts_with("# HELP etcdmon_"));
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 
 #include "async/when_all.hpp"
 #include "base/units.hpp"
+#include "net/body_stream.hpp"
 #include "net/detail/response_memory.hpp"
 #include "net/detail/tls_server_stream.hpp"
 
@@ -180,7 +181,9 @@ Task<bool> HttpServerConnection::respond() {
   Response response = co_await handle(request);
   const EndEvents end_events{response.events.get()};
   if (closed_) co_return false;
-  const bool keep = parser_.keep_alive() && !server_.stopping && !response.events;
+  // HTTP/1.0 has no chunks.
+  const bool ends_by_closing = response.events || (response.stream && parser_.http10());
+  const bool keep = parser_.keep_alive() && !server_.stopping && !ends_by_closing;
   bool sends_large_body = request.method != "HEAD" && response.bytes().size() > kMaxCopied &&
                           !has_no_body(response.status);
   if (sends_large_body && !reserve_memory(response.bytes())) {
@@ -190,13 +193,17 @@ Task<bool> HttpServerConnection::respond() {
     sends_large_body = false;
   }
   append(response, keep);
-  if (sends_large_body || !keep || output_.size() > kFlushSize) {
+  if (sends_large_body || response.stream || !keep || output_.size() > kFlushSize) {
     const bool sent = co_await flush();
     if (!sent) co_return false;
   }
   if (sends_large_body) {
     const bool sent = co_await write(response.bytes());
     large_body_ = {};
+    if (!sent) co_return false;
+  }
+  if (response.stream && request.method != "HEAD") {
+    const bool sent = co_await send_body(*response.stream);
     if (!sent) co_return false;
   }
   if (response.events && request.method != "HEAD") {
@@ -261,6 +268,17 @@ void HttpServerConnection::log_access(const Request& request, const Response& re
                         {"took_ms", took.count()},
                         {"remote", client_.address},
                         {"request_id", request.id}});
+}
+
+Task<bool> HttpServerConnection::send_body(BodyStream& body) {
+  while (auto piece = body.next()) {
+    const bool is_last = piece->empty();
+    if (!parser_.http10()) piece = fmt::format("{:x}\r\n{}\r\n", piece->size(), *piece);
+    const bool sent = co_await write(*piece);
+    if (!sent || is_last) co_return sent;
+    co_await async::yield();
+  }
+  co_return false;
 }
 
 Task<> HttpServerConnection::stream_events(EventSink& events) {

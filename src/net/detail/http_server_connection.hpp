@@ -107,6 +107,7 @@ class HttpServerConnection {
   Task<bool> read();
   Task<bool> respond();
   Task<Response> handle(const Request& request);
+  Task<bool> send_body(BodyStream& body);
   Task<> stream_events(EventSink& events);
   Task<> wait_for_event_turn();
   Task<> send_events(EventSink& events);
