@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/rfc3339.hpp"
+#include "store/history/events.hpp"
 #include "store/json.hpp"
 
 namespace etcdmon::maintenance {

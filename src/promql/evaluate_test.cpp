@@ -13,7 +13,6 @@
 namespace etcdmon::promql {
 namespace {
 
-using MemorySource;
 using testing::HasSubstr;
 
 constexpr Millis kMinute = 60'000;

@@ -11,20 +11,22 @@
 
 #include "base/trim.hpp"
 #include "config/lookalikes.hpp"
+#include "promql/detail/digit.hpp"
 
 namespace etcdmon::promql {
 
 namespace {
 
-using Op = LabelMatcher::Op;
+using MatchOp = LabelMatcher::Op;
 
 struct Spelling {
   std::string_view text;
-  Op op;
+  MatchOp op;
 };
 // Longer operators first: "=~" begins with "=".
-constexpr std::array kSpellings{Spelling{"=~", Op::kMatches}, Spelling{"!~", Op::kMatchesNot},
-                                Spelling{"!=", Op::kNotEqual}, Spelling{"=", Op::kEqual}};
+constexpr std::array kSpellings{Spelling{"=~", MatchOp::kMatches},
+                                Spelling{"!~", MatchOp::kMatchesNot},
+                                Spelling{"!=", MatchOp::kNotEqual}, Spelling{"=", MatchOp::kEqual}};
 
 // RE2 memory for about ten thousand characters. Silences come over the network, and a short pattern
 // could expand to megabytes and block the loop.
@@ -33,10 +35,6 @@ constexpr std::size_t kMostMatchers = 64;
 
 Error wrong(std::string message) {
   return Error{ErrorCode::kInvalidArgument, std::move(message)};
-}
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
 }
 
 bool is_in_label_name(char c) {
@@ -135,7 +133,7 @@ Result<LabelMatcher> LabelMatcher::parse(std::string_view text) {
   return make(std::string(name == "rule" ? "alertname" : name), found->op, *std::move(value));
 }
 
-Result<LabelMatcher> LabelMatcher::make(std::string name, Op op, std::string value) {
+Result<LabelMatcher> LabelMatcher::make(std::string name, MatchOp op, std::string value) {
   if (!is_label_name(name)) {
     return wrong(
         fmt::format("\"{}\" is not a valid label name{}", name, config::lookalike_hint(name)));
@@ -144,7 +142,7 @@ Result<LabelMatcher> LabelMatcher::make(std::string name, Op op, std::string val
   matcher.name_ = std::move(name);
   matcher.op_ = op;
   matcher.value_ = std::move(value);
-  if (op == Op::kMatches || op == Op::kMatchesNot) {
+  if (op == MatchOp::kMatches || op == MatchOp::kMatchesNot) {
     re2::RE2::Options options;
     options.set_log_errors(false);
     options.set_max_mem(kMostPattern);
@@ -166,13 +164,13 @@ bool LabelMatcher::matches(const Labels& labels) const {
   const auto found = labels.find(name_);
   const std::string_view value = found == labels.end() ? std::string_view() : found->second;
   switch (op_) {
-    case Op::kEqual:
+    case MatchOp::kEqual:
       return value == value_;
-    case Op::kNotEqual:
+    case MatchOp::kNotEqual:
       return value != value_;
-    case Op::kMatches:
+    case MatchOp::kMatches:
       return re2::RE2::FullMatch({value.data(), value.size()}, *pattern_);
-    case Op::kMatchesNot:
+    case MatchOp::kMatchesNot:
       return !re2::RE2::FullMatch({value.data(), value.size()}, *pattern_);
   }
   return false;

@@ -10,14 +10,12 @@
 
 #include "base/json_text.hpp"
 #include "config/lookalikes.hpp"
+#include "promql/detail/digit.hpp"
 
 namespace etcdmon::promql {
 
 namespace {
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
 bool begins_word(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == ':';
 }

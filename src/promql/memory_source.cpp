@@ -5,9 +5,6 @@
 
 namespace etcdmon::promql {
 
-using Millis;
-using Point;
-
 Result<void> MemorySource::add(std::string_view series, std::string_view values) {
   ETCDMON_TRY(auto name, parse_series_name(series));
   ETCDMON_TRY(const auto steps, parse_steps(values));
