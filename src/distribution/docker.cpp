@@ -44,7 +44,7 @@ const Distribution& docker() {
             return fmt::format("docker compose logs --tail {} {}", lines, shell_word(member.host));
           },
       .note =
-          "Run the command in the folder of the Compose file. Without Compose, leave out "
+          "Run the command in the directory of the Compose file. Without Compose, leave out "
           "`compose`.",
       .join_settings =
           "Empty the volume of the member, and start its container with these flags in addition to "

@@ -15,8 +15,8 @@ const Distribution& k3s() {
       .log = [](const Member&,
                 int lines) { return fmt::format("journalctl -u k3s -n {} --no-pager", lines); },
       .rejoin =
-          "Then delete its Kubernetes node, and let a server with an empty "
-          "/var/lib/rancher/k3s/server/db join.",
+          "Then delete its Kubernetes node, and join a server with an empty "
+          "/var/lib/rancher/k3s/server/db.",
       .client = {.ca_file = "/var/lib/rancher/k3s/server/tls/etcd/server-ca.crt",
                  .cert_file = "/var/lib/rancher/k3s/server/tls/etcd/client.crt",
                  .key_file = "/var/lib/rancher/k3s/server/tls/etcd/client.key"}};

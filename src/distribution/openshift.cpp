@@ -20,8 +20,8 @@ const Distribution& openshift() {
       .log = [](const Member&,
                 int lines) { return static_pod_log("openshift-etcd_etcd", "etcd", lines); },
       .rejoin =
-          "Then follow \"Replacing an unhealthy etcd member\" in the documentation of OpenShift, "
-          "whose operator adds the new member."};
+          "Then follow \"Replacing an unhealthy etcd member\" in the OpenShift documentation. Its "
+          "operator adds the new member."};
   return kDistribution;
 }
 

@@ -22,8 +22,8 @@ const Distribution& rke2() {
             return static_pod_log("kube-system_kube-apiserver", "kube-apiserver", lines);
           },
       .rejoin =
-          "Then delete its Kubernetes node, and let a server with an empty "
-          "/var/lib/rancher/rke2/server/db join.",
+          "Then delete its Kubernetes node, and join a server with an empty "
+          "/var/lib/rancher/rke2/server/db.",
       .client = {.ca_file = "/var/lib/rancher/rke2/server/tls/etcd/server-ca.crt",
                  .cert_file = "/var/lib/rancher/rke2/server/tls/etcd/client.crt",
                  .key_file = "/var/lib/rancher/rke2/server/tls/etcd/client.key"}};

@@ -22,7 +22,7 @@ const Distribution& talos() {
             return fmt::format("talosctl -n {} logs etcd --tail {}", shell_word(member.host),
                                lines);
           },
-      .rejoin = "Then reset the node or add a new control-plane node, which joins by itself."};
+      .rejoin = "Then reset the node or add a new control-plane node, which joins automatically."};
   return kDistribution;
 }
 

@@ -15,17 +15,17 @@ std::string join_names(const std::vector<std::string>& names) {
 
 std::string describe_lost_quorum(std::string_view cluster, const QuorumAssessment& quorum) {
   if (quorum.available == 0)
-    return fmt::format("The cluster {} is down: no member works.", cluster);
-  return fmt::format("The cluster {} is down: only {} of its {} members work{}, and {} are needed.",
-                     cluster, quorum.available, quorum.voters, quorum.available == 1 ? "s" : "",
+    return fmt::format("The cluster {} is down: no member is up.", cluster);
+  return fmt::format("The cluster {} is down: only {} of its {} members {} up, and {} are needed.",
+                     cluster, quorum.available, quorum.voters, quorum.available == 1 ? "is" : "are",
                      quorum.quorum_size);
 }
 
 std::string describe_margin(const QuorumAssessment& quorum) {
   if (!quorum.has_quorum) return {};
-  if (!*quorum.has_quorum) return "The cluster accepts no writes.";
+  if (!*quorum.has_quorum) return "The cluster is not accepting writes.";
   if (quorum.available < quorum.quorum_size)
-    return "Whether the cluster still works is not known yet.";
+    return "It is not known yet whether the cluster still works.";
   if (quorum.failures_tolerated == 0)
     return "The cluster still works, but stops if one more member fails.";
   if (quorum.failures_tolerated == 1)
