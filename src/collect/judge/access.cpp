@@ -81,9 +81,9 @@ void report_reads(const CheckContext& context, std::size_t i, const MemberMemory
   const auto name = context.input.name_of(subject);
   const auto& error = local ? *facts.serializable_read->error : *facts.linearizable_read->error;
   verdicts.add({Check::kReadFailing, Severity::kWarning, facts.entry.id, subject.label,
-                local ? fmt::format("{} runs, but cannot read its own data.", name)
-                      : fmt::format("Reads through {} fail, although it runs.", name),
-                fmt::format("It answers Status. Last error of a {} read: {}.",
+                local ? fmt::format("{} is running, but cannot read its own data.", name)
+                      : fmt::format("Reads through {} are failing, although it is running.", name),
+                fmt::format("It responds to Status. Last error of a {} read: {}.",
                             local ? "serializable" : "linearizable", error.message),
                 local ? member.serializable.failing_since : member.linearizable.failing_since});
 }
@@ -109,10 +109,10 @@ void report_new_connections(const CheckContext& context, std::size_t i, const Re
     return;
   verdicts.add({Check::kNewConnectionsFailing, Severity::kWarning, subject.facts->entry.id,
                 subject.label,
-                fmt::format("New connections to {} fail, although existing ones work.",
+                fmt::format("New connections to {} are failing, although existing ones work.",
                             context.input.name_of(subject)),
                 attempt->error->cause == Cause::kTimeout
-                    ? std::string("The last attempt had no answer in time.")
+                    ? std::string("The last attempt timed out.")
                     : fmt::format("Last error: {}.", attempt->error->message),
                 attempt->sent});
 }
@@ -140,7 +140,8 @@ std::string describe_refusal(const std::string& cluster, bool monitored, bool lo
   if (login_failed) return fmt::format("This monitor cannot log in to {}, so {}.", cluster, effect);
   // Requests without a token are answered so.
   if (reason.find("user name is empty") != std::string_view::npos)
-    return fmt::format("{} requires a login, and this monitor has none, so {}.", cluster, effect);
+    return fmt::format("{} requires a login, and this monitor has no credentials, so {}.", cluster,
+                       effect);
   return fmt::format("This monitor's user lacks permissions on {}, so {}.", cluster, effect);
 }
 
@@ -173,7 +174,7 @@ void report_authorisation(const CheckContext& context, VerdictCollector& verdict
                 {},
                 {},
                 describe_refusal(context.input.cluster(), monitored, login.has_value(), why),
-                fmt::format("{}{}. The members run; /metrics shows part of their state.",
+                fmt::format("{}{}. The members are running; /metrics shows part of their state.",
                             names.empty() ? "" : join_names(names) + ": ", why),
                 {}});
 }

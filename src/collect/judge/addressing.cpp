@@ -34,7 +34,7 @@ void report_member(const CheckContext& context, std::size_t i, VerdictCollector&
     if (!foreign) {
       verdicts.add(
           {Check::kMisAddressed, Severity::kWarning, id, subject.label,
-           fmt::format("{} is not monitored: its address leads to {}.", name,
+           fmt::format("{} is not monitored: its address points to {}.", name,
                        context.input.label_of(facts.answered_by)),
            fmt::format("{} is a load balancer, or an advertised client URL such as localhost.",
                        facts.endpoint),
@@ -97,9 +97,9 @@ void report_load_balancer(const CheckContext& context, const EndpointFacts& endp
                 Severity::kInfo,
                 {},
                 endpoint.url,
-                fmt::format("{} is a load balancer: it leads to {} of {}.", endpoint.url,
+                fmt::format("{} is a load balancer: it forwards to {} of {}.", endpoint.url,
                             join_names(names), context.input.cluster()),
-                "Members are judged at their own client URLs, never at this endpoint.",
+                "Members are checked at their own client URLs, never through this endpoint.",
                 {}});
 }
 
@@ -137,9 +137,9 @@ std::string describe_fault(const std::string& url, const Error& error) {
   constexpr std::string_view kBeforeReason = ": TLS: ";
   switch (error.cause) {
     case Cause::kRefused:
-      return "nothing listens at " + url;
+      return "nothing is listening at " + url;
     case Cause::kProtocol:
-      return fmt::format("what answers at {} is not etcd", url);
+      return fmt::format("the server at {} is not etcd", url);
     case Cause::kTls: {
       // "the server's certificate (CN=etcd) expired on 2026-12-22T10:52:32Z"
       const auto at = error.message.find(kBeforeReason);
@@ -151,11 +151,11 @@ std::string describe_fault(const std::string& url, const Error& error) {
     case Cause::kDns:
       return fmt::format("the host name in {} does not resolve", url);
     case Cause::kTimeout:
-      return url + " does not answer";
+      return url + " is not responding";
     case Cause::kUnreachable:
       return url + " cannot be reached";
     default:
-      return url + " does not answer as etcd";
+      return url + " does not respond like etcd";
   }
 }
 
@@ -197,7 +197,7 @@ void report_learner_only(const CheckContext& context, VerdictCollector& verdicts
                   {},
                   url,
                   fmt::format("The other members of {} are not monitored: {} is a learner, which "
-                              "does not name them.",
+                              "does not list them.",
                               context.input.cluster(), url),
                   "Add the address of a voting member to the endpoints.",
                   {}});
@@ -217,7 +217,7 @@ void report_grpc_proxies(const CheckContext& context, VerdictCollector& verdicts
                   {},
                   facts.endpoint,
                   fmt::format("The members of {} are not monitored: {} is etcd's gRPC proxy, which "
-                              "does not name them.",
+                              "does not list them.",
                               context.input.cluster(), facts.endpoint),
                   reads ? "The cluster works: a read through the proxy succeeded."
                         : "It is not known whether the cluster works.",

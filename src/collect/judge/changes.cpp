@@ -58,10 +58,11 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
   if (lower.samples < kLowerPulses || now - lower.since < kLowerFor) return;
   cluster.rolled_back = ReportedChange{
       lower.since,
-      fmt::format("The cluster {} has older data than before: its revision fell from {} to {}, so "
-                  "the changes since then are lost.",
-                  context.input.cluster(), cluster.revision, revisions.highest),
-      "It was restored from a snapshot, or created again. Clients that watch or cache keys do not "
+      fmt::format(
+          "The cluster {} has older data than before: its revision dropped from {} to {}, so "
+          "the changes since then are lost.",
+          context.input.cluster(), cluster.revision, revisions.highest),
+      "It was restored from a snapshot, or recreated. Clients that watch or cache keys do not "
       "notice it."};
   cluster.revision = revisions.lowest;
 }
@@ -91,13 +92,13 @@ void find_removed_majority(const CheckContext& context, ClusterMemory& cluster) 
   const bool is_sudden = is_minority(voters, before);
   cluster.majority_removed = ReportedChange{
       context.input.now,
-      fmt::format("The cluster {} has only {} of its {} members left: the others {}.",
-                  context.input.cluster(), voters, cluster.safe_voters,
-                  is_sudden ? "disappeared from the member list at once"
-                            : "were removed one after the other"),
-      is_sudden ? "Probably a member was started with --force-new-cluster. The data has fewer "
-                  "copies now."
-                : "The data has fewer copies now, and any failure stops the cluster."};
+      fmt::format(
+          "The cluster {} has only {} of its {} members left: the others {}.",
+          context.input.cluster(), voters, cluster.safe_voters,
+          is_sudden ? "disappeared from the member list at once" : "were removed one by one"),
+      is_sudden ? "A member was probably started with --force-new-cluster. There are fewer copies "
+                  "of the data now."
+                : "There are fewer copies of the data now, and any failure stops the cluster."};
 }
 
 void report_change(Check check, SteadyTime now, std::optional<ReportedChange>& change,

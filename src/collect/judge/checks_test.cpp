@@ -80,21 +80,22 @@ const CheckCase kCheckCases[] = {
      "b of test is down. The cluster still works, but stops if one more member fails.",
      [](TestCluster& c) { c.kill("b"); }},
     {Check::kMemberHung, "b", kWarning,
-     "b of test hangs: it runs, but answers nothing. The cluster still works, but stops if one "
+     "b of test is hanging: it is running, but not responding. The cluster still works, but stops "
+     "if one "
      "more member fails.",
      [](TestCluster& c) { c["b"].mode = Mode::kStopped, c.run(12); }},
-    {Check::kBackendBusy, "b", kWarning, "b of test answers no requests: its database is busy.",
+    {Check::kBackendBusy, "b", kWarning, "b of test is not serving requests: its database is busy.",
      [](TestCluster& c) { c["b"].mode = Mode::kBusy, c.run(15); }},
     {Check::kDefragmenting, "b", kInfo,
-     "b of test defragments its database, and answers no requests until that is done.",
+     "b of test is defragmenting its database and cannot serve requests until it is done.",
      [](TestCluster& c) { c["b"].mode = Mode::kBusy, c["b"].defragmenting = true, c.run(15); }},
     {Check::kNotAuthorised, "", kWarning,
      "This monitor's user lacks permissions on test, so some checks are missing.",
      [](TestCluster& c) { set_mode(c, Mode::kNotAllowed), c.run(5); }},
-    {Check::kMisAddressed, "c", kWarning, "c of test is not monitored: its address leads to a.",
+    {Check::kMisAddressed, "c", kWarning, "c of test is not monitored: its address points to a.",
      [](TestCluster& c) { c["c"].other_member = {MemberId{1}, ClusterId{77}}, c.run(3); }},
     {Check::kLoadBalancer, "http://lb:2379", kInfo,
-     "http://lb:2379 is a load balancer: it leads to a and b of test.",
+     "http://lb:2379 is a load balancer: it forwards to a and b of test.",
      [](TestCluster& c) {
        add_endpoint(c, "http://lb:2379", {MemberId{1}, MemberId{2}}), c.run(1);
      }},
@@ -106,7 +107,7 @@ const CheckCase kCheckCases[] = {
        c.run(1);
      }},
     {Check::kEndpointUnusable, "http://web:80", kWarning,
-     "An endpoint of test cannot be used: what answers at http://web:80 is not etcd.",
+     "An endpoint of test cannot be used: the server at http://web:80 is not etcd.",
      [](TestCluster& c) { add_endpoint(c, "http://web:80", {}, kNotEtcd), c.run(1); }},
     {Check::kAdvertisedUnreachable, "b", kInfo,
      "b of test advertises a client URL that cannot be reached.",
@@ -115,14 +116,14 @@ const CheckCase kCheckCases[] = {
      "The metrics of b of test cannot be read, so its disk and load are not checked.",
      [](TestCluster& c) { c["b"].metrics = false, c.run(25); }},
     {Check::kQuorumLost, "", kCritical,
-     "The cluster test is down: only 1 of its 3 members works, and 2 are needed.",
+     "The cluster test is down: only 1 of its 3 members is up, and 2 are needed.",
      [](TestCluster& c) { c.kill("a"), c.kill("b"), c.follow({"c"}, "", 5), c.run(5); }},
     {Check::kNoLeader, "", kCritical, "The cluster test has no leader, so writes fail.",
      [](TestCluster& c) { c.follow({"a", "b", "c"}, "", 5), c.run(4); }},
     {Check::kLeaderDisputed, "", kWarning, "Two members of test claim to be the leader: a and c.",
      [](TestCluster& c) { c.follow({"c", "d"}, "c", 6), c["a"].reads = false, c.run(8); }, 4},
     {Check::kSplitBrain, "", kCritical,
-     "The cluster test has two leaders, a and c: both serve clients, and their data drifts apart.",
+     "The cluster test has two leaders, a and c: both serve clients, and their data is diverging.",
      [](TestCluster& c) {
        c.follow({"c", "d"}, "c", 6);
        for (const auto* name : {"a", "b", "c", "d"}) c[name].reads = true;
@@ -130,7 +131,7 @@ const CheckCase kCheckCases[] = {
      },
      4},
     {Check::kPartition, "", kWarning,
-     "Network fault in test: b and c do not reach each other. The cluster still works.",
+     "Network fault in test: b and c cannot reach each other. The cluster still works.",
      [](TestCluster& c) { c.cut("b", "c"), c.run(15); }},
     {Check::kAlarmNospace, "b", kCritical,
      "The database of test is full, so etcd refuses all writes.",
@@ -145,7 +146,7 @@ const CheckCase kCheckCases[] = {
      "c should belong to test, but is part of another cluster.",
      [](TestCluster& c) { c["c"].other_member = {MemberId{99}, ClusterId{88}}, c.run(2); }},
     {Check::kMemberListDisagreement, "b", kWarning,
-     "b of test has another list of members than the rest of the cluster.",
+     "b of test has a different member list from the rest of the cluster.",
      [](TestCluster& c) { report_short_member_list(c), report_short_member_list(c); }},
     {Check::kLeaderViewDisagreement, "c", kCritical,
      "c of test follows the leader b, while the other members follow a.",
@@ -163,7 +164,8 @@ const CheckCase kCheckCases[] = {
        c.run(1);
      }},
     {Check::kDataRolledBack, "", kWarning,
-     "The cluster test has older data than before: its revision fell from 50 to 6, so the changes "
+     "The cluster test has older data than before: its revision dropped from 50 to 6, so the "
+     "changes "
      "since then are lost.",
      [](TestCluster& c) {
        for (const auto* name : {"a", "b", "c"}) c[name].revision = 6;
@@ -179,46 +181,48 @@ const CheckCase kCheckCases[] = {
     {Check::kCrashLoop, "b", kWarning, "b of test has restarted 3 times within 15 minutes.",
      [](TestCluster& c) { restart(c), restart(c), restart(c); }},
     {Check::kMemberFlapping, "b", kWarning,
-     "b of test has stopped answering 3 times within 15 minutes.",
+     "b of test has stopped responding 3 times within 15 minutes.",
      [](TestCluster& c) {
        for (int i = 0; i < 3; ++i)
          c["b"].mode = Mode::kStopped, c.run(12), c["b"].mode = Mode::kUp, c.run(8);
      }},
     {Check::kNewConnectionsFailing, "b", kWarning,
-     "New connections to b of test fail, although existing ones work.",
+     "New connections to b of test are failing, although existing ones work.",
      [](TestCluster& c) { fail_new_connection(c, Cause::kTimeout); }},
     {Check::kLearnerLagging, "d", kWarning,
-     "The learner d of test does not catch up, so it cannot become a voting member.",
+     "The learner d of test is not catching up, so it cannot become a voting member.",
      [](TestCluster& c) { c["a"].applied = 100'000, c.run(660); }, 3, 1},
     {Check::kLearnerNotPromoted, "d", kInfo,
-     "d of test is a learner that has caught up, and has no vote until it is promoted.",
+     "d of test is a learner that has caught up, but cannot vote until it is promoted.",
      [](TestCluster& c) { c.add("d", true, true), c.run(310); }},
     {Check::kMemberUnstarted, "3", kWarning,
      "3 of test was added, but has never started. The cluster still works, but stops if one more "
      "member fails.",
      [](TestCluster& c) { c.add("c", false, false), c.run(5); }, 2},
-    {Check::kReadFailing, "b", kWarning, "Reads through b of test fail, although it runs.",
+    {Check::kReadFailing, "b", kWarning,
+     "Reads through b of test are failing, although it is running.",
      [](TestCluster& c) { c["b"].reads = false, c.run(40); }},
     {Check::kWatchesLost, "", kWarning,
-     "Clients no longer watch test: their 171 watches ended. If it belongs to Kubernetes, no API "
-     "server works.",
+     "Clients are no longer watching test: their 171 watches ended. If it backs Kubernetes, no API "
+     "server is working.",
      [](TestCluster& c) { set_watchers(c, 57), c.run(31), set_watchers(c, 0), c.run(90); }},
     {Check::kTokenKeysDiffer, "", kWarning,
-     "The members of test reject each other's JWT tokens, so requests fail when a client changes "
+     "The members of test reject each other's JWT tokens, so requests fail when a client switches "
      "to another member.",
      [](TestCluster& c) {
        c.observation.token_rejections = {{"10.0.0.3:2379", "10.0.0.1:2379"}};
        c.run(1);
      }},
     {Check::kGatewayOff, "", kInfo,
-     "The gRPC gateway is off on b of test, so clients that use HTTP, such as Patroni and APISIX, "
+     "The gRPC gateway is disabled on b of test, so clients that use HTTP, such as Patroni and "
+     "APISIX, "
      "cannot work there.",
      [](TestCluster& c) { c.observation.members[1].has_gateway = false, c.run(1); }},
     {Check::kMonitorStalled, "", kWarning,
-     "This monitor runs too slowly: its last check of test was late by 30 s.",
+     "This monitor is running too slowly: its last check of test was late by 30 s.",
      [](TestCluster& c) { c.stall(30s); }},
     {Check::kMonitorIsolated, "", kWarning,
-     "This monitor no longer reaches any member of test: probably its own network is down.",
+     "This monitor can no longer reach any member of test: its own network is probably down.",
      [](TestCluster& c) { set_mode(c, Mode::kStopped), c.run(2); }},
     {Check::kCertificateExpiry, "a client url", kWarning,
      "The TLS certificate of a of test expires in 28 days.",
@@ -259,9 +263,9 @@ TEST(Checks, FindVotersThatWereRemovedOneAfterTheOther) {
   EXPECT_FALSE(cluster.has(Check::kMajorityRemoved, ""));
   cluster.remove("b");
   cluster.run(5);
-  EXPECT_EQ(cluster.verdict(Check::kMajorityRemoved, "").summary,
-            "The cluster test has only 1 of its 3 members left: the others were removed one after "
-            "the other.");
+  EXPECT_EQ(
+      cluster.verdict(Check::kMajorityRemoved, "").summary,
+      "The cluster test has only 1 of its 3 members left: the others were removed one by one.");
 }
 
 // Alerts wait 90 s for the judgement after a restart of the monitor.
@@ -303,7 +307,7 @@ TEST(MembersRestoredOnTheirOwn, AreOneFinding) {
   EXPECT_EQ(cluster.problems(), "SplitBrain()");
   EXPECT_EQ(cluster.verdict(Check::kSplitBrain).summary,
             "The members of test are 3 separate clusters now: a | b | c. Each serves clients, and "
-            "their data drifts apart.");
+            "their data is diverging.");
 }
 
 // Its data was lost or is too old: etcd accepts connections for a moment, and ends.
@@ -453,7 +457,7 @@ TEST(Endpoint, SaysThatNoneOfSeveralWorks) {
   const auto found = judge(make_judge_state(), observation, {}).assessment;
   ASSERT_EQ(found.verdicts.size(), 2U);
   EXPECT_THAT(found.verdicts[0].summary,
-              testing::HasSubstr("none of its 2 endpoints works (nothing listens at http://"));
+              testing::HasSubstr("none of its 2 endpoints works (nothing is listening at http://"));
 }
 
 TEST(Endpoint, SaysThatAGrpcProxyNamesNoMembers) {
@@ -468,7 +472,7 @@ TEST(Endpoint, SaysThatAGrpcProxyNamesNoMembers) {
   ASSERT_EQ(found.verdicts.size(), 1U);
   EXPECT_EQ(found.verdicts[0].summary,
             "The members of shop are not monitored: http://proxy:2379 is etcd's gRPC proxy, which "
-            "does not name them.");
+            "does not list them.");
   EXPECT_EQ(found.verdicts[0].detail, "It is not known whether the cluster works.");
   EXPECT_EQ(found.healthy, std::nullopt);
 }

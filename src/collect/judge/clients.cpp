@@ -36,9 +36,9 @@ void report_token_keys(const JudgeInput& input, VerdictCollector& verdicts) {
                 {},
                 {},
                 fmt::format("The members of {} reject each other's JWT tokens, so requests fail "
-                            "when a client changes to another member.",
+                            "when a client switches to another member.",
                             input.cluster()),
-                detail + "Their signing keys differ, or their clocks do.",
+                detail + "Their signing keys differ, or their clocks are out of sync.",
                 {}});
 }
 
@@ -55,10 +55,10 @@ void report_gateway(const JudgeInput& input, VerdictCollector& verdicts) {
        Severity::kInfo,
        {},
        {},
-       fmt::format("The gRPC gateway is off on {} of {}, so clients that use HTTP, such as "
+       fmt::format("The gRPC gateway is disabled on {} of {}, so clients that use HTTP, such as "
                    "Patroni and APISIX, cannot work there.",
                    join_names(names), input.cluster()),
-       "Requests to /v3/ are answered with 404. Clients that use gRPC are not affected.",
+       "Requests to /v3/ return 404. Clients that use gRPC are not affected.",
        {}});
 }
 

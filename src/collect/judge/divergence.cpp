@@ -37,14 +37,13 @@ void add_foreign(const CheckContext& context, const std::string& where, MemberId
   const auto& entry = context.memory.pending.observe(
       Check::kClusterIdMismatch, where, context.input.observation.pulse_rounds, context.input.now);
   if (entry.samples < kConfirmed) return;
-  verdicts.add(
-      {Check::kClusterIdMismatch, Severity::kCritical, member, where,
-       fmt::format("{} should belong to {}, but is part of another cluster.", where,
-                   context.input.cluster()),
-       fmt::format("Its cluster id is {}, expected {}: the address is wrong, or the member was "
-                   "created again with another cluster.",
-                   to_hex(found), to_hex(expected)),
-       entry.since});
+  verdicts.add({Check::kClusterIdMismatch, Severity::kCritical, member, where,
+                fmt::format("{} should belong to {}, but is part of another cluster.", where,
+                            context.input.cluster()),
+                fmt::format("Its cluster id is {}, expected {}: the address is wrong, or the "
+                            "member was recreated as part of another cluster.",
+                            to_hex(found), to_hex(expected)),
+                entry.since});
 }
 
 void report_cluster_ids(const CheckContext& context, VerdictCollector& verdicts) {
@@ -88,7 +87,7 @@ void report_separate_clusters(const CheckContext& context, VerdictCollector& ver
                 {},
                 {},
                 fmt::format("The members of {} are {} separate clusters now: {}. Each serves "
-                            "clients, and their data drifts apart.",
+                            "clients, and their data is diverging.",
                             context.input.cluster(), clusters.size(), fmt::join(names, " | ")),
                 "Each was restored or created on its own, without the others in --initial-cluster.",
                 entry.since});
@@ -124,14 +123,15 @@ std::string list_difference(const CheckContext& context, const std::vector<Membe
   for (const auto& entry : reference) {
     const auto mine = std::ranges::find(own, entry.id, &MemberEntry::id);
     if (mine == own.end()) {
-      parts.push_back(fmt::format("it does not know {}", context.input.label_of(entry.id)));
+      parts.push_back(fmt::format("it does not list {}", context.input.label_of(entry.id)));
     } else if (!same_member(*mine, entry)) {
-      parts.push_back(fmt::format("it has other data about {}", context.input.label_of(entry.id)));
+      parts.push_back(
+          fmt::format("it has different details for {}", context.input.label_of(entry.id)));
     }
   }
   for (const auto& entry : own) {
     const bool known = std::ranges::find(reference, entry.id, &MemberEntry::id) != reference.end();
-    if (!known) parts.push_back(fmt::format("it still knows {}", context.input.label_of(entry.id)));
+    if (!known) parts.push_back(fmt::format("it still lists {}", context.input.label_of(entry.id)));
   }
   return join_names(parts);
 }
@@ -160,7 +160,7 @@ void report_member_lists(const CheckContext& context, VerdictCollector& verdicts
     verdicts.add({Check::kMemberListDisagreement,
                   age >= kDiverged ? Severity::kCritical : Severity::kWarning, facts.entry.id,
                   subject.label,
-                  fmt::format("{} has another list of members than the rest of the cluster.",
+                  fmt::format("{} has a different member list from the rest of the cluster.",
                               context.input.name_of(subject)),
                   fmt::format("Compared with the others, {}.", difference), entry.since});
   }
@@ -298,7 +298,7 @@ void report_data(const CheckContext& context, VerdictCollector& verdicts) {
   for (const auto& [i, revisions] : differing) {
     if (revisions.size() < kConfirmed || revisions.back() != newest[i]) continue;
     add_data_divergence(context.input, context.input.subjects[i],
-                        fmt::format("The hashes at the revisions {} and {} differ.",
+                        fmt::format("The hashes at revisions {} and {} differ.",
                                     revisions[revisions.size() - 2], revisions.back()),
                         {}, verdicts);
     context.memory.members[i].earlier_divergence.reset();

@@ -55,7 +55,7 @@ void add_clock_events(const JudgeInput& input, const EventMemory& reported,
   if (std::chrono::abs(step) < kClockStep) return;
   recorder.add(
       EventKind::kClockStepped, Severity::kInfo, {}, {},
-      fmt::format("The clock of this monitor's host was set by {}.", signed_duration(step)));
+      fmt::format("The clock of this monitor's host was adjusted by {}.", signed_duration(step)));
 }
 
 void add_membership_events(const JudgeInput& input, EventMemory& reported,
@@ -96,7 +96,7 @@ std::string describe_down(const Subject& subject, const ReachMemory& reach,
   if (reachable_by_peers)
     return fmt::format("This monitor cannot reach {}, but the other members can.", subject.label);
   // Only later pages of its peers show whether it hangs.
-  const auto what = reach.reach == Reach::kHung ? "does not answer" : describe(reach);
+  const auto what = reach.reach == Reach::kHung ? "is not responding" : describe(reach);
   return fmt::format("{} {}.", subject.label, what);
 }
 
@@ -115,13 +115,13 @@ void add_reach_events(const Subject& subject, bool reachable_by_peers, MemberMem
     member.reported.peers_see_it = reachable_by_peers;
   } else if (!down && member.reported.down && model::is_alive(reach.reach)) {
     recorder.add_for(EventKind::kMemberUp, Severity::kInfo, subject,
-                     fmt::format("{} answers again.", subject.label));
+                     fmt::format("{} is responding again.", subject.label));
     member.reported.down = false;
     member.reported.peers_see_it = false;
   } else if (reconnected && !down && reach.reach == Reach::kReachable) {
     recorder.add_for(
         EventKind::kMemberReconnected, Severity::kInfo, subject,
-        fmt::format("The connection to {} ended and was opened again.", subject.label));
+        fmt::format("The connection to {} was closed and re-established.", subject.label));
   }
   // Reconnects are not reported while the member is down.
   if (down || reach.reach == Reach::kReachable || member.reported.connects == 0)
@@ -137,7 +137,7 @@ void add_member_events(const Subject& subject, MemberMemory& member, EventRecord
   }
   if (member.starts.clock_step) {
     recorder.add_for(EventKind::kClockStepped, Severity::kInfo, subject,
-                     fmt::format("The clock of the host of {} was set by {}.", subject.label,
+                     fmt::format("The clock on the host of {} was adjusted by {}.", subject.label,
                                  signed_duration(*member.starts.clock_step)));
   }
   if (facts.status && facts.status->version != member.reported.version) {
@@ -154,7 +154,7 @@ void add_member_events(const Subject& subject, MemberMemory& member, EventRecord
   if (defrag != member.reported.defragmenting) {
     recorder.add_for(defrag ? EventKind::kDefragStarted : EventKind::kDefragEnded, Severity::kInfo,
                      subject,
-                     defrag ? fmt::format("{} defragments its database.", subject.label)
+                     defrag ? fmt::format("{} is defragmenting its database.", subject.label)
                             : fmt::format("{} has defragmented its database.", subject.label));
     member.reported.defragmenting = defrag;
   }
@@ -207,7 +207,7 @@ void add_compaction_event(const JudgeInput& input, EventMemory& reported, EventR
 
 std::string describe_restore(const std::string& cluster, std::int64_t before, std::int64_t now) {
   auto text = fmt::format("{} was restored: revision {} → {}.", cluster, before, now);
-  if (now < before) text += " Restart clients that watch.";
+  if (now < before) text += " Restart clients that use watches.";
   return text;
 }
 

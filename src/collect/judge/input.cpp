@@ -59,16 +59,16 @@ std::string_view describe_unreachable(Cause cause) {
     case Cause::kTls:
       return "cannot be reached: TLS fails";
     case Cause::kProtocol:
-      return "cannot be reached: what answers at its address is not etcd";
+      return "cannot be reached: the server at its address is not etcd";
     case Cause::kUnreachable:
       return "cannot be reached over the network";
     case Cause::kReset:
     case Cause::kGoAway:
       return "closes all connections";
     case Cause::kNone:
-      return "answers with errors only";
+      return "only returns errors";
     default:
-      return "does not answer";
+      return "is not responding";
   }
 }
 
@@ -232,19 +232,19 @@ std::string_view describe(const ReachMemory& reach) {
     case model::Reach::kUnreachable:
       return describe_unreachable(reach.is_gone ? Cause::kRefused : reach.cause);
     case model::Reach::kHung:
-      return "hangs";
+      return "is hanging";
     case model::Reach::kUnstarted:
       return "has never started";
     case model::Reach::kBackendBusy:
       return "is busy";
     case model::Reach::kDefragmenting:
-      return "defragments its database";
+      return "is defragmenting its database";
     case model::Reach::kNotAuthorised:
-      return "refuses this monitor's user";
+      return "rejects this monitor's user";
     case model::Reach::kMisAddressed:
       return "has the address of another member";
     default:
-      return "does not answer";
+      return "is not responding";
   }
 }
 

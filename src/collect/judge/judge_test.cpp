@@ -80,7 +80,7 @@ TEST(Judge, TwoOfThreeDeadLoseQuorum) {
   cluster.run(3);
   EXPECT_EQ(cluster.problems(), "QuorumLost() MemberUnreachable(a) MemberUnreachable(b)");
   EXPECT_EQ(cluster.verdict(Check::kQuorumLost).summary,
-            "The cluster test is down: only 1 of its 3 members works, and 2 are needed.");
+            "The cluster test is down: only 1 of its 3 members is up, and 2 are needed.");
   EXPECT_THAT(cluster.verdict(Check::kQuorumLost).detail,
               HasSubstr("Missing: a is down and b is down."));
   EXPECT_EQ(cluster.assessment.leader.leader, std::nullopt);
@@ -306,7 +306,7 @@ TEST(Judge, FollowersCutFromEachOther) {
   EXPECT_EQ(cluster.problems(), "Partition()");
   const auto& partition = cluster.assessment.partition;
   EXPECT_EQ(partition.kind, PartitionKind::kPairwise);
-  EXPECT_EQ(partition.text, "b and c do not reach each other");
+  EXPECT_EQ(partition.text, "b and c cannot reach each other");
   EXPECT_THAT(partition.cut_links,
               ElementsAre(std::pair(TestCluster::id("b"), TestCluster::id("c")),
                           std::pair(TestCluster::id("c"), TestCluster::id("b"))));
@@ -418,12 +418,12 @@ TEST(Judge, PeersDecideAboutAMemberThatNeverAnswered) {
     cluster["c"].mode = mode;
     cluster.run(5);
     for (const auto& verdict : cluster.assessment.verdicts)
-      EXPECT_THAT(verdict.summary, Not(HasSubstr("works, but this")))
+      EXPECT_THAT(verdict.summary, Not(HasSubstr("is up, but this")))
           << "etcd 3.5 reports this of dead hosts";
     cluster.run(5);
     if (runs) {
       EXPECT_THAT(cluster.verdict(Check::kMemberUnreachable, "c").summary,
-                  HasSubstr("c of test works, but this monitor cannot reach it."));
+                  HasSubstr("c of test is up, but this monitor cannot reach it."));
     }
     cluster.run(40);
     EXPECT_EQ(cluster.assessment.healthy, runs);

@@ -335,7 +335,7 @@ void report_leader(const CheckContext& context, VerdictCollector& verdicts) {
                     {},
                     {},
                     fmt::format("The cluster {} has two leaders, {} and {}: both serve clients, "
-                                "and their data drifts apart.",
+                                "and their data is diverging.",
                                 input.cluster(), first, second),
                     "Both complete linearizable reads (split brain).",
                     *memory.claims_since});
@@ -354,17 +354,16 @@ void report_leader(const CheckContext& context, VerdictCollector& verdicts) {
   const bool explained =
       context.quorum.has_quorum == false && context.quorum.available < context.quorum.quorum_size;
   if (!no_leader_for_long(input, memory) || !memory.reported_leaderless || explained) return;
-  verdicts.add(
-      {Check::kNoLeader,
-       Severity::kCritical,
-       {},
-       {},
-       fmt::format("The cluster {} has no leader, so writes fail{}{}.", input.cluster(),
-                   memory.loss_reason.empty() ? "" : ": ", memory.loss_reason),
-       fmt::format(
-           "{} of {} voting members work, but they elect no leader. Linearizable reads fail too.",
-           context.quorum.available, context.quorum.voters),
-       *memory.leaderless_since});
+  verdicts.add({Check::kNoLeader,
+                Severity::kCritical,
+                {},
+                {},
+                fmt::format("The cluster {} has no leader, so writes fail{}{}.", input.cluster(),
+                            memory.loss_reason.empty() ? "" : ": ", memory.loss_reason),
+                fmt::format("{} of {} voting members are up, but they have not elected a leader. "
+                            "Linearizable reads fail too.",
+                            context.quorum.available, context.quorum.voters),
+                *memory.leaderless_since});
 }
 
 }  // namespace etcdmon::collect

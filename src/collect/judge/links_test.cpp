@@ -90,7 +90,7 @@ INSTANTIATE_TEST_SUITE_P(
             {{"b", "c"}},
             nothing,
             "b-c",
-            "b and c do not reach each other",
+            "b and c cannot reach each other",
             15},
         Cut{"FollowerFromLeader",
             3,
@@ -98,7 +98,7 @@ INSTANTIATE_TEST_SUITE_P(
             {{"a", "c"}},
             [](TestCluster& cluster) { cluster.follow({"c"}, "", 5); },
             "a-c",
-            "a and c do not reach each other",
+            "a and c cannot reach each other",
             12},
         Cut{"IsolatedFollower",
             3,
@@ -119,14 +119,14 @@ INSTANTIATE_TEST_SUITE_P(
             "a-b a-c",
             "a is cut off from b and c",
             12},
-        Cut{"Learner", 3, 1, {{"a", "d"}}, nothing, "a-d", "a and d do not reach each other", 20},
+        Cut{"Learner", 3, 1, {{"a", "d"}}, nothing, "a-d", "a and d cannot reach each other", 20},
         Cut{"TwoFollowersOfFive",
             5,
             0,
             {{"b", "c"}},
             nothing,
             "b-c",
-            "b and c do not reach each other",
+            "b and c cannot reach each other",
             25},
         Cut{"Split",
             5,
@@ -274,7 +274,7 @@ TEST_F(Links, PeersReachAMemberThatTheMonitorCannot) {
     EXPECT_THAT(cluster.event_texts(), Not(HasSubstr("hung")));
     EXPECT_EQ(cluster.assessment.partition.kind, PartitionKind::kUnreachableFromUs);
     EXPECT_EQ(cluster.verdict(Check::kMemberUnreachable, name).summary,
-              name + " of test works, but this monitor cannot reach it.");
+              name + " of test is up, but this monitor cannot reach it.");
     EXPECT_EQ(cluster.assessment.quorum.available, 3);
     cluster[name].mode = Mode::kUp;
     cluster.run(30);

@@ -36,7 +36,7 @@ void report_stall(const CheckContext& context, VerdictCollector& verdicts) {
          Severity::kWarning,
          {},
          {},
-         fmt::format("This monitor runs too slowly: its last check of {} was late{}.",
+         fmt::format("This monitor is running too slowly: its last check of {} was late{}.",
                      context.input.cluster(), by),
          "Its machine is overloaded, or the process was stopped. That check does not count.",
          {}});
@@ -78,11 +78,12 @@ void report_monitor(const CheckContext& context, VerdictCollector& verdicts) {
        severity,
        {},
        {},
-       fmt::format("This monitor no longer reaches any member of {}: probably its own network is "
-                   "down.",
-                   context.input.cluster()),
-       "All members became silent at once, and none refuses connections. If the network works, all "
-       "members hang or lost their hosts together. The state of the cluster is unknown.",
+       fmt::format(
+           "This monitor can no longer reach any member of {}: its own network is probably down.",
+           context.input.cluster()),
+       "All members became silent at once, and none refuses connections. If the network is fine, "
+       "all members are hanging or their hosts failed together. The state of the cluster is "
+       "unknown.",
        *monitor.silent_since});
 }
 

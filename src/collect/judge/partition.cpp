@@ -98,7 +98,7 @@ void name_pairs(const Links& links, const LinkMemory& memory,
       } else {
         one_way = false;
         pairs.push_back(
-            fmt::format("{} and {} do not reach each other", links.name(a), links.name(b)));
+            fmt::format("{} and {} cannot reach each other", links.name(a), links.name(b)));
       }
     }
   }
@@ -120,7 +120,7 @@ void name_split(const Links& links, const std::vector<std::vector<std::size_t>>&
   }
   if (groups.size() == 2 && groups[0].size() == 1) {
     partition.kind = PartitionKind::kPairwise;
-    partition.text = fmt::format("{} and {} do not reach each other", links.name(groups[0].front()),
+    partition.text = fmt::format("{} and {} cannot reach each other", links.name(groups[0].front()),
                                  links.name(groups[1].front()));
     return;
   }
@@ -134,7 +134,7 @@ void name_split(const Links& links, const std::vector<std::vector<std::size_t>>&
     if (!partition.text.empty()) partition.text += " | ";
     partition.text += join_names(names_of(links, rows));
   }
-  partition.text += " do not reach each other";
+  partition.text += " cannot reach each other";
 }
 
 // True if the member has had enough time to learn of the leader, and still knows none.
@@ -182,7 +182,7 @@ void name_silent_ends(const Links& links, const LinkMemory& memory,
   }
   if (names.empty() || partition.kind != PartitionKind::kNone) return;
   partition.kind = PartitionKind::kPairwise;
-  partition.text = fmt::format("some of {} do not reach each other", join_names(names));
+  partition.text = fmt::format("some of {} cannot reach each other", join_names(names));
 }
 
 // True if two live members lost a connection to each other, which is a first sign of a cut.
@@ -216,7 +216,7 @@ std::vector<std::size_t> find_cut_off(const Links& links, const LinkMemory& memo
 
 // What applications notice.
 std::string describe_effect(const CheckContext& context, bool serving) {
-  if (!serving) return " The cluster accepts no writes.";
+  if (!serving) return " The cluster is not accepting writes.";
   // Another finding says that all writes fail.
   if (has_alarm(context)) return {};
   const auto& cut_off = context.partition.cut_off;
@@ -288,15 +288,15 @@ void report_partition(const CheckContext& context, VerdictCollector& verdicts) {
     if (!links.empty()) links += ", ";
     links += fmt::format("{} -> {}", context.input.label_of(from), context.input.label_of(to));
   }
-  auto detail = partition.suspected ? std::string("The members' metrics do not confirm it yet.")
-                                    : fmt::format("Links without connection: {}.", links);
+  auto detail = partition.suspected ? std::string("The members' metrics have not confirmed it yet.")
+                                    : fmt::format("Disconnected links: {}.", links);
   verdicts.add(
       {Check::kPartition,
        serving ? Severity::kWarning : Severity::kCritical,
        {},
        {},
        fmt::format("Network fault in {}: {}.{}", context.input.cluster(),
-                   partition.text.size() > kLongestText ? "many members do not reach each other"
+                   partition.text.size() > kLongestText ? "many members cannot reach each other"
                                                         : partition.text,
                    describe_effect(context, serving)),
        std::move(detail),

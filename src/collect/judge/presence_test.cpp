@@ -79,7 +79,7 @@ TEST(Presence, AMemberThatWorkedIsNotDownBecauseItsPeersAreLostToo) {
   cluster.run(60);
   for (const auto* name : {"a", "b", "c"}) {
     EXPECT_THAT(cluster.verdict(model::Check::kMemberUnreachable, name).summary,
-                testing::HasSubstr("Whether the other members reach it is not known"));
+                testing::HasSubstr("It is not known yet whether the other members can reach it"));
   }
   EXPECT_EQ(cluster.assessment.healthy, std::nullopt);
 }

@@ -250,8 +250,9 @@ void report_quorum(const CheckContext& context, VerdictCollector& verdicts) {
   const auto& cluster = context.input.cluster();
   auto summary = model::describe_lost_quorum(cluster, quorum);
   if (quorum.available >= quorum.quorum_size) {
-    summary = fmt::format("The cluster {} accepts no writes, although {} of its {} members run.",
-                          cluster, quorum.available, quorum.voters);
+    summary = fmt::format(
+        "The cluster {} is not accepting writes, although {} of its {} members are running.",
+        cluster, quorum.available, quorum.voters);
   }
   std::string detail = "Quorum is lost: writes and linearizable reads fail.";
   if (!missing.empty()) detail += fmt::format(" Missing: {}.", join_names(missing));

@@ -92,7 +92,7 @@ ReachResult busy(const model::MemberFacts& facts) {
   if (facts.metrics && facts.metrics->defrag_inflight.value_or(false)) {
     return {Reach::kDefragmenting, Cause::kTimeout, "defragmenting its database", false};
   }
-  return {Reach::kBackendBusy, Cause::kTimeout, "/metrics answers, Status does not", false};
+  return {Reach::kBackendBusy, Cause::kTimeout, "/metrics responds, but Status does not", false};
 }
 
 // The connection seems to be open, but pulses are not answered.
@@ -101,7 +101,7 @@ ReachResult from_silence(const JudgeInput& input, const model::MemberFacts& fact
   const SteadyTime first_miss = memory.first_miss.value_or(facts.pulse->sent);
   if (facts.second_probe && facts.second_probe->sent >= first_miss) {
     const auto& second = facts.second_probe->error;
-    if (!second) return {Reach::kSuspect, error.cause, "answers on a new connection only", false};
+    if (!second) return {Reach::kSuspect, error.cause, "responds only on a new connection", false};
     if (second->cause == Cause::kRefused) return unreachable(*second);
   }
   if (metrics_answer_since(input, facts, first_miss)) {
@@ -166,7 +166,7 @@ ReachResult from_status(const JudgeInput& input, const model::MemberFacts& facts
             fmt::format("member {} answers at {}", to_hex(who), facts.endpoint), false};
   }
   if (facts.asked_since && input.now - *facts.asked_since >= kLate) {
-    return {Reach::kSuspect, Cause::kTimeout, "its answer is late", true};
+    return {Reach::kSuspect, Cause::kTimeout, "its response is late", true};
   }
   return {Reach::kReachable, Cause::kNone, {}, false};
 }
@@ -224,9 +224,9 @@ ReachResult without_url(const JudgeInput& input, const ReachMemory& memory) {
   const bool waits_for_pages =
       memory.reach == Reach::kUnknown && input.now - *memory.first_judged < kEndpointPatience;
   if (memory.has_run && memory.silent_for_leader)
-    return {Reach::kUnreachable, Cause::kTimeout, "it does not answer the leader", false};
+    return {Reach::kUnreachable, Cause::kTimeout, "it is not responding to the leader", false};
   if (memory.has_run)
-    return {Reach::kUnknown, Cause::kNone, "the member list has no client URL of it", false};
+    return {Reach::kUnknown, Cause::kNone, "the member list has no client URL for it", false};
   if (!has_pages && waits_for_pages) return {};
   return {Reach::kUnstarted, Cause::kNone, "in the member list, but never started", false};
 }
@@ -433,13 +433,12 @@ void report_undecided(const CheckContext& context, std::size_t i, VerdictCollect
   const auto& subject = context.input.subjects[i];
   const auto& reach = context.memory.members[i].reach;
   const bool hangs = reach.reach == Reach::kHung && !reach.worked_for_peers;
-  verdicts.add(
-      {hangs ? Check::kMemberHung : Check::kMemberUnreachable, Severity::kWarning,
-       subject.facts->entry.id, subject.label,
-       fmt::format("{} does not answer this monitor. Whether the other members reach it is "
-                   "not known yet.",
-                   context.input.name_of(subject)),
-       last_error(reach.reason), reach.not_well_since, true});
+  verdicts.add({hangs ? Check::kMemberHung : Check::kMemberUnreachable, Severity::kWarning,
+                subject.facts->entry.id, subject.label,
+                fmt::format("{} is not responding to this monitor. It is not known yet whether the "
+                            "other members can reach it.",
+                            context.input.name_of(subject)),
+                last_error(reach.reason), reach.not_well_since, true});
 }
 
 void report_unreachable(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {
@@ -452,21 +451,24 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
     if (facts.connection.connects == 0) {
       verdicts.add(
           {Check::kNewConnectionsFailing, Severity::kWarning, facts.entry.id, subject.label,
-           fmt::format("New connections to {} fail, although it works with its peers.", name),
-           "They are accepted, but get no answer.", reach.not_well_since});
+           fmt::format(
+               "New connections to {} are failing, although it communicates with its peers.", name),
+           "They are accepted, but get no response.", reach.not_well_since});
       return;
     }
     // A published port or a tunnel says nothing about the way behind it.
     if (!reach.is_forwarded) {
       verdicts.add(
           {Check::kMemberHung, Severity::kWarning, facts.entry.id, subject.label,
-           fmt::format("{} answers no request in time, although it reaches its peers.", name),
-           "Its host answers TCP handshakes, so the network to it works.", reach.not_well_since});
+           fmt::format("{} is not responding to requests in time, although it can reach its peers.",
+                       name),
+           "Its host responds to TCP handshakes, so the network to it works.",
+           reach.not_well_since});
       return;
     }
   }
   auto summary =
-      runs ? fmt::format("{} works, but this monitor cannot reach it.", name)
+      runs ? fmt::format("{} is up, but this monitor cannot reach it.", name)
            : with_effect_of_loss(context, subject, fmt::format("{} {}.", name, describe(reach)));
   verdicts.add({Check::kMemberUnreachable, Severity::kWarning, subject.facts->entry.id,
                 subject.label, std::move(summary), last_error(reach.reason), reach.not_well_since,
@@ -505,32 +507,33 @@ void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
           report_unreachable(context, i, verdicts);
           break;
         }
-        verdicts.add(
-            {Check::kMemberHung, Severity::kWarning, id, subject.label,
-             with_effect_of_loss(context, subject,
-                                 fmt::format("{} hangs: it runs, but answers nothing.", name)),
-             last_error(reach.reason), reach.not_well_since});
+        verdicts.add({Check::kMemberHung, Severity::kWarning, id, subject.label,
+                      with_effect_of_loss(
+                          context, subject,
+                          fmt::format("{} is hanging: it is running, but not responding.", name)),
+                      last_error(reach.reason), reach.not_well_since});
         break;
       case Reach::kBackendBusy: {
         const bool long_busy = context.input.now - reach.since >= kBusyTooLong;
-        verdicts.add(
-            {Check::kBackendBusy, long_busy ? Severity::kWarning : Severity::kInfo, id,
-             subject.label, fmt::format("{} answers no requests: its database is busy.", name),
-             "/metrics answers, Status does not. A check of all data, a defragmentation or a slow "
-             "disk holds up the database.",
-             reach.since});
+        verdicts.add({Check::kBackendBusy, long_busy ? Severity::kWarning : Severity::kInfo, id,
+                      subject.label,
+                      fmt::format("{} is not serving requests: its database is busy.", name),
+                      "/metrics responds, but Status does not. A hash check, a defragmentation or "
+                      "a slow disk is blocking the database.",
+                      reach.since});
         break;
       }
       case Reach::kDefragmenting:
-        verdicts.add({Check::kDefragmenting,
-                      Severity::kInfo,
-                      id,
-                      subject.label,
-                      fmt::format("{} defragments its database, and answers no requests until "
-                                  "that is done.",
-                                  name),
-                      {},
-                      reach.since});
+        verdicts.add(
+            {Check::kDefragmenting,
+             Severity::kInfo,
+             id,
+             subject.label,
+             fmt::format(
+                 "{} is defragmenting its database and cannot serve requests until it is done.",
+                 name),
+             {},
+             reach.since});
         break;
       default:
         break;

@@ -17,10 +17,11 @@ TEST(RestoredCluster, IsReportedOnce) {
     std::uint64_t applied;
     std::int64_t revision;
     std::string text;  // empty: no event
-  } table[] = {{true, 9, 6, "test was restored: revision 66 → 6. Restart clients that watch."},
-               {true, 9, 1'000'000'006, "test was restored: revision 66 → 1000000006."},
-               {false, 9, 6, "test was restored: revision 66 → 6. Restart clients that watch."},
-               {false, 500, 70, ""}};
+  } table[] = {
+      {true, 9, 6, "test was restored: revision 66 → 6. Restart clients that use watches."},
+      {true, 9, 1'000'000'006, "test was restored: revision 66 → 1000000006."},
+      {false, 9, 6, "test was restored: revision 66 → 6. Restart clients that use watches."},
+      {false, 500, 70, ""}};
   for (const auto& [new_id, applied, revision, text] : table) {
     TestCluster cluster(3);
     const auto set = [&cluster](std::uint64_t index, std::int64_t to) {

@@ -158,7 +158,7 @@ TEST_F(SingleFaults, MisAddressed) {
   cluster.run(3);
   EXPECT_EQ(cluster.problems(), "MisAddressed(c)");
   EXPECT_EQ(cluster.verdict(Check::kMisAddressed, "c").summary,
-            "c of test is not monitored: its address leads to a.");
+            "c of test is not monitored: its address points to a.");
   EXPECT_EQ(cluster.assessment.healthy, std::nullopt);  // nothing is known of c
 }
 
@@ -181,7 +181,7 @@ TEST_F(SingleFaults, Endpoints) {
   cluster.run(1);
   EXPECT_EQ(cluster.problems(), "EndpointUnusable(http://web:80)");
   EXPECT_EQ(cluster.verdict(Check::kEndpointUnusable, "http://web:80").summary,
-            "An endpoint of test cannot be used: what answers at http://web:80 is not etcd.");
+            "An endpoint of test cannot be used: the server at http://web:80 is not etcd.");
   EXPECT_TRUE(cluster.has(Check::kLoadBalancer, "http://lb:2379"));
   EXPECT_TRUE(cluster.has(Check::kDuplicateEndpoint, "http://localhost:2379"));
   EXPECT_FALSE(cluster.has(Check::kDuplicateEndpoint, "http://10.0.0.1:2379"));
@@ -218,7 +218,7 @@ TEST(Endpoint, ALearnerDoesNotNameTheOtherMembers) {
   ASSERT_EQ(verdicts().size(), 1U);
   EXPECT_EQ(verdicts()[0].summary,
             "The other members of test are not monitored: http://10.0.0.4:2379 is a learner, which "
-            "does not name them.");
+            "does not list them.");
 }
 
 TEST_F(SingleFaults, AdvertisedUrlCannotBeReached) {
@@ -257,7 +257,7 @@ TEST_F(SingleFaults, ReadsFailEverywhere) {
   cluster.run(36);
   EXPECT_EQ(cluster.problems(), "QuorumLost()");
   EXPECT_EQ(cluster.verdict(Check::kQuorumLost).summary,
-            "The cluster test accepts no writes, although 3 of its 3 members run.");
+            "The cluster test is not accepting writes, although 3 of its 3 members are running.");
 }
 
 TEST_F(SingleFaults, MemberListDisagreement) {
@@ -277,7 +277,7 @@ TEST_F(SingleFaults, MemberListDisagreement) {
   cluster.run(1);
   EXPECT_EQ(cluster.verdict(Check::kMemberListDisagreement, "b").severity, Severity::kWarning);
   EXPECT_EQ(cluster.verdict(Check::kMemberListDisagreement, "b").detail,
-            "Compared with the others, it does not know c.");
+            "Compared with the others, it does not list c.");
   cluster.run(30);
   EXPECT_EQ(cluster.verdict(Check::kMemberListDisagreement, "b").severity, Severity::kCritical);
   seen_by_b = whole;
@@ -386,7 +386,7 @@ TEST_F(SingleFaults, DataDivergence) {
   cluster.run(1);
   EXPECT_EQ(cluster.problems(), "DataDivergence(c)");
   EXPECT_EQ(cluster.verdict(Check::kDataDivergence, "c").detail,
-            "The hashes at the revisions 40 and 50 differ.");
+            "The hashes at revisions 40 and 50 differ.");
   for (std::size_t i = 0; i < 3; ++i) hash(i, 60, 0x900d);
   cluster.run(1);
   EXPECT_EQ(cluster.problems(), "");

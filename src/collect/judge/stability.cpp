@@ -154,10 +154,10 @@ void report_waiting_learner(const CheckContext& context, const Subject& subject,
   if (!memory.caught_up_since) return;
   verdicts.add(
       {Check::kLearnerNotPromoted, Severity::kInfo, subject.facts->entry.id, subject.label,
-       fmt::format("{} is a learner that has caught up, and has no vote until it is "
+       fmt::format("{} is a learner that has caught up, but cannot vote until it is "
                    "promoted.",
                    context.input.name_of(subject)),
-       "It makes the cluster no safer, and etcd may refuse to add other members meanwhile.",
+       "It does not add fault tolerance, and etcd may refuse to add other members in the meantime.",
        *memory.caught_up_since});
 }
 
@@ -195,9 +195,9 @@ void report_learner(const CheckContext& context, std::size_t i, LearnerMemory& m
   memory.caught_up_since.reset();
   verdicts.add(
       {Check::kLearnerLagging, Severity::kWarning, subject.facts->entry.id, subject.label,
-       fmt::format("The learner {} does not catch up, so it cannot become a voting member.",
+       fmt::format("The learner {} is not catching up, so it cannot become a voting member.",
                    context.input.name_of(subject)),
-       "It has come no closer to the leader for 10 minutes.", memory.progress_at});
+       "Its lag behind the leader has not decreased for 10 minutes.", memory.progress_at});
 }
 
 void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& member) {
@@ -258,7 +258,7 @@ void report_failures(const CheckContext& context, const Subject& subject,
   const bool is_failing = has_just_failed(member, context.input.now);
   if (member.starts.failed.is_crash_loop()) {
     add(Check::kCrashLoop,
-        fmt::format("{} has started at least {} times since it went down, and ended each time.",
+        fmt::format("{} has started at least {} times since it went down, and exited each time.",
                     name, member.starts.failed.counted),
         first);
   } else if (is_failing && starts.size() >= std::max(kFailuresAsLoop, outages.size())) {
@@ -267,7 +267,7 @@ void report_failures(const CheckContext& context, const Subject& subject,
     // The start after the last outage may not have happened yet.
     const bool restarts = starts.size() + 1 >= outages.size();
     add(restarts ? Check::kCrashLoop : Check::kMemberFlapping,
-        has(restarts ? "gone down" : "stopped answering", outages.size()), first);
+        has(restarts ? "gone down" : "stopped responding", outages.size()), first);
   } else if (!starts.empty()) {
     add(Check::kMemberRestarted, has("restarted", starts.size()), starts.front());
   }

@@ -63,8 +63,8 @@ void report_watches(const CheckContext& context, VerdictCollector& verdicts) {
   if (!watches.gone_since || now - *watches.gone_since < kGoneFor) return;
   if (watches.summary.empty())
     watches.summary = fmt::format(
-        "Clients no longer watch {}: their {:.0f} watches ended. If it belongs to Kubernetes, no "
-        "API server works.",
+        "Clients are no longer watching {}: their {:.0f} watches ended. If it backs Kubernetes, no "
+        "API server is working.",
         context.input.cluster(), watches.usual);
   verdicts.add({Check::kWatchesLost,
                 Severity::kWarning,
@@ -72,7 +72,7 @@ void report_watches(const CheckContext& context, VerdictCollector& verdicts) {
                 {},
                 watches.summary,
                 "etcd itself works. Without API servers, kubectl fails, and nothing is scheduled, "
-                "repaired or scaled. Pods that run continue.",
+                "repaired or scaled. Running pods keep running.",
                 *watches.gone_since});
 }
 
