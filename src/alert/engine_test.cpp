@@ -137,7 +137,7 @@ TEST(Engine, AdvisesTheNextStepUntilTheAlertResolves) {
   const auto began = engine.step(scene.now, scene.input());
   ASSERT_FALSE(began.empty());
   EXPECT_THAT(began[0].alert.next->text,
-              testing::StartsWith("Start infra3, and restart nothing else."));
+              testing::StartsWith("Start infra3, and do not restart anything else."));
   EXPECT_EQ(engine.next_step(scene.input())->rule, "MemberUnreachable");
   scene.advance(120s);
   (void)engine.step(scene.now, scene.input());

@@ -64,7 +64,7 @@ std::vector<const Node*> NodeReader::entries(const Node* list, const std::string
 std::string NodeReader::text_of(const Node* node, const std::string& path) {
   if (node == nullptr || node->kind == Node::Kind::kNull) return {};
   if (node->kind == Node::Kind::kPlain || node->kind == Node::Kind::kText) return node->text;
-  refuse(node->line, path, fmt::format("must be a text, not {}", name_of(node->kind)));
+  refuse(node->line, path, fmt::format("must be a string, not {}", name_of(node->kind)));
   return {};
 }
 
@@ -74,7 +74,7 @@ std::chrono::milliseconds NodeReader::span_of(const Node* node, const std::strin
   const auto millis = promql::parse_millis(text);
   if (!millis)
     refuse(node->line, path,
-           fmt::format("\"{}\" is not a duration{}; write for example 5m", text,
+           fmt::format("\"{}\" is not a duration{}; use a value such as 5m", text,
                        config::lookalike_hint(text)));
   return std::chrono::milliseconds(millis.value_or(0));
 }

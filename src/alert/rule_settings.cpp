@@ -46,10 +46,11 @@ Result<WrittenLimit> Codec<WrittenLimit>::parse(const Node& node) {
                         .unit = Unit::kSeconds};
   }
   if (const auto meant = with_decimal_point(*text); !meant.empty() && parse(Node::plain(meant)))
-    return detail::bad_value(fmt::format("\"{}\" is not a limit; write {}", *text, meant));
-  return detail::bad_value(fmt::format(
-      "\"{}\" is not a limit; write off, or a number with the rule's unit: 95%, 10ms, 0.1/s, 1000",
-      *text));
+    return detail::bad_value(fmt::format("\"{}\" is not a valid limit; use {}", *text, meant));
+  return detail::bad_value(
+      fmt::format("\"{}\" is not a valid limit; use off, or a number with the rule's unit: 95%, "
+                  "10ms, 0.1/s, 1000",
+                  *text));
 }
 
 Node Codec<WrittenLimit>::to_node(const WrittenLimit& value) {
@@ -109,7 +110,7 @@ ValueError limit_fault(const Rule& rule, const WrittenLimit& limit) {
   // The unit may be omitted if it adds nothing.
   if (rule.unit == Unit::kPerSecond && limit.unit == Unit::kNone) return std::nullopt;
   constexpr double kExample = 10;
-  return fmt::format("is a limit like {}", to_text(rule.unit, kExample));
+  return fmt::format("must be a limit such as {}", to_text(rule.unit, kExample));
 }
 
 void check_limits(const RuleSettings& settings, const Rule& rule,
@@ -120,7 +121,7 @@ void check_limits(const RuleSettings& settings, const Rule& rule,
       complaints.push_back(
           {key, fmt::format("{} has no limits; set `severity`, `for` or `enabled`", rule.name)});
     } else if (rule.values.limit_follows) {
-      complaints.push_back({key, fmt::format("the limit of {} follows from the cluster; set "
+      complaints.push_back({key, fmt::format("the limit of {} is derived from the cluster; set "
                                              "`severity`, `for` or `enabled`",
                                              rule.name)});
     } else if (auto fault = limit_fault(rule, *limit)) {
@@ -261,7 +262,8 @@ void check_waits(const RuleSettings& settings, const Rule& rule,
   if (!settings.wait_critical) return;
   if (settings.severity) {
     complaints.push_back(
-        {"for_critical", "cannot be combined with `severity`, which leaves one time: use `for`"});
+        {"for_critical",
+         "cannot be combined with `severity`, which leaves only one duration: use `for`"});
     return;
   }
   const auto critical = static_cast<std::size_t>(model::Severity::kCritical);
@@ -285,7 +287,7 @@ const Schema& RuleSettings::schema() {
            .applies_live(),
        field("alert", &T::alert, "Defines your own rule: the name of its alerts.").applies_live(),
        field("expr", &T::expr,
-             "For your own rule: an expression in PromQL; each series of its result is an alert.")
+             "For your own rule: a PromQL expression; each series in its result is an alert.")
            .applies_live(),
        field("labels", &T::labels, "For your own rule: labels of its alerts, especially severity.")
            .applies_live(),
@@ -300,14 +302,15 @@ const Schema& RuleSettings::schema() {
        field("critical", &T::critical, "Limit for a critical alert; off: never.").applies_live(),
        field("for", &T::wait,
              "How long the condition must hold before the alert fires. A rule that becomes "
-             "critical after a longer time keeps that time, or its distance from `for`.")
+             "critical after a longer time keeps that time, or its offset from `for`.")
            .max(24h)
            .applies_live(),
        field("for_critical", &T::wait_critical,
              "How long the condition must hold before the alert is critical.")
            .max(24h)
            .applies_live(),
-       field("keep_firing_for", &T::keep, "How long the alert fires after the condition last held.")
+       field("keep_firing_for", &T::keep,
+             "How long the alert keeps firing after the condition was last true.")
            .max(24h)
            .applies_live(),
        field("severity", &T::severity, "A fixed severity; the lowest of several limits applies.")

@@ -111,7 +111,7 @@ TEST(WrittenLimit, SuggestsThePointUnlessTheCommaMayGroupDigits) {
     return limit ? std::string() : limit.error().message;
   };
   EXPECT_THAT(error_for("99,5%"), HasSubstr("write 99.5%"));
-  EXPECT_THAT(error_for("1,000"), HasSubstr("write off, or a number"));
+  EXPECT_THAT(error_for("1,000"), HasSubstr("use off, or a number"));
 }
 
 }  // namespace

@@ -49,9 +49,8 @@ bool replace_commands(std::string& text, const Distribution& run_by) {
 
 std::string describe_commands(const Distribution& run_by) {
   if (run_by.name.empty())
-    return "The commands on this page are for a systemd service named etcd. How this cluster is "
-           "run "
-           "is unknown: the option `distribution` sets it.";
+    return "The commands on this page are for a systemd service named etcd. The monitor does not "
+           "know how this cluster is run: set the `distribution` option.";
   auto text = fmt::format("The commands on this page are for {}.", run_by.name);
   if (!run_by.has_shell) {
     text +=

@@ -29,7 +29,7 @@ TEST(RunbookCommands, AreThoseOfTheDistribution) {
       {"QuorumLost", "systemd", "\nsystemctl start etcd\n"},
       {"QuorumLost", "kubeadm", "\nsystemctl start kubelet\n"},
       {"QuorumLost", "docker", "\ndocker compose start MEMBER\n"},
-      {"QuorumLost", "", "How this cluster is run is unknown"},
+      {"QuorumLost", "", "does not know how this cluster is run"},
       {"ClusterIdMismatch", "statefulset", "for statefulset.' >&2; false; } && mv"},
       {"StandbyMissing", "k3s", "systemctl status etcd-monitor"},
   };

@@ -166,7 +166,7 @@ std::shared_ptr<const UserRule> UserRule::make(UserRuleText text,
     made->look_back_ = std::chrono::milliseconds(look_back_of(*made->root_));
     made->needs_whole_range_ = is_met_without_data(*made->root_);
     if (made->reach_ > 2 * promql::kLongestRange)
-      faults.push_back({"expr", "reads more than two days back; values are kept for one"});
+      faults.push_back({"expr", "looks back more than two days; values are retained for one day"});
   } else {
     faults.push_back({"expr", root.error().message});
   }

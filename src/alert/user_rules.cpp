@@ -76,7 +76,7 @@ std::string describe_value(const UserRules::Slot& slot, const promql::Element& e
                                          ? fmt::format(" (limit {})", human_number(*limit))
                                          : std::string());
   // Results of functions have no name.
-  return element.name.empty() ? fmt::format("The rule {} fires for {}: its value is {}.",
+  return element.name.empty() ? fmt::format("The rule {} is firing for {}: its value is {}.",
                                             slot.rule->text().alert, place, value)
                               : fmt::format("{} of {} is {}.", element.name, place, value);
 }

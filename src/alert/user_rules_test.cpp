@@ -122,8 +122,9 @@ TEST_F(OwnRules, WithoutATextSayWhatTheyMeasured) {
   for (const auto& row :
        {Row{"size == 0", "size of infra1 of prod is 0."},
         Row{"size > 100", "size of infra2 of prod is 160 (limit 100)."},
-        Row{"size / 2 > 70", "The rule Own fires for infra2 of prod: its value is 80 (limit 70)."},
-        Row{"sum(size) > 100", "The rule Own fires for prod: its value is 160 (limit 100)."}}) {
+        Row{"size / 2 > 70",
+            "The rule Own is firing for infra2 of prod: its value is 80 (limit 70)."},
+        Row{"sum(size) > 100", "The rule Own is firing for prod: its value is 160 (limit 100)."}}) {
     use({{.alert = "Own", .expr = row.expr, .annotations = {{"dashboard", "https://graphs"}}}});
     (void)page(0, 160);
     ASSERT_FALSE(events_.empty()) << row.expr;
@@ -133,7 +134,7 @@ TEST_F(OwnRules, WithoutATextSayWhatTheyMeasured) {
     events_.clear();
     (void)page(1, 1);
     ASSERT_FALSE(events_.empty()) << row.expr;
-    EXPECT_THAT(events_.back().alert.summary, testing::StartsWith("Own no longer fires for "));
+    EXPECT_THAT(events_.back().alert.summary, testing::StartsWith("Own is no longer firing for "));
     events_.clear();
   }
 }

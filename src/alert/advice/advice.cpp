@@ -25,20 +25,21 @@ struct NoticeRow {
 // For findings that cause no alert. Those of rules are in their declarations.
 constexpr std::array kNotices = std::to_array<NoticeRow>({
     {model::Check::kDefragmenting,
-     {.text = "Wait until {member} has finished. Do not restart it, and defragment no other "
-              "member meanwhile."}},
+     {.text = "Wait until {member} has finished. Do not restart it or defragment another member in "
+              "the meantime."}},
     {model::Check::kMemberRestarted,
-     {.text = "If this restart was not planned, read its reason in the log.", .command = "{log}"}},
+     {.text = "If this restart was not planned, check the log for the reason.",
+      .command = "{log}"}},
     {model::Check::kAdvertisedUnreachable, {.make = &correct_client_url}},
     {model::Check::kGatewayOff,
      {.text = "If a client needs the gateway, set `enable-grpc-gateway: true` on every member, and "
-              "restart one after the other."}},
+              "restart them one at a time."}},
     {model::Check::kLoadBalancer,
-     {.text = "Nothing is urgent. Configure the members' own addresses as endpoints, so that the "
+     {.text = "This is not urgent. Configure the members' own addresses as endpoints, so that the "
               "monitor works without the load balancer."}},
     {model::Check::kDuplicateEndpoint,
-     {.text = "Remove this endpoint from the monitor's configuration, or correct it: another one "
-              "leads to the same member."}},
+     {.text = "Remove this endpoint from the monitor's configuration, or correct it: another "
+              "endpoint points to the same member."}},
 });
 
 // nullptr: there is none.

@@ -94,7 +94,8 @@ struct StepCase {
 
 const std::vector<StepCase> kSteps = {
     {"MemberUnreachable", "s3", s3_is_down,
-     "Start s3, and restart nothing else. If its log says \"has already been bootstrapped\" or "
+     "Start s3, and do not restart anything else. If its log says \"has already been "
+     "bootstrapped\" or "
      "\"is "
      "out of range\", its data is lost or too old: use `etcd-monitor member replace s3`.\n"
      "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
@@ -103,14 +104,16 @@ const std::vector<StepCase> kSteps = {
      [](AdvisedCluster& cluster) {
        cluster.down("s3").facts.run_by = &distribution::find("kubeadm");
      },
-     "Start s3, and restart nothing else. If its log says \"has already been bootstrapped\" or "
+     "Start s3, and do not restart anything else. If its log says \"has already been "
+     "bootstrapped\" or "
      "\"is "
      "out of range\", its data is lost or too old: use `etcd-monitor member remove s3`.\n"
      "10.0.0.3$ systemctl start kubelet; tail -n 20 \"$(ls -t "
      "/var/log/pods/kube-system_etcd-*/etcd/*.log | head -n 1)\"\n"
      "(s3 only)"},
     {"QuorumAtRisk", "", s3_is_down,
-     "Start s3, and restart nothing else. If its log says \"has already been bootstrapped\" or "
+     "Start s3, and do not restart anything else. If its log says \"has already been "
+     "bootstrapped\" or "
      "\"is "
      "out of range\", its data is lost or too old: use `etcd-monitor member replace s3`.\n"
      "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
@@ -120,14 +123,15 @@ const std::vector<StepCase> kSteps = {
        cluster.down("s3", Cause::kTimeout);
        cluster["s3"].runs = true;
      },
-     "s3 works: its peers reach it. Repair the network between this monitor and s3, and do not "
+     "s3 is up: its peers can reach it. Repair the network between this monitor and s3, and do not "
      "restart it.\n"
      "mon$ nc -vz -w 3 10.0.0.3 2379\n"
      "(nothing)"},
     {"MemberUnreachable", "s3", s3_is_gone,
-     "Start the host of s3, and restart no other member. If the host is lost for good, replace the "
-     "member with this command, which also prints how to start etcd on the new host. If that has "
-     "another address, add `--peer-urls=URL`.\n"
+     "Start the host of s3, and do not restart any other member. If the host is permanently lost, "
+     "replace the "
+     "member with this command, which also prints how to start etcd on the new host. If its "
+     "address is different, add `--peer-urls=URL`.\n"
      "mon$ etcd-monitor member replace s3 --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379\n"
      "(the member list: s3 leaves the cluster)"},
     {"MemberUnreachable", "s3",
@@ -136,7 +140,8 @@ const std::vector<StepCase> kSteps = {
        cluster.facts.run_by = &distribution::find("kubeadm");
        cluster.access.root_user = "root";
      },
-     "Start the host of s3, and restart no other member. If the host is lost for good, remove the "
+     "Start the host of s3, and do not restart any other member. If the host is permanently lost, "
+     "remove the "
      "member with this command. Then delete its Kubernetes node, and add a new one with `kubeadm "
      "join --control-plane`.\n"
      "mon$ (read -rsp 'Password of root: ' ETCD_MONITOR_PASSWORD; echo; export "
@@ -145,8 +150,8 @@ const std::vector<StepCase> kSteps = {
      "--user=root)\n"
      "(the member list: s3 leaves the cluster)"},
     {"QuorumLost", "", majority_is_down,
-     "Start s2 and s3, and restart nothing else. Delete no data, and do not add or remove "
-     "members.\n"
+     "Start s2 and s3, and do not restart anything else. Do not delete any data, and do not add or "
+     "remove members.\n"
      "10.0.0.2 and 10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
      "(s2 and s3 only)"},
     {"QuorumLost", "",
@@ -154,47 +159,48 @@ const std::vector<StepCase> kSteps = {
        majority_is_down(cluster);
        for (const auto* name : {"s2", "s3"}) cluster[name].reach = model::Reach::kHung;
      },
-     "Restart s2 and s3, which hang. Restart nothing else. Delete no data, and do not add or "
-     "remove "
-     "members.\n"
+     "Restart s2 and s3, which are hanging. Do not restart anything else. Do not delete any data, "
+     "and do not add or remove members.\n"
      "10.0.0.2 and 10.0.0.3$ systemctl restart etcd; journalctl -u etcd -n 20 --no-pager\n"
      "(s2 and s3 only)"},
     {"QuorumLost", "",
      [](AdvisedCluster& cluster) {
        cluster.down("s2", Cause::kTimeout).down("s3", Cause::kTimeout).facts.has_quorum = false;
      },
-     "Start s2 and s3, and restart nothing else. If etcd runs there but answers no requests, "
-     "read why in its log, and restart it. Delete no data, and do not add or remove members.\n"
+     "Start s2 and s3, and do not restart anything else. If etcd is running there but not "
+     "responding, check its log for the cause, then restart it. Do not delete any data, and do not "
+     "add or remove members.\n"
      "10.0.0.2 and 10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
      "(s2 and s3 only)"},
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) { cluster.down("s3", Cause::kTimeout); },
-     "Start the host of s3 or repair its network, then start etcd there. If etcd runs there but "
-     "answers no requests, read why in its log, and restart it. Restart nothing else.\n"
+     "Start the host of s3 or repair its network, then start etcd there. If etcd is running there "
+     "but not responding, check its log for the cause, then restart it. Do not restart anything "
+     "else.\n"
      "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
      "(s3 only)"},
     {"QuorumLost", "", no_leader,
-     "Test the peer ports from each of these hosts, then look at the disks. Restart nothing, and "
-     "delete no data.\n"
+     "Test the peer ports from each of these hosts, then look at the disks. Do not restart "
+     "anything or delete any data.\n"
      "10.0.0.1, 10.0.0.2 and 10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.2 2380; nc "
      "-vz "
      "-w 3 10.0.0.3 2380\n"
      "(nothing)"},
     {"MemberUnreachable", "s3", runs_but_fails_with(Cause::kTls),
-     "s3 works: its peers reach it. It requires TLS: give this monitor the certificates with "
+     "s3 is up: its peers can reach it. It requires TLS: give this monitor the certificates with "
      "`--cacert`, `--cert` and `--key`.\n"
      "mon$ openssl s_client -connect 10.0.0.3:2379 </dev/null 2>/dev/null | openssl x509 -noout "
      "-subject -dates -ext subjectAltName\n"
      "(nothing)"},
     {"MemberUnreachable", "s3", runs_but_fails_with(Cause::kDns, "http://etcd-2.etcd:2379"),
-     "s3 works: its peers reach it. This monitor cannot resolve its host name: add an address that "
-     "leads to the member to the endpoints of this monitor.\n"
+     "s3 is up: its peers can reach it. This monitor cannot resolve its host name: add a reachable "
+     "address for the member to this monitor's endpoints.\n"
      "mon$ getent hosts etcd-2.etcd\n"
      "(nothing)"},
     {"MemberUnreachable", "s3", runs_but_fails_with(Cause::kRefused, "http://localhost:2379"),
-     "s3 works: its peers reach it. It advertises http://localhost:2379, which only its own "
+     "s3 is up: its peers can reach it. It advertises http://localhost:2379, which only its own "
      "machine "
-     "can use: add an address that leads to it to the endpoints of this monitor.\n"
+     "can use: add a reachable address for it to this monitor's endpoints.\n"
      "mon$ nc -vz -w 3 10.0.0.3 2379\n"
      "(nothing)"},
     {"EndpointUnusable", "",
@@ -205,26 +211,26 @@ const std::vector<StepCase> kSteps = {
      "(nothing)",
      "http://10.0.0.9:23790"},
     {"LearnerNotPromoted", "s3", as_it_is,
-     "Give s3 a vote with this command. If it is not wanted, remove it: `etcd-monitor member "
+     "Promote s3 with this command. If it is not wanted, remove it: `etcd-monitor member "
      "remove "
      "s3`.\n"
      "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 member "
      "promote a3\n"
-     "(the member list: s3 gets a vote)"},
+     "(the member list: s3 becomes a voting member)"},
     {"Partition", "",
      [](AdvisedCluster& cluster) {
        // At first, only one of its links is known to be cut.
        cluster.facts.cut_links = {{cluster["s2"].id, cluster["s3"].id}};
        cluster["s3"].url = "http://10.0.0.33:2379";
      },
-     "s3 has probably moved: it answers at 10.0.0.33, but the other members look for it at "
+     "s3 has probably moved: it responds at 10.0.0.33, but the other members expect it at "
      "http://10.0.0.3:2380. Give them its new peer URL with this command.\n"
      "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.33:2379 member "
      "update a3 --peer-urls=http://10.0.0.33:2380\n"
      "(the member list: the peer URL of s3)"},
     {"Partition", "", s3_is_cut_off,
      "Repair the network of s3: its links to s1 and s2 are cut. If only the large ping fails, "
-     "check the MTU. Restart nothing.\n"
+     "check the MTU. Do not restart anything.\n"
      "10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.2 2380; ping -c 1 -W 2 10.0.0.1; "
      "ping -c 1 -W 2 -s 4000 10.0.0.1\n"
      "(nothing)"},
@@ -239,26 +245,26 @@ const std::vector<StepCase> kSteps = {
        cluster["s2"].peer_urls.clear();
        cluster["s2"].host = "s2";
      },
-     "Test the peer ports from each of these hosts, then look at the disks. Restart nothing, and "
-     "delete no data.\n"
+     "Test the peer ports from each of these hosts, then look at the disks. Do not restart "
+     "anything or delete any data.\n"
      "10.0.0.1, s2 and 10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.3 2380\n"
      "(nothing)"},
     {"ClusterIdMismatch", "", s3_never_started,
-     "See which cluster answers there. If it is the new member alone, it formed a cluster of its "
-     "own: stop it, move its data directory away, and start it with "
-     "`--initial-cluster-state=existing`. Else correct the address.\n"
+     "Check which cluster responds there. If it is just the new member, it has formed its own "
+     "cluster: stop it, move its data directory away, and start it with "
+     "`--initial-cluster-state=existing`. Otherwise, correct the address.\n"
      "$ etcdctl --endpoints=http://10.0.0.3:2379 member list -w table\n"
      "(nothing)",
      "http://10.0.0.3:2379"},
     {"ClusterIdMismatch", "", s3_is_down,
-     "See which cluster answers there. If it is your member with an empty database, stop it now; "
-     "else correct the address.\n"
+     "Check which cluster responds there. If it is your member with an empty database, stop it "
+     "now. Otherwise, correct the address.\n"
      "$ etcdctl --endpoints=http://10.0.0.9:2379 member list -w table\n"
      "(nothing)",
      "http://10.0.0.9:2379"},
     {"AlarmNospace", "s2", as_it_is,
      "Compact, defragment one member at a time with the leader last, then disarm the alarm. Each "
-     "disk needs free space for a copy of the data. If the database is full again soon, delete "
+     "disk needs free space for a copy of the data. If the database soon fills up again, delete "
      "keys or raise `--quota-backend-bytes`.\n"
      "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 "
      "compaction --physical 480000 --command-timeout=5m\n"
@@ -266,14 +272,14 @@ const std::vector<StepCase> kSteps = {
      "--endpoints=$url defrag --command-timeout=10m || break; done\n"
      "etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 alarm "
      "disarm\n"
-     "(old revisions; one member after the other answers no client while it is defragmented)"},
+     "(old revisions; each member in turn is unavailable while it is defragmented)"},
     {"AlarmNospace", "s2",
      [](AdvisedCluster& cluster) {
        cluster.facts.filling = {"/registry/events/payments/",
                                 "/registry/events/payments/ has about 61 MB of the 63 MB in use."};
      },
      "/registry/events/payments/ has about 61 MB of the 63 MB in use. Compacting and defragmenting "
-     "frees little now: delete keys there that are not needed, or raise `--quota-backend-bytes` on "
+     "would free little space: delete unneeded keys there, or raise `--quota-backend-bytes` on "
      "every member. Then compact, defragment and disarm the alarm, as the runbook says.\n"
      "$ etcd-monitor ctl "
      "--endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 "
@@ -295,7 +301,8 @@ const std::vector<StepCase> kSteps = {
      "hashkv -w table\n"
      "(nothing; reads the whole database once)"},
     {"QuotaSteps", "s1", s3_is_down,
-     "Start s3, and restart nothing else. If its log says \"has already been bootstrapped\" or "
+     "Start s3, and do not restart anything else. If its log says \"has already been "
+     "bootstrapped\" or "
      "\"is "
      "out of range\", its data is lost or too old: use `etcd-monitor member replace s3`. "
      "Defragment "
@@ -303,12 +310,14 @@ const std::vector<StepCase> kSteps = {
      "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
      "(s3 only)"},
     {"etcdDatabaseHighFragmentationRatio", "s1", as_it_is,
-     "Defragment s1 in a quiet hour, after the other members, since it leads. It answers no client "
-     "meanwhile, and its disk needs free space for a copy of the data.\n"
+     "Defragment s1 during off-peak hours, after the other members because it is the leader. It "
+     "cannot serve clients during that time, and its disk needs free space for a copy of the "
+     "data.\n"
      "$ etcdctl --endpoints=http://10.0.0.1:2379 defrag --command-timeout=10m\n"
      "(s1 only)"},
     {"DataDivergence", "s3", uses_certificates_and_login,
-     "Let no client use s3, and do not restart it. Save its data and that of s1, then replace it "
+     "Keep clients away from s3, and do not restart it. Save snapshots of it and of s1, then "
+     "replace it "
      "as "
      "the runbook says.\n"
      "mon$ (read -rsp 'Password of root: ' ETCDCTL_PASSWORD; echo; export ETCDCTL_PASSWORD\n"
@@ -320,7 +329,7 @@ const std::vector<StepCase> kSteps = {
      "./s1.db)\n"
      "(nothing in etcd; writes files to the current directory)"},
     {"BackupAge", "", as_it_is,
-     "Make a backup now, then find out why the scheduled one failed.\n"
+     "Take a backup now, then find out why the scheduled one failed.\n"
      "$ etcdctl --endpoints=http://10.0.0.2:2379 snapshot save ./s2.db\n"
      "(nothing in etcd; writes files to the current directory)"},
     {"etcdHighFsyncDurations", "s1", as_it_is,
@@ -330,23 +339,25 @@ const std::vector<StepCase> kSteps = {
      "10.0.0.1$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
      "(nothing)"},
     {"etcdGRPCRequestsSlow", "s3", as_it_is,
-     "The cause is not known. The log of s3 names its slow requests and syncs.\n"
+     "The cause is unknown. Check the log of s3 for slow requests and syncs.\n"
      "10.0.0.3$ journalctl -u etcd -n 2000 --no-pager | grep -E 'took too long|slow|heartbeat' | "
      "tail -n 20\n"
      "(nothing)"},
     {"WatchesLost", "", as_it_is,
-     "Start the clients that watched this cluster, or let them reach it again: in Kubernetes, the "
-     "API servers. This command shows who is connected.\n"
+     "Start the clients that were watching this cluster (in Kubernetes, the API servers), or "
+     "restore their access to it. This command shows who is connected.\n"
      "10.0.0.1$ ss -tn state established '( sport = :2379 )'\n"
      "(nothing)"},
     {"WatchesLost", "", uses_kubeadm,
-     "Read why the API servers end. If etcd's certificates were renewed or replaced, they may need "
+     "Check why the API servers are exiting. If etcd's certificates were renewed or replaced, they "
+     "may need "
      "the new ones.\n"
      "10.0.0.1$ tail -n 20 \"$(ls -t "
      "/var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log | head -n 1)\"\n"
      "(nothing)"},
     {"EndpointUnusable", "", tls_fails,
-     "See whether the certificate at this endpoint has expired or is for another name, and renew "
+     "Check whether the certificate at this endpoint has expired or is for a different host name, "
+     "and renew "
      "it. etcd reads the new file without a restart.\n"
      "mon$ openssl s_client -connect 10.0.0.1:2379 </dev/null 2>/dev/null | openssl x509 -noout "
      "-subject -dates -ext subjectAltName\n"
@@ -357,8 +368,8 @@ const std::vector<StepCase> kSteps = {
        tls_fails(cluster);
        cluster.access.cert_file = "/etc/monitor/cert.pem";
      },
-     "Renew the certificate that the alert names. This command shows that of the endpoint; that of "
-     "this monitor is /etc/monitor/cert.pem.\n"
+     "Renew the certificate named in the alert. This command shows the endpoint's certificate; the "
+     "monitor's own is /etc/monitor/cert.pem.\n"
      "mon$ openssl s_client -connect 10.0.0.1:2379 </dev/null 2>/dev/null | openssl x509 -noout "
      "-subject -dates -ext subjectAltName\n"
      "(nothing)",
@@ -383,12 +394,13 @@ const std::vector<StepCase> kSteps = {
      "()",
      "s3 client url"},
     {"BackupFailing", "", as_it_is,
-     "Fix the cause that the alert names. The monitor retries by itself; `etcd-monitor backup now` "
-     "tries at once.\n"
+     "Fix the cause named in the alert. The monitor retries automatically; `etcd-monitor backup "
+     "now` retries immediately.\n"
      "$ \n"
      "()"},
     {"PrefixGrowth", "", as_it_is,
-     "See which part of it grows, and stop the client that writes there. Deleting keys by hand can "
+     "Find out which part of it is growing, and stop the client that writes there. Deleting keys "
+     "by hand can "
      "break the applications that use them.\n"
      "$ etcd-monitor ctl "
      "--endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 "
@@ -491,7 +503,7 @@ TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
 TEST(Advice, SaysWhyAFullDatabaseWouldFillUpAgain) {
   using testing::HasSubstr;
   AdvisedCluster cluster;
-  cluster.facts.filling.last_writes = "Most of the last writes went to /a.";
+  cluster.facts.filling.last_writes = "Most of the recent writes went to /a.";
   cluster.facts.never_compacted = true;
   for (const auto* rule : {"AlarmNospace", "QuotaSteps"}) {
     EXPECT_THAT(cluster.advice(rule, "s1").text,
@@ -517,7 +529,7 @@ TEST(Advice, NamesTheSmallerSideOfAPartition) {
   }
   EXPECT_EQ(cluster.advice("Partition").text,
             "Repair the network of s4: its links to s1, s2 and s3 are cut. If only the large ping "
-            "fails, check the MTU. Restart nothing.");
+            "fails, check the MTU. Do not restart anything.");
 }
 
 TEST(ShellWord, QuotesWhatAShellWouldInterpret) {

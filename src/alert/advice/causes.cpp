@@ -60,7 +60,7 @@ Inspection inspection_of(CauseKind kind, const AdviceFacts& facts, const Advised
     case CauseKind::kDisk:
       if (facts.cause.blocks)
         return {fmt::format("Check the volume of {}: a thread in state D is waiting for it. "
-                            "Restart no other member.",
+                            "Do not restart any other member.",
                             member.name),
                 std::string(kStalledDiskCommand)};
       return {fmt::format("Check the disk of {}: stop or move other programs that use it.{}",
@@ -68,12 +68,12 @@ Inspection inspection_of(CauseKind kind, const AdviceFacts& facts, const Advised
                           member.leader ? " It is the leader, so it delays all writes." : ""),
               std::string(kDiskCommand)};
     case CauseKind::kCpu:
-      return {
-          fmt::format("Check whether other programs use the CPU of {}, or a limit throttles etcd.",
-                      member.name),
-          std::string(kCpuCommand)};
+      return {fmt::format("Check whether other programs are using the CPU on {}, or a CPU limit is "
+                          "throttling etcd.",
+                          member.name),
+              std::string(kCpuCommand)};
     case CauseKind::kLargeReads:
-      return {"Find the client that receives the most bytes, and let it read in pages.",
+      return {"Find the client that receives the most bytes, and make it paginate its reads.",
               list_clients(member)};
     case CauseKind::kLoad:
       return {"Find the busiest client, and slow it down.", list_clients(member)};
@@ -143,10 +143,10 @@ Advice find_why_slow(const AdviceCase& about) {
   if (about.facts.cause.is_known()) return step_for_cause(about);
   const auto* const member = member_to_inspect(about, false);
   if (member == nullptr)
-    return {.text = "The cause is not known. Check the disks and the CPU of the members."};
+    return {.text = "The cause is unknown. Check the disks and the CPU of the members."};
   return read_log(
       about.facts, *member,
-      fmt::format("The cause is not known. The log of {} names its slow requests and syncs.",
+      fmt::format("The cause is unknown. Check the log of {} for slow requests and syncs.",
                   member->name),
       2000, " | grep -E 'took too long|slow|heartbeat' | tail -n 20");
 }
@@ -156,8 +156,8 @@ Advice find_why_leader_changes(const AdviceCase& about) {
   const auto leader = std::ranges::find(members, true, &AdvisedMember::leader);
   if (leader == members.end()) return test_peer_ports(about);
   return read_log(about.facts, *leader,
-                  fmt::format("Read in the log of {} why the members elected it. The usual causes "
-                              "are a slow disk, too little CPU, and a network that loses packets.",
+                  fmt::format("Check the log of {} to see why it was elected. The usual causes "
+                              "are a slow disk, CPU starvation and packet loss.",
                               leader->name),
                   2000, " | grep -iE 'elect|leader|took too long' | tail -n 20");
 }
@@ -172,7 +172,7 @@ Advice look_at_disk(const AdviceCase& about) {
 Advice find_frozen_watcher(const AdviceCase& about) {
   const auto* const member = member_to_inspect(about, false);
   const std::string text =
-      "Find the client that does not read its events, and restart it: it has received many bytes, "
+      "Find the client that is not reading its events, and restart it: it has received many bytes, "
       "and has been silent since.";
   return member == nullptr ? Advice{.text = text} : step_on(*member, text, list_clients(*member));
 }

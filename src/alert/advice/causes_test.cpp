@@ -26,7 +26,7 @@ void s2_has_no_cpu_or_a_slow_disk(AdvisedCluster& cluster) {
                          .alternative = CauseKind::kDisk};
 }
 void s2_has_no_cpu(AdvisedCluster& cluster) {
-  cluster.facts.cause = likely(CauseKind::kCpu, "s2", "s2 gets too little CPU.");
+  cluster.facts.cause = likely(CauseKind::kCpu, "s2", "s2 is not getting enough CPU.");
 }
 void s2_loses_packets_to_s3(AdvisedCluster& cluster) {
   cluster.facts.cause = likely(CauseKind::kNetwork, "s2", "The link between s2 and s3 is slow.");
@@ -57,13 +57,14 @@ const StepForCause kStepsForCauses[] = {
      "10.0.0.1$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
      "(nothing)"},
     {"HighLatency", "s3", s2_has_no_cpu,
-     "s2 gets too little CPU. Check whether other programs use the CPU of s2, or a limit throttles "
-     "etcd.\n"
+     "s2 is not getting enough CPU. Check whether other programs are using the CPU on s2, or a CPU "
+     "limit is throttling etcd.\n"
      "10.0.0.2$ top -b -n 1 | head -n 15; grep -s throttled /sys/fs/cgroup$(sed -n 's/^0:://p' "
      "/proc/$(pgrep -xo etcd)/cgroup)/cpu.stat\n"
      "(nothing)"},
     {"HighLatency", "s3", s2_has_no_cpu_or_a_slow_disk,
-     "Either A, or B. Check whether other programs use the CPU of s2, or a limit throttles etcd. "
+     "Either A, or B. Check whether other programs are using the CPU on s2, or a CPU limit is "
+     "throttling etcd. "
      "Check the disk of s2: stop or move other programs that use it.\n"
      "10.0.0.2$ top -b -n 1 | head -n 15; grep -s throttled /sys/fs/cgroup$(sed -n 's/^0:://p' "
      "/proc/$(pgrep -xo etcd)/cgroup)/cpu.stat\n"
@@ -71,12 +72,12 @@ const StepForCause kStepsForCauses[] = {
      "(nothing)"},
     {"LeaderDisputed", "", disk_of_s2_stalls,
      "The disk of s2 has stalled. Check the volume of s2: a thread in state D is waiting for it. "
-     "Restart no other member.\n"
+     "Do not restart any other member.\n"
      "10.0.0.2$ ps -Lo stat,wchan:24,comm -C etcd | grep -v ^S; vmstat 1 3\n"
      "(nothing)"},
     {"ReadFailing", "s2", disk_of_s2_stalls,
      "The disk of s2 has stalled. Check the volume of s2: a thread in state D is waiting for it. "
-     "Restart no other member.\n"
+     "Do not restart any other member.\n"
      "10.0.0.2$ ps -Lo stat,wchan:24,comm -C etcd | grep -v ^S; vmstat 1 3\n"
      "(nothing)"},
     {"PartitionSuspected", "", s2_loses_packets_to_s3,

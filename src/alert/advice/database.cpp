@@ -56,7 +56,7 @@ std::vector<std::string> commands_for_space(const AdviceCase& about) {
 }
 
 constexpr std::string_view kSpaceTouches =
-    "old revisions; one member after the other answers no client while it is defragmented";
+    "old revisions; each member in turn is unavailable while it is defragmented";
 
 std::string file_of(const std::string& name) {
   auto file = name + ".db";
@@ -104,7 +104,7 @@ Advice delete_keys(const AdviceCase& about, std::string_view then) {
   part.subject = filling.prefix;
   auto advice = inspect_prefix(part);
   advice.text = fmt::format(
-      "{} Compacting and defragmenting frees little now: delete keys there that are not needed, or "
+      "{} Compacting and defragmenting would free little space: delete unneeded keys there, or "
       "raise `--quota-backend-bytes` on every member.{}",
       filling.text, then);
   return advice;
@@ -125,7 +125,7 @@ Advice recover_space_by_hand(const AdviceCase& about) {
   lines.push_back(etcdctl_for_all(about, Role::kRoot) + " alarm disarm");
   std::string text =
       "Compact, defragment one member at a time with the leader last, then disarm the alarm. Each "
-      "disk needs free space for a copy of the data. If the database is full again soon, delete "
+      "disk needs free space for a copy of the data. If the database soon fills up again, delete "
       "keys or raise `--quota-backend-bytes`." +
       describe_history(about.facts) + how_to_stop_writer(about.facts);
   if (const auto missing = missing_names(about.facts); !missing.empty())
@@ -158,10 +158,10 @@ Advice free_space(const AdviceCase& about) {
     return advice;
   }
   if (!about.facts.filling.prefix.empty())
-    return delete_keys(about, " Find out which client writes so much.");
+    return delete_keys(about, " Find out which client is writing so much.");
   return {.text =
               "Compact, then defragment one member at a time with the leader last. Each disk needs "
-              "free space for a copy of the data. Then find out which client writes so much." +
+              "free space for a copy of the data. Then find out which client is writing so much." +
               describe_history(about.facts),
           .host = etcdctl_host(about.access),
           .command = script(about.access, commands_for_space(about)),
@@ -181,20 +181,22 @@ Advice compact_once(const AdviceCase& about) {
               "deleted automatically. This command deletes them once.",
           .host = etcdctl_host(about.access),
           .command = compact_command(about),
-          .touches = "old revisions; watchers that are behind must list again"};
+          .touches = "old revisions; watchers that are behind must relist"};
 }
 
 Advice defragment_member(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr || !may_defragment(about.facts)) return free_space(about);
-  return {.text = fmt::format(
-              "Defragment {} in a quiet hour{}. It answers no client meanwhile, and its "
-              "disk needs free space for a copy of the data.",
-              member->name, member->leader ? ", after the other members, since it leads" : ""),
-          .host = etcdctl_host(about.access),
-          .command =
-              etcdctl(about.access, {member->url}, Role::kRoot) + " defrag --command-timeout=10m",
-          .touches = fmt::format("{} only", member->name)};
+  return {
+      .text = fmt::format(
+          "Defragment {} during off-peak hours{}. It cannot serve clients during that time, and "
+          "its "
+          "disk needs free space for a copy of the data.",
+          member->name, member->leader ? ", after the other members because it is the leader" : ""),
+      .host = etcdctl_host(about.access),
+      .command =
+          etcdctl(about.access, {member->url}, Role::kRoot) + " defrag --command-timeout=10m",
+      .touches = fmt::format("{} only", member->name)};
 }
 
 Advice save_member_with_other_data(const AdviceCase& about) {
@@ -204,14 +206,13 @@ Advice save_member_with_other_data(const AdviceCase& about) {
     return &other != member && other.voter && model::is_alive(other.reach);
   });
   if (member == nullptr || good == members.end()) {
-    return compare_hashes(
-        about,
-        "Find the member whose hash differs from the others. Restart nothing, and "
-        "delete no data.");
+    return compare_hashes(about,
+                          "Find the member whose hash differs from the others. Do not restart "
+                          "anything or delete any data.");
   }
   return {
-      .text = fmt::format("Let no client use {}, and do not restart it. Save its data and that of "
-                          "{}, then replace it as the runbook says.",
+      .text = fmt::format("Keep clients away from {}, and do not restart it. Save snapshots of it "
+                          "and of {}, then replace it as the runbook says.",
                           member->name, good->name),
       .host = etcdctl_host(about.access),
       .command = script(about.access, {save_command(about, *member), save_command(about, *good)}),
@@ -231,9 +232,10 @@ Advice save_both_leaders(const AdviceCase& about) {
   const auto* const leaders = lines.size() > 2 ? "all" : "both";
   // A leader may not answer at this moment.
   if (lines.empty()) lines.push_back(etcdctl_for_all(about) + " endpoint status -w table");
-  return {.text = fmt::format("Stop all clients that write, now. Then save the data of {} leaders "
-                              "before you change anything.",
-                              leaders),
+  return {.text = fmt::format(
+              "Immediately stop all clients that write. Then save the data of {} leaders "
+              "before you change anything.",
+              leaders),
           .host = etcdctl_host(about.access),
           .command = script(about.access, lines),
           .touches = std::string(kSaves)};
@@ -248,7 +250,7 @@ Advice make_backup(const AdviceCase& about) {
       members, [&usable](const AdvisedMember& member) { return usable(member) && !member.leader; });
   if (source == members.end()) source = std::ranges::find_if(members, usable);
   if (source == members.end()) return start_missing_voters(about);
-  return {.text = "Make a backup now, then find out why the scheduled one failed.",
+  return {.text = "Take a backup now, then find out why the scheduled one failed.",
           .host = etcdctl_host(about.access),
           .command = save_command(about, *source),
           .touches = std::string(kSaves)};

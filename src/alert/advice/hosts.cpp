@@ -54,19 +54,18 @@ Advice read_metrics_page(const AdviceCase& about) {
   const auto url = member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url;
   auto access = about.access;
   access.client = nullptr;  // it is the monitor's path that fails
-  return {
-      .text = fmt::format("Let this monitor read the metrics of {}, or configure where they are: "
-                          "`--metrics-url`.",
-                          member->name),
-      .host = about.access.monitor_host,
-      .command = curl(access, url) + " | head -n 3",
-      .touches = "nothing"};
+  return {.text = fmt::format("Allow this monitor to read the metrics of {}, or set their location "
+                              "with `--metrics-url`.",
+                              member->name),
+          .host = about.access.monitor_host,
+          .command = curl(access, url) + " | head -n 3",
+          .touches = "nothing"};
 }
 
 Advice correct_rule(const AdviceCase& about) {
   if (find_rule(about.subject) != nullptr) {
     return {.text =
-                "Nothing is urgent: this version of etcd does not report what the rule needs. "
+                "This is not urgent: this version of etcd does not report what the rule needs. "
                 "Disable the rule if you do not need it.",
             .host = {},
             .command = {},
@@ -98,20 +97,22 @@ Advice test_endpoint(const AdviceCase& about) {
   const auto& faults = about.facts.tls_faults;
   if (std::ranges::find(faults, about.subject) != faults.end()) {
     const auto& own = about.access.cert_file;
-    return {.text = own.empty()
-                        ? "See whether the certificate at this endpoint has expired or is for "
-                          "another name, and renew it. etcd reads the new file without a restart."
-                        : fmt::format("Renew the certificate that the alert names. This command "
-                                      "shows that of the endpoint; that of this monitor is {}.",
-                                      own),
-            .host = about.access.monitor_host,
-            .command = certificate_command(about.subject),
-            .touches = "nothing"};
+    return {
+        .text =
+            own.empty()
+                ? "Check whether the certificate at this endpoint has expired or is for a "
+                  "different host name, and renew it. etcd reads the new file without a restart."
+                : fmt::format("Renew the certificate named in the alert. This command shows the "
+                              "endpoint's certificate; the monitor's own is {}.",
+                              own),
+        .host = about.access.monitor_host,
+        .command = certificate_command(about.subject),
+        .touches = "nothing"};
   }
   return {
       .text =
           "Correct this endpoint in `--endpoints` or the monitor's configuration, or start etcd "
-          "there. If it runs, read in its log why it does not answer.",
+          "there. If it is running, check its log to see why it is not responding.",
       .host = etcdctl_host(about.access),
       .command = etcdctl(about.access, {std::string(about.subject)}) + " endpoint status -w table",
       .touches = "nothing"};

@@ -65,7 +65,7 @@ Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
   auto address = address_of(member.url);
   if (address.port.empty()) address.port = kClientPort;
   const auto advise = [&](std::string_view how, std::string command) {
-    return Advice{.text = fmt::format("{} works: its peers reach it. {}", member.name, how),
+    return Advice{.text = fmt::format("{} is up: its peers can reach it. {}", member.name, how),
                   .host = access.monitor_host,
                   .command = std::move(command),
                   .touches = "nothing"};
@@ -79,30 +79,30 @@ Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
   }
   if (member.cause == Cause::kTls) {
     return advise(
-        "TLS fails: see whether its certificate has expired or is for another name, and whether it "
-        "accepts that of this monitor.",
+        "The TLS connection fails: check whether its certificate has expired or is for a different "
+        "host name, and whether it accepts this monitor's certificate.",
         certificate_command(member.url));
   }
   if (member.cause == Cause::kDns) {
     return advise(
-        "This monitor cannot resolve its host name: add an address that leads to the member to the "
-        "endpoints of this monitor.",
+        "This monitor cannot resolve its host name: add a reachable address for the member to this "
+        "monitor's endpoints.",
         "getent hosts " + shell_word(address.host));
   }
   if (is_local_host(address.host) && !member.advertises_url) {
     return advise(
-        fmt::format("Check the published port or the tunnel at {}, and its way to the member.",
-                    member.url),
+        fmt::format(
+            "Check the published port or the tunnel at {}, and the path from there to the member.",
+            member.url),
         etcdctl(access, {member.url}) + " endpoint status");
   }
   if (is_local_host(address.host)) {
-    return advise(
-        fmt::format("It advertises {}, which only its own machine can use: add an address that "
-                    "leads to it to the endpoints of this monitor.",
-                    member.url),
-        test_port({member.host, address.port}));
+    return advise(fmt::format("It advertises {}, which only its own machine can use: add a "
+                              "reachable address for it to this monitor's endpoints.",
+                              member.url),
+                  test_port({member.host, address.port}));
   }
-  return {.text = fmt::format("{} works: its peers reach it. Repair the network between this "
+  return {.text = fmt::format("{} is up: its peers can reach it. Repair the network between this "
                               "monitor and {}, and do not restart it.",
                               member.name, member.name),
           .host = access.monitor_host,
@@ -130,12 +130,13 @@ Advice replace_member(const AdviceCase& about, const AdvisedMember& member) {
   const auto command = fmt::format("member {} {}{}", rejoin.empty() ? "replace" : "remove",
                                    word_for(about.facts, member), metrics_flag(about));
   return {.text = fmt::format(
-              "Start the host of {}, and restart no other member. If the host is lost for good, {}",
+              "Start the host of {}, and do not restart any other member. If the host is "
+              "permanently lost, {}",
               member.name,
               !rejoin.empty()
                   ? fmt::format("remove the member with this command. {}", rejoin)
                   : "replace the member with this command, which also prints how to start etcd "
-                    "on the new host. If that has another address, add `--peer-urls=URL`."),
+                    "on the new host. If its address is different, add `--peer-urls=URL`."),
           .host = about.access.monitor_host,
           .command = etcd_monitor(about.access, command, answering_urls(about.facts), Role::kRoot),
           .touches = fmt::format("the member list: {} leaves the cluster", member.name)};
@@ -150,7 +151,7 @@ bool can_be_replaced(const AdviceFacts& facts, const AdvisedMember& member) {
 // After a timeout, it is not known whether the host is down or etcd hangs. A start does not help a
 // process that hangs, and a restart could stop a member that only the monitor cannot reach.
 constexpr std::string_view kIfItHangs =
-    " If etcd runs there but answers no requests, read why in its log, and restart it.";
+    " If etcd is running there but not responding, check its log for the cause, then restart it.";
 
 bool hangs(const AdvisedMember* member) {
   return member->reach == Reach::kHung;
@@ -166,11 +167,12 @@ std::string describe_start(const std::vector<const AdvisedMember*>& missing) {
   std::vector<const AdvisedMember*> down;
   for (const auto* member : missing) (hangs(member) ? hung : down).push_back(member);
   if (hung.empty())
-    return fmt::format("Start {}, and restart nothing else.{}", join_with_and(names_in(down)),
+    return fmt::format("Start {}, and do not restart anything else.{}",
+                       join_with_and(names_in(down)),
                        std::ranges::any_of(down, may_hang) ? kIfItHangs : "");
-  const auto who = fmt::format("{}, which {}", join_with_and(names_in(hung)),
-                               hung.size() == 1 ? "hangs" : "hang");
-  if (down.empty()) return fmt::format("Restart {}. Restart nothing else.", who);
+  const auto who = fmt::format("{}, which {} hanging", join_with_and(names_in(hung)),
+                               hung.size() == 1 ? "is" : "are");
+  if (down.empty()) return fmt::format("Restart {}. Do not restart anything else.", who);
   return fmt::format("Start {}. If that is not enough, restart {}.", join_with_and(names_in(down)),
                      who);
 }
@@ -188,23 +190,24 @@ Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
   const auto& name = member.name;
   if (member.runs) return repair_own_path(member, about.access);
   if (can_be_replaced(about.facts, member)) return replace_member(about, member);
-  auto text = fmt::format("Start {}, and restart nothing else.", name);
+  auto text = fmt::format("Start {}, and do not restart anything else.", name);
   switch (member.cause) {
     case Cause::kDns:
-      text += " A container loses its name when it stops. If etcd runs, check DNS.";
+      text += " A stopped container loses its DNS name. If etcd is running, check DNS.";
       break;
     case Cause::kTls:
-      return {.text = fmt::format("The TLS connection to {} fails. See whether its certificate has "
-                                  "expired or is for another name. Restart nothing.",
-                                  name),
-              .host = about.access.monitor_host,
-              .command = certificate_command(member.url),
-              .touches = "nothing"};
+      return {
+          .text = fmt::format("The TLS connection to {} fails. Check whether its certificate has "
+                              "expired or is for a different host name. Do not restart anything.",
+                              name),
+          .host = about.access.monitor_host,
+          .command = certificate_command(member.url),
+          .touches = "nothing"};
     case Cause::kTimeout:
     case Cause::kUnreachable:
       text = fmt::format(
-          "Start the host of {} or repair its network, then start etcd there.{} Restart nothing "
-          "else.",
+          "Start the host of {} or repair its network, then start etcd there.{} Do not restart "
+          "anything else.",
           name, may_hang(&member) ? kIfItHangs : "");
       break;
     default:
@@ -215,17 +218,19 @@ Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
 
 Advice look_at_hung(const AdviceCase& about, const AdvisedMember& member) {
   if (!about.facts.run_by->has_shell) {
-    return read_log(about.facts, member,
-                    fmt::format("Find out why {} hangs. Restart no other member.", member.name),
-                    20);
+    return read_log(
+        about.facts, member,
+        fmt::format("Find out why {} is hanging. Do not restart any other member.", member.name),
+        20);
   }
-  return {.text = fmt::format("Find out why etcd on {} hangs: STAT T means that it is stopped, D "
-                              "that it waits for its disk. Restart no other member.",
-                              member.name),
-          .host = member.host,
-          .command = fmt::format("ps -o pid,stat,wchan:20,etime,cmd -C etcd; df -h {}",
-                                 shell_word(about.access.data_dir)),
-          .touches = "nothing"};
+  return {
+      .text = fmt::format("Find out why etcd on {} is hanging: STAT T means that it is stopped, D "
+                          "that it is waiting for its disk. Do not restart any other member.",
+                          member.name),
+      .host = member.host,
+      .command = fmt::format("ps -o pid,stat,wchan:20,etime,cmd -C etcd; df -h {}",
+                             shell_word(about.access.data_dir)),
+      .touches = "nothing"};
 }
 
 // The host where a member answers clients, if its peer URL names another one although all other
@@ -246,8 +251,8 @@ Advice update_peer_url(const AdviceCase& about, const AdvisedMember& member,
   const auto scheme = old_url.substr(0, old_url.find("://"));
   const auto in_url = host.find(':') == std::string::npos ? host : fmt::format("[{}]", host);
   const auto url = fmt::format("{}://{}:{}", scheme, in_url, peer_address(member).port);
-  return {.text = fmt::format("{} has probably moved: it answers at {}, but the other members look "
-                              "for it at {}. Give them its new peer URL with this command.",
+  return {.text = fmt::format("{} has probably moved: it responds at {}, but the other members "
+                              "expect it at {}. Give them its new peer URL with this command.",
                               member.name, host, old_url),
           .host = etcdctl_host(about.access),
           .command =
@@ -265,7 +270,7 @@ Advice find_failing_requests(const AdviceCase& about) {
   // Otherwise curl or the certificates are only on the monitor's machine.
   const bool runs_there = about.facts.run_by->has_shell &&
                           (about.access.client != nullptr || about.access.cert_file.empty());
-  return {.text = fmt::format("See which requests fail on {}, and why.", member->name),
+  return {.text = fmt::format("Check which requests are failing on {}, and why.", member->name),
           .host = runs_there ? member->host : about.access.monitor_host,
           .command = curl(about.access, url) +
                      " | grep grpc_server_handled_total | grep -v -e 'code=\"OK\"' -e ' 0$'",
@@ -278,7 +283,8 @@ Advice find_stopped_clients(const AdviceCase& about) {
   const auto host = voter == members.end() ? std::string() : voter->host;
   if (const auto api_server_log = about.facts.run_by->api_server_log) {
     return {.text =
-                "Read why the API servers end. If etcd's certificates were renewed or replaced, "
+                "Check why the API servers are exiting. If etcd's certificates were renewed or "
+                "replaced, "
                 "they may need the new ones.",
             .host = host,
             .command = api_server_log(20),
@@ -286,8 +292,8 @@ Advice find_stopped_clients(const AdviceCase& about) {
   }
   const auto port = voter == members.end() ? std::string() : address_of(voter->url).port;
   return {.text =
-              "Start the clients that watched this cluster, or let them reach it again: in "
-              "Kubernetes, the API servers. This command shows who is connected.",
+              "Start the clients that were watching this cluster (in Kubernetes, the API servers), "
+              "or restore their access to it. This command shows who is connected.",
           .host = host,
           .command = fmt::format("ss -tn state established '( sport = :{} )'",
                                  port.empty() ? "2379" : port),
@@ -308,7 +314,7 @@ Advice find_crash_reason(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
   return read_log(about.facts, *member,
-                  fmt::format("Read in the log of {} why etcd ends.{}", member->name,
+                  fmt::format("Check the log of {} to see why etcd keeps exiting.{}", member->name,
                               describe_lost_data(about, *member)),
                   200, " | grep -iE 'fatal|panic|error' | tail -n 20");
 }
@@ -316,8 +322,8 @@ Advice find_crash_reason(const AdviceCase& about) {
 Advice correct_client_url(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member != nullptr && member->url.empty()) {
-    return {.text = fmt::format("Add the client URL of {} to the endpoints of this monitor. This "
-                                "command shows the flags of etcd there.",
+    return {.text = fmt::format("Add the client URL of {} to this monitor's endpoints. This "
+                                "command shows the flags that etcd runs with there.",
                                 member->name),
             .host = member->host,
             .command = "ps -ww -o args -C etcd",
@@ -359,7 +365,7 @@ Advice start_missing_voters(const AdviceCase& about) {
           .command = {},
           .touches = {}};
     }
-    return {.text = "Wait until all members are healthy, and restart nothing.",
+    return {.text = "Wait until all members are healthy, and do not restart anything.",
             .host = etcdctl_host(about.access),
             .command = etcdctl_for_all(about) + " endpoint status -w table",
             .touches = "nothing"};
@@ -371,7 +377,8 @@ Advice start_missing_voters(const AdviceCase& about) {
     return first.reach == Reach::kHung ? look_at_hung(one, first) : start_one(one, first);
   }
   auto text = describe_start(missing);
-  if (facts.has_quorum == false) text += " Delete no data, and do not add or remove members.";
+  if (facts.has_quorum == false)
+    text += " Do not delete any data, and do not add or remove members.";
   return std::ranges::all_of(missing, hangs) ? restart_etcd(facts, missing, std::move(text))
                                              : start_etcd(facts, missing, std::move(text));
 }
@@ -380,13 +387,13 @@ Advice promote_learner(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr || about.facts.has_quorum == false)
     return {.text = "Promote the learner when the cluster has quorum, or remove it."};
-  return {.text = fmt::format("Give {} a vote with this command. If it is not wanted, remove it: "
+  return {.text = fmt::format("Promote {} with this command. If it is not wanted, remove it: "
                               "`etcd-monitor member remove {}`.",
                               member->name, word_for(about.facts, *member)),
           .host = etcdctl_host(about.access),
           .command = fmt::format("{} member promote {}", etcdctl_for_all(about, Role::kRoot),
                                  to_hex(member->id)),
-          .touches = fmt::format("the member list: {} gets a vote", member->name)};
+          .touches = fmt::format("the member list: {} becomes a voting member", member->name)};
 }
 
 Advice repair_links(const AdviceCase& about) {
@@ -410,7 +417,9 @@ Advice repair_links(const AdviceCase& about) {
   const auto others = worst == facts.members.end() ? Members{} : cut_from(*worst);
   if (others.empty()) {
     if (facts.cause.kind == model::CauseKind::kNetwork) return find_why_slow(about);
-    return {.text = "Wait a minute: the monitor finds out which links are cut. Restart nothing.",
+    return {.text =
+                "Wait a minute: the monitor is determining which links are cut. Do not restart "
+                "anything.",
             .host = etcdctl_host(about.access),
             .command = etcdctl_for_all(about) + " endpoint status -w table",
             .touches = "nothing"};
@@ -419,7 +428,7 @@ Advice repair_links(const AdviceCase& about) {
   const auto other = shell_word(peer_address(*others.front()).host);
   return {
       .text = fmt::format("Repair the network of {}: its {} to {} {} cut. If only the large ping "
-                          "fails, check the MTU. Restart nothing.",
+                          "fails, check the MTU. Do not restart anything.",
                           worst->name, others.size() > 1 ? "links" : "link",
                           join_with_and(names_in(others)), others.size() > 1 ? "are" : "is"),
       .host = worst->host,
@@ -432,8 +441,8 @@ Advice test_peer_ports(const AdviceCase& about) {
   const auto voters = members_that(
       about.facts, [](const AdvisedMember& member) { return member.voter && member.runs; });
   return {.text =
-              "Test the peer ports from each of these hosts, then look at the disks. Restart "
-              "nothing, and delete no data.",
+              "Test the peer ports from each of these hosts, then look at the disks. Do not "
+              "restart anything or delete any data.",
           .host = hosts_of(voters),
           .command = test_peer_ports_of(voters),
           .touches = "nothing"};
@@ -445,8 +454,9 @@ Advice test_path_to_leader(const AdviceCase& about) {
     return other.leader && &other != member;
   });
   if (member == nullptr || leaders.empty()) return test_peer_ports(about);
-  return {.text = fmt::format("Repair the network between {} and the leader, {}. Restart nothing.",
-                              member->name, leaders.front()->name),
+  return {.text = fmt::format(
+              "Repair the network between {} and the leader, {}. Do not restart anything.",
+              member->name, leaders.front()->name),
           .host = member->host,
           .command = test_peer_ports_of(leaders),
           .touches = "nothing"};

@@ -14,10 +14,9 @@ Advice start_or_remove_unstarted(const AdviceCase& about) {
   if (member == nullptr) return start_missing_voters(about);
   const auto id = to_hex(member->id);
   if (about.facts.has_quorum == false) {
-    return {.text =
-                fmt::format("Start etcd on {} with the settings that `member add` printed. Without "
-                            "quorum, no member can be removed.",
-                            member->host)};
+    return {.text = fmt::format("Start etcd on {} with the settings that `member add` printed. "
+                                "Members cannot be removed without quorum.",
+                                member->host)};
   }
   return {
       .text = fmt::format("Start etcd on {} with the settings that `member add` printed. If this "
@@ -38,21 +37,23 @@ Advice look_at_other_cluster(const AdviceCase& about) {
   };
   // Another cluster may run on the same machine, so its data must not be deleted unseen.
   const bool may_be_new = std::ranges::any_of(about.facts.members, is_there);
-  return {.text = may_be_new
-                      ? "See which cluster answers there. If it is the new member alone, it formed "
-                        "a cluster of its own: stop it, move its data directory away, and start it "
-                        "with `--initial-cluster-state=existing`. Else correct the address."
-                      : "See which cluster answers there. If it is your member with an empty "
-                        "database, stop it now; else correct the address.",
-          .host = etcdctl_host(about.access),
-          .command = etcdctl(about.access, {url}) + " member list -w table",
-          .touches = "nothing"};
+  return {
+      .text = may_be_new
+                  ? "Check which cluster responds there. If it is just the new member, it has "
+                    "formed its own cluster: stop it, move its data directory away, and start it "
+                    "with `--initial-cluster-state=existing`. Otherwise, correct the address."
+                  : "Check which cluster responds there. If it is your member with an empty "
+                    "database, stop it now. Otherwise, correct the address.",
+      .host = etcdctl_host(about.access),
+      .command = etcdctl(about.access, {url}) + " member list -w table",
+      .touches = "nothing"};
 }
 
 Advice add_members_again(const AdviceCase& about) {
   auto advice = make_backup(about);
   advice.text =
-      "Save the data now, since it has fewer copies. Then add members with `etcd-monitor member "
+      "Take a backup now, because there are fewer copies of the data. Then add members with "
+      "`etcd-monitor member "
       "add`, each with an empty data directory. Do not start the old members with their old data: "
       "they would form a second cluster.";
   return advice;

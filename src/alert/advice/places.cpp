@@ -67,7 +67,7 @@ Advice start_etcd(const AdviceFacts& facts, const Members& members, std::string 
   const auto& run_by = *facts.run_by;
   if (run_by.start != nullptr || run_by.status == nullptr)
     return run_and_read_log(facts, members, std::move(text), run_by.start, true);
-  text += " etcd is started automatically here, and this command shows what prevents that.";
+  text += " etcd is started automatically here, and this command shows why it is not starting.";
   return run_and_read_log(facts, members, std::move(text), run_by.status, false);
 }
 
@@ -99,9 +99,10 @@ Advice fit_to_host(Advice advice, const AdviceFacts& facts, const EtcdAccess& ac
     return names_host(advice.host, each.host);
   });
   if (facts.run_by->has_shell || member == facts.members.end()) return advice;
-  return read_log(facts, *member,
-                  advice.text + " There is no shell beside etcd, so this command shows its log.",
-                  kLinesAfterStart);
+  return read_log(
+      facts, *member,
+      advice.text + " No shell is available where etcd runs, so this command shows its log.",
+      kLinesAfterStart);
 }
 
 }  // namespace etcdmon::alert

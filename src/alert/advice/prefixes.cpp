@@ -10,7 +10,8 @@ model::Advice inspect_prefix(const AdviceCase& about) {
   access.client = nullptr;  // the members' hosts do not have this program
   return {
       .text =
-          "See which part of it grows, and stop the client that writes there. Deleting keys by "
+          "Find out which part of it is growing, and stop the client that writes there. Deleting "
+          "keys by "
           "hand can break the applications that use them.",
       .host = etcdctl_host(access),
       .command = fmt::format("{} du --depth=1 {}", monitor_ctl(access, answering_urls(about.facts)),

@@ -23,7 +23,8 @@ constexpr std::chrono::minutes kSilenceCounts{2};
 
 void Candidate::weigh(int weight, std::string evidence) {
   points += weight;
-  cause.evidence.push_back({.text = weight < 0 ? "Against it: " + evidence : std::move(evidence)});
+  cause.evidence.push_back(
+      {.text = weight < 0 ? "Evidence against: " + evidence : std::move(evidence)});
 }
 
 Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
@@ -52,7 +53,7 @@ std::optional<std::size_t> Patient::find(MemberId id) const {
 
 std::string Patient::compare(std::string_view what, const Highest& seconds) const {
   auto text =
-      fmt::format("{} takes {} on {}", what, human_seconds(seconds.value), name(seconds.member));
+      fmt::format("{} is {} on {}", what, human_seconds(seconds.value), name(seconds.member));
   if (seconds.next)
     text += fmt::format(", and at most {} on the others", human_seconds(*seconds.next));
   return text;

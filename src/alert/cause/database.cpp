@@ -29,14 +29,14 @@ void add_database_content(const Patient& patient, Candidates& candidates) {
   if (!keys || !revision || !compacted) return;
   const double kept = *revision - *compacted;
   const auto evidence =
-      fmt::format("It has {} keys, and keeps {} revisions{}", human_number(*keys),
+      fmt::format("It has {} keys and retains {} revisions{}", human_number(*keys),
                   human_number(kept), *compacted == 0 ? ", since it has never been compacted" : "");
   // The counts do not tell how large the values are, so only a clear difference decides.
   const auto points = [](bool is_clear) { return is_clear ? kLikely : kSign; };
   if (kept > *keys)
-    add("Old revisions of keys fill the database.", points(kept > 5 * *keys), evidence);
+    add("Old revisions of keys are filling the database.", points(kept > 5 * *keys), evidence);
   else
-    add("Keys that still exist fill the database.", points(5 * kept < *keys), evidence);
+    add("Live keys are filling the database.", points(5 * kept < *keys), evidence);
 }
 
 }  // namespace etcdmon::alert

@@ -199,7 +199,8 @@ TEST(Diagnosis, FindsASyncThatDoesNotReturn) {
     };
   };
   expect_causes({
-      {"one member", kWell, stall_first, "disk likely infra1", "has completed no fsync for 10 s"},
+      {"one member", kWell, stall_first, "disk likely infra1",
+       "has not completed an fsync for 10 s"},
       {"it claims to lead", kWell, stall_first, "disk likely infra1", "has stalled",
        "LeaderDisputed"},
       {"its reads fail", kWell, stall_first, "disk likely infra1", "", "ReadFailing", "infra1"},
@@ -252,7 +253,7 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
          s.seen.members[2].fallback = true;
        },
        "cpu|network possible infra3",
-       "Either infra3 gets too little CPU, or the network of infra3 is slow."},
+       "Either infra3 is not getting enough CPU, or the network of infra3 is slow."},
       {"its link has just been down",
        {{}, {}, {.read = 400, .metrics = 600, .handshake = 0.03}},
        [](Scene& s) {
@@ -285,7 +286,7 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
          s.assessment.partition.kind = model::PartitionKind::kOneWay;
          s.assessment.partition.cut_links = {{MemberId{1}, MemberId{2}}};
        },
-       "network likely ", "infra1 runs, but its messages do not reach infra2", "Partition"},
+       "network likely ", "infra1 is running, but its messages do not reach infra2", "Partition"},
   });
 }
 
@@ -329,7 +330,7 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
        {{.sync = 70}, {.sync = 60}, {}},
        commits(548, 90),
        "compaction likely ",
-       "infra1 had 488 more commits than syncs"},
+       "infra1 had 488 more commits than WAL fsyncs"},
       {"a compaction that slows nothing", kWell, commits(548, 9), ""},
       {"only commits are slow",
        {{.read = 300}, {}, {}},
@@ -392,7 +393,7 @@ TEST(Diagnosis, ExplainsTheProblemOfAnAlert) {
       {"old revisions", kWell, database(1.9e9, 500, 90'000), "database likely ", "Old revisions",
        "AlarmNospace", "infra1"},
       {"live keys", kWell, database(1.9e9, 90'000, 500), "database likely ",
-       "Keys that still exist", "AlarmNospace", "infra1"},
+       "Live keys are filling", "AlarmNospace", "infra1"},
       {"both", kWell, database(1.9e9, 900, 500), "database possible ", "", "AlarmNospace",
        "infra1"},
       {"free pages", kWell, database(1e8, 900, 500), "database likely ", "not been defragmented",
@@ -409,7 +410,7 @@ TEST(CauseEvents, RecordEachLastingCauseOnce) {
   const model::Diagnosis disk{.kind = CauseKind::kDisk,
                               .text = "The disk of m1 is slow.",
                               .certainty = model::Certainty::kLikely,
-                              .evidence = {{.text = "One fsync in ten takes 0.4 s on m1"}}};
+                              .evidence = {{.text = "The p90 fsync latency is 0.4 s on m1"}}};
   auto possible = disk;
   possible.certainty = model::Certainty::kPossible;
   struct Step {
@@ -433,7 +434,7 @@ TEST(CauseEvents, RecordEachLastingCauseOnce) {
     ASSERT_EQ(event.has_value(), is_recorded) << at.count();
     if (!event) continue;
     EXPECT_EQ(event->subject, "disk");
-    EXPECT_EQ(event->text, "The disk of m1 is slow. One fsync in ten takes 0.4 s on m1.");
+    EXPECT_EQ(event->text, "The disk of m1 is slow. The p90 fsync latency is 0.4 s on m1.");
   }
 }
 

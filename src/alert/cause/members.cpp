@@ -35,7 +35,7 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
   const bool was_silent = patient.was_silent(member);
   if (is_flapping(patient, member) && was_silent) {
     add(CauseKind::kNetwork, kLikely, "The network of {} keeps going down.",
-        "During the outages, its host does not even answer a TCP handshake, and etcd has not "
+        "During the outages, its host does not even respond to a TCP handshake, and etcd has not "
         "restarted");
     return;
   }
@@ -47,15 +47,15 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
       add(CauseKind::kNetwork, kLikely, "The network between this monitor and {} is cut.",
           "The other members still receive its messages");
   } else if (judged.cause == Cause::kRefused) {
-    add(CauseKind::kMemberDown, kLikely, "etcd on {} has stopped, and only its log can tell why.",
-        "Its host is up, and refuses connections to etcd's port");
+    add(CauseKind::kMemberDown, kLikely, "etcd on {} has stopped, and only its log can show why.",
+        "Its host is up, but refuses connections on etcd's port");
   } else if (is_silent && was_silent) {
-    const std::string evidence = "Its host does not answer a TCP handshake";
+    const std::string evidence = "Its host does not respond to a TCP handshake";
     add(CauseKind::kMemberDown, kSign, "The host of {} is down.", evidence);
     add(CauseKind::kNetwork, kSign, "The network of {} is down.", evidence);
   } else if (is_silent && patient.handshake(member)) {
     add(CauseKind::kMemberDown, kLikely, "The etcd process on {} is frozen.",
-        "Its host answers a TCP handshake, but etcd sends neither its status nor its metrics");
+        "Its host responds to a TCP handshake, but etcd does not return its status or metrics");
   }
 }
 
@@ -65,12 +65,12 @@ void add_clients(const Patient& patient, std::size_t member, CauseKind kind,
   const auto& values = patient.view(member).values;
   if (kind == CauseKind::kWatcher && values.get(Metric::kSlowWatchers) > 0) {
     auto& found = add_candidate(candidates, kind, name,
-                                fmt::format("A client of {} does not read its events.", name));
+                                fmt::format("A client of {} is not reading its events.", name));
     found.weigh(kSign, fmt::format("{} of the {} watchers on {} have fallen behind",
                                    human_number(*values.get(Metric::kSlowWatchers)),
                                    human_number(values.get(Metric::kWatchers).value_or(0)), name));
     if (!patient.reads_slowly(member) && !patient.slow_answer(member))
-      found.weigh(2, fmt::format("{} itself answers quickly", name));
+      found.weigh(2, fmt::format("{} itself responds quickly", name));
   }
   const auto open = values.get(Metric::kOpenFds);
   const auto most = values.get(Metric::kMaxFds);
@@ -80,7 +80,7 @@ void add_clients(const Patient& patient, std::size_t member, CauseKind kind,
   add_candidate(candidates, CauseKind::kLoad, name,
                 fmt::format("Clients hold too many connections to {}.", name))
       .weigh(kLikely,
-             fmt::format("{} of its {} file descriptors are open, and etcd keeps {} for itself",
+             fmt::format("{} of its {} file descriptors are open, and etcd reserves {} for itself",
                          human_number(*open), human_number(*most), kReservedDescriptors));
 }
 

@@ -48,15 +48,15 @@ void add_slow_link(const Patient& patient, std::size_t a, std::size_t b, Candida
   const auto [from, to] = std::pair(patient.name(a), patient.name(b));
   auto& found =
       add_candidate(candidates, CauseKind::kNetwork, from,
-                    fmt::format("The link between {} and {} is slow or loses packets.", from, to));
+                    fmt::format("The link between {} and {} is slow or losing packets.", from, to));
   found.cause.peer = to;
   found.weigh(kLikely,
               fmt::format("A round trip between them takes {}, and {} through a third member",
                           human_seconds(*time), human_seconds(*detour)));
   for (const auto end : {a, b}) {
     if (const auto answer = patient.slow_answer(end))
-      found.weigh(-kSign, fmt::format("{} also needs {} to answer this monitor", patient.name(end),
-                                      human_seconds(*answer)));
+      found.weigh(-kSign, fmt::format("{} also takes {} to respond to this monitor",
+                                      patient.name(end), human_seconds(*answer)));
   }
 }
 
@@ -75,10 +75,10 @@ void add_slow_links_of_member(const Patient& patient, Candidates& candidates) {
                                     fmt::format("The network of {} is slow.", name))
                     : add_candidate(candidates, CauseKind::kNetwork, {},
                                     "The network between the members is slow.");
-  found.weigh(kSign, patient.compare("A round trip to the nearest peer", *links));
+  found.weigh(kSign, patient.compare("The round-trip time to the nearest peer", *links));
   const auto answer = patient.view(links->member).metrics_time_1m;
   if (answer && patient.reads_slowly(links->member))
-    found.weigh(2, fmt::format("{} answers this monitor in {}, so it has enough CPU", name,
+    found.weigh(2, fmt::format("{} responds to this monitor in {}, so it has enough CPU", name,
                                human_seconds(*answer)));
 }
 
@@ -99,8 +99,8 @@ void add_cut_links(const Patient& patient, Candidates& candidates) {
     if (!a || !b) continue;
     if (candidates.empty() || candidates.back().cause.kind != CauseKind::kNetwork)
       add_candidate(candidates, CauseKind::kNetwork, {},
-                    "The network between members drops packets.");
-    candidates.back().weigh(kLikely, fmt::format("{} runs, but its messages do not reach {}",
+                    "The network between members is dropping packets.");
+    candidates.back().weigh(kLikely, fmt::format("{} is running, but its messages do not reach {}",
                                                  patient.name(*a), patient.name(*b)));
   }
 }

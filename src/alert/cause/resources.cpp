@@ -74,7 +74,7 @@ std::string sign_of_waiting(const Patient& patient, std::size_t i) {
       page->snapshot_apply_inflight == true)
     return {};
   if (since.sent_bytes > 0 && since.sent_bytes < since.received_bytes)
-    return "Its connections work and it receives raft messages, but it answers none";
+    return "Its connections work and it receives raft messages, but it does not respond to them";
   const bool is_alone = patient.assessment().quorum.voters == 1;
   if (since.received_bytes == 0 &&
       since.proposals_pending_for >= (is_alone ? kStalledSync : kStalledWithoutMessages))
@@ -91,11 +91,10 @@ void add_defragmentation(const Patient& patient, Candidates& candidates) {
     const auto name = patient.name(i);
     auto& found = add_candidate(
         candidates, CauseKind::kDefragmentation, name,
-        fmt::format(
-            "{} is defragmenting its database, and answers no requests until it has finished.",
-            name));
+        fmt::format("{} is defragmenting its database and cannot serve requests until it finishes.",
+                    name));
     found.cause.certainty = Certainty::kCertain;
-    found.weigh(2 * kExplainsOthers, fmt::format("{} reports a running defragmentation", name));
+    found.weigh(2 * kExplainsOthers, fmt::format("{} reports a defragmentation in progress", name));
   }
 }
 
@@ -114,9 +113,9 @@ void add_compaction(const Patient& patient, Candidates& candidates) {
   auto& found = add_candidate(
       candidates, CauseKind::kCompaction, {},
       "A compaction is removing many old versions of keys, which keeps the disks busy.");
-  found.weigh(kSign, fmt::format("{} had {} more commits than syncs of its log within a minute",
+  found.weigh(kSign, fmt::format("{} had {} more commits than WAL fsyncs within a minute",
                                  patient.name(added->member), human_number(added->value)));
-  found.weigh(kExplainsOthers, patient.compare("One commit in ten", *commit));
+  found.weigh(kExplainsOthers, patient.compare("The p90 commit latency", *commit));
 }
 
 void add_large_reads(const Patient& patient, Candidates& candidates) {
@@ -146,12 +145,12 @@ void add_load(const Patient& patient, Candidates& candidates) {
       kMuchWritten, [&patient](std::size_t i) { return patient.recent(i).client_received_bytes; });
   if (const auto disk = written ? slowest_disk(patient) : std::nullopt) {
     auto& found = add_candidate(candidates, CauseKind::kLoad, patient.name(written->member),
-                                "Clients are writing more than the disks can store in time.");
+                                "Clients are writing faster than the disks can handle.");
     found.weigh(kSign, fmt::format("{} receives {} per second from clients",
                                    patient.name(written->member), bytes_text(written->value)));
     // All members store the same data.
     if (!disk->stands_out(kDiskStandsOut))
-      found.weigh(kExplainsOthers, patient.compare("One fsync in ten", *disk));
+      found.weigh(kExplainsOthers, patient.compare("The p90 fsync latency", *disk));
   }
   const auto busy = patient.highest(kBusyCores, [&patient](std::size_t i) {
     const auto& recent = patient.recent(i);
@@ -160,14 +159,15 @@ void add_load(const Patient& patient, Candidates& candidates) {
   });
   if (!busy) return;
   const auto name = patient.name(busy->member);
-  auto& found = add_candidate(candidates, CauseKind::kLoad, name,
-                              fmt::format("{} receives more requests than it can process.", name));
+  auto& found =
+      add_candidate(candidates, CauseKind::kLoad, name,
+                    fmt::format("{} is receiving more requests than it can process.", name));
   found.weigh(kSign,
               fmt::format("{} uses {:.1f} cores for {} requests per second", name, busy->value,
                           human_number(patient.recent(busy->member).requests.value_or(0))));
   if (const auto answer = patient.slow_answer(busy->member))
     found.weigh(kExplainsOthers,
-                fmt::format("It needs {} to send its metrics", human_seconds(*answer)));
+                fmt::format("It takes {} to serve its metrics", human_seconds(*answer)));
 }
 
 // What etcd measures within its own process. Empty: nothing shows a delay that is not the disk's.
@@ -180,7 +180,7 @@ std::string own_delay(const Patient& patient, const Highest& answer) {
   if (sync >= kVerySlowSync) return {};
   if (recent.failed_heartbeats > 0.1) return "It sends its heartbeats late";
   if (sync >= kDelayedSync && sync <= 2 * answer.value)
-    return fmt::format("It also measures delays itself: {} for one fsync in ten",
+    return fmt::format("It also measures delays itself: its p90 fsync latency is {}",
                        human_seconds(*sync));
   return {};
 }
@@ -201,43 +201,46 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
   const auto whom = is_one ? name : std::string("the members");
   const auto member = is_one ? name : std::string();
   const auto cpu_at = candidates.size();
-  add_candidate(candidates, CauseKind::kCpu, member,
-                is_one ? name + " gets too little CPU." : "The members get too little CPU.");
+  add_candidate(
+      candidates, CauseKind::kCpu, member,
+      is_one ? name + " is not getting enough CPU." : "The members are not getting enough CPU.");
   const bool is_far_for_peers = patient.fastest_link(i) >= kDelayedSync;
   auto& path = add_candidate(
       candidates, CauseKind::kNetwork, member,
       is_far_for_peers ? fmt::format("The network of {} is slow.", whom)
                        : fmt::format("The network between this monitor and {} is slow.", whom));
   if (is_one && patient.was_silent(i))
-    path.cause.text = fmt::format("Packets to {} are lost.", name);
+    path.cause.text = fmt::format("Packets to {} are being lost.", name);
   auto& cpu = candidates[cpu_at];
   const auto weigh = [&](int for_cpu, int for_path, const std::string& evidence) {
     cpu.weigh(for_cpu, evidence);
     path.weigh(for_path, evidence);
   };
-  weigh(kSign, kSign, patient.compare("Sending the metrics, which needs no disk,", *answer));
+  weigh(kSign, kSign,
+        patient.compare("The response time of /metrics, which does not use the disk,", *answer));
   if (const auto handshake = patient.handshake(i)) {
     const auto text =
-        fmt::format("A TCP handshake with the host of {}, which does not need etcd, takes {}", name,
-                    human_seconds(*handshake));
+        fmt::format("A TCP handshake with the host of {}, which does not involve etcd, takes {}",
+                    name, human_seconds(*handshake));
     const bool is_slow = *handshake >= kDelayedSync && *handshake >= answer->value / 10;
     weigh(is_slow ? -kSign : 1, is_slow ? kSign : -1, text);
     if (!is_slow && is_far_for_peers)
-      cpu.weigh(1, fmt::format("All its peers wait for it too, at least {}",
+      cpu.weigh(1, fmt::format("All its peers also wait for it, for at least {}",
                                human_seconds(*patient.fastest_link(i))));
   }
   if (patient.was_silent(i))
     weigh(-kSign, kSign,
-          fmt::format("The host of {} has recently not answered a TCP handshake", name));
+          fmt::format("The host of {} recently failed to respond to a TCP handshake", name));
   const auto status = patient.view(i).values.get(Metric::kProbeStatusP50);
   if (!delay.empty()) {
     weigh(2, -2, delay);
   } else if (status && *status < kDelayedSync) {
     weigh(-1, 1,
-          fmt::format("Half of its answers take at most {}, as if only some packets were lost",
-                      human_seconds(*status)));
+          fmt::format(
+              "Its median response time is {}, which suggests that only some packets are lost",
+              human_seconds(*status)));
   }
-  cpu.weigh(0, fmt::format("etcd on {} gets {:.2f} cores", name, *patient.recent(i).cpu_cores));
+  cpu.weigh(0, fmt::format("etcd on {} is using {:.2f} cores", name, *patient.recent(i).cpu_cores));
   // The monitor itself may be slow.
   if (!is_one) cpu.cause.certainty = Certainty::kPossible;
 }
@@ -251,7 +254,7 @@ void add_slow_commits(const Patient& patient, Candidates& candidates) {
   if (!commit || !commit->stands_out(kDiskStandsOut)) return;
   const auto name = patient.name(commit->member);
   add_candidate(candidates, CauseKind::kDisk, name, fmt::format("The disk of {} is slow.", name))
-      .weigh(kSign + 1, patient.compare("A typical commit of the database", *commit));
+      .weigh(kSign + 1, patient.compare("The median commit latency", *commit));
 }
 
 void add_slow_disk(const Patient& patient, Candidates& candidates) {
@@ -271,14 +274,14 @@ void add_slow_disk(const Patient& patient, Candidates& candidates) {
       fmt::format(
           fmt::runtime(slow.size() == 1 ? "The disk of {} is slow." : "The disks of {} are slow."),
           model::join_names(slow)));
-  found.weigh(stands_out ? kSign + 1 : kSign, patient.compare("One fsync in ten", *sync));
+  found.weigh(stands_out ? kSign + 1 : kSign, patient.compare("The p90 fsync latency", *sync));
   const double median = patient.recent(sync->member).syncs->p50;
   if (median >= kSlowSync)
-    found.weigh(1, fmt::format("Half of all syncs take at least {}", human_seconds(median)));
+    found.weigh(1, fmt::format("The median fsync latency is {}", human_seconds(median)));
   const auto answer = patient.view(sync->member).metrics_time_1m;
   if (!answer) return;
-  const auto text =
-      fmt::format("Sending its metrics, which needs no disk, takes {}", human_seconds(*answer));
+  const auto text = fmt::format("Serving its metrics, which does not use the disk, takes {}",
+                                human_seconds(*answer));
   if (sync->value > 2 * *answer)
     found.weigh(1, text);
   else if (sync->value < kVerySlowSync && patient.slow_answer(sync->member) &&
@@ -305,7 +308,7 @@ void add_stalled_disks(const Patient& patient, Candidates& candidates) {
                                     "The disks of several members have stalled.");
   found.cause.blocks = true;
   for (const auto i : stalled) {
-    found.weigh(kSign, fmt::format("{} sends its metrics, but has completed no fsync for {}",
+    found.weigh(kSign, fmt::format("{} serves its metrics, but has not completed an fsync for {}",
                                    patient.name(i),
                                    human_duration(patient.recent(i).since_last_sync.lasted)));
     found.weigh(2, sign_of_waiting(patient, i));

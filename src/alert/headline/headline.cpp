@@ -121,7 +121,7 @@ std::string_view effect_of_others(const ClusterView& cluster) {
   };
   if (std::ranges::any_of(assessment.verdicts, affects) || !assessment.partition.cut_off.empty())
     return kOthersAffect;
-  return may_lack_quorum(cluster) ? "Applications may not work." : kApplicationsWork;
+  return may_lack_quorum(cluster) ? "Applications may not be working." : kApplicationsWork;
 }
 
 Problem problem_of(std::string_view rule, std::string_view subject, Severity severity,
@@ -348,7 +348,7 @@ Headline not_known(const ClusterView& cluster) {
     const bool has_members = cluster.assessment.quorum.voters > 0;
     out.impact = !seen.last_health_check ? "The first health check has not finished."
                  : has_members           ? "It is not known yet whether writes work."
-                                         : "No endpoint of the monitor names the members.";
+                                         : "None of the monitor's endpoints lists the members.";
     return out;
   }
   std::optional<SteadyTime> last;
@@ -379,8 +379,8 @@ Headline healthy(const ClusterView& cluster) {
   const int spare = cluster.assessment.quorum.failures_tolerated;
   return {.text = "Healthy.",
           .impact = spare == 0   ? "It cannot survive the loss of a member."
-                    : spare == 1 ? "One more member can fail."
-                                 : fmt::format("{} more members can fail.", spare),
+                    : spare == 1 ? "Tolerates the loss of 1 member."
+                                 : fmt::format("Tolerates the loss of {} members.", spare),
           .tone = Tone::kOk};
 }
 

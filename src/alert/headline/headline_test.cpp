@@ -164,7 +164,7 @@ INSTANTIATE_TEST_SUITE_P(
                       c.view.assessment.healthy.reset();
                       c.view.assessment.quorum = {};
                     },
-                    "Status unknown.", "No endpoint of the monitor names the members.",
+                    "Status unknown.", "None of the monitor's endpoints lists the members.",
                     Tone::kUnknown, Impact::kNone, std::nullopt},
         ClusterCase{"AMemberIsDownAndQuorumIsNotKnown",
                     [](ClusterState& c) {
@@ -192,11 +192,11 @@ INSTANTIATE_TEST_SUITE_P(
                           .finds(Check::kAlarmCorrupt, kCritical, "infra3");
                     },
                     "Members have different data.",
-                    "Applications may have read wrong values since {since}; all writes fail (alarm "
-                    "CORRUPT).",
+                    "Applications may have read wrong values since {since}; all writes fail "
+                    "(CORRUPT alarm).",
                     Tone::kCritical, Impact::kWrongData, 1h},
         ClusterCase{"TwoLeaders", [](ClusterState& c) { c.finds(Check::kSplitBrain, kCritical); },
-                    "More than one member leads.", "Writes since {since} may be lost.",
+                    "There is more than one leader.", "Writes since {since} may be lost.",
                     Tone::kCritical, Impact::kWrongData},
         ClusterCase{"AFullDatabase",
                     [](ClusterState& c) { c.finds(Check::kAlarmNospace, kCritical, "infra3"); },
@@ -221,21 +221,21 @@ INSTANTIATE_TEST_SUITE_P(
                     "The cluster has no leader.", kNoWrites, Tone::kCritical, Impact::kWritesFail},
         ClusterCase{"AnElection",
                     [](ClusterState& c) { c.finds(Check::kNoLeader, kCritical, "", 3s); },
-                    "The cluster elects a leader.", "Writes wait until it has one.", Tone::kWarning,
-                    Impact::kSlow, 3s},
-        ClusterCase{"ASplitNetwork", &split, "The network splits the cluster.",
+                    "The cluster is electing a leader.", "Writes wait until it has one.",
+                    Tone::kWarning, Impact::kSlow, 3s},
+        ClusterCase{"ASplitNetwork", &split, "The network is partitioned.",
                     "Requests to infra4 and infra5 have failed since {since}.", Tone::kWarning,
                     Impact::kSomeFail},
         ClusterCase{"AMemberHangs",
                     [](ClusterState& c) { c.finds(Check::kMemberHung, kWarning, "infra2"); },
-                    "infra2 does not respond.", "Requests to infra2 have failed since {since}.",
+                    "infra2 is not responding.", "Requests to infra2 have failed since {since}.",
                     Tone::kWarning, Impact::kSomeFail},
         ClusterCase{"TwoMembersHang",
                     [](ClusterState& c) {
                       c.finds(Check::kMemberHung, kWarning, "infra2")
                           .finds(Check::kReadFailing, kWarning, "infra3", 1h);
                     },
-                    "infra2 and infra3 do not respond.",
+                    "infra2 and infra3 are not responding.",
                     "Requests to infra2 and infra3 have failed since {since}.", Tone::kWarning,
                     Impact::kSomeFail, 1h},
         ClusterCase{"NoMemberToSpare",
@@ -276,19 +276,19 @@ INSTANTIATE_TEST_SUITE_P(
                       c.finds(Check::kMemberUnreachable, kWarning, "infra3");
                     },
                     "The monitor cannot reach infra3.",
-                    "Applications work. The other members reach it.", Tone::kWarning},
+                    "Applications work. The other members can reach it.", Tone::kWarning},
         ClusterCase{"SlowRequests",
                     [](ClusterState& c) { c.fires("etcdGRPCRequestsSlow", kWarning, "infra1"); },
-                    "Requests are slow.", "1 request in 100 has taken over 0.14 s since {since}.",
+                    "Requests are slow.", "The p99 latency has been above 0.14 s since {since}.",
                     Tone::kWarning, Impact::kSlow},
         ClusterCase{"AnyOtherAlert", [](ClusterState& c) { c.fires("PaymentQueue", kWarning); },
-                    "PaymentQueue fires.", "The backup of prod is 40 h old.", Tone::kNotice},
+                    "PaymentQueue is firing.", "The backup of prod is 40 h old.", Tone::kNotice},
         ClusterCase{"AnyOtherCriticalAlert",
                     [](ClusterState& c) {
                       c.fires("PaymentQueue", kCritical).fires("OtherQueue", kWarning);
                     },
-                    "PaymentQueue fires.", "The backup of prod is 40 h old.", Tone::kCritical},
-        ClusterCase{"Healthy", [](ClusterState&) {}, "Healthy.", "2 more members can fail.",
+                    "PaymentQueue is firing.", "The backup of prod is 40 h old.", Tone::kCritical},
+        ClusterCase{"Healthy", [](ClusterState&) {}, "Healthy.", "Tolerates the loss of 2 members.",
                     Tone::kOk, Impact::kNone, std::nullopt},
         ClusterCase{"InfoAlertsDoNotCount",
                     [](ClusterState& c) { c.tolerates(0).fires("QuorumAtRisk", Severity::kInfo); },
@@ -325,22 +325,24 @@ INSTANTIATE_TEST_SUITE_P(
                     "One member is down.", kOneDown, Tone::kCritical},
         ClusterCase{"TheProblemIsOverAndItsAlertStillFires",
                     [](ClusterState& c) { c.fires("QuorumLost", kCritical); }, "Quorum was lost.",
-                    "Applications work again.", Tone::kNotice},
+                    "Applications are working again.", Tone::kNotice},
         ClusterCase{"AMemberIsRepairedAndItsAlertStillFires",
                     [](ClusterState& c) { c.fires("CrashLoop", kWarning, "infra3"); },
-                    "One member kept restarting.", "Applications work again.", Tone::kNotice},
+                    "One member kept restarting.", "Applications are working again.",
+                    Tone::kNotice},
         ClusterCase{"NoMemberToSpareBehindACutLink", [](ClusterState& c) { split(c.tolerates(0)); },
-                    "The network splits the cluster.",
+                    "The network is partitioned.",
                     "Requests to infra4 and infra5 have failed since {since}.", Tone::kWarning,
                     Impact::kSomeFail},
-        ClusterCase{"OneMemberIsDownAndAnotherAcceptsNoConnections",
-                    [](ClusterState& c) {
-                      c.finds(Check::kMemberUnreachable, kWarning, "infra3")
-                          .finds(Check::kNewConnectionsFailing, kWarning, "infra2");
-                    },
-                    "One member is down.",
-                    "Another problem affects applications. infra3 has been down since {since}.",
-                    Tone::kWarning, Impact::kSomeFail},
+        ClusterCase{
+            "OneMemberIsDownAndAnotherAcceptsNoConnections",
+            [](ClusterState& c) {
+              c.finds(Check::kMemberUnreachable, kWarning, "infra3")
+                  .finds(Check::kNewConnectionsFailing, kWarning, "infra2");
+            },
+            "One member is down.",
+            "Another problem is affecting applications. infra3 has been down since {since}.",
+            Tone::kWarning, Impact::kSomeFail},
         ClusterCase{
             "TheDatabaseIsNearlyFull",
             [](ClusterState& c) { c.has_size(86).fires("QuotaSteps", kCritical, "infra1"); },
@@ -372,7 +374,7 @@ TEST(AlertHeadline, DoesNotSayThatApplicationsWorkIfAnotherProblemAffectsThem) {
       .finds(Check::kAlarmNospace, kCritical, "infra1");
   const auto alert = cluster.alert_of("MemberUnreachable", kWarning, "infra3");
   EXPECT_EQ(headline_of(alert, &cluster.view).impact,
-            "Another problem affects applications. infra3 has been down since {since}.");
+            "Another problem is affecting applications. infra3 has been down since {since}.");
 }
 
 TEST(AlertHeadline, DoesNotSayThatApplicationsWorkWhileRequestsToAMemberFail) {
@@ -380,7 +382,7 @@ TEST(AlertHeadline, DoesNotSayThatApplicationsWorkWhileRequestsToAMemberFail) {
   cluster.finds(Check::kMemberHung, kWarning, "infra3");
   const auto over = headline_of(cluster.alert_of("QuorumLost", kCritical), &cluster.view);
   EXPECT_EQ(over.text, "Quorum was lost.");
-  EXPECT_EQ(over.impact, "Another problem affects applications.");
+  EXPECT_EQ(over.impact, "Another problem is affecting applications.");
 }
 
 TEST(AlertHeadline, DoesNotSayAfterItsEndThatApplicationsWorked) {
@@ -403,7 +405,7 @@ TEST(AlertHeadline, NamesTheEndOfACertificateOnlyIfItIsValid) {
   EXPECT_EQ(headline_of(alert, &cluster.view).text, "A certificate is valid only until {until}.");
   cluster.view.observation.members[1].certificates.front().not_before = cluster.scene.now.wall + 1h;
   const auto too_early = headline_of(alert, &cluster.view);
-  EXPECT_EQ(too_early.text, "CertificateExpiry fires.");
+  EXPECT_EQ(too_early.text, "CertificateExpiry is firing.");
   EXPECT_FALSE(too_early.until);
 }
 
@@ -439,7 +441,7 @@ TEST(IncidentHeadline, SaysAfterTheEndWhatApplicationsNoticed) {
                                   Impact::kWrongData},
                                  {{{"etcdGRPCRequestsSlow", "s1"}},
                                   "Requests were slow.",
-                                  "1 request in 100 took over 0.14 s.",
+                                  "The p99 latency was above 0.14 s.",
                                   Impact::kSlow},
                                  {{{"MemberUnreachable", "s3"}, {"CrashLoop", "s3"}},
                                   "One member was down.",

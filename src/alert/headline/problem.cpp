@@ -38,13 +38,13 @@ constexpr auto kTexts = std::to_array<Texts>({
     {Impact::kWritesFail, "Quorum is lost.", "All writes have failed since {since}.",
      "Quorum was lost.", "Applications could not write for {lasted}."},
     {Impact::kWrongData, "Members have different data.",
-     "Applications may have read wrong values since {since}; all writes fail (alarm CORRUPT).",
+     "Applications may have read wrong values since {since}; all writes fail (CORRUPT alarm).",
      "Members had different data.", "Applications may have read wrong values for {lasted}."},
     {Impact::kWrongData, "Members have different data.",
      "Applications may have read wrong values since {since}.", "Members had different data.",
      "Applications may have read wrong values for {lasted}."},
-    {Impact::kWrongData, "More than one member leads.", "Writes since {since} may be lost.",
-     "More than one member led.", "Writes of {lasted} may be lost."},
+    {Impact::kWrongData, "There is more than one leader.", "Writes since {since} may be lost.",
+     "There was more than one leader.", "Writes made over {lasted} may be lost."},
     {Impact::kWritesFail, "The database is full.", "All writes have failed since {since}.",
      "The database was full.", "Applications could not write for {lasted}."},
     {Impact::kSomeFail, "A certificate has expired.",
@@ -52,10 +52,10 @@ constexpr auto kTexts = std::to_array<Texts>({
      "New connections to {members} failed for {lasted}."},
     {Impact::kWritesFail, "The cluster has no leader.", "All writes have failed since {since}.",
      "The cluster had no leader.", "Applications could not write for {lasted}."},
-    {Impact::kSomeFail, "The network splits the cluster.",
-     "Requests to {members} have failed since {since}.", "The network split the cluster.",
+    {Impact::kSomeFail, "The network is partitioned.",
+     "Requests to {members} have failed since {since}.", "The network was partitioned.",
      "Requests to {members} failed for {lasted}."},
-    {Impact::kSomeFail, "{members} {do} not respond.",
+    {Impact::kSomeFail, "{members} {are} not responding.",
      "Requests to {members} have failed since {since}.", "{members} did not respond.",
      "Requests to {members} failed for {lasted}."},
     {Impact::kNone, "One more failure stops the cluster.",
@@ -66,13 +66,13 @@ constexpr auto kTexts = std::to_array<Texts>({
     {Impact::kNone, "{number} {have} never started.",
      "{members} {have} been missing since {since}.", "{number} had not started.",
      "{members} {were} missing for {lasted}."},
-    {Impact::kNone, "The monitor cannot reach {members}.", "The other members reach {it}.",
-     "The monitor could not reach {members}.", "The other members reached {it}."},
-    {Impact::kSlow, "Reads are slow.", "Half of all reads have taken over {limit} since {since}.",
-     "Reads were slow.", "Half of all reads took over {limit}."},
-    {Impact::kSlow, "Requests are slow.", "1 request in 100 has taken over {limit} since {since}.",
-     "Requests were slow.", "1 request in 100 took over {limit}."},
-    {Impact::kSlow, "The cluster elects a leader.", "Writes wait until it has one.",
+    {Impact::kNone, "The monitor cannot reach {members}.", "The other members can reach {it}.",
+     "The monitor could not reach {members}.", "The other members could reach {it}."},
+    {Impact::kSlow, "Reads are slow.", "Median read latency has been above {limit} since {since}.",
+     "Reads were slow.", "Median read latency was above {limit}."},
+    {Impact::kSlow, "Requests are slow.", "The p99 latency has been above {limit} since {since}.",
+     "Requests were slow.", "The p99 latency was above {limit}."},
+    {Impact::kSlow, "The cluster is electing a leader.", "Writes wait until it has one.",
      "The cluster elected a leader.", "Writes waited for {lasted}."},
 });
 static_assert(kTexts.size() == static_cast<std::size_t>(kOther));
@@ -90,9 +90,9 @@ std::string fill(std::string_view text, const Problem& problem, std::string_view
   return fmt::format(fmt::runtime(text), fmt::arg("members", members),
                      fmt::arg("number", one ? "One member" : fmt::format("{} members", count)),
                      fmt::arg("are", one ? "is" : "are"), fmt::arg("were", one ? "was" : "were"),
-                     fmt::arg("have", one ? "has" : "have"), fmt::arg("do", one ? "does" : "do"),
-                     fmt::arg("it", one ? "it" : "them"), fmt::arg("limit", limit),
-                     fmt::arg("since", "{since}"), fmt::arg("lasted", exact_duration(lasted)));
+                     fmt::arg("have", one ? "has" : "have"), fmt::arg("it", one ? "it" : "them"),
+                     fmt::arg("limit", limit), fmt::arg("since", "{since}"),
+                     fmt::arg("lasted", exact_duration(lasted)));
 }
 
 // Names are shortened until the text has at most `room` characters.
@@ -132,9 +132,9 @@ void describe_other(const Problem& problem, Headline& out) {
       out.impact = problem.otherwise;
   } else if (problem.rule.empty()) {
     out.text = shorten_sentence(problem.summary, kLongestText);
-    out.impact = "It has lasted since {since}.";
+    out.impact = "Ongoing since {since}.";
   } else {
-    out.text = sentence_about_rule(problem, problem.fires ? "fires" : "is pending");
+    out.text = sentence_about_rule(problem, problem.fires ? "is firing" : "is pending");
     out.impact = problem.summary.empty() ? "Its effect on applications is not known."
                                          : shorten_sentence(problem.summary, kLongestImpact);
   }
@@ -235,10 +235,11 @@ Headline describe_recovery(const Problem& problem) {
   if (text.empty()) return describe(problem);
   const bool works_again =
       level_of(problem) != Impact::kNone && problem.otherwise == kApplicationsWork;
-  return {.text = std::move(text),
-          .impact = std::string(works_again ? "Applications work again." : problem.otherwise),
-          .tone = Tone::kNotice,
-          .since = whole_seconds(problem.since)};
+  return {
+      .text = std::move(text),
+      .impact = std::string(works_again ? "Applications are working again." : problem.otherwise),
+      .tone = Tone::kNotice,
+      .since = whole_seconds(problem.since)};
 }
 
 Headline describe_end(const Problem& problem, WallTime ended) {

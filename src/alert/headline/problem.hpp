@@ -16,7 +16,7 @@
 namespace etcdmon::alert {
 
 inline constexpr std::string_view kApplicationsWork = "Applications work.";
-inline constexpr std::string_view kOthersAffect = "Another problem affects applications.";
+inline constexpr std::string_view kOthersAffect = "Another problem is affecting applications.";
 
 struct Problem {
   ProblemKind kind = ProblemKind::kOther;

@@ -380,7 +380,7 @@ Result<void> IncidentBook::add_note(std::string_view id, model::IncidentNote not
   if (!notes.empty() && notes.back() == note) return {};
   if (notes.size() >= kMostNotes)
     return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("incident {} has {} notes, and no room for more", id, kMostNotes)};
+                 fmt::format("incident {} has {} notes, which is the maximum", id, kMostNotes)};
   notes.push_back(std::move(note));
   note_change(found->first);
   return {};

@@ -213,7 +213,7 @@ TEST(IncidentBook, KeepsTheTitleWhileItsCauseIsHidden) {
   full.summary = "The database of shop is 92 % full.";
   (void)book.put(full, now);
   full.evidence = model::Evidence::kHidden;
-  full.summary = "The cluster shop has another problem now: it refuses all writes.";
+  full.summary = "The cluster shop now has a different problem: it refuses all writes.";
   EXPECT_EQ(book.put(full, now).incident.title, "The database of shop is 92 % full.");
 }
 

@@ -91,7 +91,7 @@ std::vector<std::string> describe_still_sent(const Maintenance& maintenance,
                                              const std::vector<std::string>& all_members) {
   std::vector<std::string> texts{
       "Quorum is lost, or there is no leader",
-      fmt::format("A chosen member is down out of turn, or for more than {} min",
+      fmt::format("A selected member is down out of turn, or for more than {} min",
                   kLongestStop.count())};
   std::vector<std::string> others;
   for (const auto& name : all_members) {

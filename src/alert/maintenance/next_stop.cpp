@@ -36,10 +36,10 @@ constexpr auto kDangers = std::to_array<ClusterDanger>({
     {Check::kDataDivergence, StopObstacle::kDataDiffers, "Members have different data."},
     {Check::kRevisionDivergence, StopObstacle::kDataDiffers, "Members have different data."},
     {Check::kClusterIdMismatch, StopObstacle::kDataDiffers, "Members belong to two clusters."},
-    {Check::kSplitBrain, StopObstacle::kTwoLeaders, "Two members lead."},
+    {Check::kSplitBrain, StopObstacle::kTwoLeaders, "There are two leaders."},
     {Check::kAlarmNospace, StopObstacle::kDatabaseFull, "The database is full."},
     {Check::kNoLeader, StopObstacle::kNoLeader, "The cluster has no leader."},
-    {Check::kLeaderDisputed, StopObstacle::kNoLeader, "Two members claim to lead."},
+    {Check::kLeaderDisputed, StopObstacle::kNoLeader, "Two members claim to be the leader."},
 });
 
 const ClusterDanger* find_danger(const ClusterView& view) {
@@ -95,8 +95,8 @@ NextStop find_unwell(const ClusterView& view) {
                    down);
   if (!unwell.empty())
     return blocked(StopObstacle::kMemberUnwell,
-                   unwell.size() == 1 ? "{} does not work as it should, or is behind the leader."
-                                      : "{} do not work as they should, or are behind the leader.",
+                   unwell.size() == 1 ? "{} is unhealthy or behind the leader."
+                                      : "{} are unhealthy or behind the leader.",
                    unwell);
   return {.obstacle = StopObstacle::kNone};
 }
@@ -138,7 +138,8 @@ NextStop judge(const ClusterView& view, std::span<const MaintainedMember> member
   if (!assessment.leader.leader)
     return blocked(StopObstacle::kNoLeader, "The cluster has no leader.", {});
   if (is_cut(assessment.partition) || assessment.partition.suspected)
-    return blocked(StopObstacle::kNetworkSplit, "Some members may not reach each other.", {});
+    return blocked(StopObstacle::kNetworkSplit, "Some members may be unable to reach each other.",
+                   {});
   if (!other_work.empty())
     return blocked(StopObstacle::kOtherWork, "{}.", {std::string(other_work)});
   if (next != nullptr && quorum.failures_tolerated == 0 && !is_learner(view, next->id)) {

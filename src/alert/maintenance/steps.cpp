@@ -43,11 +43,11 @@ const AdvisedMember* find_new_leader(const AdviceFacts& facts, const Maintenance
 
 Advice move_leader(const AdvisedMember& leader, const AdvisedMember& target,
                    const EtcdAccess& access) {
-  return {.text = "Let another member lead, so that writes stop for less than 1 s.",
+  return {.text = "Transfer leadership to another member, so that writes pause for less than 1 s.",
           .host = etcdctl_host(access),
           .command = fmt::format("{} move-leader {}", etcdctl(access, {leader.url}, Role::kRoot),
                                  to_hex(target.id)),
-          .touches = fmt::format("{} leads", target.name)};
+          .touches = fmt::format("{} is the leader", target.name)};
 }
 
 }  // namespace
@@ -78,7 +78,7 @@ std::vector<Advice> planned_steps(const model::ClusterView& view, const Maintena
              .touches = "nothing"}};
   const auto* const member = find(facts, next->id);
   if (!maintenance.next.is_safe() || member == nullptr)
-    return {{.text = "Stop no member before the cause is removed."}};
+    return {{.text = "Do not stop any member until the cause is fixed."}};
   std::vector<Advice> steps;
   const auto* const target = member->leader ? find_new_leader(facts, maintenance) : nullptr;
   if (target != nullptr) {

@@ -21,15 +21,15 @@ constexpr std::size_t kLongestImpact = 90;
 std::string describe_pause(const Maintenance& maintenance) {
   const auto& pause = maintenance.longest_pause;
   return pause ? fmt::format("Writes paused for at most {}.", human_duration(pause->length))
-               : std::string("No pause of writes was seen.");
+               : std::string("No pause in writes was observed.");
 }
 
 std::string describe_alerts(const model::ClusterView& view) {
   const auto firing = std::ranges::count_if(*view.alerts, [](const model::AlertPtr& alert) {
     return alert->state == model::AlertState::kFiring && alert->severity > model::Severity::kInfo;
   });
-  if (firing == 0) return "nothing fires";
-  return fmt::format("{} alert{}", firing, firing == 1 ? " fires" : "s fire");
+  if (firing == 0) return "no alerts are firing";
+  return fmt::format("{} alert{}", firing, firing == 1 ? " is firing" : "s are firing");
 }
 
 }  // namespace
@@ -44,7 +44,8 @@ std::optional<Headline> headline_of(const model::NextStop& next) {
                     .impact = next.reason,
                     .tone = Tone::kOk};
   }
-  Headline out{.text = "Stop no other member.", .impact = next.reason, .tone = Tone::kWarning};
+  Headline out{
+      .text = "Do not stop any other member.", .impact = next.reason, .tone = Tone::kWarning};
   const auto left = next.wait ? fmt::format(" About {} left.", human_duration(*next.wait)) : "";
   if (count_characters(out.impact) + left.size() <= kLongestImpact) out.impact += left;
   return out;
@@ -65,10 +66,10 @@ Headline headline_of(const Maintenance& maintenance, WallTime now) {
             .until = maintenance.until};
   auto out =
       headline_of(maintenance.next)
-          .value_or(Headline{
-              .text = maintenance.next.is_safe() ? "All members are done." : "Stop no member.",
-              .impact = maintenance.next.reason,
-              .tone = maintenance.next.is_safe() ? Tone::kOk : Tone::kWarning});
+          .value_or(Headline{.text = maintenance.next.is_safe() ? "All members are done."
+                                                                : "Do not stop any member.",
+                             .impact = maintenance.next.reason,
+                             .tone = maintenance.next.is_safe() ? Tone::kOk : Tone::kWarning});
   out.since = maintenance.starts_at;
   out.until = maintenance.until;
   return out;
@@ -81,7 +82,7 @@ std::string describe_start(const model::ClusterView& view) {
   const auto& backup = view.backup.last;
   const auto age = backup ? fmt::format("the newest backup is {} old",
                                         human_duration(view.assessment.at.wall - *backup))
-                          : std::string("no backup is known");
+                          : std::string("there is no known backup");
   return fmt::format("{} of {} members are up, {}, and {}.", up, members.size(),
                      describe_alerts(view), age);
 }

@@ -29,7 +29,7 @@ std::string suggestion(const std::string& value, const Names& values) {
   if (!near.empty()) return fmt::format("; did you mean {}?", near);
   constexpr std::size_t kFew = 5;
   if (values.size() > kFew) return {};
-  return fmt::format("; it can be {}", fmt::join(values, ", "));
+  return fmt::format("; valid values are {}", fmt::join(values, ", "));
 }
 
 class UnmetConditions {
@@ -51,10 +51,10 @@ class UnmetConditions {
         check_names(child.group_by, fmt::format("route {}: group_by", child.name));
       const bool takes_all = child.matchers.empty() && !child.continue_matching;
       if (takes_all && &child != &route.routes.back()) {
-        found_.push_back(
-            fmt::format("route {} takes every alert, so the routes after it receive none: give it "
-                        "a condition, move it to the end, or set `continue`",
-                        child.name));
+        found_.push_back(fmt::format(
+            "route {} matches every alert, so the routes after it never receive any: give it "
+            "a condition, move it to the end, or set `continue`",
+            child.name));
         break;
       }
     }
@@ -66,7 +66,7 @@ class UnmetConditions {
     for (const auto& matcher : matchers) {
       if (matcher.matches({})) continue;
       if (const auto hint = unknown_label(matcher.name())) {
-        found_.push_back(fmt::format("{}: {} matches no alert, because none has the label {}{}",
+        found_.push_back(fmt::format("{}: {} matches no alert, because no alert has the label {}{}",
                                      where, matcher.text(), matcher.name(), *hint));
         continue;
       }
@@ -93,10 +93,10 @@ class UnmetConditions {
       }
       const auto values = exact_values(all, label);
       found_.push_back(fmt::format(
-          "{}: no alert meets {}{}", where, fmt::join(texts, " and "),
+          "{}: no alert matches {}{}", where, fmt::join(texts, " and "),
           values.size() < 2
               ? std::string()
-              : fmt::format("; for one of them write {}=~\"{}\"",
+              : fmt::format("; to match any of them, use {}=~\"{}\"",
                             label == "alertname" ? "rule" : label, fmt::join(values, "|"))));
     }
   }
@@ -124,7 +124,7 @@ class UnmetConditions {
     const auto near = config::closest(name, known_.labels);
     if (!near.empty()) return fmt::format("; did you mean {}?", near);
     if (!known_.words.empty()) return std::nullopt;
-    return fmt::format("; there are {}", fmt::join(known_.labels, ", "));
+    return fmt::format("; the labels are {}", fmt::join(known_.labels, ", "));
   }
 
   // nullptr: the values are not known.

@@ -56,23 +56,24 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         ConditionCase{"MisspeltLabel",
                       {"serverity=critical"},
-                      "none has the label serverity; did you mean severity?"},
-        ConditionCase{"UnknownLabel", {"team=db"}, "none has the label team; there are alertname"},
+                      "no alert has the label serverity; did you mean severity?"},
+        ConditionCase{
+            "UnknownLabel", {"team=db"}, "no alert has the label team; the labels are alertname"},
         ConditionCase{"MissingLabelIsMet", {"team!=db"}, ""},
         ConditionCase{"TwoValues",
                       {"severity=critical,severity=warning"},
-                      "no alert meets severity=\"critical\" and severity=\"warning\"; for one of "
-                      "them write severity=~\"critical|warning\""},
+                      "no alert matches severity=\"critical\" and severity=\"warning\"; to match "
+                      "any of them, use severity=~\"critical|warning\""},
         ConditionCase{"TwoRules",
                       {"rule=QuorumLost,rule=MemberHung"},
                       "write rule=~\"QuorumLost|MemberHung\""},
-        ConditionCase{"PatternAndValue", {"cluster=~test.*,cluster=prod"}, "no alert meets"},
+        ConditionCase{"PatternAndValue", {"cluster=~test.*,cluster=prod"}, "no alert matches"},
         ConditionCase{"NothingIsLeft",
                       {"severity!=critical,severity!=warning,severity!=info"},
-                      "no alert meets"},
+                      "no alert matches"},
         ConditionCase{"ValueWithinPattern", {"cluster=~prod.*,cluster=prod"}, ""},
         ConditionCase{
-            "BelowAnotherValue", {"severity=critical", "severity=info"}, "no alert meets"},
+            "BelowAnotherValue", {"severity=critical", "severity=info"}, "no alert matches"},
         ConditionCase{"BelowThePattern", {"severity=~critical|info", "severity=info"}, ""}),
     [](const auto& row) { return std::string(row.param.name); });
 
@@ -108,7 +109,7 @@ TEST(UnreachableRoutes, AreBehindOneThatTakesEveryAlert) {
   options.root.routes = {{.name = "root/all"}, {.name = "root/b"}};
   for (auto& route : options.root.routes) route.group_by = options.root.group_by;
   EXPECT_THAT(unmet_matchers(options, known_alerts()),
-              ElementsAre(HasSubstr("route root/all takes every alert")));
+              ElementsAre(HasSubstr("route root/all matches every alert")));
   options.root.routes[0].continue_matching = true;
   EXPECT_THAT(unmet_matchers(options, known_alerts()), IsEmpty());
 }

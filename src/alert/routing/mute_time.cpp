@@ -25,7 +25,7 @@ constexpr std::array<std::string_view, 12> kMonths{"january",   "february", "mar
 
 Error wrong(std::string_view what, std::string_view text, std::string_view expected) {
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("\"{}\" is no {}: write {}", text, what, expected)};
+               fmt::format("\"{}\" is not a valid {}: use {}", text, what, expected)};
 }
 
 std::optional<int> number(std::string_view text) {
@@ -123,7 +123,7 @@ Result<TimeInterval> TimeInterval::parse(const Text& text) {
     const auto [first, last] = ends_of(range);
     const auto from = minute_of_day(first);
     const auto to = minute_of_day(last);
-    if (!from || !to || *from == *to) return wrong("time of the day", range, "09:00-17:30");
+    if (!from || !to || *from == *to) return wrong("time of day", range, "09:00-17:30");
     // 09:00-10:00 does not contain 10:00.
     if (*from < *to) {
       interval.minutes_.emplace_back(*from, *to - 1);

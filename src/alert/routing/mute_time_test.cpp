@@ -92,12 +92,12 @@ TEST(TimeInterval, RefusesInvalidTexts) {
     const auto interval = TimeInterval::parse(text);
     return interval ? std::string("accepted") : interval.error().message;
   };
-  EXPECT_THAT(refused({.times = {"9-17"}}), HasSubstr("\"9-17\" is no time of the day"));
-  EXPECT_THAT(refused({.times = {"09:00-25:00"}}), HasSubstr("time of the day"));
-  EXPECT_THAT(refused({.weekdays = {"someday"}}), HasSubstr("is no day of the week"));
-  EXPECT_THAT(refused({.days_of_month = {"0"}}), HasSubstr("is no day of the month"));
-  EXPECT_THAT(refused({.days_of_month = {"-1-5"}}), HasSubstr("is no day of the month"));
-  EXPECT_THAT(refused({.months = {"13"}}), HasSubstr("is no month"));
+  EXPECT_THAT(refused({.times = {"9-17"}}), HasSubstr("\"9-17\" is not a valid time of day"));
+  EXPECT_THAT(refused({.times = {"09:00-25:00"}}), HasSubstr("time of day"));
+  EXPECT_THAT(refused({.weekdays = {"someday"}}), HasSubstr("is not a valid day of the week"));
+  EXPECT_THAT(refused({.days_of_month = {"0"}}), HasSubstr("is not a valid day of the month"));
+  EXPECT_THAT(refused({.days_of_month = {"-1-5"}}), HasSubstr("is not a valid day of the month"));
+  EXPECT_THAT(refused({.months = {"13"}}), HasSubstr("is not a valid month"));
   EXPECT_THAT(refused({.location = "Europe/Berln"}), HasSubstr("did you mean Europe/Berlin?"));
   EXPECT_THAT(refused({.local = true, .location = "UTC"}), HasSubstr("not both"));
 }

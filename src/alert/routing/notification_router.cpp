@@ -501,7 +501,7 @@ std::string NotificationRouter::muted_by_route(const Route& route, WallTime at) 
   if (times.empty()) return {};
   if (std::ranges::find(route.mute_times, times.front()) != route.mute_times.end())
     return "mute time " + times.front();
-  return "outside of the active times of " + route.name;
+  return "outside the active times of " + route.name;
 }
 
 const Route& NotificationRouter::route_named(const std::string& name) const {

@@ -513,7 +513,7 @@ TEST(NotificationRouter, ARestartNeitherRepeatsNorLosesMessages) {
   after.router.resolve_missing({kept}, after.now);
   EXPECT_THAT(after.step(), ElementsAre("slack resolved resolved: DiskFull/infra1-"));
   EXPECT_EQ(after.last.notifications.at(0).alerts.at(0).summary,
-            "The alert DiskFull of prod is no longer evaluated since the monitor restarted.");
+            "The alert DiskFull of prod has not been evaluated since the monitor restarted.");
   EXPECT_THAT(after.run(5h), ElementsAre("slack firing repeat: SlowReads/infra1"));
 }
 

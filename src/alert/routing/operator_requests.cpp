@@ -30,9 +30,9 @@ Result<Silence> NotificationRouter::add_silence(Silence silence, Now now) {
     return Error{ErrorCode::kInvalidArgument, std::move(message)};
   };
   if (silence.matchers.empty())
-    return wrong("a silence needs a matcher, as alertname=HighLatency or cluster=prod");
+    return wrong("a silence needs a matcher, such as alertname=HighLatency or cluster=prod");
   if (silence.ends_at <= silence.starts_at) return wrong("the silence ends before it starts");
-  if (silence.ends_at <= now.wall) return wrong("the silence is over already");
+  if (silence.ends_at <= now.wall) return wrong("the silence has already expired");
   if (const auto* const replaced = silences_.find(silence.id)) {
     schedule_matching(*replaced, now);
   } else {
@@ -56,7 +56,7 @@ Result<void> NotificationRouter::acknowledge(Acknowledgement acknowledgement, No
   const auto found = firing_.find(acknowledgement.alert_id);
   if (found == firing_.end()) {
     return Error{ErrorCode::kNotFound,
-                 fmt::format("no alert \"{}\" fires", acknowledgement.alert_id)};
+                 fmt::format("alert \"{}\" is not firing", acknowledgement.alert_id)};
   }
   for (const auto& key : found->second.groups) {
     auto& group = groups_.at(key);

@@ -33,35 +33,38 @@ std::vector<config::Field> route_fields() {
             "rule=~\"Member.*\". All must be met. Labels are rule, cluster, severity, subject, and "
             "those of user rules.")
           .rule(matcher_error),
-      field("channels", &RouteFields::channels,
-            "Channels to notify. Empty: those of the route above; \"none\" alone: no channel."),
+      field(
+          "channels", &RouteFields::channels,
+          "Channels to notify. Empty: inherited from the parent route; just \"none\": no channel."),
       field("group_by", &RouteFields::group_by,
-            "Alerts with the same values of these labels share a message. \"...\" alone: each "
-            "alert has its own."),
+            "Alerts with the same values of these labels share a message. With just \"...\", each "
+            "alert gets its own message."),
       field("group_wait", &RouteFields::group_wait,
             "Time to wait for more alerts before the first message of a group."),
-      field("group_interval", &RouteFields::group_interval,
-            "Shortest time between two messages of a group. A higher severity does not wait.")
+      field(
+          "group_interval", &RouteFields::group_interval,
+          "Minimum time between messages for a group. An increase in severity is sent immediately.")
           .min(1s),
       field("repeat_interval", &RouteFields::repeat_interval,
-            "Time between two reminders of an alert without an acknowledgement.")
+            "Time between reminders for an unacknowledged alert.")
           .min(1min),
       field("continue", &RouteFields::continue_matching, "Also try the routes after this one."),
       field("mute_times", &RouteFields::mute_times,
-            "Names of the times in which no message is sent."),
+            "Names of the time intervals during which messages are muted."),
       field("active_times", &RouteFields::active_times,
-            "Names of the only times in which messages are sent."),
+            "Names of the time intervals outside which messages are muted."),
       field("escalate_after", &RouteFields::escalate_after,
-            "Notify `escalate_to` of a critical alert that was not acknowledged for this time.")
+            "Notify `escalate_to` if a critical alert is not acknowledged within this time.")
           .min(1s),
-      field("escalate_to", &RouteFields::escalate_to, "Channels that are notified then as well.")};
+      field("escalate_to", &RouteFields::escalate_to,
+            "Additional channels to notify on escalation.")};
 }
 
 template <class T>
 Schema route_schema() {
   auto fields = config::inherited<T, RouteFields>(route_fields());
   if constexpr (requires { &T::routes; })
-    fields.push_back(field("routes", &T::routes, "Routes for a part of these alerts."));
+    fields.push_back(field("routes", &T::routes, "Child routes for a subset of these alerts."));
   return Schema::of<T>("Alerts", std::move(fields));
 }
 
@@ -81,17 +84,18 @@ template struct RouteSettings<2>;
 
 std::vector<ValidationError> RouteFields::check() const {
   if (escalate_after.has_value() == !escalate_to.empty()) return {};
-  return {{"escalate_after", "needs `escalate_to`, and the other way round"}};
+  return {{"escalate_after", "must be set together with `escalate_to`"}};
 }
 
 const Schema& InhibitSettings::schema() {
   using T = InhibitSettings;
   static const auto kSchema = Schema::of<T>(
-      "Alerts", {field("source", &T::source, "While an alert that meets these conditions fires …")
-                     .rule(matcher_error),
-                 field("target", &T::target, "… alerts that meet these conditions are muted …")
-                     .rule(matcher_error),
-                 field("equal", &T::equal, "… if they have the same values of these labels.")});
+      "Alerts",
+      {field("source", &T::source, "While an alert that meets these conditions is firing …")
+           .rule(matcher_error),
+       field("target", &T::target, "… alerts that meet these conditions are muted …")
+           .rule(matcher_error),
+       field("equal", &T::equal, "… if they have the same values of these labels.")});
   return kSchema;
 }
 
@@ -106,14 +110,14 @@ const Schema& MuteTimeSettings::schema() {
   using T = MuteTimeSettings;
   static const auto kSchema = Schema::of<T>(
       "Alerts",
-      {field("name", &T::name, "Name that routes use."),
-       field("times", &T::times, "Times of the day, for example 22:00-06:00."),
+      {field("name", &T::name, "Name that routes refer to."),
+       field("times", &T::times, "Times of day, for example 22:00-06:00."),
        field("weekdays", &T::weekdays, "Days of the week, for example mon-fri or sunday."),
        field("days_of_month", &T::days_of_month, "Days of the month: 1, 1-7; -1 is the last one."),
        field("months", &T::months, "Months, for example 12 or june-august."),
        field("local", &T::local, "Use the time zone of the machine, not UTC."),
        field("location", &T::location,
-             "Time zone of these times, for example Europe/Berlin. Empty: as `local` says.")
+             "Time zone of these times, for example Europe/Berlin. Empty: determined by `local`.")
            .rule(config::time_zone_error)});
   return kSchema;
 }
@@ -133,7 +137,7 @@ Result<TimeInterval> interval_of(const MuteTimeSettings& settings) {
 
 std::vector<ValidationError> MuteTimeSettings::check() const {
   std::vector<ValidationError> errors;
-  if (name.empty()) errors.push_back({"name", "is needed: routes refer to it"});
+  if (name.empty()) errors.push_back({"name", "is required: routes refer to it"});
   if (const auto interval = interval_of(*this); !interval)
     errors.push_back({{}, interval.error().message});
   return errors;
@@ -145,30 +149,31 @@ const Schema& RoutingSettings::schema() {
       "Alerts",
       {field("channels", &T::channels,
              "Default channels, for alerts that match no route. Empty: every enabled channel; "
-             "\"none\" alone: no channel."),
+             "just \"none\": no channel."),
        field("group_by", &T::group_by,
-             "Alerts with the same values of these labels share a message. \"...\" alone: each "
-             "alert has its own."),
+             "Alerts with the same values of these labels share a message. With just \"...\", each "
+             "alert gets its own message."),
        field("group_wait", &T::group_wait,
              "Time to wait for more alerts before the first message of a group."),
        field("group_interval", &T::group_interval,
-             "Shortest time between two messages of a group. A higher severity does not wait.")
+             "Minimum time between messages for a group. An increase in severity is sent "
+             "immediately.")
            .min(1s),
        field("repeat_interval", &T::repeat_interval,
-             "Time between two reminders of an alert without an acknowledgement.")
+             "Time between reminders for an unacknowledged alert.")
            .min(1min),
-       field(
-           "dedup_window", &T::dedup_window,
-           "An alert that fires again within this time after the last message about it waits until "
-           "it is over."),
+       field("dedup_window", &T::dedup_window,
+             "If an alert fires again within this time of its last message, the new message is "
+             "held until this time has passed."),
        field("routes", &T::routes,
              "An alert belongs to the first route whose conditions it meets."),
        field("default_inhibit_rules", &T::default_inhibit_rules,
-             "Mute the consequences of a lost quorum, slow reads of a member that defragments, and "
+             "Mute the consequences of a lost quorum, slow reads on a member that is being "
+             "defragmented, and "
              "alerts about members while the monitor itself has problems."),
-       field("inhibit_rules", &T::inhibit_rules, "More inhibition rules."),
+       field("inhibit_rules", &T::inhibit_rules, "Additional inhibition rules."),
        field("mute_times", &T::mute_times,
-             "Named times, for `mute_times` and `active_times` of routes.")});
+             "Named time intervals, for `mute_times` and `active_times` of routes.")});
   return kSchema;
 }
 

@@ -67,7 +67,8 @@ TEST(KnownAlerts, MatchersThatNoAlertMeetsAreNamed) {
   EXPECT_THAT(unmet("severity=Critical"),
               ElementsAre("route root/a: severity=\"Critical\" matches no "
                           "alert; did you mean critical?"));
-  EXPECT_THAT(unmet("severity=crit"), ElementsAre(HasSubstr("it can be info, warning, critical")));
+  EXPECT_THAT(unmet("severity=crit"),
+              ElementsAre(HasSubstr("valid values are info, warning, critical")));
   EXPECT_THAT(unmet("cluster=prd,rule=MemberCrashLoop"),
               ElementsAre(HasSubstr("did you mean prod?"), HasSubstr("did you mean CrashLoop?")));
   known.severities.clear();

@@ -43,10 +43,11 @@ void SilenceSet::put(Silence silence) {
 Result<void> SilenceSet::make_room(WallTime now) {
   if (silences_.size() >= kMost) remove_ended(now);
   if (silences_.size() < kMost) return {};
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("there are {} silences already, the largest number: end some, or match "
-                           "several alerts with one",
-                           kMost)};
+  return Error{
+      ErrorCode::kInvalidArgument,
+      fmt::format("there are already {} silences, which is the maximum: end some, or match "
+                  "several alerts with one",
+                  kMost)};
 }
 
 Result<Silence> SilenceSet::expire(std::string_view id, WallTime now) {

@@ -17,11 +17,11 @@ constexpr RuleAdvice kCompareMonitors =
 std::vector<Rule> declare_rules_about_monitor() {
   return {
       {.name = kChannelBroken,
-       .help = "A channel does not accept notifications.",
+       .help = "A channel is not accepting notifications.",
        .tuning = after(0s, 0s),
        .from_monitor = true,
        .meaning = {.headline = "A notification channel is failing.",
-                   .impact = "Its recipients do not receive alerts.",
+                   .impact = "Its recipients are not receiving alerts.",
                    .past = {"A notification channel was failing.",
                             "Its recipients did not receive alerts."}},
        .ended = {Condition::kNone,
@@ -37,8 +37,8 @@ std::vector<Rule> declare_rules_about_monitor() {
                    .impact = "A restart would lose new silences and acknowledgements.",
                    .past = {"The monitor could not save its state.",
                             "A restart would have lost new silences and acknowledgements."}},
-       .ended = {Condition::kNone, "The monitor saves its state again, after {duration}."},
-       .next = without_command("Free space on the disk of state.db."),
+       .ended = {Condition::kNone, "The monitor can save its state again, after {duration}."},
+       .next = without_command("Free up space on the disk that holds state.db."),
        .relations = {.cause = kNoCause}},
       {.name = kHistoryDropped,
        .help = "Metrics and events are dropped because they cannot be stored.",
@@ -49,8 +49,8 @@ std::vector<Rule> declare_rules_about_monitor() {
                    .impact = "Charts and the event log will have a gap.",
                    .past = {"The monitor could not store its history.",
                             "Charts and the event log have a gap."}},
-       .ended = {Condition::kNone, "The monitor no longer drops metrics and events."},
-       .next = without_command("Fix the cause that the alert names. Rows that are still waiting "
+       .ended = {Condition::kNone, "The monitor is no longer dropping metrics and events."},
+       .next = without_command("Fix the cause named in the alert. Rows that are still waiting "
                                "are then written automatically."),
        .relations = {.cause = kNoCause}},
       // A failover of PostgreSQL takes up to two minutes.
@@ -64,7 +64,8 @@ std::vector<Rule> declare_rules_about_monitor() {
             .impact = "Notifications may arrive twice, repairs wait, and new silences may be lost.",
             .past = {"The monitor could not use PostgreSQL.",
                      "Notifications may have arrived twice, and repairs had to wait."}},
-       .ended = {Condition::kNone, "PostgreSQL is no longer unavailable, after {duration}."},
+       .ended = {Condition::kNone,
+                 "PostgreSQL is no longer reported as unavailable, after {duration}."},
        .next = on_monitor("Test the connection to PostgreSQL.", "etcd-monitor fleet status"),
        .relations = {.cause = kNoCause}},
       // An upgrade or the reboot of a standby takes some minutes.
@@ -93,7 +94,7 @@ std::vector<Rule> declare_rules_about_monitor() {
        .next = kCompareMonitors,
        .relations = {.cause = kNoCause}},
       {.name = kFleetClockDiffers,
-       .help = "The clocks of the monitors of the fleet differ.",
+       .help = "The clocks of the fleet's monitors are out of sync.",
        .tuning = after(1min, 0s),
        .from_monitor = true,
        .scope = Scope::kCluster,
@@ -101,7 +102,7 @@ std::vector<Rule> declare_rules_about_monitor() {
                    .impact = "After a failover, silences may end early or late.",
                    .past = {"The monitors' clocks were out of sync.",
                             "After a failover, silences might have ended early or late."}},
-       .ended = {Condition::kNone, "The clocks of the monitors no longer differ."},
+       .ended = {Condition::kNone, "The monitors' clocks are no longer out of sync."},
        .next = kCompareMonitors,
        .relations = {.cause = kNoCause}}};
 }

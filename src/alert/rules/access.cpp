@@ -14,13 +14,14 @@ std::vector<Rule> access_rules() {
        .help = "Endpoints belong to different clusters.",
        .tuning = after(0s, 30s),
        .check = Check::kClusterIdMismatch,
-       .meaning = {.headline = "An address leads to another cluster.",
+       .meaning = {.headline = "An address points to another cluster.",
                    .level = model::Impact::kWrongData,
-                   .impact = "Applications that use it have read other data since {since}.",
-                   .past = {"An address led to another cluster.",
-                            "Applications that used it read other data for {lasted}."}},
+                   .impact =
+                       "Applications that use it have been reading the wrong data since {since}.",
+                   .past = {"An address pointed to another cluster.",
+                            "Applications that used it read the wrong data for {lasted}."}},
        .ended = {Condition::kAnyMemberAnswers,
-                 "{subject} no longer leads to another cluster than {cluster}. It did for "
+                 "{subject} no longer points to a cluster other than {cluster}. It did so for "
                  "{duration}."},
        .next = {&look_at_other_cluster},
        .relations = {.explains = {{.rules = {"MisAddressed", "EndpointUnusable",
@@ -33,9 +34,10 @@ std::vector<Rule> access_rules() {
        .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor lacks permissions.",
                    .past = {"The monitor lacked permissions."}},
-       .ended = {Condition::kAnyMemberAnswers,
-                 "This monitor has its permissions on {cluster} again. It lacked some for "
-                 "{duration}."},
+       .ended =
+           {Condition::kAnyMemberAnswers,
+            "This monitor has the required permissions on {cluster} again. Some were missing for "
+            "{duration}."},
        .next = {&correct_login},
        .relations = {.explains = {{.rules = {"NotAuthorised", "MetricsUnavailable", "ReadFailing",
                                              "DeadRule"}}}}},
@@ -44,37 +46,37 @@ std::vector<Rule> access_rules() {
        .tuning = after(60s, 60s),
        .check = Check::kTokenKeysDiffer,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "Members have different keys for logins.",
-                   .past = {"Members had different keys for logins."}},
+       .meaning = {.headline = "Members have different token signing keys.",
+                   .past = {"Members had different token signing keys."}},
        .ended =
            {Condition::kClusterWorks,
             "The members of {cluster} accept each other's tokens again. They rejected them for "
             "{duration}."},
-       .next = on_member("Give all members the same key in `--auth-token`, and restart one after "
-                         "the other. Run this on each member to compare their keys and clocks.",
+       .next = on_member("Give all members the same key in `--auth-token`, and restart them one at "
+                         "a time. Run this on each member to compare their keys and clocks.",
                          "date; pgrep -a -x etcd | grep -o 'priv-key=[^, ]*' | cut -d= -f2 | xargs "
                          "-r sha256sum")},
       {.name = "MisAddressed",
-       .help = "Another member answers at a member's URL.",
+       .help = "A different member responds at a member's URL.",
        .tuning = after(60s, 30s),
        .check = Check::kMisAddressed,
-       .meaning = {.headline = "A member has the address of another one.",
-                   .past = {"A member had the address of another one."}},
+       .meaning = {.headline = "A member has another member's address.",
+                   .past = {"A member had another member's address."}},
        .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} is monitored again. Its address led elsewhere for "
+                 "{subject} of {cluster} is monitored again. Its address pointed elsewhere for "
                  "{duration}."},
-       .next = with_etcdctl(
-           "Set `--advertise-client-urls` of {member} to an address that leads to it alone.",
-           "{etcdctl} member list -w table")},
+       .next = with_etcdctl("Set `--advertise-client-urls` of {member} to an address that points "
+                            "only to that member.",
+                            "{etcdctl} member list -w table")},
       {.name = "EndpointUnusable",
        .help = "A configured endpoint is not etcd, or cannot be reached.",
        .tuning = after(60s, 30s),
        .check = Check::kEndpointUnusable,
        .topic = Topic::kSideEffect,
-       .meaning = {.headline = "An endpoint of the monitor does not work.",
-                   .past = {"An endpoint of the monitor did not work."}},
+       .meaning = {.headline = "One of the monitor's endpoints is not working.",
+                   .past = {"One of the monitor's endpoints was not working."}},
        .ended = {Condition::kNone,
-                 "The problem with the endpoint {subject} of {cluster} is over. It lasted "
+                 "The problem with the endpoint {subject} of {cluster} is resolved. It lasted "
                  "{duration}."},
        .next = {&test_endpoint},
        .relations = {.sign = Sign::kOfMissing,

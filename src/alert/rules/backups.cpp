@@ -28,7 +28,7 @@ void say_backup_age(const RuleInput& input, const Reading& reading, double /*lim
   if (!input.last_backup) {
     out.summary =
         fmt::format("There has been no valid backup of {} for {}.", input.seen.cluster, age);
-    out.detail = "The cluster's status says why.";
+    out.detail = "The cluster's status shows why.";
     return;
   }
   out.summary = fmt::format("The newest backup of {} is {} old.", input.seen.cluster, age);
@@ -48,7 +48,7 @@ std::vector<Rule> backup_rules() {
            .scope = Scope::kCluster,
            .meaning = {.headline = "The newest backup is old.", .past = {"The backup was old."}},
            .ended = {Condition::kNone,
-                     "The cluster {cluster} has a new backup. That was overdue for {duration}."},
+                     "The cluster {cluster} has a new backup. It was overdue for {duration}."},
            .next = {&make_backup},
            .relations = {.cause = kNoCause}},
           {.name = kBackupFailing,
@@ -58,8 +58,8 @@ std::vector<Rule> backup_rules() {
            .meaning = {.headline = "Backups are failing.", .past = {"Backups were failing."}},
            .ended = {Condition::kNone,
                      "Backups of {cluster} are no longer failing. They failed for {duration}."},
-           .next = without_command("Fix the cause that the alert names. The monitor retries by "
-                                   "itself; `etcd-monitor backup now` tries at once."),
+           .next = without_command("Fix the cause named in the alert. The monitor retries "
+                                   "automatically; `etcd-monitor backup now` retries immediately."),
            .relations = {.cause = kNoCause}}};
 }
 

@@ -42,10 +42,10 @@ void defrag_overrun(const RuleInput& input, RuleMemory& /*memory*/,
 void say_defrag_overrun(const RuleInput& input, const Reading& reading, double /*limit*/,
                         Finding& out) {
   const double predicted = predicted_defrag(input, reading.member);
-  out.summary =
-      fmt::format("{} answers no requests: its defragmentation takes much longer than expected.",
-                  full_name(input, reading));
-  out.detail = fmt::format("It has taken {} so far; about {} were expected.",
+  out.summary = fmt::format(
+      "{} is not serving requests: its defragmentation is taking much longer than expected.",
+      full_name(input, reading));
+  out.detail = fmt::format("It has taken {} so far; about {} was expected.",
                            human_duration(duration<double>(reading.value * predicted)),
                            human_duration(duration<double>(predicted)));
 }
@@ -59,15 +59,17 @@ std::vector<Rule> busy_member_rules() {
       {.sign = Sign::kUnsteady, .joins = Joins::kNewEffect}};
   return {
       {.name = "BackendBusy",
-       .help = "A member's database blocks Status for long, although the process answers.",
+       .help = "A member's database blocks Status calls for a long time, although the process "
+               "responds.",
        .tuning = after(60s, 10s),
        .check = model::Check::kBackendBusy,
        .topic = Topic::kLostMember,
        .meaning = {.problem = ProblemKind::kMemberNotServing},
-       .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} answers again. Its database was busy for {duration}."},
+       .ended =
+           {Condition::kMemberWorks,
+            "{subject} of {cluster} is responding again. Its database was busy for {duration}."},
        .next = on_member("Wait, and do not restart {member}: a backup, a hash check or a slow disk "
-                         "keeps its database busy.",
+                         "is keeping its database busy.",
                          kDiskCommand),
        .chart = only(Metric::kBackendCommitP99),
        .relations = {.explains = consequences,
@@ -76,22 +78,23 @@ std::vector<Rule> busy_member_rules() {
                      .uses_up_budgets = true,
                      .cause = CauseKind::kDisk}},
       {.name = "DefragInProgress",
-       .help = "A defragmentation takes three times longer than expected.",
+       .help = "A defragmentation is taking three times longer than expected.",
        .tuning = beyond({kOff, 3.0, kOff}, 0s),
        .measure = &defrag_overrun,
        .say = &say_defrag_overrun,
        .values = {.look_back = 10min},
        .topic = Topic::kLostMember,
-       .meaning = {.headline = "A defragmentation takes very long.",
+       .meaning = {.headline = "A defragmentation is taking too long.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Requests to this member have failed since {since}.",
-                   .past = {"A defragmentation took very long.",
+                   .past = {"A defragmentation took too long.",
                             "Requests to this member failed for {lasted}."}},
        .ended = {Condition::kMemberWorks,
                  "The defragmentation of {subject} of {cluster} has ended. It was overdue for "
                  "{duration}."},
-       .next = on_member("Wait, and do not restart {member}. See whether its disk is full or slow.",
-                         "df -h {data_dir}; vmstat 1 5"),
+       .next =
+           on_member("Wait, and do not restart {member}. Check whether its disk is full or slow.",
+                     "df -h {data_dir}; vmstat 1 5"),
        .relations = {.explains = consequences,
                      .mutes = Muted::kWhileMemberIsBusy,
                      .caused_by_repairs = true,

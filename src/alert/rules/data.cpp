@@ -28,15 +28,15 @@ void active_alarms(const RuleInput& input, std::vector<Finding>& findings) {
   if (!input.seen.alarms) return;
   for (const auto& alarm : *input.seen.alarms) {
     const auto subject = subject_of_alarm(input, alarm.member);
-    const auto* kind = alarm.type == model::AlarmType::kNospace   ? "The alarm NOSPACE"
-                       : alarm.type == model::AlarmType::kCorrupt ? "The alarm CORRUPT"
+    const auto* kind = alarm.type == model::AlarmType::kNospace   ? "The NOSPACE alarm"
+                       : alarm.type == model::AlarmType::kCorrupt ? "The CORRUPT alarm"
                                                                   : "An unknown alarm";
-    findings.push_back({.subject = subject,
-                        .member = alarm.member,
-                        .severity = model::Severity::kCritical,
-                        .summary = fmt::format("{} of etcd is active on {} of {}.", kind, subject,
-                                               input.seen.cluster),
-                        .detail = "etcdctl alarm list shows it."});
+    findings.push_back(
+        {.subject = subject,
+         .member = alarm.member,
+         .severity = model::Severity::kCritical,
+         .summary = fmt::format("{} is active on {} of {}.", kind, subject, input.seen.cluster),
+         .detail = "etcdctl alarm list shows it."});
   }
 }
 
@@ -52,18 +52,18 @@ std::vector<Rule> data_rules() {
        .scope = Scope::kCluster,
        .meaning = {.problem = ProblemKind::kCorruptAlarm},
        .ended = {Condition::kAnyMemberAnswers,
-                 "The alarm CORRUPT of {cluster} is over. It lasted {duration}."},
+                 "The CORRUPT alarm on {cluster} has been cleared. It lasted {duration}."},
        .next = {&find_corrupt_member},
        .relations = {.chain = Chain::kDamagedData, .cause = CauseKind::kData}},
       {.name = "DataDivergence",
        .aliases = {"HashMismatch"},
-       .help = "Members hash the same revision differently, seen twice.",
+       .help = "Members have different hashes for the same revision, in two checks.",
        .tuning = after(0s, 300s),
        .check = model::Check::kDataDivergence,
        .topic = Topic::kDifferentData,
        .meaning = {.problem = ProblemKind::kDifferentData},
        .ended = {Condition::kMemberWorks,
-                 "The data of {subject} of {cluster} is the same as on the other members again. It "
+                 "The data of {subject} of {cluster} matches the other members again. It "
                  "differed for {duration}."},
        .next = {&save_member_with_other_data},
        .relations = {.chain = Chain::kDamagedData, .cause = CauseKind::kData}},
@@ -79,7 +79,7 @@ std::vector<Rule> data_rules() {
        .next = {&save_member_with_other_data},
        .relations = {.chain = Chain::kDamagedData, .cause = CauseKind::kData}},
       {.name = "DataRolledBack",
-       .help = "The revision fell: the cluster has older data than before.",
+       .help = "The revision went backwards: the cluster has older data than before.",
        .tuning = after(0s, 60s),
        .check = model::Check::kDataRolledBack,
        .scope = Scope::kCluster,
@@ -90,12 +90,11 @@ std::vector<Rule> data_rules() {
                             "Clients that cache keys may have had wrong values."}},
        .ended = {Condition::kClusterWorks,
                  "The rollback of {cluster} is no longer reported, but the lost changes have not "
-                 "returned. The alert lasted {duration}."},
-       .next = without_command(
-           "Restart the clients that watch or cache keys, such as Kubernetes API servers: they "
-           "wait "
-           "for revisions that come again with other contents. If newer data exists in a backup or "
-           "on the disk of a member, save it before it is deleted."),
+                 "been recovered. The alert lasted {duration}."},
+       .next = without_command("Restart the clients that watch or cache keys, such as Kubernetes "
+                               "API servers: they are waiting for revisions that will be reused "
+                               "with different contents. If newer data exists in a backup or "
+                               "on the disk of a member, save it before it is deleted."),
        .relations = {.cause = CauseKind::kData}},
       {.name = "AlarmNospace",
        .help = "etcd raised NOSPACE: writes are refused.",
@@ -122,7 +121,7 @@ std::vector<Rule> data_rules() {
                    .impact = "Writes may have failed since {since}.",
                    .past = {"etcd had raised an alarm.", "Writes may have failed for {lasted}."}},
        .ended = {Condition::kAnyMemberAnswers,
-                 "The alarm of etcd on {cluster} is over. It lasted {duration}."},
+                 "The etcd alarm on {cluster} has been cleared. It lasted {duration}."},
        .next = with_etcdctl("Find out what this alarm means before you disarm it.",
                             "{etcdctl} alarm list"),
        .relations = {.yields_to = {"AlarmNospace", "AlarmCorrupt"}, .chain = Chain::kDamagedData}},

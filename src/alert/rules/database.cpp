@@ -45,7 +45,7 @@ void say_quota(const RuleInput& input, const Reading& reading, double /*limit*/,
   if (!forecast.earliest) return;
   out.summary += fmt::format(" It will probably be {}.",
                              model::describe(forecast, input.seen.at.wall, "full"));
-  out.detail += fmt::format(" The time follows from the growth in the last {}.",
+  out.detail += fmt::format(" This estimate is based on the growth in the last {}.",
                             human_duration(forecast.based_on));
 }
 
@@ -98,9 +98,10 @@ void percent_in_4h(const RuleInput& input, RuleMemory& memory, std::vector<Readi
 }
 
 void say_growth(const RuleInput& input, const Reading& reading, double /*limit*/, Finding& out) {
-  out.summary = fmt::format("The database of {} will be full within 4 hours if it grows as before.",
-                            input.seen.cluster);
-  out.detail = fmt::format("On {} it has {} of {} now, and would have {} then.",
+  out.summary =
+      fmt::format("The database of {} will be full within 4 hours at the current growth rate.",
+                  input.seen.cluster);
+  out.detail = fmt::format("On {} it is {} of {} now, and would be {} by then.",
                            short_name(input, reading), size_of(input, reading, Metric::kDbSize),
                            size_of(input, reading, Metric::kDbQuota),
                            size_of(input, reading, Metric::kDbSizeIn4h));
@@ -162,13 +163,14 @@ void say_compaction_stalled(const RuleInput& input, const Reading& reading, doub
                             Finding& out) {
   out.summary =
       revisions_of(input).compacted == 0
-          ? fmt::format("The cluster {} has never been compacted, so its database only grows.",
+          ? fmt::format("The cluster {} has never been compacted, so its database keeps growing.",
                         input.seen.cluster)
           : fmt::format(
-                "The cluster {} has not been compacted for over 2 hours, so its database "
-                "grows.",
+                "The cluster {} has not been compacted for over 2 hours, so its database keeps "
+                "growing.",
                 input.seen.cluster);
-  out.detail = fmt::format("It keeps {} since then.", counted(reading.value, "old revision"));
+  out.detail =
+      fmt::format("It has accumulated {} since then.", counted(reading.value, "old revision"));
 }
 
 // The part in use as a percentage of the file, for databases with more than 100 MiB in use.
@@ -188,7 +190,7 @@ void say_fragmentation(const RuleInput& input, const Reading& reading, double /*
                             human_percent(reading.value), full_name(input, reading),
                             size_of(input, reading, Metric::kDbSizeInUse),
                             size_of(input, reading, Metric::kDbSize));
-  out.detail = "A defragmentation gives the rest back to the disk.";
+  out.detail = "A defragmentation returns the rest to the file system.";
 }
 
 // What the rules on a database that becomes full have in common.
@@ -205,7 +207,7 @@ Rule nearly_full(std::string_view name, std::string_view help, const Tuning& tun
                       .impact = "Applications work. When it is full, all writes fail.",
                       .past = {"The database was nearly full."}},
           .ended = {Condition::kMemberHasLoad,
-                    "The database of {cluster} has space again{size}. Space was short for "
+                    "The database of {cluster} has space again{size}. It was low on space for "
                     "{duration}."},
           .next = {&free_space},
           .chart = share_of(Metric::kDbSize, Metric::kDbQuota),
@@ -220,7 +222,7 @@ Rule nearly_full(std::string_view name, std::string_view help, const Tuning& tun
 }
 
 std::vector<Rule> quota_rules() {
-  const auto steps = nearly_full("QuotaSteps", "A database approaches its quota.",
+  const auto steps = nearly_full("QuotaSteps", "A database is approaching its quota.",
                                  beyond({65.0, 75.0, 85.0}, 60s));
   auto last_step =
       nearly_full("etcdDatabaseQuotaLowSpace", "A database is about to reach its quota.",
@@ -250,14 +252,15 @@ std::vector<Rule> database_rules() {
        .say = &say_growth,
        .unit = Unit::kPercent,
        // It takes an hour until there is a trend.
-       .values = {.look_back = 65min, .missing_because = "no line yet"},
+       .values = {.look_back = 65min, .missing_because = "no trend yet"},
        .topic = Topic::kGrowth,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "The database grows very fast.",
+       .meaning = {.headline = "The database is growing very fast.",
                    .impact = "Applications work. When it is full, all writes fail.",
                    .past = {"The database grew very fast."}},
        .ended = {Condition::kMemberHasLoad,
-                 "The database of {cluster} grows slowly again. It grew too fast for {duration}."},
+                 "The database of {cluster} is no longer growing fast. It grew too fast for "
+                 "{duration}."},
        .next = {&free_space},
        .chart = share_of(Metric::kDbSizeIn4h, Metric::kDbQuota),
        .relations = {.yields_to = {"AlarmNospace"},
@@ -272,10 +275,10 @@ std::vector<Rule> database_rules() {
                                 RuleMemory& memory) { memory.kept_before_restart = value; }},
        .topic = Topic::kGrowth,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "The cluster is not compacted.",
-                   .past = {"The cluster was not compacted."}},
+       .meaning = {.headline = "The cluster is not being compacted.",
+                   .past = {"The cluster was not being compacted."}},
        .ended = {Condition::kAnyMemberAnswers,
-                 "The cluster {cluster} was compacted. That was overdue for {duration}."},
+                 "The cluster {cluster} was compacted. Compaction was overdue for {duration}."},
        .next = {&compact_once},
        .chart = only(Metric::kCompactRevision),
        .relations = {.chain = Chain::kGrowth}},
@@ -290,7 +293,8 @@ std::vector<Rule> database_rules() {
        .meaning = {.headline = "The database file is mostly unused.",
                    .past = {"The database file was mostly unused."}},
        .ended = {Condition::kMemberWorks,
-                 "The database file of {subject} of {cluster} is well used again. It was not for "
+                 "The database file of {subject} of {cluster} is no longer fragmented. It was "
+                 "fragmented for "
                  "{duration}."},
        .next = {&defragment_member},
        .chart = share_of(Metric::kDbSizeInUse, Metric::kDbSize),

@@ -35,16 +35,16 @@ void dead_rules(const RuleInput& input, std::vector<Finding>& findings) {
     const auto& cluster = input.seen.cluster;
     if (!rule.fault.empty()) {
       finding.summary =
-          fmt::format("Your rule {} sends no alert for {}: {}.", rule.name, cluster, rule.fault);
+          fmt::format("Your rule {} cannot fire for {}: {}.", rule.name, cluster, rule.fault);
     } else if (rule.built_in) {
       finding.severity = model::Severity::kInfo;
       finding.summary =
-          fmt::format("The rule {} has no data from {}, so it sends no alert.", rule.name, cluster);
+          fmt::format("The rule {} has no data from {}, so it cannot fire.", rule.name, cluster);
       finding.detail = "The members' /metrics do not have the values that it needs.";
     } else {
-      finding.summary = fmt::format("Your rule {} sends no alert: no member of {} has {}.",
-                                    rule.name, cluster, fmt::join(rule.missing, ", "));
-      finding.detail = "The name may be misspelt, or of another version of etcd.";
+      finding.summary = fmt::format("Your rule {} cannot fire: no member of {} has {}.", rule.name,
+                                    cluster, fmt::join(rule.missing, ", "));
+      finding.detail = "The name may be misspelled, or belong to another version of etcd.";
     }
     findings.push_back(std::move(finding));
   }

@@ -14,7 +14,7 @@ using Seconds = std::chrono::duration<double>;
 namespace {
 
 void say_slow_sync(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  out.summary = fmt::format("The disk of {} is slow: 1 write in 100 takes over {} (limit {}).",
+  out.summary = fmt::format("The disk of {} is slow: p99 fsync latency is {} (limit {}).",
                             full_name(input, reading), human_duration(Seconds(reading.value)),
                             human_duration(Seconds(limit)));
   out.detail =
@@ -23,7 +23,7 @@ void say_slow_sync(const RuleInput& input, const Reading& reading, double limit,
 }
 
 void say_slow_commit(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  out.summary = fmt::format("The disk of {} is slow: 1 commit in 100 takes over {} (limit {}).",
+  out.summary = fmt::format("The disk of {} is slow: p99 commit latency is {} (limit {}).",
                             full_name(input, reading), human_duration(Seconds(reading.value)),
                             human_duration(Seconds(limit)));
   out.detail = "Time to commit changes to the database. A good disk stays below 25 ms.";
@@ -72,10 +72,12 @@ Rule slow_commit(std::string_view name, std::string_view help, const Limits& lim
 }  // namespace
 
 std::vector<Rule> disk_rules() {
-  auto high_sync = slow_sync("etcdHighFsyncDurations", "The write-ahead log takes long to sync.",
-                             {kOff, 0.5, 1.0});
-  auto high_commit = slow_commit("etcdHighCommitDurations", "The database takes long to commit.",
-                                 {kOff, 0.25, kOff});
+  auto high_sync =
+      slow_sync("etcdHighFsyncDurations",
+                "The p99 fsync latency of the write-ahead log is too high.", {kOff, 0.5, 1.0});
+  auto high_commit =
+      slow_commit("etcdHighCommitDurations", "The p99 commit latency of the database is too high.",
+                  {kOff, 0.25, kOff});
   high_sync.relations.uses_up_budgets = high_commit.relations.uses_up_budgets = true;
   auto sync = slow_sync("FsyncSlow", "The write-ahead log is slower than on a good disk.",
                         {0.010, kOff, kOff});

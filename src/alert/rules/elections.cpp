@@ -19,19 +19,18 @@ void say_late_heartbeats(const RuleInput& input, const Reading& reading, double 
   const auto& leader = input.assessment.leader.leader;
   const bool has_stepped_down = leader && *leader != input.seen.members[reading.member].entry.id;
   out.summary = fmt::format(
-      fmt::runtime(has_stepped_down
-                       ? "{} sent heartbeats too late while it was the leader ({})."
-                       : "The leader {} sends heartbeats too late ({}), so the members may elect "
-                         "another one."),
+      fmt::runtime(has_stepped_down ? "{} sent heartbeats late while it was the leader ({})."
+                                    : "The leader {} is sending heartbeats late ({}), so the "
+                                      "members may elect a new leader."),
       full_name(input, reading), human_rate(reading.value));
-  out.detail = "Over five minutes. The cause is mostly a slow disk, or too little CPU.";
+  out.detail = "Measured over five minutes. The cause is usually a slow disk or CPU starvation.";
 }
 
 // Why the leader last changed; empty: unknown.
 std::string describe_last_change(const RuleInput& input) {
   const auto& history = input.assessment.leader.history;
   if (history.empty() || history.back().reason.empty()) return {};
-  return fmt::format("Reason of the last change: {}.", history.back().reason);
+  return fmt::format("Reason for the last change: {}.", history.back().reason);
 }
 
 // How often the leader changed within `Minutes`, while it is not stable.
@@ -60,10 +59,11 @@ Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning)
           .tuning = tuning,
           .topic = Topic::kSymptom,
           .scope = Scope::kCluster,
-          .meaning = {.headline = "The leader changes often.",
+          .meaning = {.headline = "The leader is changing frequently.",
                       .level = model::Impact::kSlow,
                       .impact = "Writes have waited for each election since {since}.",
-                      .past = {"The leader changed often.", "Writes waited during each election."}},
+                      .past = {"The leader changed frequently.",
+                               "Writes waited during each election."}},
           .ended = {Condition::kClusterWorks,
                     "The leader of {cluster} is stable again. It changed {changes}."},
           .next = {&find_why_leader_changes},
@@ -83,19 +83,19 @@ Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning)
 std::vector<Rule> election_rules() {
   const Rule heartbeats{
       .name = "HeartbeatFailures",
-      .help = "The leader sends heartbeats too late.",
+      .help = "The leader is sending heartbeats late.",
       .tuning = beyond({kOff, 0.1, kOff}, 120s),
       .measure = &rate_of<Metric::kHeartbeatFailureRate, &model::RecentRates::failed_heartbeats>,
       .say = &say_late_heartbeats,
       .unit = Unit::kPerSecond,
       .values = {.look_back = 5min, .recent = kRecentRates},
       .topic = Topic::kSymptom,
-      .meaning = {.headline = "The leader sends heartbeats too late.",
+      .meaning = {.headline = "The leader is sending heartbeats late.",
                   .impact = "Writes may be slow.",
-                  .past = {"The leader sent heartbeats too late.",
+                  .past = {"The leader was sending heartbeats late.",
                            "Writes may have been slow for {lasted}."}},
       .ended = {Condition::kMemberHasLoad,
-                "{subject} of {cluster} no longer sends heartbeats too late. It did for "
+                "{subject} of {cluster} is no longer sending heartbeats late. They were late for "
                 "{duration}."},
       .next = {&find_why_slow},
       .chart = Chart{Metric::kHeartbeatFailureRate},
@@ -112,7 +112,7 @@ std::vector<Rule> election_rules() {
   };
 
   auto recent = leader_changes("etcdHighNumberOfLeaderChanges",
-                               "Four or more changes of leader within 15 minutes.",
+                               "Four or more leader changes within 15 minutes.",
                                beyond({kOff, 3.0, kOff}, 5min));
   recent.measure = &count_changes<15>;
   recent.say = &say_changes<15>;

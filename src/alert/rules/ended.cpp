@@ -43,20 +43,21 @@ std::string_view problem_of_member(const model::Assessment& assessment, std::siz
   const auto reach = assessment.members[member].reach;
   const bool answers = reach == model::Reach::kReachable || reach == model::Reach::kSuspect ||
                        reach == model::Reach::kNotAuthorised;
-  return answers ? "" : "it does not answer";
+  return answers ? "" : "it is not responding";
 }
 
 // The state of the cluster is known.
 std::string_view problem_of_cluster(const model::Assessment& assessment, Condition needs) {
   const auto& quorum = assessment.quorum;
-  if (quorum.has_quorum == false) return "it accepts no writes";
+  if (quorum.has_quorum == false) return "it is not accepting writes";
   // Reads prove only seconds later that quorum is lost.
-  if (quorum.available < quorum.quorum_size) return "too few of its members work";
+  if (quorum.available < quorum.quorum_size) return "too few of its members are up";
   if (assessment.leader.disputed) return "two members claim to be the leader";
   if (needs == kLinksWork && model::is_cut(assessment.partition))
     return "members are cut off from each other";
   // A link to a member that is down is not known to work.
-  if (needs == kLinksWork && quorum.available < quorum.voters) return "not all of its members work";
+  if (needs == kLinksWork && quorum.available < quorum.voters)
+    return "not all of its members are up";
   const auto refuses_writes = [](const model::Verdict& verdict) {
     return verdict.check == model::Check::kAlarmNospace ||
            verdict.check == model::Check::kAlarmCorrupt;
@@ -118,7 +119,7 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
     return unless(member ? problem_of_member(assessment, *member).empty()
                          : any_member_answers(assessment));
   const auto doubt = [](const std::string& place, std::string_view trouble) {
-    return Doubt{fmt::format("{} has another problem now: {}.", place, trouble)};
+    return Doubt{fmt::format("{} now has a different problem: {}.", place, trouble)};
   };
   const bool concerns_member = needs == kMemberWorks || needs == kMemberHasLoad;
   if (concerns_member && member) {
@@ -144,7 +145,7 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
   const auto member = member_of(input, alert);
   const auto* const rule = find_rule(alert.rule);
   if (rule == nullptr)
-    return fmt::format("A problem of {} is over. It lasted {}.", alert.cluster, duration);
+    return fmt::format("A problem with {} is resolved. It lasted {}.", alert.cluster, duration);
   // The name of a new member becomes known only when it starts. A certificate is named by its
   // member and its use.
   const auto needs = rule->ended.needs;
@@ -156,12 +157,12 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
     return left_text(subject, alert.cluster, ending.lasted);
   if (rule->ended.describe_subject != nullptr) subject = rule->ended.describe_subject(subject);
   if (ending.monitor_only) {
-    return fmt::format("{} of {} answers again. This monitor could not reach it for {}.", subject,
-                       alert.cluster, duration);
+    return fmt::format("{} of {} is responding again. This monitor could not reach it for {}.",
+                       subject, alert.cluster, duration);
   }
   if (!ending.has_values) {
     return fmt::format(
-        "{} may continue on {}{}: there have been no values for 10 minutes. It lasted at least {}.",
+        "{} may be ongoing on {}{}: there has been no data for 10 minutes. It lasted at least {}.",
         alert.rule, subject.empty() ? "" : subject + " of ", alert.cluster, duration);
   }
   return fmt::format(fmt::runtime(rule->ended.text), fmt::arg("subject", subject),
@@ -180,18 +181,18 @@ std::string ended_user_text(const model::Alert& alert, const Ending& ending, boo
   // A template may expand to nothing.
   if (has_summary && !alert.summary.empty())
     return fmt::format("Resolved after {}: {}", duration, alert.summary);
-  return fmt::format("{} no longer fires for {}{}. It did for {}.", alert.rule,
+  return fmt::format("{} is no longer firing for {}{}. It fired for {}.", alert.rule,
                      alert.subject.empty() ? "" : alert.subject + " of ", alert.cluster, duration);
 }
 
 std::string unwatched_text(const model::Alert& alert) {
   return fmt::format(
-      "{} was removed from the configuration, so it is unknown whether {} continues.",
+      "{} was removed from the configuration, so it is unknown whether {} is ongoing.",
       alert.cluster, alert.rule);
 }
 
 std::string forgotten_text(std::string_view rule, std::string_view cluster) {
-  return fmt::format("The alert {} of {} is no longer evaluated since the monitor restarted.", rule,
+  return fmt::format("The alert {} of {} has not been evaluated since the monitor restarted.", rule,
                      cluster);
 }
 

@@ -13,10 +13,11 @@ namespace {
 
 void say_failed_proposals(const RuleInput& input, const Reading& reading, double /*limit*/,
                           Finding& out) {
-  out.summary = fmt::format("Writes through {} fail: {}.", full_name(input, reading),
+  out.summary = fmt::format("Writes through {} are failing: {}.", full_name(input, reading),
                             human_rate(reading.value));
   out.detail =
-      "Raft proposals, over five minutes. They fail while there is no leader or no quorum.";
+      "Raft proposals, measured over five minutes. They fail while there is no leader or no "
+      "quorum.";
 }
 
 // Percentage of unary calls that ended with a server-side error code. Members with less than two
@@ -37,10 +38,10 @@ void failed_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Re
 void say_failed_requests(const RuleInput& input, const Reading& reading, double /*limit*/,
                          Finding& out) {
   const auto rate = input.members[reading.member].values.get(Metric::kRequestRate);
-  out.summary = fmt::format("{} of the requests to {} fail.", human_percent(reading.value),
+  out.summary = fmt::format("{} of the requests to {} are failing.", human_percent(reading.value),
                             full_name(input, reading));
   out.detail = fmt::format(
-      "It receives {}, over five minutes. Failures that blame the server count: Unknown, "
+      "It receives {}, averaged over five minutes. Only server-side errors count: Unknown, "
       "FailedPrecondition, ResourceExhausted, Internal, Unavailable, DataLoss, DeadlineExceeded.",
       human_rate(rate.value_or(0)));
 }
@@ -54,38 +55,40 @@ std::vector<Rule> failed_request_rules() {
                             .caused_by_repairs = true};
   return {
       {.name = "etcdHighNumberOfFailedProposals",
-       .help = "Raft proposals fail.",
+       .help = "Raft proposals are failing.",
        .tuning = beyond({kOff, 5.0, kOff}, 15min),
        .measure = &rate_of<Metric::kProposalsFailedRate, &model::RecentRates::failed_proposals>,
        .say = &say_failed_proposals,
        .unit = Unit::kPerSecond,
        .values = {.look_back = 5min, .recent = kRecentRates},
        .topic = Topic::kSymptom,
-       .meaning = {.headline = "Writes fail.",
+       .meaning = {.headline = "Writes are failing.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Some writes have failed since {since}.",
                    .past = {"Writes failed.", "Some writes failed for {lasted}."}},
        .ended = {Condition::kMemberHasLoad,
-                 "Writes through {subject} of {cluster} succeed again. Too many failed for "
+                 "Writes through {subject} of {cluster} are succeeding again. The error rate was "
+                 "high for "
                  "{duration}."},
        .next = {&find_why_slow},
        .chart = Chart{Metric::kProposalsFailedRate},
        .relations = relations},
       {.name = "etcdHighNumberOfFailedGRPCRequests",
-       .help = "Requests fail with server-side error codes.",
+       .help = "Requests are failing with server-side error codes.",
        .tuning = beyond({kOff, 1.0, 5.0}, {0s, 10min, 5min}),
        .measure = &failed_share,
        .say = &say_failed_requests,
        .unit = Unit::kPercent,
        .values = {.look_back = 5min, .recent = kRecentRates},
        .topic = Topic::kSymptom,
-       .meaning = {.headline = "Requests fail.",
+       .meaning = {.headline = "Requests are failing.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Some requests have failed since {since}.",
                    .past = {"Requests failed.", "Some requests failed for {lasted}."}},
-       .ended = {Condition::kMemberHasLoad,
-                 "Requests to {subject} of {cluster} succeed again. Too many failed for "
-                 "{duration}."},
+       .ended =
+           {Condition::kMemberHasLoad,
+            "Requests to {subject} of {cluster} are succeeding again. The error rate was high for "
+            "{duration}."},
        .next = {&find_failing_requests},
        .chart = Chart{Metric::kErrorRatio, 0.01},
        .relations = relations},

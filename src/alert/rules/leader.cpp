@@ -21,7 +21,7 @@ void knows_leader(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Re
 
 void say_no_leader(const RuleInput& input, const Reading& reading, double /*limit*/, Finding& out) {
   out.summary =
-      fmt::format("{} knows no leader, so writes through it fail.", full_name(input, reading));
+      fmt::format("{} has no leader, so writes through it fail.", full_name(input, reading));
   out.detail = "Its linearizable reads fail too.";
 }
 
@@ -46,7 +46,7 @@ std::vector<Rule> leader_rules() {
                      .uses_up_budgets = true,
                      .cause = CauseKind::kLeader}},
       {.name = "SplitBrain",
-       .help = "Two members lead and both serve linearizable reads.",
+       .help = "There are two leaders, and both serve linearizable reads.",
        .tuning = after(0s, 30s),
        .check = model::Check::kSplitBrain,
        .scope = Scope::kCluster,
@@ -61,21 +61,21 @@ std::vector<Rule> leader_rules() {
        .check = model::Check::kLeaderDisputed,
        .topic = Topic::kSideEffect,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "Two members claim to lead.",
+       .meaning = {.headline = "Two members claim to be the leader.",
                    .impact = "Some requests may fail.",
-                   .past = {"Two members claimed to lead.",
+                   .past = {"Two members claimed to be the leader.",
                             "Some requests may have failed for {lasted}."}},
        .ended = {Condition::kClusterWorks,
-                 "The members of {cluster} agree on their leader again. They did not for "
+                 "The members of {cluster} agree on their leader again. They disagreed for "
                  "{duration}."},
        .next = with_etcdctl(
            "Find the member with the older raft term, and check its disk and its network. It "
-           "steps down as soon as it hears from the others. Restart nothing.",
+           "steps down as soon as it hears from the others. Do not restart anything.",
            kStatusCommand),
        .relations = {.chain = Chain::kLeadership, .cause = CauseKind::kLeader}},
       {.name = "LeaderViewDisagreement",
        .aliases = {"ViewDivergence"},
-       .help = "Members name different leaders for 30 s.",
+       .help = "Members report different leaders for 30 s.",
        .tuning = after(30s, 30s),
        .check = model::Check::kLeaderViewDisagreement,
        .topic = Topic::kCutOffMember,
@@ -85,26 +85,26 @@ std::vector<Rule> leader_rules() {
                    .past = {"Members followed different leaders.",
                             "Requests to some members may have failed for {lasted}."}},
        .ended = {Condition::kMemberHasLoad,
-                 "{subject} of {cluster} follows the same leader as the others again. It did not "
-                 "for {duration}."},
+                 "{subject} of {cluster} follows the same leader as the others again. It followed "
+                 "a different one for {duration}."},
        .next = with_etcdctl(
-           "Let no client use {member}, and compare its term and leader with the others.",
+           "Keep clients away from {member}, and compare its term and leader with the others.",
            kStatusCommand),
        .relations = {.chain = Chain::kLeadership}},
       {.name = "etcdNoLeader",
-       .help = "A member knows no leader.",
+       .help = "A member has no leader.",
        .tuning = beyond({kOff, kOff, 1.0}, 1min),
        .measure = &knows_leader,
        .say = &say_no_leader,
        .beyond = Rule::Beyond::kBelow,
        .values = {.limit_follows = true},
        .topic = Topic::kCutOffMember,
-       .meaning = {.headline = "A member knows no leader.",
+       .meaning = {.headline = "A member has no leader.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Writes through it have failed since {since}.",
                    .past = {"A member had no leader.", "Writes through it failed for {lasted}."}},
        .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} knows its leader again. It knew none for {duration}."},
+                 "{subject} of {cluster} has a leader again. It was without one for {duration}."},
        .next = {&test_path_to_leader},
        .chart = Chart{model::Metric::kHasLeader},
        .relations = {.yields_to = {"NoLeader", "QuorumLost", "Partition"},

@@ -18,14 +18,14 @@ std::vector<Rule> member_rules() {
       {.sign = Sign::kUnsteady, .joins = Joins::kNewEffect}};
   return {
       {.name = "MemberUnreachable",
-       .help = "A member does not answer.",
+       .help = "A member is not responding.",
        .tuning = after(60s, 10s),
        .check = Check::kMemberUnreachable,
        .absence = true,
        .topic = Topic::kLostMember,
        .meaning = {.problem = ProblemKind::kMemberDown},
        .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} answers again. It was down for {duration}."},
+                 "{subject} of {cluster} is responding again. It was down for {duration}."},
        .next = {&start_member},
        .chart = only(Metric::kUp),
        .relations = {.sign = Sign::kMissing,
@@ -35,14 +35,14 @@ std::vector<Rule> member_rules() {
                      .uses_up_budgets = true,
                      .cause = CauseKind::kMember}},
       {.name = "MemberHung",
-       .help = "The connection to a member is open, but it does not answer.",
+       .help = "The connection to a member is open, but the member is not responding.",
        .tuning = after(60s, 10s),
        .check = Check::kMemberHung,
        .absence = true,
        .topic = Topic::kLostMember,
        .meaning = {.problem = ProblemKind::kMemberNotServing},
        .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} answers again. It hung for {duration}."},
+                 "{subject} of {cluster} is responding again. It hung for {duration}."},
        .next = {&look_at_hung_member},
        .chart = only(Metric::kUp),
        .relations = {.sign = Sign::kMissing,
@@ -61,11 +61,12 @@ std::vector<Rule> member_rules() {
        .topic = Topic::kLostMember,
        .meaning = {.headline = "One member keeps restarting.",
                    .level = Impact::kSomeFail,
-                   .impact = "Requests to it fail each time, since {since}.",
+                   .impact = "Requests to it have failed during each restart since {since}.",
                    .past = {"One member kept restarting.",
                             "Requests to it failed during each restart."}},
-       .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} runs steadily again. It kept restarting for {duration}."},
+       .ended =
+           {Condition::kMemberWorks,
+            "{subject} of {cluster} has stopped restarting. It kept restarting for {duration}."},
        .next = {&find_crash_reason},
        .chart = only(Metric::kUp),
        .relations = {.sign = Sign::kMissing,
@@ -73,7 +74,7 @@ std::vector<Rule> member_rules() {
                      .uses_up_budgets = true,
                      .cause = CauseKind::kMember}},
       {.name = "MemberFlapping",
-       .help = "A member repeatedly stops answering for less than a minute.",
+       .help = "A member repeatedly stops responding for less than a minute.",
        .tuning = after(0s, 120s),
        .check = Check::kMemberFlapping,
        .topic = Topic::kLostMember,
@@ -83,9 +84,9 @@ std::vector<Rule> member_rules() {
                    .past = {"One member kept dropping out.",
                             "Requests to it failed repeatedly for {lasted}."}},
        .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} answers steadily again. It was flapping for {duration}."},
-       .next = on_member("Check whether the network link of {member} goes down, or its host pauses "
-                         "or is overloaded. Restart no other member.",
+                 "{subject} of {cluster} is stable again. It was flapping for {duration}."},
+       .next = on_member("Check whether the network link of {member} keeps going down, or its host "
+                         "is pausing or overloaded. Do not restart any other member.",
                          "ip -s link; vmstat 1 3"),
        .chart = only(Metric::kUp),
        .relations = {.sign = Sign::kMissing,
@@ -93,11 +94,11 @@ std::vector<Rule> member_rules() {
                      .uses_up_budgets = true,
                      .cause = CauseKind::kMember}},
       {.name = "NewConnectionsFailing",
-       .help = "A member answers on existing connections, but accepts no new ones.",
+       .help = "A member responds on existing connections, but does not accept new ones.",
        .tuning = after(30s, 20s),
        .check = Check::kNewConnectionsFailing,
        .topic = Topic::kLostMember,
-       .meaning = {.headline = "New connections to a member fail.",
+       .meaning = {.headline = "New connections to a member are failing.",
                    .level = Impact::kSomeFail,
                    .impact = "Clients have been unable to connect to it since {since}.",
                    .past = {"New connections to a member failed.",
@@ -124,24 +125,25 @@ std::vector<Rule> member_rules() {
                                   {.sign = Sign::kFewerMembers}}}},
       {.name = "LearnerLagging",
        .aliases = {"LearnerStuck"},
-       .help = "A learner does not catch up.",
+       .help = "A learner is not catching up.",
        .tuning = after(300s, 60s),
        .check = Check::kLearnerLagging,
-       .meaning = {.headline = "A learner does not catch up.",
-                   .past = {"A learner did not catch up."}},
-       .ended = {Condition::kMemberHasLoad,
-                 "{subject} of {cluster} catches up again. It made no progress for {duration}."},
-       .next = on_member("Check the disk of {member} and its network to the leader. Promote it "
+       .meaning = {.headline = "A learner is not catching up.",
+                   .past = {"A learner was not catching up."}},
+       .ended =
+           {Condition::kMemberHasLoad,
+            "{subject} of {cluster} is catching up again. It made no progress for {duration}."},
+       .next = on_member("Check the disk of {member} and its connection to the leader. Promote it "
                          "when it has caught up.",
                          kLoadCommand)},
       {.name = "LearnerNotPromoted",
        .help = "A learner has caught up, but was not promoted to a voting member.",
        .tuning = after(1h, 60s),
        .check = Check::kLearnerNotPromoted,
-       .meaning = {.headline = "A learner has no vote yet.",
-                   .past = {"A learner was waiting for its promotion."}},
+       .meaning = {.headline = "A learner is waiting to be promoted.",
+                   .past = {"A learner was waiting to be promoted."}},
        .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} no longer waits for its promotion. It did for "
+                 "{subject} of {cluster} is no longer waiting to be promoted. It waited for "
                  "{duration}."},
        .next = {&promote_learner},
        .relations = {.cause = kNoCause}},
@@ -158,14 +160,14 @@ std::vector<Rule> member_rules() {
        .next = {&add_members_again},
        .relations = {.explains = {{.sign = Sign::kFewerMembers}}, .cause = CauseKind::kChange}},
       {.name = "ReadFailing",
-       .help = "A member answers Status, but not reads.",
+       .help = "A member responds to Status, but not to reads.",
        .tuning = after(30s, 10s),
        .check = Check::kReadFailing,
        .topic = Topic::kCutOffMember,
        .meaning = {.problem = ProblemKind::kMemberNotServing},
        .ended = {Condition::kMemberHasLoad,
                  "Reads through {subject} of {cluster} work again. They failed for {duration}."},
-       .next = with_etcdctl("See which reads fail on {member}. If only the second one does, it "
+       .next = with_etcdctl("Check which reads fail on {member}. If only the second one does, it "
                             "cannot reach the leader.",
                             "{etcdctl_member} get health --consistency=s; {etcdctl_member} get "
                             "health"),
@@ -184,9 +186,9 @@ std::vector<Rule> member_rules() {
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} has the same list of members as the others again. It "
                  "differed for {duration}."},
-       .next =
-           with_etcdctl("Add and remove no members until {member} has caught up with the others.",
-                        kStatusCommand)}};
+       .next = with_etcdctl(
+           "Do not add or remove members until {member} has caught up with the others.",
+           kStatusCommand)}};
 }
 
 }  // namespace etcdmon::alert

@@ -20,7 +20,7 @@ void suspected_partition(const RuleInput& input, std::vector<Finding>& findings)
                       .summary = fmt::format(
                           "The network between the members of {} may be failing{}{}.",
                           input.seen.cluster, partition.text.empty() ? "" : ": ", partition.text),
-                      .detail = "First signs: the metrics do not show yet which links are cut."});
+                      .detail = "Early signs: the metrics do not yet show which links are cut."});
 }
 
 }  // namespace
@@ -40,30 +40,31 @@ std::vector<Rule> network_rules() {
        .check = model::Check::kPartition,
        .topic = Topic::kNetwork,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "The network splits the cluster.",
+       .meaning = {.headline = "The network is partitioned.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Requests to some members have failed since {since}.",
-                   .past = {"The network split the cluster.",
+                   .past = {"The network was partitioned.",
                             "Requests to some members failed for {lasted}."}},
        .ended = {Condition::kLinksWork,
-                 "The members of {cluster} reach each other again. They did not for {duration}."},
+                 "The members of {cluster} can reach each other again. The partition lasted "
+                 "{duration}."},
        .next = {&repair_links},
        .relations = {.explains = consequences_and_suspicion,
                      .uses_up_budgets = true,
                      .cause = CauseKind::kNetwork}},
       {.name = "PartitionSuspected",
-       .help = "First signs of a cut link, before it is known which.",
+       .help = "Early signs of a network partition, before the cut links are identified.",
        .tuning = after(30s, 20s),
        .find = &suspected_partition,
        .topic = Topic::kSideEffect,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "Some members are perhaps out of contact.",
+       .meaning = {.headline = "The network may be partitioned.",
                    .impact = "Requests to some members may fail.",
-                   .past = {"Some members may have been out of contact.",
+                   .past = {"The network may have been partitioned.",
                             "Requests to some members may have failed for {lasted}."}},
-       .ended =
-           {Condition::kLinksWork,
-            "The members of {cluster} are in contact again. That was in doubt for {duration}."},
+       .ended = {Condition::kLinksWork,
+                 "The members of {cluster} are connected again. A partition was suspected for "
+                 "{duration}."},
        .next = {&repair_links},
        .relations = {.yields_to = {"Partition"},
                      .explains = consequences,

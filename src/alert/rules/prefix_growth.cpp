@@ -29,7 +29,7 @@ std::string content_of(std::string_view prefix) {
   auto resource = kubernetes_resource(prefix);
   if (!resource.empty()) return printable_line(resource);
   if (prefix.empty()) return "keys without a slash";
-  return fmt::format("keys below {}", printable_line(prefix));
+  return fmt::format("keys under {}", printable_line(prefix));
 }
 
 }  // namespace
@@ -48,11 +48,11 @@ Finding describe_growth(const PrefixGrowth& growth, std::string_view cluster) {
                   .value = percent_of_quota(growth),
                   .threshold = kPrefixGrowthLimit};
   finding.summary = fmt::format(
-      "The database of {} fills with {}: {} more within a day, {} of the quota.", cluster,
+      "The database of {} is filling up with {}: {} more within a day, {} of the quota.", cluster,
       content_of(growth.prefix), size_text(growth.bytes_per_day), human_percent(*finding.value));
   finding.detail = fmt::format("They use {} now.", size_text(growth.bytes));
   if (growth.usual_bytes_per_day)
-    finding.detail += fmt::format(" In the two weeks before, they grew by at most {} a day.",
+    finding.detail += fmt::format(" In the previous two weeks, they grew by at most {} a day.",
                                   size_text(*growth.usual_bytes_per_day));
   return finding;
 }
@@ -68,39 +68,42 @@ Finding describe_growth(const RapidGrowth& growth, std::string_view cluster) {
                   .threshold = kRapidGrowthLimit};
   const auto place = growth.name_space.empty()
                          ? std::string()
-                         : fmt::format(" of the namespace {}", printable_line(growth.name_space));
+                         : fmt::format(" in the namespace {}", printable_line(growth.name_space));
   const auto writer = growth.writer.empty()
                           ? std::string()
                           : fmt::format(", written by {}", printable_line(growth.writer));
-  finding.summary =
-      fmt::format("The database of {} fills with {}{}{}: it grew by {} within {}, {} of the quota.",
-                  cluster, content_of(growth.prefix), place, writer, size_text(growth.bytes),
-                  human_duration(growth.within), human_percent(percent));
-  finding.detail = fmt::format("They were {} of what clients wrote during some seconds.",
-                               human_percent(100 * growth.share));
+  finding.summary = fmt::format(
+      "The database of {} is filling up with {}{}{}: it grew by {} within {}, {} of the quota.",
+      cluster, content_of(growth.prefix), place, writer, size_text(growth.bytes),
+      human_duration(growth.within), human_percent(percent));
+  finding.detail =
+      fmt::format("They made up {} of what clients wrote in a sample of a few seconds.",
+                  human_percent(100 * growth.share));
   const auto rest = growth.quota - growth.in_use;
   if (rest > 0 && growth.bytes > 0) {
     std::chrono::duration<double> left = growth.within * (rest / growth.bytes);
     if (growth.bytes_per_second > 0)
       left = std::min(left, std::chrono::duration<double>(rest / growth.bytes_per_second));
-    finding.detail += fmt::format(" At this rate, the database is full in {}.",
+    finding.detail += fmt::format(" At this rate, the database will be full in {}.",
                                   human_duration(std::chrono::duration_cast<Duration>(left)));
   }
   return finding;
 }
 
 std::vector<Rule> prefix_growth_rules() {
-  return {{.name = kPrefixGrowth,
-           .help = "The keys of one prefix or Kubernetes resource grow much faster than before.",
-           .tuning = after(0s, 60s),
-           .topic = Topic::kGrowth,
-           .meaning = {.headline = "Some keys grow very fast.", .past = {"Some keys grew fast."}},
-           .ended = {Condition::kWritesWork,
-                     "The database of {cluster} no longer fills with {subject}. They grew too "
-                     "fast for {duration}.",
-                     &content_of},
-           .next = {&inspect_prefix},
-           .relations = {.chain = Chain::kFullDatabase, .cause = CauseKind::kDatabase}}};
+  return {
+      {.name = kPrefixGrowth,
+       .help = "The keys of one prefix or Kubernetes resource are growing much faster than before.",
+       .tuning = after(0s, 60s),
+       .topic = Topic::kGrowth,
+       .meaning = {.headline = "Some keys are growing very fast.",
+                   .past = {"Some keys grew fast."}},
+       .ended = {Condition::kWritesWork,
+                 "The database of {cluster} is no longer filling up with {subject}. They grew too "
+                 "fast for {duration}.",
+                 &content_of},
+       .next = {&inspect_prefix},
+       .relations = {.chain = Chain::kFullDatabase, .cause = CauseKind::kDatabase}}};
 }
 
 }  // namespace etcdmon::alert

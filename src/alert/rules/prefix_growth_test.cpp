@@ -29,12 +29,14 @@ TEST(PrefixGrowth, SaysWhatGrowsAndWhatIsUsual) {
                                  "prod");
   EXPECT_EQ(finding.subject, "/registry/cert-manager.io/certificates/");
   EXPECT_EQ(finding.summary,
-            "The database of prod fills with certificates.cert-manager.io: 1 GB more within a day, "
+            "The database of prod is filling up with certificates.cert-manager.io: 1 GB more "
+            "within a day, "
             "12 % of the quota.");
   EXPECT_EQ(finding.detail,
-            "They use 3 GB now. In the two weeks before, they grew by at most 2 MB a day.");
+            "They use 3 GB now. In the previous two weeks, they grew by at most 2 MB a day.");
   finding = describe_growth({.prefix = "/users/", .bytes_per_day = 1e9, .quota = kQuota}, "prod");
-  EXPECT_TRUE(finding.summary.starts_with("The database of prod fills with keys below /users/: "))
+  EXPECT_TRUE(
+      finding.summary.starts_with("The database of prod is filling up with keys under /users/: "))
       << finding.summary;
 }
 
@@ -51,16 +53,17 @@ TEST(PrefixGrowth, NamesResourceNamespaceAndWriterOfRapidGrowth) {
   const auto finding = describe_growth(growth, "prod");
   EXPECT_EQ(finding.subject, "/registry/events/");
   EXPECT_EQ(finding.summary,
-            "The database of prod fills with events of the namespace payments, written by "
+            "The database of prod is filling up with events in the namespace payments, written by "
             "payment-operator: it grew by 110 MB within 4 min, 5.5 % of the quota.");
   EXPECT_EQ(finding.detail,
-            "They were 96 % of what clients wrote during some seconds. At this rate, the database "
-            "is full in 40 min.");
+            "They made up 96 % of what clients wrote in a sample of a few seconds. At this rate, "
+            "the database will be full in 40 min.");
   growth.name_space = growth.writer = "";
   growth.prefix = "/users/";
-  EXPECT_EQ(describe_growth(growth, "prod").summary,
-            "The database of prod fills with keys below /users/: it grew by 110 MB within 4 min, "
-            "5.5 % of the quota.");
+  EXPECT_EQ(
+      describe_growth(growth, "prod").summary,
+      "The database of prod is filling up with keys under /users/: it grew by 110 MB within 4 min, "
+      "5.5 % of the quota.");
 }
 
 }  // namespace

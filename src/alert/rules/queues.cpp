@@ -14,15 +14,15 @@ namespace {
 
 void say_pending_proposals(const RuleInput& input, const Reading& reading, double /*limit*/,
                            Finding& out) {
-  out.summary = fmt::format("Writes through {} are held up: {} wait for the other members.",
+  out.summary = fmt::format("Writes through {} are held up: {} are waiting for the other members.",
                             full_name(input, reading), human_number(reading.value));
-  out.detail = "The leader or its disk does not keep up, or there is no quorum.";
+  out.detail = "The leader or its disk is not keeping up, or there is no quorum.";
 }
 
 void say_apply_lag(const RuleInput& input, const Reading& reading, double /*limit*/, Finding& out) {
-  out.summary =
-      fmt::format("{} does not keep up: {} wait to be applied. At 5,000 it refuses requests.",
-                  full_name(input, reading), counted(reading.value, "change"));
+  out.summary = fmt::format(
+      "{} is not keeping up: {} are waiting to be applied. At 5,000 it refuses requests.",
+      full_name(input, reading), counted(reading.value, "change"));
 }
 
 void follower_lag(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
@@ -37,7 +37,7 @@ void say_follower_lag(const RuleInput& input, const Reading& reading, double /*l
                       Finding& out) {
   out.summary = fmt::format("{} is {} behind the leader.", full_name(input, reading),
                             counted(reading.value, "change"));
-  out.detail = "Beyond 5,000 the leader may have to send it all data again.";
+  out.detail = "Beyond 5,000, the leader may have to send it a full snapshot.";
 }
 
 // Watchers that have fallen behind while events wait for them.
@@ -55,15 +55,15 @@ void slow_watchers(const RuleInput& input, RuleMemory& /*memory*/, std::vector<R
 void say_slow_watchers(const RuleInput& input, const Reading& reading, double /*limit*/,
                        Finding& out) {
   const auto waiting = input.members[reading.member].values.get(Metric::kPendingEvents);
-  out.summary = fmt::format("{} on {} receive{} events late.", counted(reading.value, "watcher"),
-                            full_name(input, reading), reading.value == 1 ? "s" : "");
-  if (waiting) out.detail = fmt::format("{} wait to be sent.", counted(*waiting, "event"));
+  out.summary = fmt::format("{} on {} {} receiving events late.", counted(reading.value, "watcher"),
+                            full_name(input, reading), reading.value == 1 ? "is" : "are");
+  if (waiting) out.detail = fmt::format("{} waiting to be sent.", counted(*waiting, "event"));
 }
 
 void say_few_descriptors(const RuleInput& input, const Reading& reading, double /*limit*/,
                          Finding& out) {
   const auto& values = input.members[reading.member].values;
-  out.summary = fmt::format("{} uses {} of its file descriptors, and stops when it has none left.",
+  out.summary = fmt::format("{} is using {} of its file descriptors, and will stop if it runs out.",
                             full_name(input, reading), human_percent(reading.value));
   out.detail =
       fmt::format("{} of {} are open.", human_number(values.get(Metric::kOpenFds).value_or(0)),
@@ -75,7 +75,7 @@ void say_few_descriptors(const RuleInput& input, const Reading& reading, double 
 std::vector<Rule> queue_rules() {
   return {
       {.name = "PendingProposals",
-       .help = "Many proposals wait to be committed.",
+       .help = "Many proposals are waiting to be committed.",
        .tuning = beyond({kOff, 5.0, kOff}, 300s),
        .measure = &value_of<Metric::kProposalsPending>,
        .say = &say_pending_proposals,
@@ -92,18 +92,19 @@ std::vector<Rule> queue_rules() {
        .chart = Chart{Metric::kProposalsPending},
        .relations = {.sign = Sign::kUnsteady, .chain = Chain::kSlowness, .uses_up_budgets = true}},
       {.name = "ApplyLag",
-       .help = "Committed entries wait to be applied; etcd refuses requests at 5000.",
+       .help = "Committed entries are waiting to be applied; etcd refuses requests at 5000.",
        .tuning = beyond({kOff, 1000.0, 4000.0}, 60s),
        .measure = &value_of<Metric::kApplyLag>,
        .say = &say_apply_lag,
        .values = {.not_while_busy = true},
        .topic = Topic::kSymptom,
-       .meaning = {.headline = "A member does not keep up.",
+       .meaning = {.headline = "A member is not keeping up.",
                    .level = Impact::kSlow,
                    .impact = "Requests to it have been slow since {since}.",
-                   .past = {"A member did not keep up.", "Requests to it were slow for {lasted}."}},
+                   .past = {"A member was not keeping up.",
+                            "Requests to it were slow for {lasted}."}},
        .ended = {Condition::kMemberHasLoad,
-                 "{subject} of {cluster} keeps up again. It was behind for {duration}."},
+                 "{subject} of {cluster} is keeping up again. It was behind for {duration}."},
        .next = on_member("Find the expensive requests in the log of {member}, then check its disk.",
                          "{log} | grep 'took too long' | tail -n 20"),
        .chart = Chart{Metric::kApplyLag},
@@ -120,9 +121,9 @@ std::vector<Rule> queue_rules() {
        .values = {.not_while_busy = true},
        .topic = Topic::kSideEffect,
        .meaning = {.headline = "A member is behind the leader.",
-                   .impact = "Serializable reads through it return old data.",
+                   .impact = "Serializable reads through it return stale data.",
                    .past = {"A member was behind the leader.",
-                            "Serializable reads through it returned old data for {lasted}."}},
+                            "Serializable reads through it returned stale data for {lasted}."}},
        .ended = {Condition::kMemberHasLoad,
                  "{subject} of {cluster} has caught up with the leader. It was behind for "
                  "{duration}."},
@@ -134,12 +135,12 @@ std::vector<Rule> queue_rules() {
                      .chain = Chain::kSlowness,
                      .caused_by_stopped_member = true}},
       {.name = "SlowWatchers",
-       .help = "Watchers have fallen behind while events wait for them.",
+       .help = "Watchers have fallen behind while events are pending for them.",
        .tuning = beyond({kOff, 0.0, kOff}, 120s),
        .measure = &slow_watchers,
        .say = &say_slow_watchers,
        .values = {.not_while_busy = true},
-       .meaning = {.headline = "Some watchers receive events late.",
+       .meaning = {.headline = "Some watchers are receiving events late.",
                    .level = Impact::kSlow,
                    .impact = "Some applications have seen changes late since {since}.",
                    .past = {"Some watchers received events late.",
@@ -151,15 +152,15 @@ std::vector<Rule> queue_rules() {
        .chart = Chart{Metric::kSlowWatchers},
        .relations = {.chain = Chain::kSlowness, .cause = CauseKind::kWatcher}},
       {.name = "FdHigh",
-       .help = "A member runs out of file descriptors.",
+       .help = "A member is running out of file descriptors.",
        .tuning = beyond({kOff, 80.0, 90.0}, 120s),
        .measure = &percent_of<Metric::kOpenFds, Metric::kMaxFds>,
        .say = &say_few_descriptors,
        .unit = Unit::kPercent,
-       .meaning = {.headline = "A member runs out of connections.",
+       .meaning = {.headline = "A member is running out of connections.",
                    .past = {"A member was running out of connections."}},
        .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} has enough file descriptors again. They were short for "
+                 "{subject} of {cluster} has enough file descriptors again. It was running low for "
                  "{duration}."},
        .next = on_member("Find the client with the most connections, and restart that client.",
                          kConnectionsCommand),

@@ -28,10 +28,10 @@ void say_too_few_voters(const RuleInput& input, const Reading& /*reading*/, doub
 
 std::vector<Rule> quorum_rules() {
   const Ended works_again{Condition::kWritesWork,
-                          "The cluster {cluster} works again. It was down for {duration}."};
+                          "The cluster {cluster} is available again. It was down for {duration}."};
   return {
       {.name = "QuorumLost",
-       .help = "No voter completes a linearizable read: the cluster accepts no writes.",
+       .help = "No voter can complete a linearizable read: the cluster is not accepting writes.",
        .tuning = after(5s, 10s),
        .check = model::Check::kQuorumLost,
        .topic = Topic::kNoQuorum,
@@ -53,7 +53,7 @@ std::vector<Rule> quorum_rules() {
                      .uses_up_budgets = true,
                      .cause = CauseKind::kMember}},
       {.name = "etcdInsufficientMembers",
-       .help = "Fewer voters are alive than quorum needs.",
+       .help = "Fewer voters are alive than quorum requires.",
        .tuning = beyond({kOff, kOff, 1.0}, 3min),
        .measure = &available_voters,
        .say = &say_too_few_voters,

@@ -92,14 +92,16 @@ const std::vector<RateCase> kRateCases = {
      0.57,
      {{5, 15}},
      {"10.5 firing critical",
-      "16.8 resolved critical: Requests to infra1 of prod succeed again. Too many failed for 9 "
+      "16.8 resolved critical: Requests to infra1 of prod are succeeding again. The error rate was "
+      "high for 9 "
       "min 40 s."}},
     {"AProblemThatPausesIsOneAlert",
      "etcdHighNumberOfFailedGRPCRequests",
      0.57,
      {{5, 15}, {16.5, 20}},
      {"10.5 firing critical",
-      "21.8 resolved critical: Requests to infra1 of prod succeed again. Too many failed for 15 "
+      "21.8 resolved critical: Requests to infra1 of prod are succeeding again. The error rate was "
+      "high for 15 "
       "min."}},
     {"HeartbeatsThatWereLateForAMinute", "HeartbeatFailures", 2, {{5, 6}}, {}},
     {"HeartbeatsThatAreLateForLong",
@@ -107,14 +109,15 @@ const std::vector<RateCase> kRateCases = {
      2,
      {{5, 15}},
      {"7.3 firing warning",
-      "16.8 resolved warning: infra1 of prod no longer sends heartbeats too late. It did "
+      "16.8 resolved warning: infra1 of prod is no longer sending heartbeats late. They were late "
       "for 9 min 30 s."}},
     {"ProposalsThatFailForLong",
      "etcdHighNumberOfFailedProposals",
      50,
      {{5, 25}},
      {"20.7 firing warning",
-      "26.8 resolved warning: Writes through infra1 of prod succeed again. Too many failed for 19 "
+      "26.8 resolved warning: Writes through infra1 of prod are succeeding again. The error rate "
+      "was high for 19 "
       "min."}},
     {"ProposalsThatFailedForTenMinutes", "etcdHighNumberOfFailedProposals", 50, {{5, 15}}, {}},
 };

@@ -20,7 +20,7 @@ std::vector<Rule> repair_rules() {
        .next = on_monitor("Find out what blocks the repairs.", "etcd-monitor repair plan"),
        .relations = {.cause = kNoCause}},
       {.name = kRepairFailed,
-       .help = "A repair has stopped before its end.",
+       .help = "A repair stopped before it was complete.",
        .tuning = after(0s, 0s),
        .from_monitor = true,
        .scope = Scope::kCluster,
@@ -29,7 +29,7 @@ std::vector<Rule> repair_rules() {
        .ended =
            {Condition::kNone,
             "The failed repair of {cluster} is no longer reported. It stopped {duration} ago."},
-       .next = on_monitor("Look at its steps, and finish it by hand.", "etcd-monitor repair list"),
+       .next = on_monitor("Review its steps, and finish it manually.", "etcd-monitor repair list"),
        .relations = {.cause = kNoCause}},
       {.name = kRepairProposed,
        .help = "A repair is waiting for an operator's approval.",

@@ -53,11 +53,11 @@ void say_slow_requests(const RuleInput& input, const Reading& reading, double li
   const auto& member = input.members[reading.member];
   const auto family =
       member.read_latency_source.empty() ? member.write_latency_source : member.read_latency_source;
-  out.summary = fmt::format("{} is slow: 1 request in 100 takes over {} (limit {}).",
-                            full_name(input, reading), human_duration(Seconds(reading.value)),
-                            human_duration(Seconds(limit)));
+  out.summary =
+      fmt::format("{} is slow: p99 request latency is {} (limit {}).", full_name(input, reading),
+                  human_duration(Seconds(reading.value)), human_duration(Seconds(limit)));
   out.detail = family.empty() ? "Measured by this monitor's own reads. etcd measures the requests "
-                                "of all clients if it has the flag --metrics=extensive."
+                                "of all clients if it runs with --metrics=extensive."
                               : fmt::format("Measured by etcd: {}.", family);
 }
 
@@ -70,9 +70,9 @@ void median_read(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Rea
 }
 
 void say_slow_reads(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  out.summary = fmt::format("{} is slow: half of all reads take over {} (limit {}).",
-                            full_name(input, reading), human_duration(Seconds(reading.value)),
-                            human_duration(Seconds(limit)));
+  out.summary =
+      fmt::format("{} is slow: median read latency is {} (limit {}).", full_name(input, reading),
+                  human_duration(Seconds(reading.value)), human_duration(Seconds(limit)));
   out.detail = "Measured by this monitor's own linearizable reads, over one minute.";
 }
 
@@ -92,10 +92,9 @@ void slowest_round_trips(const RuleInput& input, RuleMemory& memory,
 }
 
 void say_slow_peers(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  out.summary =
-      fmt::format("{} gets late answers from a peer: 1 round trip in 100 takes over {} (limit {}).",
-                  full_name(input, reading), human_duration(Seconds(reading.value)),
-                  human_duration(Seconds(limit)));
+  out.summary = fmt::format("{} has high latency to a peer: p99 round-trip time is {} (limit {}).",
+                            full_name(input, reading), human_duration(Seconds(reading.value)),
+                            human_duration(Seconds(limit)));
 }
 
 }  // namespace
@@ -103,27 +102,27 @@ void say_slow_peers(const RuleInput& input, const Reading& reading, double limit
 std::vector<Rule> request_rules() {
   return {
       {.name = "etcdMemberCommunicationSlow",
-       .help = "The slowest hundredth of the round trips to a peer is too slow.",
+       .help = "The p99 round-trip time to a peer is too high.",
        .tuning = beyond({kOff, 0.15, kOff}, 10min),
        .measure = &slowest_round_trips,
        .say = &say_slow_peers,
        .unit = Unit::kSeconds,
        .values = {.look_back = 5min, .missing_because = "no peers, or no traffic to them yet"},
        .topic = Topic::kSymptom,
-       .meaning = {.headline = "Members answer each other slowly.",
+       .meaning = {.headline = "Latency between members is high.",
                    .impact = "Writes may be slow.",
-                   .past = {"Members answered each other slowly.",
+                   .past = {"Latency between members was high.",
                             "Writes may have been slow for {lasted}."}},
        .ended = {Condition::kMemberHasLoad,
-                 "{subject} of {cluster} gets fast answers from its peers again. They were late "
-                 "for {duration}."},
+                 "{subject} of {cluster} has normal latency to its peers again. It was high for "
+                 "{duration}."},
        .next = {&find_why_slow},
        .chart = Chart{Metric::kPeerRttP99},
        .relations = {.sign = Sign::kUnsteady,
                      .explains = {{.rules = {"etcdMemberCommunicationSlow"}}},
                      .uses_up_budgets = true}},
       {.name = "etcdGRPCRequestsSlow",
-       .help = "The slowest hundredth of the requests is too slow.",
+       .help = "The p99 request latency is too high.",
        .tuning = beyond({kOff, kOff, 0.15}, 10min),
        .measure = &slowest_requests,
        .say = &say_slow_requests,

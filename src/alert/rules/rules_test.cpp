@@ -228,8 +228,8 @@ const std::vector<Case> kHealth = {
     {"NoBenchmarkRan", "BenchmarkRegression", [](Scene&) {}, kSilent},
     {"PodsGrowOutOfLine", "PrefixGrowth",
      [](Scene& s) {
-       s.reported["PrefixGrowth"] = {
-           {.subject = "/registry/pods/", .summary = "The database of prod fills with pods."}};
+       s.reported["PrefixGrowth"] = {{.subject = "/registry/pods/",
+                                      .summary = "The database of prod is filling up with pods."}};
      },
      kWarn, 1s},
     {"NothingGrowsOutOfLine", "PrefixGrowth", [](Scene&) {}, kSilent},
@@ -302,12 +302,12 @@ TEST(KnownBadVersion, SaysWhichAndWhatIsSafe) {
     const char* says;
   };
   for (const auto& row : {
-           Row{"3.5.2", kWarn, "which can lose data. 3.5.33 is without them."},
-           Row{"3.5.16", Severity::kInfo, "3.5.33 is without them."},
+           Row{"3.5.2", kWarn, "which can lose data. Fixed in 3.5.33."},
+           Row{"3.5.16", Severity::kInfo, "Fixed in 3.5.33."},
            Row{"3.5.33", kSilent, ""},
-           Row{"3.4.44", Severity::kInfo, "No release of 3.4 is without them."},
-           Row{"3.6.13", Severity::kInfo, "3.6.14 is without them."},
-           Row{"3.7.0", Severity::kInfo, "3.7.1 is without them."},
+           Row{"3.4.44", Severity::kInfo, "No 3.4 release has all the fixes."},
+           Row{"3.6.13", Severity::kInfo, "Fixed in 3.6.14."},
+           Row{"3.7.0", Severity::kInfo, "Fixed in 3.7.1."},
            Row{"3.8.0", kSilent, ""},
            Row{"unknown", kSilent, ""},
        }) {
@@ -461,9 +461,10 @@ TEST(RuleSettings, SayWhatIsWrongWithThem) {
   for (const auto& row : {
            Row{{}, "name a built-in rule"},
            Row{{.name = "FdHigh", .warning = percent, .severity = kWarn}, "cannot be combined"},
-           Row{{.name = "etcdNoLeader", .warning = WrittenLimit{.value = 2}}, "follows from the"},
+           Row{{.name = "etcdNoLeader", .warning = WrittenLimit{.value = 2}},
+               "is derived from the"},
            Row{{.name = "NoLeader", .warning = percent}, "has no limits"},
-           Row{{.name = "FsyncSlow", .info = percent}, "is a limit like 10s"},
+           Row{{.name = "FsyncSlow", .info = percent}, "must be a limit such as 10s"},
            Row{{.name = "MemberHung", .wait = 10s}, "must be at least 1m"},
        }) {
     const auto complaints = row.settings.check();
@@ -490,8 +491,8 @@ TEST(DeadRule, SaysWhichRulesSeeNothingOnceAMemberHasHadPages) {
   ASSERT_EQ(findings.size(), 3U) << "members that joined just now hide nothing";
   EXPECT_EQ(findings[0].subject, "Own");
   EXPECT_EQ(findings[0].summary,
-            "Your rule Own sends no alert: no member of prod has a_metric, b_metric.");
-  EXPECT_EQ(findings[1].summary, "Your rule Broken sends no alert for prod: several elements.");
+            "Your rule Own cannot fire: no member of prod has a_metric, b_metric.");
+  EXPECT_EQ(findings[1].summary, "Your rule Broken cannot fire for prod: several elements.");
   EXPECT_EQ(findings[2].severity, model::Severity::kInfo);
   findings.clear();
   for (auto& member : scene.seen.members) member.scrape->error = Error{};

@@ -76,7 +76,7 @@ void say_fewer_than_required(const RuleInput& input, const Reading& /*reading*/,
     return;
   }
   out.summary =
-      fmt::format("Only {} of the {} members of {} work, fewer than the {} that you require.",
+      fmt::format("Only {} of the {} members of {} are up, fewer than the required {}.",
                   quorum.available, quorum.voters, input.seen.cluster, human_number(limit));
   out.detail = fmt::format("The cluster itself needs {}. {}", quorum.quorum_size,
                            model::describe_margin(quorum));
@@ -96,7 +96,7 @@ std::string describe_loss(const RuleInput& input) {
   }
   // Others were never started, or are reached by their peers only.
   if (std::ssize(down) != missing)
-    return fmt::format("Only {} of the {} members of {} work.", quorum.available, quorum.voters,
+    return fmt::format("Only {} of the {} members of {} are up.", quorum.available, quorum.voters,
                        input.seen.cluster);
   return fmt::format("{} of {} {} down.", model::join_names(down), input.seen.cluster,
                      missing > 1 ? "are" : "is");
@@ -110,7 +110,7 @@ std::string_view describe_risk(const RuleInput& input) {
       });
   const auto& quorum = input.assessment.quorum;
   if (quorum.available < quorum.quorum_size)
-    return "Whether the cluster still works is not known yet.";
+    return "It is not known yet whether the cluster still works.";
   return refuses_writes ? "One more failure stops the cluster."
                         : "The cluster still works, but stops if one more member fails.";
 }
@@ -125,10 +125,10 @@ void quorum_at_risk(const RuleInput& input, std::vector<Finding>& findings) {
         {.severity = Severity::kInfo,
          .summary =
              quorum.voters == 1
-                 ? fmt::format("The cluster {} has a single member, and stops if that fails.",
+                 ? fmt::format("The cluster {} has a single member, and stops if it fails.",
                                cluster)
                  : fmt::format("The cluster {} has two members, and stops if one fails.", cluster),
-         .detail = "Three members survive the loss of one.",
+         .detail = "A three-member cluster tolerates the loss of one.",
          .value = 0.0});
     return;
   }
@@ -136,11 +136,12 @@ void quorum_at_risk(const RuleInput& input, std::vector<Finding>& findings) {
   if (quorum.has_quorum == false || quorum.available < quorum.quorum_size ||
       quorum.failures_tolerated > 0)
     return;
-  findings.push_back({.severity = Severity::kCritical,
-                      .summary = fmt::format("{} {}", describe_loss(input), describe_risk(input)),
-                      .detail = fmt::format("With all members it survives the loss of {}.", full),
-                      .value = quorum.failures_tolerated,
-                      .threshold = full});
+  findings.push_back(
+      {.severity = Severity::kCritical,
+       .summary = fmt::format("{} {}", describe_loss(input), describe_risk(input)),
+       .detail = fmt::format("With all members up, it tolerates the loss of {}.", full),
+       .value = quorum.failures_tolerated,
+       .threshold = full});
 }
 
 }  // namespace
@@ -154,9 +155,9 @@ std::vector<Rule> spare_member_rules() {
        .say = &say_members_down,
        .topic = Topic::kFewerMembers,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "Not all members work.", .past = {"Not all members worked."}},
+       .meaning = {.headline = "Some members are down.", .past = {"Some members were down."}},
        .ended = {Condition::kLinksWork,
-                 "All members of {cluster} work again. Some were down for {duration}."},
+                 "All members of {cluster} are up again. Some were down for {duration}."},
        .next = {&start_missing_voters},
        .chart = only(model::Metric::kUp),
        .relations = {.yields_to = {"MemberUnreachable", "MemberHung", "Partition"},
@@ -173,10 +174,10 @@ std::vector<Rule> spare_member_rules() {
        .values = {.limit_follows = true},
        .topic = Topic::kFewerMembers,
        .scope = Scope::kCluster,
-       .meaning = {.headline = "Fewer members work than you require.",
-                   .past = {"Fewer members worked than you require."}},
+       .meaning = {.headline = "Fewer members are available than required.",
+                   .past = {"Fewer members were available than required."}},
        .ended = {Condition::kClusterWorks,
-                 "Enough members of {cluster} work again. Too few did for {duration}."},
+                 "Enough members of {cluster} are up again. Too few were up for {duration}."},
        .next = {&start_missing_voters},
        .chart = Chart{model::Metric::kUp},
        .relations = {.yields_to = {"QuorumLost"},
@@ -191,9 +192,10 @@ std::vector<Rule> spare_member_rules() {
        .topic = Topic::kFewerMembers,
        .scope = Scope::kCluster,
        .meaning = {.problem = ProblemKind::kOneMoreFailure},
-       .ended = {Condition::kClusterWorks,
-                 "The cluster {cluster} can lose a member again without stopping. It could not for "
-                 "{duration}."},
+       .ended =
+           {Condition::kClusterWorks,
+            "The cluster {cluster} can tolerate a member failure again. It had no redundancy for "
+            "{duration}."},
        .next = {&start_missing_voters},
        .chart = only(model::Metric::kUp),
        .relations = {.yields_to = {"QuorumLost", "AvailableNodes"},

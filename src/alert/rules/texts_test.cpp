@@ -55,9 +55,8 @@ const std::vector<TextCase> kTextCases = {
      [](Scene& s) {
        s.seen.alarms = {{.member = MemberId{2}, .type = model::AlarmType::kNospace}};
      },
-     [](Scene& s) { s.seen.alarms->clear(); },
-     "The alarm NOSPACE of etcd is active on infra2 of prod.",
-     "The alarm of etcd on prod is over. It lasted 30 min."},
+     [](Scene& s) { s.seen.alarms->clear(); }, "The NOSPACE alarm is active on infra2 of prod.",
+     "The etcd alarm on prod has been cleared. It lasted 30 min."},
     {"PartitionSuspected",
      [](Scene& s) {
        s.assessment.partition = {.suspected = true,
@@ -66,26 +65,26 @@ const std::vector<TextCase> kTextCases = {
      recover,
      "The network between the members of prod may be failing: infra3 may be cut off from the "
      "leader infra1.",
-     "The members of prod are in contact again. That was in doubt for 30 min."},
+     "The members of prod are connected again. A partition was suspected for 30 min."},
     {"RevisionStall", [](Scene& s) { s.assessment.members[2].lag = 2000; },
      [](Scene& s) { s.assessment.members[2].lag = 0; },
      "infra3 of prod is 2,000 changes behind the leader.",
      "infra3 of prod has caught up with the leader. It was behind for 30 min."},
     {"ApplyLag", set(Metric::kApplyLag, 1200), set(Metric::kApplyLag, 0),
-     "infra1 of prod does not keep up: 1,200 changes wait to be applied. At 5,000 it refuses "
+     "infra1 of prod is not keeping up: 1,200 changes are waiting to be applied. At 5,000 it "
+     "refuses "
      "requests.",
-     "infra1 of prod keeps up again. It was behind for 30 min."},
+     "infra1 of prod is keeping up again. It was behind for 30 min."},
     {"PendingProposals", set(Metric::kProposalsPending, 12), set(Metric::kProposalsPending, 0),
-     "Writes through infra1 of prod are held up: 12 wait for the other members.",
+     "Writes through infra1 of prod are held up: 12 are waiting for the other members.",
      "Writes through infra1 of prod are fast again. They were held up for 30 min."},
     {"HeartbeatFailures", set(Metric::kHeartbeatFailureRate, 0.2),
      set(Metric::kHeartbeatFailureRate, 0),
-     "The leader infra1 of prod sends heartbeats too late (12 per minute), so the members may "
-     "elect "
-     "another one.",
-     "infra1 of prod no longer sends heartbeats too late. It did for 30 min."},
+     "The leader infra1 of prod is sending heartbeats late (12 per minute), so the members may "
+     "elect a new leader.",
+     "infra1 of prod is no longer sending heartbeats late. They were late for 30 min."},
     {"SlowWatchers", set(Metric::kSlowWatchers, 3, Metric::kPendingEvents, 900),
-     set(Metric::kSlowWatchers, 0), "3 watchers on infra1 of prod receive events late.",
+     set(Metric::kSlowWatchers, 0), "3 watchers on infra1 of prod are receiving events late.",
      "The watchers on infra1 of prod are up to date again. They were late for 30 min."},
     {"CompactionStalled",
      [](Scene& s) {
@@ -93,19 +92,20 @@ const std::vector<TextCase> kTextCases = {
        s.set(Metric::kRevision, 480'000).set(Metric::kCompactRevision, 0);
      },
      set(Metric::kCompactRevision, 479'000),
-     "The cluster prod has never been compacted, so its database only grows.",
-     "The cluster prod was compacted. That was overdue for 30 min."},
+     "The cluster prod has never been compacted, so its database keeps growing.",
+     "The cluster prod was compacted. Compaction was overdue for 30 min."},
     {"FdHigh", set(Metric::kOpenFds, 850, Metric::kMaxFds, 1000), set(Metric::kOpenFds, 100),
-     "infra1 of prod uses 85 % of its file descriptors, and stops when it has none left.",
-     "infra1 of prod has enough file descriptors again. They were short for 30 min."},
+     "infra1 of prod is using 85 % of its file descriptors, and will stop if it runs out.",
+     "infra1 of prod has enough file descriptors again. It was running low for 30 min."},
     {"DefragInProgress",
      [](Scene& s) { s.verdict(model::Check::kDefragmenting, model::Severity::kInfo); },
      [](Scene& s) { s.assessment.verdicts.clear(); },
-     "infra1 of prod answers no requests: its defragmentation takes much longer than expected.",
+     "infra1 of prod is not serving requests: its defragmentation is taking much longer than "
+     "expected.",
      "The defragmentation of infra1 of prod has ended. It was overdue for 20 min."},
     {"BackupAge", [](Scene& s) { s.last_backup = s.now.wall - 40h; },
      [](Scene& s) { s.last_backup = s.now.wall; }, "The newest backup of prod is 40 h old.",
-     "The cluster prod has a new backup. That was overdue for 30 min."},
+     "The cluster prod has a new backup. It was overdue for 30 min."},
     {"BackupFailing",
      [](Scene& s) {
        s.reported["BackupFailing"] = {{.summary = "The last 2 backups of prod failed: no space."}};
@@ -115,7 +115,7 @@ const std::vector<TextCase> kTextCases = {
     {"BenchmarkRegression", [](Scene& s) { s.benchmark = {52, "P99 6.12 ms, was 4.03 ms"}; },
      [](Scene& s) { s.benchmark = {0, ""}; },
      "The scheduled benchmark of prod is 52 % worse than before: P99 6.12 ms, was 4.03 ms.",
-     "The benchmark of prod is as good as before again. It was worse for 30 min."},
+     "The benchmark of prod is back to its previous level. It was worse for 30 min."},
     {"Anomaly",
      [](Scene& s) {
        s.reported["Anomaly"] = {{.subject = "WAL fsync of m2",
@@ -123,14 +123,15 @@ const std::vector<TextCase> kTextCases = {
                                  .summary = "Unusual values in prod: WAL fsync of m2 (48 ms)."}};
      },
      [](Scene& s) { s.reported.clear(); }, "Unusual values in prod: WAL fsync of m2 (48 ms).",
-     "The values of prod are as usual again, or the new ones have become usual. That took 30 min."},
+     "The values of prod are back to normal, or have become the new baseline. That took 30 min."},
     {"ErrorBudget",
      [](Scene& s) {
        s.reported["ErrorBudget"] = {
            {.subject = "availability", .summary = "The cluster prod often loses quorum briefly."}};
      },
      [](Scene& s) { s.reported.clear(); }, "The cluster prod often loses quorum briefly.",
-     "The error budget for the availability of prod lasts again. It was used up too fast for 30 "
+     "The error budget for the availability of prod is back on track. It was being used up too "
+     "fast for 30 "
      "min."},
     {"PrefixGrowth",
      [](Scene& s) {
@@ -142,62 +143,63 @@ const std::vector<TextCase> kTextCases = {
                                                      "prod")};
      },
      [](Scene& s) { s.reported.clear(); },
-     "The database of prod fills with pods: 850 MB more within a day, 9.9 % of the quota.",
-     "The database of prod no longer fills with pods. They grew too fast for 30 min."},
+     "The database of prod is filling up with pods: 850 MB more within a day, 9.9 % of the quota.",
+     "The database of prod is no longer filling up with pods. They grew too fast for 30 min."},
     {"KnownBadVersion", [](Scene& s) { s.seen.members[0].status->version = "3.5.16"; },
      [](Scene& s) { s.seen.members[0].status->version = "3.6.99"; },
-     "The cluster prod runs etcd 3.5.16, which has 5 known security holes. 3.5.33 is without them.",
+     "The cluster prod runs etcd 3.5.16, which has 5 known security issues. Fixed in 3.5.33.",
      "No member of prod runs etcd 3.5.16 any more. It was reported for 30 min."},
     {"LeaderChanges", change_leader, [](Scene&) {},
      "The leader of prod has changed 5 times within 8 minutes.",
      "The leader of prod is stable again. It changed 5 times within 8 minutes."},
     {"etcdMembersDown", [](Scene& s) { lose_member(s); }, recover, "infra3 of prod is down.",
-     "All members of prod work again. Some were down for 30 min."},
+     "All members of prod are up again. Some were down for 30 min."},
     {"etcdInsufficientMembers", [](Scene& s) { lose_member(s, 2); }, recover,
-     "The cluster prod is down: only 1 of its 3 members works, and 2 are needed.",
-     "The cluster prod works again. It was down for 30 min."},
+     "The cluster prod is down: only 1 of its 3 members is up, and 2 are needed.",
+     "The cluster prod is available again. It was down for 30 min."},
     {"etcdNoLeader", set(Metric::kHasLeader, 0), set(Metric::kHasLeader, 1),
-     "infra1 of prod knows no leader, so writes through it fail.",
-     "infra1 of prod knows its leader again. It knew none for 30 min."},
+     "infra1 of prod has no leader, so writes through it fail.",
+     "infra1 of prod has a leader again. It was without one for 30 min."},
     {"etcdHighNumberOfLeaderChanges", change_leader, recover,
      "The leader of prod has changed 5 times within 8 minutes.",
      "The leader of prod is stable again. It changed too often for 30 min."},
     {"etcdHighNumberOfFailedGRPCRequests", set(Metric::kErrorRatio, 0.1, Metric::kRequestRate, 100),
-     set(Metric::kErrorRatio, 0), "10 % of the requests to infra1 of prod fail.",
-     "Requests to infra1 of prod succeed again. Too many failed for 30 min."},
+     set(Metric::kErrorRatio, 0), "10 % of the requests to infra1 of prod are failing.",
+     "Requests to infra1 of prod are succeeding again. The error rate was high for 30 min."},
     {"etcdGRPCRequestsSlow", set(Metric::kServerReadP99, 1.03), set(Metric::kServerReadP99, 0.01),
-     "infra1 of prod is slow: 1 request in 100 takes over 1 s (limit 0.15 s).",
+     "infra1 of prod is slow: p99 request latency is 1 s (limit 0.15 s).",
      "infra1 of prod is fast again. It was slow for 30 min."},
     {"etcdMemberCommunicationSlow", set(Metric::kPeerRttP99, 0.3), set(Metric::kPeerRttP99, 0.01),
-     "infra1 of prod gets late answers from a peer: 1 round trip in 100 takes over 0.3 s (limit "
+     "infra1 of prod has high latency to a peer: p99 round-trip time is 0.3 s (limit "
      "0.15 s).",
-     "infra1 of prod gets fast answers from its peers again. They were late for 30 min."},
+     "infra1 of prod has normal latency to its peers again. It was high for 30 min."},
     {"etcdHighNumberOfFailedProposals", set(Metric::kProposalsFailedRate, 5.6),
-     set(Metric::kProposalsFailedRate, 0), "Writes through infra1 of prod fail: 5.6 per second.",
-     "Writes through infra1 of prod succeed again. Too many failed for 30 min."},
+     set(Metric::kProposalsFailedRate, 0),
+     "Writes through infra1 of prod are failing: 5.6 per second.",
+     "Writes through infra1 of prod are succeeding again. The error rate was high for 30 min."},
     {"etcdHighFsyncDurations", set(Metric::kWalFsyncP99, 1.88), set(Metric::kWalFsyncP99, 0.002),
-     "The disk of infra1 of prod is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+     "The disk of infra1 of prod is slow: p99 fsync latency is 1.9 s (limit 1 s).",
      "The disk of infra1 of prod is fast again. It was slow for 30 min."},
     {"etcdHighCommitDurations", set(Metric::kBackendCommitP99, 0.3),
      set(Metric::kBackendCommitP99, 0.002),
-     "The disk of infra1 of prod is slow: 1 commit in 100 takes over 0.3 s (limit 0.25 s).",
+     "The disk of infra1 of prod is slow: p99 commit latency is 0.3 s (limit 0.25 s).",
      "The disk of infra1 of prod is fast again. It was slow for 30 min."},
     {"etcdDatabaseQuotaLowSpace", set(Metric::kDbSize, 2.06e9, Metric::kDbQuota, 2.147e9),
      set(Metric::kDbSize, 1e9), "The database of prod is 96 % full: 2.1 GB of 2.1 GB.",
      "The database of prod has space again: 1 GB of 2.1 GB. It was nearly full for 30 min."},
     {"etcdExcessiveDatabaseGrowth", set(Metric::kDbSizeIn4h, 2.9e9, Metric::kDbQuota, 2.147e9),
      set(Metric::kDbSizeIn4h, 1e9),
-     "The database of prod will be full within 4 hours if it grows as before.",
-     "The database of prod grows slowly again. It grew too fast for 30 min."},
+     "The database of prod will be full within 4 hours at the current growth rate.",
+     "The database of prod is no longer growing fast. It grew too fast for 30 min."},
     {"etcdDatabaseHighFragmentationRatio", set(Metric::kDbSizeInUse, 3e8, Metric::kDbSize, 1e9),
      set(Metric::kDbSize, 3.1e8),
      "Only 30 % of the database file of infra1 of prod is in use: 300 MB of 1 GB.",
-     "The database file of infra1 of prod is well used again. It was not for 30 min."},
+     "The database file of infra1 of prod is no longer fragmented. It was fragmented for 30 min."},
     {"FsyncSlow", set(Metric::kWalFsyncP99, 0.012), set(Metric::kWalFsyncP99, 0.002),
-     "The disk of infra1 of prod is slow: 1 write in 100 takes over 12 ms (limit 10 ms).",
+     "The disk of infra1 of prod is slow: p99 fsync latency is 12 ms (limit 10 ms).",
      "The disk of infra1 of prod is fast again. It was slow for 30 min."},
     {"CommitSlow", set(Metric::kBackendCommitP99, 0.03), set(Metric::kBackendCommitP99, 0.002),
-     "The disk of infra1 of prod is slow: 1 commit in 100 takes over 30 ms (limit 25 ms).",
+     "The disk of infra1 of prod is slow: p99 commit latency is 30 ms (limit 25 ms).",
      "The disk of infra1 of prod is fast again. It was slow for 30 min."},
     {"QuotaSteps",
      [](Scene& s) {
@@ -208,32 +210,32 @@ const std::vector<TextCase> kTextCases = {
      set(Metric::kDbSize, 1e9),
      "The database of prod is 88 % full: 1.9 GB of 2.1 GB. It will probably be full in "
      "3 to 6 hours.",
-     "The database of prod has space again: 1 GB of 2.1 GB. Space was short for 30 min."},
+     "The database of prod has space again: 1 GB of 2.1 GB. It was low on space for 30 min."},
     {"HighLatency", [](Scene& s) { s.members[0].read_probe_median_1m_ms = 150; },
      [](Scene& s) { s.members[0].read_probe_median_1m_ms = 2; },
-     "infra1 of prod is slow: half of all reads take over 0.15 s (limit 0.1 s).",
+     "infra1 of prod is slow: median read latency is 0.15 s (limit 0.1 s).",
      "infra1 of prod is fast again. It was slow for 30 min."},
     {"DatabaseSize", set(Metric::kDbSize, 7.6e9), set(Metric::kDbSize, 1e9),
      "The database of prod has reached 88 % of its limit: 7.6 GB of 8.6 GB.",
-     "The database of prod has space again. Space was short for 30 min."},
+     "The database of prod has space again. It was low on space for 30 min."},
     {"AvailableNodes",
      [](Scene& s) {
        s.thresholds.min_available_nodes = 3;
        lose_member(s);
      },
-     recover, "Only 2 of the 3 members of prod work, fewer than the 3 that you require.",
-     "Enough members of prod work again. Too few did for 30 min."},
+     recover, "Only 2 of the 3 members of prod are up, fewer than the required 3.",
+     "Enough members of prod are up again. Too few were up for 30 min."},
     {"DeadRule",
      [](Scene& s) {
        for (auto& member : s.seen.members) member.scrape = model::ProbeOutcome{};
        for (auto& member : s.members) member.scrapes = 3;
      },
      set(Metric::kProposalsPending, 0),
-     "The rule PendingProposals has no data from prod, so it sends no alert.",
+     "The rule PendingProposals has no data from prod, so it cannot fire.",
      "The rule PendingProposals has data from prod again. It had none for 21 min."},
     {"QuorumAtRisk", [](Scene& s) { lose_member(s); }, recover,
      "infra3 of prod is down. The cluster still works, but stops if one more member fails.",
-     "The cluster prod can lose a member again without stopping. It could not for 30 min."},
+     "The cluster prod can tolerate a member failure again. It had no redundancy for 30 min."},
 };
 
 class Texts : public testing::TestWithParam<TextCase> {};
@@ -294,17 +296,17 @@ model::Alert alert_of(std::string_view rule, std::string subject, std::string me
 TEST(Texts, EveryRuleHasATextForItsEnd) {
   const auto scene = Scene::of(3);
   const auto general = ended_text(scene.input(), alert_of("unknown", "", ""), {220s});
-  EXPECT_EQ(general, "A problem of prod is over. It lasted 3 min 40 s.");
+  EXPECT_EQ(general, "A problem with prod is resolved. It lasted 3 min 40 s.");
   for (const auto& rule : catalogue()) {
     const auto text = ended_text(scene.input(), alert_of(rule.name, "infra2", "2"), {220s});
     EXPECT_EQ(text_fault(text, "prod", "infra2"), "") << rule.name;
     EXPECT_NE(text, general) << "no text for the end of " << rule.name;
   }
   EXPECT_EQ(ended_text(scene.input(), alert_of("MemberUnreachable", "infra3", "3"), {220s}),
-            "infra3 of prod answers again. It was down for 3 min 40 s.");
+            "infra3 of prod is responding again. It was down for 3 min 40 s.");
   EXPECT_EQ(ended_text(scene.input(), alert_of("MemberUnreachable", "infra3", "3"),
                        {.lasted = 220s, .monitor_only = true}),
-            "infra3 of prod answers again. This monitor could not reach it for 3 min 40 s.");
+            "infra3 of prod is responding again. This monitor could not reach it for 3 min 40 s.");
 }
 
 TEST(Texts, AnEndNamesASubjectThatIsEmptyOrNotPrintable) {
@@ -314,8 +316,10 @@ TEST(Texts, AnEndNamesASubjectThatIsEmptyOrNotPrintable) {
     const char* subject;
     const char* begins;
   } rows[] = {
-      {"PrefixGrowth", "", "The database of prod no longer fills with keys without a slash."},
-      {"PrefixGrowth", "/a\nb/", "The database of prod no longer fills with keys below /a b/."},
+      {"PrefixGrowth", "",
+       "The database of prod is no longer filling up with keys without a slash."},
+      {"PrefixGrowth", "/a\nb/",
+       "The database of prod is no longer filling up with keys under /a b/."},
       {"QuotaSteps", "", "The database of prod has space again."},
   };
   for (const auto& row : rows) {
@@ -330,11 +334,12 @@ void raise_nospace(Scene& scene) {
 
 TEST(Texts, AProblemThatSomethingWorseHidesIsNotOver) {
   constexpr const char* kOver = "";
-  constexpr const char* kSilent = "infra3 of prod has another problem now: it does not answer.";
+  constexpr const char* kSilent =
+      "infra3 of prod now has a different problem: it is not responding.";
   constexpr const char* kRefuses =
-      "The cluster prod has another problem now: it refuses all writes.";
+      "The cluster prod now has a different problem: it refuses all writes.";
   constexpr const char* kNoWrites =
-      "The cluster prod has another problem now: it accepts no writes.";
+      "The cluster prod now has a different problem: it is not accepting writes.";
   const Change two_down = [](Scene& s) {
     lose_member(s, 2);
     s.assessment.members[2].reach = model::Reach::kReachable;
@@ -354,7 +359,7 @@ TEST(Texts, AProblemThatSomethingWorseHidesIsNotOver) {
                  two_down(s);
                  s.assessment.quorum.has_quorum = true;
                },
-               "The cluster prod has another problem now: too few of its members work."},
+               "The cluster prod now has a different problem: too few of its members are up."},
            Row{"ItHangsNow", "MemberUnreachable", hangs, kSilent},
            Row{"ASlowMemberIsDown", "HighLatency", hangs, kSilent},
            Row{"NoRequestsSucceedWithoutQuorum", "etcdHighNumberOfFailedGRPCRequests", two_down,
@@ -365,7 +370,7 @@ TEST(Texts, AProblemThatSomethingWorseHidesIsNotOver) {
            Row{"AFullDatabaseHidesNoMember", "MemberUnreachable", raise_nospace, kOver},
            Row{"WithoutPermissionMetricsAreProof", "etcdHighFsyncDurations", unknown, kOver},
            Row{"ADeadMemberHasNoLinks", "Partition", [](Scene& s) { lose_member(s); },
-               "The cluster prod has another problem now: not all of its members work."},
+               "The cluster prod now has a different problem: not all of its members are up."},
            Row{"ItLeftTheCluster", "HighLatency",
                [&](Scene& s) {
                  two_down(s);
@@ -411,10 +416,10 @@ TEST(Texts, AnAlertWithoutValuesIsNotSaidToBeOver) {
   const auto scene = Scene::of(3);
   const Ending unknown{.lasted = 220s, .has_values = false};
   EXPECT_EQ(ended_text(scene.input(), alert_of("FdHigh", "infra2", "2"), unknown),
-            "FdHigh may continue on infra2 of prod: there have been no values for 10 minutes. It "
+            "FdHigh may be ongoing on infra2 of prod: there has been no data for 10 minutes. It "
             "lasted at least 3 min 40 s.");
   EXPECT_EQ(ended_text(scene.input(), alert_of("CompactionStalled", "", ""), unknown),
-            "CompactionStalled may continue on prod: there have been no values for 10 minutes. It "
+            "CompactionStalled may be ongoing on prod: there has been no data for 10 minutes. It "
             "lasted at least 3 min 40 s.");
 }
 
@@ -441,13 +446,14 @@ TEST(Texts, AnAlertDoesNotResolveWhileSomethingWorseHidesItsProblem) {
   }
   ASSERT_EQ(engine.active()->size(), 1U);
   EXPECT_EQ(engine.active()->front()->summary,
-            "The cluster prod has another problem now: it accepts no writes.");
+            "The cluster prod now has a different problem: it is not accepting writes.");
   recover(scene);
   scene.advance(1min);
   const auto events = engine.step(scene.now, scene.input());
   ASSERT_EQ(events.size(), 1U);
-  EXPECT_EQ(events[0].alert.summary,
-            "The cluster prod can lose a member again without stopping. It could not for 6 min.");
+  EXPECT_EQ(
+      events[0].alert.summary,
+      "The cluster prod can tolerate a member failure again. It had no redundancy for 6 min.");
 }
 
 TEST(Texts, UsersRulesKeepTheirOwnWords) {
@@ -456,7 +462,7 @@ TEST(Texts, UsersRulesKeepTheirOwnWords) {
   EXPECT_EQ(ended_user_text(alert, {220s}, true),
             "Resolved after 3 min 40 s: infra3 syncs in 2.5s");
   EXPECT_EQ(ended_user_text(alert, {220s}, false),
-            "SlowDisk no longer fires for infra3 of prod. It did for 3 min 40 s.");
+            "SlowDisk is no longer firing for infra3 of prod. It fired for 3 min 40 s.");
   alert.summary.clear();
   EXPECT_EQ(ended_user_text(alert, {220s}, true), ended_user_text(alert, {220s}, false));
 }

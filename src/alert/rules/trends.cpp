@@ -40,33 +40,33 @@ std::vector<Rule> trend_rules() {
        .meaning = {.headline = "The cluster is slower than before.",
                    .past = {"The cluster was slower than before."}},
        .ended = {Condition::kNone,
-                 "The benchmark of {cluster} is as good as before again. It was worse for "
+                 "The benchmark of {cluster} is back to its previous level. It was worse for "
                  "{duration}."},
        .next = without_command("Compare what has changed since the last good run: disk, network, "
-                               "version of etcd, other load."),
+                               "etcd version, other load."),
        .relations = {.chain = Chain::kSlowness, .cause = kNoCause}},
       {.name = kAnomaly,
-       .help = "Latencies, rates or errors are far from their own past.",
+       .help = "Latencies, rates or errors deviate strongly from their history.",
        .tuning = after(0s, 60s),
        .topic = Topic::kSideEffect,
        .scope = Scope::kCluster,
        .meaning = {.headline = "Some values are unusual.", .past = {"Some values were unusual."}},
        .ended = {Condition::kNone,
-                 "The values of {cluster} are as usual again, or the new ones have become usual. "
+                 "The values of {cluster} are back to normal, or have become the new baseline. "
                  "That took {duration}."},
        .next = on_monitor("See what else happened at that time.", "etcd-monitor explain"),
        .relations = {.chain = Chain::kSlowness, .cause = kNoCause}},  // an event reports the same
       {.name = kErrorBudget,
-       .help = "An error budget is used up too fast by problems that no other alert reports.",
+       .help = "An error budget is being used up too fast by problems that no other alert reports.",
        .tuning = after(0s, 60s),
        .topic = Topic::kSideEffect,
-       .meaning = {.headline = "Short outages use up an error budget.",
+       .meaning = {.headline = "Short outages are using up an error budget.",
                    .impact = "Some requests fail each time.",
                    .past = {"Short outages were using up an error budget.",
                             "Some requests failed during each outage."}},
        .ended = {Condition::kNone,
-                 "The error budget for the {subject} of {cluster} lasts again. It was used up too "
-                 "fast for {duration}."},
+                 "The error budget for the {subject} of {cluster} is back on track. It was being "
+                 "used up too fast for {duration}."},
        .next = on_monitor("Find out what happened each time: elections, restarts, slow disks.",
                           "etcd-monitor history events --from=6h"),
        .relations = {.uses_up_budgets = true, .cause = kNoCause}},

@@ -30,12 +30,12 @@ Finding finding_of(const std::string& cluster, std::string_view version, const R
   const auto what =
       grave ? std::string("which can lose data")
       : security > 0
-          ? fmt::format("which has {} known security hole{}", security, security > 1 ? "s" : "")
-          : fmt::format("which has {} known fault{}", faults.size(), faults.size() > 1 ? "s" : "");
+          ? fmt::format("which has {} known security issue{}", security, security > 1 ? "s" : "")
+          : fmt::format("which has {} known bug{}", faults.size(), faults.size() > 1 ? "s" : "");
   finding.summary = fmt::format(
       "The cluster {} runs etcd {}, {}. {}", cluster, version, what,
-      safe ? fmt::format("{}.{}.{} is without them.", release.major, release.minor, *safe)
-           : fmt::format("No release of {}.{} is without them.", release.major, release.minor));
+      safe ? fmt::format("Fixed in {}.{}.{}.", release.major, release.minor, *safe)
+           : fmt::format("No {}.{} release has all the fixes.", release.major, release.minor));
   finding.detail = fmt::format("On {}: ", members);
   for (std::size_t i = 0; i < faults.size(); ++i)
     finding.detail += fmt::format("{}{}", i == 0 ? "" : "; ", faults[i]->text);
@@ -79,18 +79,18 @@ std::vector<Rule> version_rules() {
        .meaning = {.headline = "Members run different versions of etcd.",
                    .past = {"Members ran different versions of etcd."}},
        .ended = {Condition::kClusterWorks,
-                 "The members of {cluster} run matching versions again. They did not for "
+                 "The members of {cluster} run matching versions again. They differed for "
                  "{duration}."},
        .next = with_etcdctl("Finish the upgrade: one member at a time, the leader last, and wait "
                             "until each is healthy.",
                             kStatusCommand),
        .relations = {.caused_by_maintenance = true, .cause = CauseKind::kChange}},
       {.name = "KnownBadVersion",
-       .help = "A member runs a release with faults that a later one has fixed.",
+       .help = "A member runs a release with bugs that are fixed in a later one.",
        .tuning = after(60s, 300s),
        .find = &known_bad_versions,
-       .meaning = {.headline = "The members run a release with known faults.",
-                   .past = {"The members ran a release with known faults."}},
+       .meaning = {.headline = "The members run a release with known bugs.",
+                   .past = {"The members ran a release with known bugs."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "No member of {cluster} runs {subject} any more. It was reported for {duration}."},
        .next = with_etcdctl("Plan the upgrade of {member}: save a snapshot first, then upgrade one "

@@ -115,7 +115,7 @@ void compare_annotations(const ExpectedAlert& expected, const Active& active,
     const auto a = quoted(wanted, expected.annotations);
     const auto b = quoted(is, active.annotations);
     if (a != b)
-      lines.push_back(fmt::format("annotation {} of {}: expected {}, is {}", name,
+      lines.push_back(fmt::format("annotation {} of {}: expected {}, got {}", name,
                                   promql::text_of({}, shown), a, b));
   }
 }
@@ -148,7 +148,7 @@ std::vector<std::string> compare(const AlertCase& wanted, const std::vector<Cour
       missing.erase(match);
     });
   }
-  if (!known && !wanted.expected.empty()) lines.emplace_back("there is no rule of this name");
+  if (!known && !wanted.expected.empty()) lines.emplace_back("there is no rule with this name");
   for (const auto* expected : missing)
     lines.push_back("missing: " + text_of_alert(expected->labels, expected->annotations));
   return lines;

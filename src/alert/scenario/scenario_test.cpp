@@ -86,7 +86,7 @@ TEST(Scenario, SaysWhatDiffers) {
       lines,
       ElementsAre(
           R"(missing: {instance="a", severity="critical"})",
-          R"(annotation summary of {instance="a", severity="critical"}: expected "b", is "a")",
+          R"(annotation summary of {instance="a", severity="critical"}: expected "b", got "a")",
           HasSubstr(R"(not expected: {instance="a", severity="critical"})"),
           R"(not expected: up{instance="a"} 1)", "missing: up 1"));
 }

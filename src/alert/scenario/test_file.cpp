@@ -94,7 +94,7 @@ class Reader : private NodeReader {
     AlertCase made{.at = span_of(node.find("eval_time"), path + ".eval_time").count(),
                    .alert = text_of(node.find("alertname"), path + ".alertname"),
                    .expected = {}};
-    if (made.alert.empty()) refuse(node.line, path + ".alertname", "is needed");
+    if (made.alert.empty()) refuse(node.line, path + ".alertname", "is required");
     for (const auto* entry : entries(node.find("exp_alerts"), path + ".exp_alerts")) {
       if (!is_section(*entry, path + ".exp_alerts", {"exp_labels", "exp_annotations"})) continue;
       made.expected.push_back({texts_of(entry->find("exp_labels"), path + ".exp_labels"),

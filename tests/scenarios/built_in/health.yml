@@ -33,7 +33,7 @@ tests:
       - {eval_time: 4m, alertname: AvailableNodes}
       - eval_time: 6m
         alertname: AvailableNodes
-        exp_alerts: [{exp_labels: {severity: critical}, exp_annotations: {summary: 'The cluster test is down: only 1 of its 3 members works, and 2 are needed.'}}]
+        exp_alerts: [{exp_labels: {severity: critical}, exp_annotations: {summary: 'The cluster test is down: only 1 of its 3 members is up, and 2 are needed.'}}]
       - {eval_time: 8m, alertname: QuorumLost, exp_alerts: [{exp_labels: {severity: critical}}]}
       - {eval_time: 20m, alertname: QuorumAtRisk}
 

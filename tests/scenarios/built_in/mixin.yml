@@ -14,12 +14,12 @@ tests:
         alertname: etcdInsufficientMembers
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: 'The cluster test is down: only 1 of its 3 members works, and 2 are needed.'}
+            exp_annotations: {summary: 'The cluster test is down: only 1 of its 3 members is up, and 2 are needed.'}
       - eval_time: 11m
         alertname: etcdInsufficientMembers
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: 'The cluster test is down: no member works.'}
+            exp_annotations: {summary: 'The cluster test is down: no member is up.'}
       - {eval_time: 23m, alertname: etcdMembersDown}
       - eval_time: 24m
         alertname: etcdMembersDown
@@ -172,6 +172,6 @@ tests:
         alertname: etcdDatabaseHighFragmentationRatio
         exp_alerts:
           - exp_labels: {severity: warning, subject: infra3}
-            exp_annotations: {description: A defragmentation gives the rest back to the disk.}
+            exp_annotations: {description: A defragmentation returns the rest to the file system.}
       - {eval_time: 5m, alertname: QuotaSteps, exp_alerts: [{exp_labels: {severity: critical, subject: infra1}}]}
       - {eval_time: 5m, alertname: DatabaseSize, exp_alerts: [{exp_labels: {severity: critical, subject: infra1}}]}
