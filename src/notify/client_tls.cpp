@@ -6,14 +6,12 @@ const config::Schema& ClientTlsOptions::schema() {
   using T = ClientTlsOptions;
   using config::field;
   static const auto kSchema = config::Schema::of<T>(
-      "Alerts",
-      {field(
-           "ca_file", &T::ca_file,
-           "Authorities that the server's certificate must come from (PEM). Empty: the system's."),
-       field("cert_file", &T::cert_file, "Client certificate (PEM)."),
-       field("key_file", &T::key_file, "Key of the client certificate (PEM)."),
-       field("insecure_skip_verify", &T::insecure_skip_verify,
-             "Accept any certificate. Only for tests.")});
+      "Alerts", {field("ca_file", &T::ca_file,
+                       "CA certificates for verifying the server (PEM). Empty: the system's CAs."),
+                 field("cert_file", &T::cert_file, "Client certificate (PEM)."),
+                 field("key_file", &T::key_file, "Key of the client certificate (PEM)."),
+                 field("insecure_skip_verify", &T::insecure_skip_verify,
+                       "Accept any certificate. Only for tests.")});
   return kSchema;
 }
 

@@ -11,10 +11,10 @@ std::vector<config::Field> common_fields(std::string description) {
   return {
       field("enabled", &T::enabled, std::move(description)),
       field("min_severity", &T::min_severity,
-            "Less severe alerts are not sent to this channel. If it is not set: `warning`, and "
-            "chat and mail receive the info alerts of a day in one message."),
+            "Less severe alerts are not sent to this channel. If unset: `warning`, and chat and "
+            "email channels get a daily digest of info alerts."),
       field("send_resolved", &T::send_resolved, "Also send a message when an alert is resolved."),
-      field("timeout", &T::timeout, "Longest time for one attempt to send.").min(1s).max(2min)};
+      field("timeout", &T::timeout, "Timeout for each delivery attempt.").min(1s).max(2min)};
 }
 
 std::vector<config::ValidationError> check_required(bool enabled,
@@ -22,7 +22,7 @@ std::vector<config::ValidationError> check_required(bool enabled,
   std::vector<config::ValidationError> errors;
   for (const auto& [key, empty] : keys) {
     if (enabled && empty)
-      errors.push_back({std::string(key), "is needed while the channel is enabled"});
+      errors.push_back({std::string(key), "is required when the channel is enabled"});
   }
   return errors;
 }
@@ -36,7 +36,7 @@ config::ValueError http_url_error(const Secret& url) {
   if (text.empty()) return std::nullopt;
   if (!text.starts_with("http://") && !text.starts_with("https://"))
     return "must begin with http:// or https://";
-  if (text.find_first_of(" \t\r\n") != std::string::npos) return "must not contain blanks";
+  if (text.find_first_of(" \t\r\n") != std::string::npos) return "must not contain spaces";
   return std::nullopt;
 }
 
@@ -48,7 +48,7 @@ config::ValueError header_error(const Secret& header) {
   const bool fine = !name.empty() && name.size() < line.size() &&
                     name.find_first_not_of(kAllowed) == std::string_view::npos &&
                     line.find_first_of("\r\n") == std::string_view::npos;
-  return fine ? std::nullopt : config::ValueError("is no header; write \"Name: value\"");
+  return fine ? std::nullopt : config::ValueError("is not a valid header; use \"Name: value\"");
 }
 
 std::pair<std::string, Secret> split_header(const Secret& header) {

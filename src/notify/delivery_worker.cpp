@@ -98,7 +98,7 @@ void DeliveryWorker::start(std::vector<Lane> lanes, metrics::Registry& registry)
     state->failed = counter("retry");
     state->dead = counter("rejected");
     state->seconds = &registry.histogram("etcdmon_notification_seconds",
-                                         "Time of an attempt to deliver a notification.",
+                                         "Duration of an attempt to deliver a notification.",
                                          metrics::duration_bounds(), {{"channel", name}});
     lanes_.push_back(std::move(state));
   }
@@ -149,7 +149,7 @@ Task<> DeliveryWorker::run(LaneState& lane) {
     auto claimed = co_await claim(lane);
     if (!claimed) {
       if (!std::exchange(lane.outbox_failing, true))
-        logger_.error("the outbox cannot be read: notifications wait",
+        logger_.error("the outbox cannot be read: notifications are delayed",
                       {{"channel", name}, {"why", claimed.error().message}});
       co_await async::sleep_for(kOutboxRetryAfter);
       continue;
@@ -284,7 +284,7 @@ Outcome DeliveryWorker::reject_expired(const store::Lease& lease, Outcome outcom
   if (outcome.kind != Outcome::Kind::kRetry || age < options_.give_up_after) return outcome;
   outcome.kind = Outcome::Kind::kRejected;
   outcome.why =
-      fmt::format("given up after {} attempts; the last one: {}", lease.attempt, outcome.why);
+      fmt::format("gave up after {} attempts; last error: {}", lease.attempt, outcome.why);
   return outcome;
 }
 
@@ -322,7 +322,7 @@ void DeliveryWorker::record_delivery(ChannelHealth& health) {
   health.last_delivered = clock_.now().wall;
   health.broken = false;
   if (std::exchange(health.failing_since, std::nullopt))
-    logger_.info("notifications are delivered again", {{"channel", health.channel}});
+    logger_.info("notifications are being delivered again", {{"channel", health.channel}});
 }
 
 void DeliveryWorker::note_delivered(std::string_view channel) {

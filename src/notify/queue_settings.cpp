@@ -41,7 +41,7 @@ ValueError word_error(const std::string& word) {
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
   if (word.size() <= 63 && word.find_first_not_of(kAllowed) == std::string::npos)
     return std::nullopt;
-  return "write at most 63 letters, digits, dots, dashes and underscores";
+  return "use at most 63 letters, digits, dots, dashes and underscores";
 }
 
 ValueError prefix_error(const std::string& prefix) {
@@ -52,7 +52,7 @@ ValueError prefix_error(const std::string& prefix) {
 
 Result<RedisAddress> parse_redis_url(std::string_view url) {
   if (url.find('@') != std::string_view::npos)
-    return wrong("user and password do not belong into a URL: write `username` and `password`");
+    return wrong("the URL must not contain credentials: use `username` and `password`");
   RedisAddress address;
   auto rest = url;
   for (const auto& [scheme, tls] : {std::pair<std::string_view, bool>{"redis://", false},
@@ -71,7 +71,7 @@ Result<RedisAddress> parse_redis_url(std::string_view url) {
     const auto parsed = std::from_chars(number.data(), end, address.database);
     const bool fine = parsed.ec == std::errc{} && parsed.ptr == end;
     if (!number.empty() && (!fine || address.database >= kMostDatabases))
-      return wrong(fmt::format("\"{}\" is no database; write redis://host:6379/0", number));
+      return wrong(fmt::format("\"{}\" is not a valid database; use redis://host:6379/0", number));
     rest = rest.substr(0, slash);
   }
   auto endpoint = net::parse_endpoint(rest, kRedisPort);
@@ -114,7 +114,7 @@ std::vector<ValidationError> RedisSettings::check() const {
   if (!username.empty() && password.empty()) complaints.push_back({"username", "needs `password`"});
   if (tls.cert_file.empty() != tls.key_file.empty())
     complaints.push_back({tls.cert_file.empty() ? "tls.key_file" : "tls.cert_file",
-                          "certificate and key come together"});
+                          "the certificate and the key must be set together"});
   return complaints;
 }
 

@@ -43,9 +43,9 @@ INSTANTIATE_TEST_SUITE_P(
         Url{"Database", "redis://redis-0:6379/7", {{.host = "redis-0", .port = 6379}, 7}},
         Url{"NoScheme", "redis-0:6379", {{.host = "redis-0", .port = 6379}, 0}},
         Url{"Ipv6", "rediss://[::1]:7000/1", {{.tls = true, .host = "::1", .port = 7000}, 1}},
-        Url{"Login", "redis://me:s3cret@redis-0", {}, "do not belong into a URL"},
+        Url{"Login", "redis://me:s3cret@redis-0", {}, "must not contain credentials"},
         Url{"Http", "https://redis-0", {}, "must begin with redis://"},
-        Url{"NoNumber", "redis://redis-0/queue", {}, "is no database"},
+        Url{"NoNumber", "redis://redis-0/queue", {}, "is not a valid database"},
         Url{"NoHost", "redis://", {}, "\""}),
     testing::PrintToStringParamName());
 

@@ -36,13 +36,13 @@ constexpr ChannelRow row() {
 }
 
 constexpr std::array kChannels = {
-    row<"email", Audience::kPeople, "Alerts by mail.", &ChannelOptions::email, &make_email>(),
+    row<"email", Audience::kPeople, "Alerts by email.", &ChannelOptions::email, &make_email>(),
     row<"slack", Audience::kPeople, "Alerts to Slack.", &ChannelOptions::slack, &make_slack>(),
     row<"pagerduty", Audience::kPager, "Alerts to PagerDuty.", &ChannelOptions::pagerduty,
         &make_pagerduty>(),
     row<"webhook", Audience::kProgram, "Alerts to any HTTP receiver.", &ChannelOptions::webhook,
         &make_webhook>(),
-    row<"alertmanager", Audience::kProgram, "Alerts into Prometheus's Alertmanager.",
+    row<"alertmanager", Audience::kProgram, "Alerts to Prometheus Alertmanager.",
         &ChannelOptions::alertmanager, &make_alertmanager>(),
     row<"teams", Audience::kPeople, "Alerts to Microsoft Teams.", &ChannelOptions::teams,
         &make_teams>(),
@@ -54,7 +54,7 @@ constexpr std::array kChannels = {
         &make_opsgenie>(),
     row<"mattermost", Audience::kPeople, "Alerts to Mattermost or Rocket.Chat.",
         &ChannelOptions::mattermost, &make_mattermost>(),
-    row<"ntfy", Audience::kPeople, "Alerts to telephones, by ntfy.", &ChannelOptions::ntfy,
+    row<"ntfy", Audience::kPeople, "Push notifications through ntfy.", &ChannelOptions::ntfy,
         &make_ntfy>(),
     row<"exec", Audience::kProgram, "Alerts to a program.", &ChannelOptions::exec, &make_exec>(),
 };

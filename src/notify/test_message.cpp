@@ -23,7 +23,7 @@ Result<const ChannelRow*> find_channel(std::string_view name) {
   }
   const auto similar = config::closest(std::string(name), names);
   return Error{ErrorCode::kNotFound,
-               fmt::format("there is no channel \"{}\"{}; there are: {}", name,
+               fmt::format("there is no channel \"{}\"{}; available channels: {}", name,
                            similar.empty() ? "" : fmt::format("; did you mean \"{}\"?", similar),
                            fmt::join(names, ", ")),
                Cause::kLocal};

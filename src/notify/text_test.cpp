@@ -30,7 +30,7 @@ TEST(Text, TitlesAreWhatAPhoneShows) {
     notification.kind = MessageKind::kResolved;
     notification.status = model::NotificationStatus::kResolved;
     for (auto& alert : notification.alerts) alert.resolved = true;
-    notification.alerts[0].summary = "s3 of shop answers again. It was down for 3 min 40 s.";
+    notification.alerts[0].summary = "s3 of shop is responding again. It was down for 3 min 40 s.";
   };
   for (const auto& [what, change, want] : std::vector<Row>{
            {"new", [](auto&) {}, std::string("CRITICAL: ") + kDown},
@@ -53,11 +53,12 @@ TEST(Text, TitlesAreWhatAPhoneShows) {
               n.kind = MessageKind::kChanged;
               auto ended = n.alerts[0];
               ended.resolved = true;
-              ended.summary = "The cluster shop works again. It was down for 12 min.";
+              ended.summary = "The cluster shop is available again. It was down for 12 min.";
               n.alerts.insert(n.alerts.begin(), ended);
               n.remains = {"s3 of shop is still down."};
             },
-            "Resolved: the cluster shop works again. It was down for 12 min. s3 of shop is still "
+            "Resolved: the cluster shop is available again. It was down for 12 min. s3 of shop is "
+            "still "
             "down."},
            {"a reminder",
             [](auto& n) {
@@ -77,7 +78,8 @@ TEST(Text, TitlesAreWhatAPhoneShows) {
               for (auto& alert : n.alerts) alert.acknowledged_by = "ann";
             },
             std::string("Acknowledged by ann: ") + kDown},
-           {"resolved", end, "Resolved: s3 of shop answers again. It was down for 3 min 40 s."},
+           {"resolved", end,
+            "Resolved: s3 of shop is responding again. It was down for 3 min 40 s."},
            {"two incidents", [](auto& n) { n.alerts[1].incident = "other"; },
             std::string("Warning (2 problems): ") + kDown},
            {"a user's rule",
@@ -100,7 +102,7 @@ TEST(Text, PlainTextHasTheNextStepBeforeTheEvidence) {
   EXPECT_EQ(plain_text(test::member_down(), "https://mon.example.com"),
             std::string("CRITICAL: ") + kDown + R"(
 
-Start s3, and restart nothing else.
+Start s3, and do not restart anything else.
 On 10.20.3.14:
   sudo systemctl start etcd
 This changes s3 only.
@@ -126,9 +128,9 @@ TEST(Text, AResolvedMessageIsShort) {
     alert.ends_at = test::kNoon;
   }
   notification.alerts.resize(1);
-  notification.alerts[0].summary = "s3 of shop answers again. It was down for 5 min.";
+  notification.alerts[0].summary = "s3 of shop is responding again. It was down for 5 min.";
   EXPECT_EQ(plain_text(notification, "https://mon.example.com"),
-            "Resolved: s3 of shop answers again. It was down for 5 min.\n\n"
+            "Resolved: s3 of shop is responding again. It was down for 5 min.\n\n"
             "Dashboard: https://mon.example.com/ui/alerts/id-MemberUnreachable\n\n"
             "MemberUnreachable · shop/s3 · began 2026-11-25 11:55 UTC\n");
 }
@@ -210,7 +212,7 @@ TEST(Text, SentencesAreSplitWhereTheyFit) {
 TEST(Text, AnnotationsContainTheNextStep) {
   const auto alert = test::member_down().alerts.front();
   EXPECT_EQ(annotations_of(alert, "").at("next_step"),
-            "Start s3, and restart nothing else. On 10.20.3.14: sudo systemctl start etcd");
+            "Start s3, and do not restart anything else. On 10.20.3.14: sudo systemctl start etcd");
 }
 
 TEST(Text, OnlyWebAddressesAreLinks) {

@@ -128,7 +128,7 @@ const config::Schema& AlertmanagerOptions::schema() {
        field("username", &T::username, "User for Basic authentication. Empty: none."),
        field("password", &T::password, "Password of that user."),
        field("resend_every", &T::resend_every,
-             "Time after which all firing alerts are sent again. Alertmanager resolves an alert "
+             "Interval at which all firing alerts are resent. Alertmanager resolves an alert "
              "that it "
              "has not received for four times as long.")
            .min(5s)

@@ -34,7 +34,7 @@ TEST(Discord, ContentIsTheTitleAndTheEmbedSaysWhatToDo) {
   EXPECT_THAT(body.at("content").get<std::string>(), testing::StartsWith("CRITICAL: s3 of shop"));
   EXPECT_EQ(body.at("embeds").at(0).at("color"), 0xb4200e);
   EXPECT_THAT(body.at("embeds").at(0).at("description").get<std::string>(),
-              testing::AllOf(testing::StartsWith("Start s3, and restart nothing else.\n"),
+              testing::AllOf(testing::StartsWith("Start s3, and do not restart anything else.\n"),
                              testing::HasSubstr("[Runbook](https://mon.example.com/"),
                              testing::EndsWith("shop/s3 · since <t:1795607700:f>")));
 }

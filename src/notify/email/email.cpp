@@ -43,8 +43,8 @@ using model::Notification;
 
 ValueError address_error(const std::string& address) {
   if (address.empty() || parse_mailbox(address)) return std::nullopt;
-  return fmt::format("\"{}\" is not an address; write user@example.com or Name <user@example.com>",
-                     address);
+  return fmt::format(
+      "\"{}\" is not an email address; use user@example.com or Name <user@example.com>", address);
 }
 
 ValueError recipient_error(const std::string& address) {
@@ -52,8 +52,9 @@ ValueError recipient_error(const std::string& address) {
 }
 
 ValueError host_error(const std::string& text) {
-  return text.find_first_of(" \t\r\n/") == std::string::npos ? std::nullopt
-                                                             : ValueError("is no name of a host");
+  return text.find_first_of(" \t\r\n/") == std::string::npos
+             ? std::nullopt
+             : ValueError("is not a valid host name");
 }
 
 ValueError token_url_error(const std::string& url) {
@@ -198,8 +199,7 @@ const config::Schema& EmailOAuth2Options::schema() {
        field("scope", &T::scope,
              "Scope of the token. For Exchange Online: https://outlook.office365.com/.default."),
        field("ca_file", &T::ca_file,
-             "Authorities that the issuer's certificate must come from (PEM). Empty: the "
-             "system's.")});
+             "CA certificates for verifying the issuer (PEM). Empty: the system's CAs.")});
   return kSchema;
 }
 
@@ -207,9 +207,9 @@ std::vector<config::ValidationError> EmailOAuth2Options::check() const {
   std::vector<config::ValidationError> errors;
   if (token_url.empty() && client_id.empty() && client_secret.empty() && scope.empty())
     return errors;
-  if (token_url.empty()) errors.push_back({"token_url", "is needed for OAuth2"});
-  if (client_id.empty()) errors.push_back({"client_id", "is needed for OAuth2"});
-  if (client_secret.empty()) errors.push_back({"client_secret", "is needed for OAuth2"});
+  if (token_url.empty()) errors.push_back({"token_url", "is required for OAuth2"});
+  if (client_id.empty()) errors.push_back({"client_id", "is required for OAuth2"});
+  if (client_secret.empty()) errors.push_back({"client_secret", "is required for OAuth2"});
   return errors;
 }
 
@@ -217,23 +217,22 @@ const config::Schema& EmailOptions::schema() {
   using T = EmailOptions;
   using config::field;
   static const auto kSchema = channel_schema<T>(
-      "Send alerts as mail.",
+      "Send alerts by email.",
       {field("smtp_server", &T::smtp_server, "Host name of the mail server.").rule(host_error),
        field("smtp_port", &T::smtp_port, "Port of the mail server.").min(1),
        field("tls", &T::tls,
              "auto: implicit TLS on port 465, STARTTLS on other ports; the server must support it. "
              "none: no encryption."),
-       field(
-           "ca_file", &T::ca_file,
-           "Authorities that the server's certificate must come from (PEM). Empty: the system's."),
+       field("ca_file", &T::ca_file,
+             "CA certificates for verifying the server (PEM). Empty: the system's CAs."),
        field("insecure_skip_verify", &T::insecure_skip_verify,
              "Accept any certificate. Only for tests."),
        field("auth", &T::auth, "Login mechanism; auto: the best one that the server supports."),
-       field("username", &T::username, "User of the mail server. Empty: no login."),
+       field("username", &T::username, "User name for the mail server. Empty: no login."),
        field("password", &T::password, "Password of that user.").env_named("SMTP_PASSWORD"),
        field("oauth2", &T::oauth2,
              "Log in as `username` with an OAuth2 access token (XOAUTH2) instead of a password."),
-       field("hello", &T::hello, "Host name to send in EHLO. Empty: that of this host.")
+       field("hello", &T::hello, "Host name to send in EHLO. Empty: this host's name.")
            .rule(host_error),
        field("from", &T::from, "Address of the sender.").rule(address_error),
        field("to", &T::to, "Addresses of the recipients.").rule(recipient_error)});
@@ -245,9 +244,9 @@ std::vector<config::ValidationError> EmailOptions::check() const {
       enabled, {{"smtp_server", smtp_server.empty()}, {"from", from.empty()}, {"to", to.empty()}});
   if (username.empty() && !password.empty()) errors.push_back({"password", "needs `username`"});
   if (!username.empty() && tls == EmailTls::kNone)
-    errors.push_back({"tls", "a password is not sent in clear: use starttls or implicit"});
+    errors.push_back({"tls", "a password is never sent unencrypted: use starttls or implicit"});
   if (!oauth2.is_set()) return errors;
-  if (username.empty()) errors.push_back({"username", "is needed with `oauth2`: the mailbox"});
+  if (username.empty()) errors.push_back({"username", "is required with `oauth2`: the mailbox"});
   if (!password.empty()) errors.push_back({"password", "set either `password` or `oauth2`"});
   if (auth != EmailAuth::kAuto) errors.push_back({"auth", "must be auto with `oauth2`"});
   return errors;
@@ -255,7 +254,7 @@ std::vector<config::ValidationError> EmailOptions::check() const {
 
 std::string email_warning(const EmailOptions& options) {
   if (options.password.empty() || to_lower(options.smtp_server) != "smtp.office365.com") return {};
-  return "Exchange Online is turning off logins with a password: use `oauth2` instead";
+  return "Exchange Online is turning off password authentication: use `oauth2` instead";
 }
 
 std::string mail_message(const EmailOptions& options, const Notification& notification,

@@ -39,7 +39,8 @@ Result<AccessToken> parse_access_token(const net::HttpReply& reply, const Secret
   auto token = token_answer_text(answer, "access_token");
   if (reply.status == 200 && !token.empty())
     return AccessToken{.value = Secret(std::move(token)), .lifetime = token_lifetime(answer)};
-  auto message = fmt::format("the token endpoint issued no access token (HTTP {})", reply.status);
+  auto message =
+      fmt::format("the token endpoint did not issue an access token (HTTP {})", reply.status);
   constexpr std::size_t kMaxReason = 300;
   const auto& secret = client_secret.reveal();
   for (const auto* const key : {"error", "error_description"}) {

@@ -56,20 +56,21 @@ bool is_answer(Cause cause) {
 std::pair<const char*, std::string> find_fault(const model::ClusterView& view, bool others_answer) {
   if (const auto* stalled = find_verdict(view, Check::kMonitorStalled))
     return {"monitor", stalled->summary};
-  if (others_answer) return {"cluster", "no member answers, but other clusters do"};
+  if (others_answer) return {"cluster", "no member is responding, but other clusters are"};
   const auto causes = failure_causes(view);
   if (std::ranges::any_of(causes, is_answer))
-    return {"cluster", "no member serves, but its hosts answer and refuse"};
+    return {"cluster",
+            "no member is serving requests, but their hosts are reachable and reject connections"};
   const auto all = [&](Cause cause) {
     return !causes.empty() &&
            std::ranges::all_of(causes, [cause](Cause each) { return each == cause; });
   };
-  if (all(Cause::kDns)) return {"monitor", "no host name of the cluster can be resolved"};
+  if (all(Cause::kDns)) return {"monitor", "none of the cluster's host names can be resolved"};
   if (all(Cause::kUnreachable)) return {"monitor", "there is no route to any member"};
   if (all(Cause::kLocal)) return {"monitor", "it cannot open connections"};
   if (const auto* isolated = find_verdict(view, Check::kMonitorIsolated))
     return {"monitor", isolated->summary};
-  return {"monitor", "no member answers and none refuses"};
+  return {"monitor", "no member is responding or refusing connections"};
 }
 
 }  // namespace

@@ -19,16 +19,16 @@ const Schema& HeartbeatOptions::schema() {
   using T = HeartbeatOptions;
   static const auto kSchema = Schema::of<T>(
       "Alerts",
-      {field("enabled", &T::enabled, "Send heartbeats while the monitor works."),
+      {field("enabled", &T::enabled, "Send heartbeats while the monitor is working."),
        field("url", &T::url,
-             "Receives a POST request for each heartbeat, and raises the alarm without them.")
+             "Receives a POST request for each heartbeat, and raises an alarm when they stop.")
            .rule(http_url_error)
            .env_named("HEARTBEAT_URL"),
        field("blind_url", &T::blind_url,
-             "Receives the heartbeats instead while no cluster answers. Empty: `url`.")
+             "Receives the heartbeats instead while no cluster is responding. Empty: `url`.")
            .rule(http_url_error),
-       field("interval", &T::interval, "Time between two heartbeats.").min(5s).max(1h),
-       field("timeout", &T::timeout, "Timeout of a heartbeat.").min(1s).max(1min)});
+       field("interval", &T::interval, "Time between heartbeats.").min(5s).max(1h),
+       field("timeout", &T::timeout, "Timeout for each heartbeat.").min(1s).max(1min)});
   return kSchema;
 }
 
@@ -58,7 +58,7 @@ constexpr std::chrono::milliseconds kFirstAfter{3'000};
 metrics::Counter& count(metrics::Registry& registry, const char* outcome) {
   return registry.counter(
       "etcdmon_heartbeats_total",
-      "Heartbeats by outcome. They are withheld while a cluster is not watched.",
+      "Heartbeats by outcome. They are withheld while a cluster is not being monitored.",
       {{"outcome", outcome}});
 }
 
@@ -87,7 +87,7 @@ Task<> Heartbeat::beat(std::vector<ClusterStatus> clusters, Now now) {
       std::ranges::find(clusters, ClusterStatus::State::kUnwatched, &ClusterStatus::state);
   if (unwatched != clusters.end()) {
     withheld_.add();
-    log_change("no heartbeat is sent: a cluster is not watched",
+    log_change("no heartbeat is sent: a cluster is not being monitored",
                unwatched->cluster + ": " + unwatched->why);
     co_return;
   }
@@ -99,7 +99,7 @@ Task<> Heartbeat::beat(std::vector<ClusterStatus> clusters, Now now) {
   const auto outcome =
       reply ? outcome_of_reply(*reply, now.wall, false) : outcome_of_error(reply.error());
   (outcome.delivered() ? delivered_ : failed_).add();
-  log_change(outcome.delivered() ? nullptr : "heartbeats fail", outcome.why);
+  log_change(outcome.delivered() ? nullptr : "heartbeats are failing", outcome.why);
 }
 
 void Heartbeat::log_change(const char* problem, const std::string& why) {
@@ -107,7 +107,7 @@ void Heartbeat::log_change(const char* problem, const std::string& why) {
   if (problem != nullptr) {
     logger_.warn(problem, {{"why", why}});
   } else {
-    logger_.info("heartbeats are accepted again");
+    logger_.info("heartbeats are being accepted again");
   }
 }
 

@@ -46,9 +46,9 @@ const config::Schema& MattermostOptions::schema() {
   static const auto kSchema = channel_schema<T>(
       "Send alerts to Mattermost or Rocket.Chat.",
       {webhook_url_field<T>("URL of the incoming webhook.", "MATTERMOST_WEBHOOK_URL"),
-       config::field("channel", &T::channel, "Channel to post to. Empty: that of the webhook."),
+       config::field("channel", &T::channel, "Channel to post to. Empty: the webhook's default."),
        config::field("username", &T::username,
-                     "Name to show as the sender. Empty: that of the webhook.")});
+                     "Name to show as the sender. Empty: the webhook's default.")});
   return kSchema;
 }
 

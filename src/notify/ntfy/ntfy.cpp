@@ -52,9 +52,8 @@ const config::Schema& NtfyOptions::schema() {
   static const auto kSchema = channel_schema<T>(
       "Send alerts to phones through ntfy.",
       {field("url", &T::url, "URL of the server."),
-       field(
-           "topic", &T::topic,
-           "Topic to publish to. Keep it secret: all clients that know it can read the messages."),
+       field("topic", &T::topic,
+             "Topic to publish to. Keep it secret: anyone who knows it can read the messages."),
        field("token", &T::token, "Access token, if the server needs one.")
            .env_named("NTFY_TOKEN")});
   return kSchema;
@@ -68,10 +67,9 @@ std::vector<config::ValidationError> NtfyOptions::warnings() const {
   const auto host = url.find("://");
   const auto path = host == std::string::npos ? host : url.find('/', host + 3);
   if (path == std::string::npos || path + 1 == url.size()) return {};
-  return {
-      {"url",
-       "ntfy accepts these messages only at the root of the server: remove the path, and put the "
-       "topic into `topic`"}};
+  return {{"url",
+           "ntfy accepts these messages only at the root of the server: remove the path, and put "
+           "the topic in `topic`"}};
 }
 
 std::string ntfy_body(const NtfyOptions& options, const model::Notification& notification,

@@ -29,7 +29,7 @@ TEST(Ntfy, TheTitleIsTheFirstSentence) {
   EXPECT_EQ(body.at("title"), "CRITICAL: s3 of shop is down.");
   EXPECT_THAT(body.at("message").get<std::string>(),
               testing::StartsWith("The cluster still works, but stops if one more member fails.\n\n"
-                                  "Start s3, and restart nothing else."));
+                                  "Start s3, and do not restart anything else."));
   EXPECT_THAT(body.at("message").get<std::string>(), testing::Not(testing::HasSubstr("https://")));
   EXPECT_EQ(body.at("click"), "https://mon.example.com/ui/alerts/id-MemberUnreachable");
   EXPECT_EQ(body.at("actions").at(1), json::parse(R"({"action": "view", "label": "Runbook",

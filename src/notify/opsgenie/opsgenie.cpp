@@ -92,10 +92,11 @@ std::vector<config::ValidationError> OpsgenieOptions::check() const {
 
 std::vector<config::ValidationError> OpsgenieOptions::warnings() const {
   if (api_url.find("opsgenie.com") == std::string::npos) return {};
-  return {{"api_url",
-           "Opsgenie ends on 2027-04-05. Its successor is Jira Service Management: create an API "
-           "integration there, and use its key with `api_url: "
-           "https://api.atlassian.com/jsm/ops/integration`"}};
+  return {
+      {"api_url",
+       "Opsgenie shuts down on 2027-04-05. Its successor is Jira Service Management: create an API "
+       "integration there, and use its key with `api_url: "
+       "https://api.atlassian.com/jsm/ops/integration`"}};
 }
 
 std::string opsgenie_body(const NotifiedIncident& incident, std::string_view external_url) {

@@ -116,7 +116,7 @@ const config::Schema& PagerDutyOptions::schema() {
              "URL for events. For the EU region: https://events.eu.pagerduty.com/v2/enqueue."),
        field("changes", &T::changes,
              "Also send changes to a cluster: members, versions, defragmentations, benchmarks, "
-             "maintenance. PagerDuty shows them beside incidents and notifies no user.")});
+             "maintenance. PagerDuty shows them next to incidents and does not page anyone.")});
   return kSchema;
 }
 

@@ -154,7 +154,7 @@ model::IncidentAnalysis analysis() {
                                   .now = {},
                                   .unit = {},
                                   .at = {}}}},
-          .ended_by = "s3 answers again.",
+          .ended_by = "s3 is responding again.",
           .budget = model::ErrorBudget{.left_seconds = -3, .seconds = 60, .period_seconds = 600}};
 }
 

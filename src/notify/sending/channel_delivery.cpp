@@ -92,11 +92,11 @@ Task<> ChannelDelivery::count_waiting() {
       const auto count = found == counts->end() ? store::QueueCount{} : *found;
       const metrics::Labels labels = {{"channel", channel}};
       parts_.registry
-          .gauge("etcdmon_outbox_waiting", "Notifications that wait to be delivered.", labels)
+          .gauge("etcdmon_outbox_waiting", "Notifications waiting to be delivered.", labels)
           .set(static_cast<double>(count.waiting));
       parts_.registry
-          .gauge("etcdmon_outbox_dead_letters", "Notifications that were given up, and are kept.",
-                 labels)
+          .gauge("etcdmon_outbox_dead_letters",
+                 "Undeliverable notifications that are kept as dead letters.", labels)
           .set(static_cast<double>(count.dead));
     }
     co_await async::sleep_for(kCountEvery);

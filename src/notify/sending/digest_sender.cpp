@@ -32,7 +32,7 @@ Task<> DigestSender::run(Logger logger) {
   while (true) {
     const auto sent = co_await send_if_due(SystemClock{}.now().wall);
     if (!sent)
-      logger.warn("the daily digest cannot be made: it is tried again in 10 minutes",
+      logger.warn("the daily digest could not be created: retrying in 10 minutes",
                   {{"why", sent.error().message}});
     co_await async::sleep_for(sent ? kCheckEvery : kRetryAfter);
   }

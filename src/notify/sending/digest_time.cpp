@@ -13,7 +13,7 @@ Result<std::optional<std::chrono::minutes>> parse_digest_time(std::string_view t
   const char* const rest = ::strptime(copy.c_str(), "%H:%M", &time);
   if (rest == nullptr || *rest != '\0')
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("\"{}\" is no time of the day: write 09:00, or off", text)};
+                 fmt::format("\"{}\" is not a valid time of day: use 09:00, or off", text)};
   return std::optional(std::chrono::minutes(time.tm_hour * 60 + time.tm_min));
 }
 

@@ -33,14 +33,14 @@ alert::Finding finding_about(const ChannelHealth& health, const alert::ChannelFi
   const auto minutes = std::chrono::floor<std::chrono::minutes>(lasted);
   return {.subject = name,
           .severity = alert::severity_if_broken(filter),
-          .summary = minutes < 1min ? fmt::format("Alerts do not reach {}.", name)
+          .summary = minutes < 1min ? fmt::format("Alerts are not reaching {}.", name)
                                     : fmt::format("Alerts have not reached {} for {}.", name,
                                                   human_duration(minutes)),
           .detail = health.last_error.empty() ? "" : "The last error: " + health.last_error,
           .labels = {{"channel", name}},
           .since = now.steady - lasted,
           .next = model::Advice{
-              .text = "Test the channel, which shows the step that fails.",
+              .text = "Test the channel to see which step fails.",
               .host = host_name(),
               .command = fmt::format(
                   "etcd-monitor alerts test {} --config=/etc/etcd-monitor/config.yaml", name),

@@ -126,7 +126,7 @@ TEST_F(MonitorAlertsTest, ABrokenChannelIsOneMessageAndItsRecoveryAnother) {
 TEST_F(MonitorAlertsTest, ABrokenChatNotifiesNoPager) {
   start({"email", "opsgenie", "pagerduty", "slack"});
   fail("slack");
-  EXPECT_THAT(messages(), ElementsAre("email: Alerts do not reach slack."));
+  EXPECT_THAT(messages(), ElementsAre("email: Alerts are not reaching slack."));
   EXPECT_THAT(severities_, ElementsAre(model::Severity::kWarning));
   fail("email", false);
   EXPECT_THAT(messages(1s), IsEmpty()) << "one failed attempt of the receiver";
@@ -134,9 +134,9 @@ TEST_F(MonitorAlertsTest, ABrokenChatNotifiesNoPager) {
   recover("slack");
   messages(2min);
   fail("pagerduty");
-  EXPECT_THAT(messages(), ElementsAre("email: Alerts do not reach pagerduty.",
-                                      "opsgenie: Alerts do not reach pagerduty.",
-                                      "slack: Alerts do not reach pagerduty."));
+  EXPECT_THAT(messages(), ElementsAre("email: Alerts are not reaching pagerduty.",
+                                      "opsgenie: Alerts are not reaching pagerduty.",
+                                      "slack: Alerts are not reaching pagerduty."));
   EXPECT_THAT(severities_, testing::Contains(model::Severity::kCritical));
 }
 
@@ -160,7 +160,7 @@ TEST_F(MonitorAlertsTest, ABrokenChannelIsReportedThroughOthers) {
     fail("slack");
     Texts expected;
     for (const auto& name : row.receivers)
-      expected.push_back(name + ": Alerts do not reach slack.");
+      expected.push_back(name + ": Alerts are not reaching slack.");
     EXPECT_EQ(messages(), expected);
   }
 }
@@ -201,7 +201,7 @@ TEST_F(MonitorAlertsTest, OtherAlertsAreResolvedAfterARestartUnlessTheyAreReport
   EXPECT_THAT(messages(1h), IsEmpty()) << "it continues";
   start({"email"});
   EXPECT_THAT(messages(1min), IsEmpty());
-  EXPECT_THAT(messages(5min), ElementsAre(HasSubstr("saves its state again")));
+  EXPECT_THAT(messages(5min), ElementsAre(HasSubstr("can save its state again")));
 }
 
 TEST_F(MonitorAlertsTest, TheRulesOnTheFleetWait) {

@@ -108,8 +108,8 @@ store::RelayOutbox::Options SharedQueue::with_report(store::RelayOutbox::Options
 
 void SharedQueue::add_to(metrics::Registry& registry) {
   registry.gauge("etcdmon_queue_redis_up",
-                 "1 while the shared queue answers, 0 while notifications wait in state.db.", {},
-                 [this] { return relay_.is_shared_unavailable() ? 0.0 : 1.0; });
+                 "1 while the shared queue is responding, 0 while notifications wait in state.db.",
+                 {}, [this] { return relay_.is_shared_unavailable() ? 0.0 : 1.0; });
 }
 
 Task<> SharedQueue::report_open_incidents(OpenIncidents open_incidents) {

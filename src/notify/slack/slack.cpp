@@ -165,7 +165,7 @@ std::vector<config::ValidationError> SlackOptions::check() const {
   auto errors = check_required(enabled, {{"webhook_url", webhook_url.empty() && bot_token.empty()},
                                          {"channel", !bot_token.empty() && channel.empty()}});
   if (!webhook_url.empty() && !bot_token.empty())
-    errors.push_back({"bot_token", "and `webhook_url` exclude each other"});
+    errors.push_back({"bot_token", "cannot be combined with `webhook_url`"});
   return errors;
 }
 
@@ -187,7 +187,7 @@ Outcome outcome_of_slack_reply(const net::HttpReply& reply, WallTime now) {
   const auto answer = Json::parse(reply.body, nullptr, false);
   if (!answer.is_object()) {
     outcome.kind = Outcome::Kind::kRetry;
-    outcome.why = "the answer is not Slack's";
+    outcome.why = "the response is not from Slack";
     return outcome;
   }
   if (answer.value("ok", false)) return outcome;

@@ -42,7 +42,7 @@ TEST(Slack, TheTextIsTheTitleAndTheAttachmentSaysWhatToDo) {
   const auto& attachment = firing.at("attachments").at(0);
   EXPECT_EQ(attachment.at("color"), "#b4200e");
   EXPECT_THAT(attachment.at("blocks").at(0).at("text").at("text").get<std::string>(),
-              testing::StartsWith("Start s3, and restart nothing else.\nOn 10.20.3.14:\n"
+              testing::StartsWith("Start s3, and do not restart anything else.\nOn 10.20.3.14:\n"
                                   "```\nsudo systemctl start etcd\n```\nThis changes s3 only.\n"
                                   "<https://mon.example.com/ui/alerts/id-MemberUnreachable|"
                                   "Dashboard> · <https://mon.example.com/docs/runbooks/"));

@@ -69,7 +69,7 @@ const config::Schema& TelegramOptions::schema() {
   static const auto kSchema = channel_schema<T>(
       "Send alerts to Telegram.",
       {field("bot_token", &T::bot_token, "Token of the bot.").env_named("TELEGRAM_BOT_TOKEN"),
-       field("chat_id", &T::chat_id, "Number of the chat, or @name of a public channel."),
+       field("chat_id", &T::chat_id, "ID of the chat, or @name of a public channel."),
        field("api_url", &T::api_url, "URL of Telegram's API, or of your own Bot API server.")});
   return kSchema;
 }
@@ -104,7 +104,7 @@ Outcome outcome_of_telegram_reply(const net::HttpReply& reply, WallTime now, std
     chat_id = fmt::format("{}", *moved_to);
     outcome.kind = Outcome::Kind::kRetry;
     outcome.why = fmt::format(
-        "the group became a supergroup with another number: set alerts.telegram.chat_id to {}",
+        "the group became a supergroup with a different ID: set alerts.telegram.chat_id to {}",
         chat_id);
   }
   return outcome;

@@ -70,7 +70,7 @@ inline model::Notification member_down() {
                     "s3 of shop is down. The cluster still works, but stops if one more member "
                     "fails.");
   cause.detail = "10.20.3.14:2379 refuses connections.";
-  cause.next = {.text = "Start s3, and restart nothing else.",
+  cause.next = {.text = "Start s3, and do not restart anything else.",
                 .host = "10.20.3.14",
                 .command = "sudo systemctl start etcd",
                 .touches = "s3 only"};

@@ -147,10 +147,10 @@ ValueError body_error(const WebhookOptions& options) {
   const auto type = content_type(options.headers);
   const auto filled = fill_template(
       options.body, notification_json(example_notification(), "https://example.com"), type);
-  if (!filled) return "is no template: " + filled.error().message;
+  if (!filled) return "is not a valid template: " + filled.error().message;
   if (type.find("json") == std::string::npos || Json::accept(*filled)) return std::nullopt;
-  return "gives no JSON: put values between quotes, and commas between alerts "
-         "({{^last}},{{/last}}); or say in `headers` which Content-Type it is";
+  return "does not produce valid JSON: put values in quotes, and commas between alerts "
+         "({{^last}},{{/last}}); or set the Content-Type in `headers`";
 }
 
 std::string body_of(const WebhookOptions& options, const Notification& notification,
@@ -191,16 +191,16 @@ const config::Schema& WebhookOptions::schema() {
        field("format", &T::format,
              "Format of the body: etcd-monitor, or alertmanager (its webhook, version 4)."),
        field("body", &T::body,
-             "Your own body instead, as a Mustache template with the fields of the etcd-monitor "
+             "A custom body, as a Mustache template with the fields of the etcd-monitor "
              "format: {\"text\": \"{{title}}\"}."),
        field("headers", &T::headers, "Headers to add, as \"Name: value\".").rule(header_error),
        field("username", &T::username, "User for Basic authentication. Empty: none."),
        field("password", &T::password, "Password of that user."),
        field("signing_secret", &T::signing_secret,
-             "Secret that signs each request, as Standard Webhooks defines it: whsec_ and base64.")
+             "Secret that signs each request, as defined by Standard Webhooks: whsec_ and base64.")
            .rule(signing_secret_error),
        field("previous_signing_secret", &T::previous_signing_secret,
-             "Second secret that signs each request, while receivers change to a new one.")
+             "Second secret that signs each request, for use during secret rotation.")
            .rule(signing_secret_error),
        field("tls", &T::tls, "TLS for https:// URLs.")});
   return kSchema;
@@ -257,7 +257,8 @@ Result<std::string> webhook_signature(const Secret& secret, std::string_view id,
                                       std::int64_t timestamp, std::string_view body) {
   const auto key = signing_key(secret);
   if (key.empty())
-    return Error{ErrorCode::kInvalidArgument, "the signing secret is no base64", Cause::kLocal};
+    return Error{ErrorCode::kInvalidArgument, "the signing secret is not valid base64",
+                 Cause::kLocal};
   const auto content = fmt::format("{}.{}.{}", id, timestamp, body);
   return fmt::format("v1,{}", encode_base64(hmac_sha256(key, content), Base64::kPadded));
 }

@@ -36,7 +36,7 @@ TEST(Webhook, AlertsHaveTheirIncidentAndTheNextStep) {
   const auto body = json::parse(webhook_body(test::member_down(), ""));
   EXPECT_EQ(body.at("alerts").at(1).at("incident_key"), "id-MemberUnreachable");
   EXPECT_EQ(body.at("alerts").at(0).at("next"), json::parse(R"({
-    "text": "Start s3, and restart nothing else.", "host": "10.20.3.14",
+    "text": "Start s3, and do not restart anything else.", "host": "10.20.3.14",
     "command": "sudo systemctl start etcd", "touches": "s3 only"})"));
 }
 
