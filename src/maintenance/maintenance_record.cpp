@@ -152,7 +152,7 @@ Result<MaintenanceRecord> parse_maintenance(std::string_view text) {
     return record;
   } catch (const std::exception& error) {
     return Error{ErrorCode::kDataLoss,
-                 fmt::format("the saved maintenance is damaged: {}", error.what())};
+                 fmt::format("the saved maintenance is corrupt: {}", error.what())};
   }
 }
 

@@ -31,8 +31,8 @@ Result<void> check_end(WallTime starts_at, WallTime until, WallTime now) {
     return Error{ErrorCode::kInvalidArgument, std::move(message)};
   };
   if (until <= starts_at) return wrong("the maintenance ends before it starts");
-  if (until <= now) return wrong("the maintenance is over already");
-  if (until - starts_at > kLongest) return wrong("a maintenance lasts at most 7 days");
+  if (until <= now) return wrong("the maintenance has already ended");
+  if (until - starts_at > kLongest) return wrong("a maintenance can last at most 7 days");
   return {};
 }
 
@@ -149,9 +149,10 @@ Result<Maintenance> Maintenances::start(const api::NewMaintenance& wanted) {
   ETCDMON_TRY(auto planned, plan(wanted));
   auto& cluster = clusters_[wanted.cluster];
   if (const auto* const other = current_of(cluster))
-    return Error{ErrorCode::kFailedPrecondition,
-                 fmt::format("{} has a maintenance by {} until {}: end or extend it, its id is {}",
-                             wanted.cluster, other->by, to_rfc3339(other->until), other->id)};
+    return Error{
+        ErrorCode::kFailedPrecondition,
+        fmt::format("{} already has a maintenance by {} until {}: end or extend it; its id is {}",
+                    wanted.cluster, other->by, to_rfc3339(other->until), other->id)};
   planned.id = alert::fingerprint(wanted.cluster, to_rfc3339(clock_.now().wall), wanted.by);
   cluster.all.push_back(planned);
   if (cluster.all.size() > kMostEnded) cluster.all.erase(cluster.all.begin());
@@ -226,7 +227,7 @@ void Maintenances::set_mute(const Maintenance& maintenance,
        .created_by = maintenance.by,
        .comment = with_reason(fmt::format("Maintenance {}", maintenance.id), maintenance.reason)});
   if (!added) {
-    parts_.logger.warn("alerts that a maintenance causes are sent",
+    parts_.logger.warn("alerts caused by a maintenance could not be silenced",
                        {{"cluster", maintenance.cluster}, {"why", added.error().message}});
     return;
   }

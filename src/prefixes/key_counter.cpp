@@ -56,7 +56,7 @@ std::optional<Value> parse_saved(const std::vector<store::Record>& records, cons
   if (saved == records.end()) return std::nullopt;
   auto value = Value::parse(saved->body);
   if (value) return *std::move(value);
-  logger.error("saved key usage cannot be read: it begins again",
+  logger.error("saved key usage cannot be read: starting over",
                {{"record", key}, {"why", value.error().message}});
   return std::nullopt;
 }
@@ -74,7 +74,8 @@ bool is_rapid(double bytes, const model::ClusterView& view) {
 
 std::string explain(const Error& error) {
   if (error.code == ErrorCode::kPermissionDenied)
-    return "the monitor's user may not read all keys: grant it the permission to read the prefix "
+    return "the monitor's user is not allowed to read all keys: grant it permission to read the "
+           "prefix "
            "\"\", or set key_usage.interval to 0";
   return error.message;
 }
@@ -200,7 +201,7 @@ Task<> KeyCounter::run(Cluster& cluster) {
 }
 
 Task<> KeyCounter::measure(Cluster& cluster) {
-  if (places_.available() == 0) cluster.problem = "the keys of another cluster are counted first";
+  if (places_.available() == 0) cluster.problem = "waiting for the key count of another cluster";
   const auto place = co_await places_.acquire(Deadline::max());
   const auto member = choose_member(cluster);
   if (!member.obstacle.empty()) {
@@ -228,9 +229,8 @@ void KeyCounter::postpone(Cluster& cluster, const Error& why) const {
   cluster.not_before = steady_clock::now() + (is_obstacle ? Duration(kCheckEvery) : kRetryAfter);
   auto problem = explain(why);
   if (problem != cluster.problem)
-    parts_.logger.info(
-        cluster.count ? "the count of keys pauses" : "the keys cannot be counted now",
-        {{"cluster", cluster.name}, {"why", problem}});
+    parts_.logger.info(cluster.count ? "the key count is paused" : "the keys cannot be counted now",
+                       {{"cluster", cluster.name}, {"why", problem}});
   cluster.problem = std::move(problem);
   save_count(cluster);
 }
@@ -342,7 +342,7 @@ Task<> KeyCounter::find_growing_keys(Cluster& cluster) {
                        {{"cluster", cluster.name}, {"why", sample.error().message}});
     co_return;
   }
-  parts_.logger.info("the database grows rapidly: its writes were watched",
+  parts_.logger.info("the database is growing rapidly: its writes were sampled",
                      {{"cluster", cluster.name},
                       {"member", endpoint},
                       {"read", human_bytes(static_cast<std::uint64_t>(sample->bytes()))}});

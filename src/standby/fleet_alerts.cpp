@@ -53,7 +53,7 @@ std::string other_clock(std::span<const FleetMember> members) {
   if (slowest == nullptr) return {};
   const auto difference = fastest->clock_ahead - slowest->clock_ahead;
   if (difference <= kMaxClockDifference) return {};
-  return fmt::format("The clock of {} is {} ahead of that of {}.", fastest->report.facts.host,
+  return fmt::format("The clock on {} is {} ahead of the clock on {}.", fastest->report.facts.host,
                      human_duration(std::chrono::round<std::chrono::seconds>(difference)),
                      slowest->report.facts.host);
 }

@@ -77,10 +77,9 @@ Task<> IsolationWatch::run() {
     const auto own = co_await measure_connectivity(parts_.resolver, parts_.addresses());
     parts_.fleet.set_connectivity(own);
     if (const auto* const standby = find_better_standby(parts_.fleet.members(), own))
-      parts_.fleet.hand_over(
-          fmt::format("it reaches neither etcd nor any channel, and the standby on {} reaches the "
-                      "hosts of etcd",
-                      standby->report.facts.host));
+      parts_.fleet.hand_over(fmt::format(
+          "it cannot reach etcd or any channel, and the standby on {} can reach the etcd hosts",
+          standby->report.facts.host));
   }
 }
 

@@ -37,7 +37,7 @@ Standby::Standby(Executor executor, Options options, const Logger& logger)
       holder_(store::new_holder(options_.facts.host)),
       resolver_(executor),
       api_(api_parts(executor), options_.api) {
-  show({}, "this monitor starts, and has not read yet which one watches the clusters");
+  show({}, "this monitor is starting, and does not know yet which monitor is active");
 }
 
 Result<void> Standby::start() {
@@ -90,9 +90,9 @@ Task<Result<TakenLease>> Standby::run() {
       lease = co_await handle(*owner, asked);
       if (!lease && asked >= reports_.next) co_await report(asked);
     } else {
-      show({}, fmt::format("this monitor is a standby, and cannot read which one watches the "
-                           "clusters: {}",
-                           owner.error().message));
+      show({}, fmt::format(
+                   "this monitor is a standby, and cannot determine which monitor is active: {}",
+                   owner.error().message));
       reports_ = {};
     }
     // PostgreSQL may serve reads and fail all writes: with a full disk, or while it waits for a
@@ -152,14 +152,14 @@ Task<std::optional<TakenLease>> Standby::handle(store::Owner owner, SteadyTime a
   const auto finding = watch_->add(owner.row, asked, owner.changed);
   if (finding == Finding::kIsNewest) co_return co_await take_with_own_state(std::move(owner));
   if (owner.row.beat == 0) {
-    show({}, "no monitor watches the clusters yet");
+    show({}, "no monitor is watching the clusters yet");
     co_return std::nullopt;
   }
   if (finding == Finding::kYields) {
     show({}, origin_.hands_over
-                 ? "this monitor has handed over, and waits for a standby to take over"
-                 : "this monitor has failed repeatedly after its start, and waits for a standby to "
-                   "take over");
+                 ? "this monitor has handed over, and is waiting for a standby to take over"
+                 : "this monitor has failed repeatedly after starting, and is waiting for a "
+                   "standby to take over");
     co_return std::nullopt;
   }
   if (finding == Finding::kIsBehind) {
@@ -185,8 +185,8 @@ Task<std::optional<TakenLease>> Standby::take_with_copy(store::Owner owner) {
     if (!taken || !taken->accepted) co_return std::nullopt;
     reply = *taken;
   }
-  logger_.warn(owner.row.released ? "the active monitor has stopped: this one takes over"
-                                  : "the active monitor does not answer: this one takes over",
+  logger_.warn(owner.row.released ? "the active monitor has stopped: this one is taking over"
+                                  : "the active monitor is not responding: this one is taking over",
                {{"monitor", host}});
   // The last rows of the former owner.
   while (true) {
@@ -225,7 +225,8 @@ Task<std::optional<TakenLease>> Standby::take_with_own_state(store::Owner owner)
   auto lease = taken({reply->row, std::move(holders), asked});
   lease.copies_all = true;
   if (is_of_other) {
-    logger_.warn("PostgreSQL lacks the newest changes: this monitor takes over with its state.db");
+    logger_.warn(
+        "PostgreSQL lacks the newest changes: this monitor is taking over with its state.db");
     lease.owner_seen = SystemClock{}.now().wall - (steady_clock::now() - watch_->changed_at());
   }
   co_return std::move(lease);
@@ -239,7 +240,8 @@ std::optional<TakenLease> Standby::watch_without_database(SteadyTime unavailable
   if (now - unavailable_since < wait) return std::nullopt;
   logger_.warn(
       was_owner ? "PostgreSQL is unavailable: this monitor continues, since it was the active one"
-                : "PostgreSQL is unavailable: this monitor watches too, since the active one may "
+                : "PostgreSQL is unavailable: this monitor is becoming active too, since the "
+                  "active one may "
                   "have failed");
   // A state.db from before the fleet stays one.
   if (!was_owner && !watch_->local().is_older_than_fleet) save_origin(origin_.forked());
@@ -270,8 +272,8 @@ Task<bool> Standby::copy(store::Owner owner, SteadyTime until) {
   const bool was_ready = status_.is_ready;
   const auto copied = co_await copy_rows(owner, until);
   const auto host = store::parse_monitor_facts(owner.about).host;
-  show(host, copied ? fmt::format("{} watches the clusters; this monitor is a standby", host)
-                    : fmt::format("{} watches the clusters; this monitor cannot take over: {}",
+  show(host, copied ? fmt::format("{} is watching the clusters; this monitor is a standby", host)
+                    : fmt::format("{} is watching the clusters; this monitor cannot take over: {}",
                                   host, copied.error().message));
   status_.is_ready = copied.value_or(false);
   if (status_.is_ready && !was_ready) reports_.next = {};
