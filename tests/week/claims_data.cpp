@@ -199,28 +199,27 @@ constexpr auto kProblem = News::kOwnProblem;
 
 constexpr auto kDataClaims = std::to_array<Claim>({
     // Disks and requests.
-    Claim{"{s1} of {shop} is slow: half of all reads take over {0.18 s} (limit {0.1 s})",
+    Claim{"{s1} of {shop} is slow: median read latency is {0.18 s} (limit {0.1 s})",
           &takes<kSlowMedianRead>, kSlow, 1min}
         .after(kIsSlow),
-    Claim{"{s1} of {shop} is slow: 1 request in 100 takes over {1 s} (limit {0.15 s})",
+    Claim{"{s1} of {shop} is slow: p99 request latency is {1 s} (limit {0.15 s})",
           &takes<kSlowRequest>, kSlow, 1min}
         .after(kIsSlow),
-    Claim{"The disk of {s1} of {shop} is slow: 1 write in 100 takes over {1.9 s} (limit {1 s})",
+    Claim{"The disk of {s1} of {shop} is slow: p99 fsync latency is {1.9 s} (limit {1 s})",
           &takes<kSlowFsync>, kSlow, 1min}
         .after(kIsSlow)
         .reporting(kProblem),
-    Claim{
-        "The disk of {s1} of {shop} is slow: 1 commit in 100 takes over {0.94 s} (limit {0.25 s})",
-        &takes<kSlowCommit>, kSlow, 1min}
+    Claim{"The disk of {s1} of {shop} is slow: p99 commit latency is {0.94 s} (limit {0.25 s})",
+          &takes<kSlowCommit>, kSlow, 1min}
         .after(kIsSlow)
         .reporting(kProblem),
-    Claim{"The leader {s1} of {shop} sends heartbeats too late ({12} per minute), so the members "
-          "may elect another one",
+    Claim{"The leader {s1} of {shop} is sending heartbeats late ({12} per minute), so the members "
+          "may elect a new leader",
           &all<&leads, &is_this_late>, kSlow, 1min}
         .after(kIsSlowLeader),
-    {"{s1} of {shop} sent heartbeats too late while it was the leader ({12} per minute)",
-     &is_this_late, kSlow, 5min},
-    Claim{"{20} % of the requests to {s1} of {shop} fail", &requests_fail, kSomeFail, 1min}
+    {"{s1} of {shop} sent heartbeats late while it was the leader ({12} per minute)", &is_this_late,
+     kSlow, 5min},
+    Claim{"{20} % of the requests to {s1} of {shop} are failing", &requests_fail, kSomeFail, 1min}
         .recalling(&so_many_failed),
     // The database.
     Claim{"The database of {shop} is full, so etcd refuses all writes", kIsFull, kWritesFail}
@@ -241,11 +240,12 @@ constexpr auto kDataClaims = std::to_array<Claim>({
         &full_between),
     Claim{"It will probably be full in {1} to {4 hours}", kIsNotFull}.recalling(
         &full_between_units),
-    Claim{"The database of {shop} will be full within {4 hours} if it grows as before", kIsNotFull,
-          kAtRisk}
+    Claim{"The database of {shop} will be full within {4 hours} at the current growth rate",
+          kIsNotFull, kAtRisk}
         .recalling(&full_within)
         .reporting(kProblem),
-    Claim{"The cluster {shop} has not been compacted for over {2 hours}, so its database grows",
+    Claim{"The cluster {shop} has not been compacted for over {2 hours}, so its database keeps "
+          "growing",
           kIsNotCompacted, kAtRisk}
         .recalling(&uncompacted_so_long)
         .reporting(kProblem),
@@ -278,18 +278,19 @@ constexpr auto kDataClaims = std::to_array<Claim>({
     {"Possible cause: The disks of {s1 and s2} are slow", kIsSlow, kFine, 3min},
     {"The disk of {s1} is slow", kIsSlow, kFine, 3min},
     {"It is the leader, so it delays all writes", kIsSlowLeader, kFine, 1min},
-    {"See which requests fail on {s1}, and why", &requests_fail, kFine, 1min},
+    {"Check which requests are failing on {s1}, and why", &requests_fail, kFine, 1min},
     {"Compact, then defragment one member at a time with the leader last", &has_large_database},
     {"Compact, defragment one member at a time with the leader last, then disarm the alarm",
      &all<kIsFull, &no<kHasCorruptAlarm>>},
     {"Each disk needs free space for a copy of the data", &any<&has_large_database, kIsFull>},
-    {"Defragment {s3} in a quiet hour", &all<&is_mostly_unused, &no<&leads>>},
-    {"Defragment {s1} in a quiet hour, after the other members, since it leads",
+    {"Defragment {s3} during off-peak hours", &all<&is_mostly_unused, &no<&leads>>},
+    {"Defragment {s1} during off-peak hours, after the other members because it is the leader",
      &all<&is_mostly_unused, &leads>},
-    {"It answers no client meanwhile, and its disk needs free space for a copy of the data",
+    {"It cannot serve clients during that time, and its disk needs free space for a copy of the "
+     "data",
      &is_mostly_unused},
-    {"Then find out which client writes so much", &has_large_database},
-    {"If the database is full again soon, delete keys or raise `--quota-backend-bytes`", kIsFull},
+    {"Then find out which client is writing so much", &has_large_database},
+    {"If the database soon fills up again, delete keys or raise `--quota-backend-bytes`", kIsFull},
     {"Defragment only when all members are healthy", &any<&lacks_member, kHasNoQuorum>},
     {"Set `--auto-compaction-retention=1h` on every member, so that old revisions are deleted "
      "automatically",
@@ -301,23 +302,23 @@ constexpr auto kDataClaims = std::to_array<Claim>({
     {"[Find|First find] the member whose hash differs from the others", &has_different_data},
     {"Find the member whose hash differs from the others, and replace it as the runbook says",
      &has_different_data},
-    {"Let no client use {s3}, and do not restart it", kHasWrongData},
-    {"Save its data and that of {s1}, then replace it as the runbook says",
+    {"Keep clients away from {s3}, and do not restart it", kHasWrongData},
+    {"Save snapshots of it and of {s1}, then replace it as the runbook says",
      &all<&has_different_data, &others_have_good_data>},
     {"Renew the certificate of {s1}", &all<&is_member, kIsOld>},
     {"etcd reads the new file without a restart", kIsOld},
     // Ends.
     {"{s1} of {shop} is fast again", &is_fast},
     {"The disk of {s1} of {shop} is fast again", &is_fast},
-    {"{s1} of {shop} no longer sends heartbeats too late", &sends_in_time},
-    {"Requests to {s1} of {shop} succeed again", &requests_succeed},
+    {"{s1} of {shop} is no longer sending heartbeats late", &sends_in_time},
+    {"Requests to {s1} of {shop} are succeeding again", &requests_succeed},
     {"The database of {shop} has space again", &has_space},
     {"The database of {shop} has space again: {300 MB} of {2.1 GB}", &has_this_much_space},
-    {"The database of {shop} grows slowly again", &stopped_growing},
-    {"The database file of {s1} of {shop} is well used again",
+    {"The database of {shop} is no longer growing fast", &stopped_growing},
+    {"The database file of {s1} of {shop} is no longer fragmented",
      &all<&is_member, &no<&is_mostly_unused>>},
     {"The cluster {shop} was compacted", &no<kIsNotCompacted>},
-    {"The alarm CORRUPT of {shop} is over", &no<kHasCorruptAlarm>},
+    {"The CORRUPT alarm on {shop} has been cleared", &no<kHasCorruptAlarm>},
     {"The certificate of {shop} was replaced: {s1} client url", &all<&is_member, &no<kHasExpired>>},
 });
 

@@ -33,11 +33,11 @@ const EventCase kCases[] = {
      1},
     {"SlowDisk",
      &write_to_a_slow_disk,
-     {"Warning: l2 of ledger is slow: half of all reads take over 0.18 s (limit 0.1 s).",
-      "CRITICAL: the disk of l2 of ledger is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+     {"Warning: l2 of ledger is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "CRITICAL: the disk of l2 of ledger is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of l2 of ledger is fast again. It was slow for 41 min."},
      1,
-     {"CRITICAL: the disk of l2 of ledger is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+     {"CRITICAL: the disk of l2 of ledger is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of l2 of ledger is fast again. It was slow for 41 min."}},
     {"LeadersChange",
      &change_leaders,
@@ -46,35 +46,38 @@ const EventCase kCases[] = {
      1},
     {"DatabaseFillsUp",
      &fill_a_database,
-     {"Warning: the cluster shop has not been compacted for over 2 hours, so its database grows.",
+     {"Warning: the cluster shop has not been compacted for over 2 hours, so its database keeps "
+      "growing.",
       "Reminder (4 h): the cluster shop has not been compacted for over 2 hours, so its database "
-      "grows.",
-      "Warning: the database of shop will be full within 4 hours if it grows as before.",
+      "keeps growing.",
+      "Warning: the database of shop will be full within 4 hours at the current growth rate.",
       "Warning: the database of shop is 75 % full: 1.6 GB of 2.1 GB. It will probably be full in 2 "
       "to 7 hours.",
-      "Acknowledged by ann: the database of shop will be full within 4 hours if it grows as "
-      "before.",
+      "Acknowledged by ann: the database of shop will be full within 4 hours at the current growth "
+      "rate.",
       "Acknowledged by ann: the database of shop is 80 % full: 1.7 GB of 2.1 GB. It will probably "
       "be full in 2 to 5 hours.",
       "CRITICAL: the database of shop is 85 % full: 1.8 GB of 2.1 GB. It will probably be full in "
       "1 to 4 hours. Ann is working on it.",
-      "Resolved: the cluster shop was compacted. That was overdue for 8 h 1 min. Not resolved: The "
-      "database of shop will be full within 4 hours if it grows as before.",
-      "Resolved: the database of shop grows slowly again. It grew too fast for 2 h 21 min.",
-      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. Space was short for 3 h 9 "
+      "Resolved: the cluster shop was compacted. Compaction was overdue for 8 h 1 min. Not "
+      "resolved: The "
+      "database of shop will be full within 4 hours at the current growth rate.",
+      "Resolved: the database of shop is no longer growing fast. It grew too fast for 2 h 21 min.",
+      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. It was low on space for 3 "
+      "h 9 "
       "min."},
      2},
     {"TwoClustersLoseAMember",
      &lose_members_of_two_clusters,
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Warning: l3 of ledger is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: s2 of shop answers again. It was down for 10 min.",
-      "Resolved: l3 of ledger answers again. It was down for 10 min."},
+      "Resolved: s2 of shop is responding again. It was down for 10 min.",
+      "Resolved: l3 of ledger is responding again. It was down for 10 min."},
      2},
     {"SilenceEnds",
      &outlast_a_silence,
      {"CRITICAL: s3 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: s3 of shop answers again. It was down for 1 h 30 min."},
+      "Resolved: s3 of shop is responding again. It was down for 1 h 30 min."},
      1},
 };
 

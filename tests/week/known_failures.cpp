@@ -54,14 +54,14 @@ std::span<const KnownFailure> known_failures() {
        "The lag of a member that is cut off joins the incident of the disk, and has its own end."},
       // False statements about the present.
       {"CorruptAlarmFollowsAFullDatabase",
-       {"untrue: The cluster {shop} [works|accepts writes] again"},
+       {"untrue: The cluster {shop} [is available|accepts writes] again"},
        {{293s, kCorrupt, 3},
         {1506s, kFill, 100},
         {1693s, kFreeSpace, 0},
         {1695s, kRaiseCorrupt, 0}},
        "The end of NOSPACE checks the quorum, but not whether another alarm refuses writes."},
       {"MemberHangsBehindACutLink",
-       {"untrue: The members of {shop} [reach each other|are in contact] again"},
+       {"untrue: The members of {shop} [can reach each other|are connected] again"},
        {{194s, kCutLink, 2}, {309s, kHang, 2}, {389s, kStart, 2}},
        "After a member returns, the partition is resolved before the metrics can show its cut link "
        "again."},
@@ -69,9 +69,9 @@ std::span<const KnownFailure> known_failures() {
        // NOLINTNEXTLINE(bugprone-suspicious-missing-comma): it continues on the next line
        {"untrue: The data of {s3} of {shop} differs from the other members, so its clients may "
         "read wrong values",
-        "untrue: Let no client use {s3}, and do not restart it",
-        "untrue: Save its data and that of {s1}, then replace it as the runbook says",
-        "no claim for: the data of s# of shop is the same as on the other members again",
+        "untrue: Keep clients away from {s3}, and do not restart it",
+        "untrue: Save snapshots of it and of {s1}, then replace it as the runbook says",
+        "no claim for: the data of s# of shop matches the other members again",
         "no claim for: It differed for # min ## s"},
        {{1800s, kCorrupt, 2}, {3000s, kStop, 1}, {3000s, kReplace, 1}},
        "While only two members have a hash, each is reported as the one with wrong data."},
@@ -115,7 +115,7 @@ std::span<const KnownFailure> known_failures() {
        {{600s, kFill, 100}, {609s, kFreeSpace, 0}, {644s, kRestart, 0}},
        "After a restart of the monitor, the duration ends at the restart, not with the alarm."},
       {"TwoPartitionsWhileAMemberIsDown",
-       {"untrue: [They did not|That was in doubt] for {10 min}"},
+       {"untrue: [The partition lasted|A partition was suspected for] {10 min}"},
        {{0s, kCutLink, 2}, {600s, kStop, 1}, {600s, kHealNetwork, 0}, {760s, kIsolate, 3}},
        "Two partitions count as one, with the time between them."},
       {"MonitorRestartsWhileDataDiffers",
@@ -140,7 +140,7 @@ std::span<const KnownFailure> known_failures() {
        "The duration includes the time in which a percentile of five minutes still showed the slow "
        "disk."},
       {"MemberReturnsWithALargeFile",
-       {"untrue: [Space was short|It was nearly full] for {1 h}"},
+       {"untrue: [It was low on space|It was nearly full] for {1 h}"},
        {{540s, kFill, 86}, {579s, kStop, 2}, {999s, kFreeSpace, 0}, {999s, kStart, 2}},
        "The message is about the cluster, but has the duration of the member whose alert ended "
        "first."},

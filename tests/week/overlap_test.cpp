@@ -128,49 +128,53 @@ const OverlapCase kOverlapCases[] = {
       "min."}},
     {"QuorumLostWhileRequestsFail",
      &lose_quorum_while_requests_fail,
-     {"CRITICAL: 30 % of the requests to s1 of shop fail.",
-      "CRITICAL: the cluster shop is down: only 1 of its 3 members works, and 2 are needed.",
-      "Resolved: the cluster shop works again. It was down for 20 min.",
-      "Resolved: Requests to s1 of shop succeed again. Too many failed for 32 min."}},
+     {"CRITICAL: 30 % of the requests to s1 of shop are failing.",
+      "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
+      "Resolved: the cluster shop is available again. It was down for 20 min.",
+      "Resolved: Requests to s1 of shop are succeeding again. The error rate was high for 32 "
+      "min."}},
     {"MemberStopsBesideASlowDisk",
      &stop_a_member_beside_a_slow_disk,
-     {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
+     {"Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
-      "CRITICAL: the disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
-      "Resolved: s1 of shop answers again. It was down for 10 min. Not resolved: The disk of s2 of "
-      "shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
+      "Resolved: s1 of shop is responding again. It was down for 10 min. Not resolved: The disk of "
+      "s2 of "
+      "shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s2 of shop is fast again. It was slow for 36 min."}},
     {"AnotherDiskIsSlowAfterASlowMemberDied",
      &slow_a_disk_after_a_slow_member_died,
-     {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
-      "CRITICAL: the disk of s2 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+     {"Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "CRITICAL: s1 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
-      "CRITICAL: the disk of s1 of shop is slow: 1 write in 100 takes over 1.9 s (limit 1 s).",
+      "CRITICAL: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 1 h 1 min. Not resolved: s2 "
       "of shop is down.",
-      "Resolved: s2 of shop answers again. It was down for 3 h 20 min.",
+      "Resolved: s2 of shop is responding again. It was down for 3 h 20 min.",
       "Resolved: the disk of s2 of shop is fast again. It was slow for 16 min."}},
     {"DatabaseFillsAgainWhileAMemberIsDown",
      &fill_a_database_again_while_a_member_is_down,
      {"CRITICAL: the database of shop is 90 % full: 1.9 GB of 2.1 GB.",
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: the database of shop has space again: 301 MB of 2.1 GB. Space was short for 31 "
+      "Resolved: the database of shop has space again: 301 MB of 2.1 GB. It was low on space for "
+      "31 "
       "min. Not resolved: s3 of shop is down.",
       "CRITICAL: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the database of shop is 90 % full: 1.9 GB of 2.1 GB.",
-      "Resolved: s3 of shop answers again. It was down for 3 h 41 min.",
-      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. Space was short for 29 "
+      "Resolved: s3 of shop is responding again. It was down for 3 h 41 min.",
+      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. It was low on space for "
+      "29 "
       "min."}},
     {"SlowMemberStops",
      &stop_a_slow_member,
-     {"Warning: s2 of shop is slow: half of all reads take over 0.18 s (limit 0.1 s).",
+     {"Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Reminder (5 h): s2 of shop is down. The cluster still works, but stops if one more member "
       "fails.",
-      "Resolved: s2 of shop answers again. It was down for 6 h.",
+      "Resolved: s2 of shop is responding again. It was down for 6 h.",
       "Resolved: s2 of shop is fast again. It was slow for 5 min 20 s."}},
 };
 

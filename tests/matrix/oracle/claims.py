@@ -10,26 +10,26 @@ DELAY = 40
 
 # A pattern, what contradicts it during a whole window, and how to say that. `{member}` makes a row apply to each member.
 CLAIMS = (
-    (r"(?i)(?<!when it is full, )all writes (have failed|fail)\b|quorum is lost|(refuses all|accepts no) writes|cluster \w+ is (still )?down",
+    (r"(?i)(?<!when it is full, )all writes (have failed|fail)\b|quorum is lost|(refuses all|not accepting) writes|cluster \w+ is (still )?down",
      lambda truth, window, _: not window & truth.outage, "writes succeeded"),
-    (r"(?i)^healthy\b|applications work\b|still works|cluster \w+ works again",
+    (r"(?i)^healthy\b|applications (work|are working)\b|still works|cluster \w+ is available again",
      lambda truth, window, _: window <= truth.outage, "all writes failed"),
     # While a member is replaced, the cluster does not have it.
     (r"^Healthy\b", lambda truth, window, member: window <= truth.failing[member] - truth.injected["replacement"], "requests to {member} failed"),
-    (r"Applications work\b",
+    (r"Applications (work|are working)\b",
      lambda truth, window, member: window <= truth.failing[member] - truth.unreachable[member] - truth.outage,
      "{member} accepted connections and failed their requests"),
     (r"\b{member}\b( of \w+)?( and \w+)? (is|are|has been|have been) (still )?down|Requests to [^.]*\b{member}\b[^.]* have failed",
      lambda truth, window, member: not window & truth.failing[member], "{member} served its clients"),
-    (r"\b{member} of \w+ answers again\. It (was down|hung)",
+    (r"\b{member} of \w+ is responding again\. It (was down|hung)",
      lambda truth, window, member: not any(second < max(window) for second in truth.failing[member]), "{member} had served its clients"),
-    (r"monitor cannot reach [^.]*\b{member}\b[^.]*\. The other members reach|\b{member} works: its peers reach it",
+    (r"monitor cannot reach [^.]*\b{member}\b[^.]*\. The other members can reach|\b{member} is up: its peers can reach it",
      lambda truth, window, member: window <= truth.absent[member], "{member} had no process"),
-    (r"although \d of its \d members run",
+    (r"although \d of its \d members are running",
      lambda truth, window, _: 2 * sum(window <= seconds for seconds in truth.absent.values()) > len(truth.members), "most members had no process"),
     (r"(?i)(reads|requests) are slow",
      lambda truth, window, _: not last(90, max(window)) & (truth.slow | truth.outage), "all requests were fast"),
-    (r"(?i)have different data|differs from the other members|(is part of|leads to) another cluster|more than one member leads|has two leaders",
+    (r"(?i)have different data|differs from the other members|(is part of|points to) another cluster|there is more than one leader|has two leaders",
      lambda truth, window, _: not window & truth.injected["data"], "all members were one cluster with the same data"),
 )
 
