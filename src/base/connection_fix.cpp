@@ -13,10 +13,11 @@ struct ConnectionFix {
 
 // A published port or a load balancer also closes connections, if no etcd is behind it.
 constexpr std::string_view kUseHttps =
-    "If etcd runs at this endpoint, it requires TLS: write `https://` in `--endpoints`, and set "
+    "If etcd is running at this endpoint, it requires TLS: use `https://` in `--endpoints`, and "
+    "set "
     "`--cacert`.";
 constexpr std::string_view kUsePlainHttp =
-    "If etcd runs at this endpoint, it does not use TLS: write `http://` in `--endpoints`.";
+    "If etcd is running at this endpoint, it does not use TLS: use `http://` in `--endpoints`.";
 
 // The first match applies.
 constexpr auto kConnectionFixes = std::to_array<ConnectionFix>({
@@ -29,7 +30,7 @@ constexpr auto kConnectionFixes = std::to_array<ConnectionFix>({
      "Set `--cacert` (`tls.ca_file` in the configuration) to the CA that signed etcd's "
      "certificate."},
     {") is not for ",
-     "In `--endpoints`, use a host name or address that etcd's certificate is for, or set "
+     "In `--endpoints`, use a host name or address that etcd's certificate is valid for, or set "
      "`tls.server_name` in the configuration."},
     {"wants a client certificate",
      "etcd requires a client certificate: set `--cert` and `--key` (`tls.cert_file` and "
@@ -40,7 +41,7 @@ constexpr auto kConnectionFixes = std::to_array<ConnectionFix>({
      "client certificate from the CA in etcd's `--trusted-ca-file`."},
     {"user name is empty", kLoginRequired},
     {"invalid user ID or password",
-     "etcd rejects the login: correct `--user` or `--password-file` (`user` or `password_file` in "
+     "etcd rejected the login: correct `--user` or `--password-file` (`user` or `password_file` in "
      "the configuration)."},
 });
 

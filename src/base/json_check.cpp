@@ -32,7 +32,7 @@ class JsonReader final : public nlohmann::json_sax<json> {
   bool end_array() override { return leave(); }
   bool key(string_t& name) override {
     if (levels_.back().insert(name).second) return true;
-    fault_ = fmt::format("\"{}\" is written twice", name);
+    fault_ = fmt::format("\"{}\" appears twice", name);
     return false;
   }
   bool parse_error(std::size_t, const std::string&, const json::exception& error) override {

@@ -15,8 +15,8 @@ TEST(JsonCheck, NamesTheFault) {
   } table[] = {
       {R"({"a": 1, "b": {"a": 2}, "c": [{"a": 3}, {"a": 4}]})", nullptr},
       {R"("text")", nullptr},
-      {R"({"at": "x", "at": "y"})", "\"at\" is written twice"},
-      {R"({"a": [{"b": 1, "\u0062": 2}]})", "\"b\" is written twice"},
+      {R"({"at": "x", "at": "y"})", "\"at\" appears twice"},
+      {R"({"a": [{"b": 1, "\u0062": 2}]})", "\"b\" appears twice"},
       {R"({"a": 1,})", "line 1, column 9"},
       {R"({"a": 1} {"a": 2})", "line 1, column 10"},
       {"", "line 1, column 1"},

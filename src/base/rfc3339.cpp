@@ -102,8 +102,9 @@ Result<WallTime> parse_rfc3339(std::string_view text) {
   const auto year = text.substr(0, 4);
   const bool fits = year > "1677" && year < "2262";
   if (const auto time = fits ? read(text) : std::nullopt) return *time;
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("\"{}\" is not a valid time; write 2026-11-23T15:00:00Z", text)};
+  return Error{
+      ErrorCode::kInvalidArgument,
+      fmt::format("\"{}\" is not a valid time; use the format 2026-11-23T15:00:00Z", text)};
 }
 
 }  // namespace etcdmon

@@ -46,7 +46,7 @@ Result<TimeZone> TimeZone::find(const std::string& name) {
                  Cause::kLocal};
   }
   return Error{ErrorCode::kNotFound,
-               fmt::format("\"{}\" is not a time zone; write a name such as Europe/Berlin", name)};
+               fmt::format("\"{}\" is not a time zone; use a name such as Europe/Berlin", name)};
 }
 
 seconds TimeZone::offset_at(std::chrono::sys_seconds time) const {

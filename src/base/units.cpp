@@ -53,7 +53,7 @@ Error bad_duration(std::string_view text) {
                           ? meant
                           : "a number with a unit, such as 300ms, 30s or 1h30m";
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("\"{}\" is not a duration; write {}", text, advice)};
+               fmt::format("\"{}\" is not a duration; use {}", text, advice)};
 }
 
 Error bad_bytes(std::string_view text) {
@@ -62,7 +62,7 @@ Error bad_bytes(std::string_view text) {
                           ? meant
                           : "a number with a unit, such as 512KiB, 16MiB or 8GiB";
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("\"{}\" is not a size; write {}", text, advice)};
+               fmt::format("\"{}\" is not a size; use {}", text, advice)};
 }
 
 // Removes a decimal number from the front of `text`.
