@@ -193,7 +193,7 @@ Result<PipeEnds> open_stream(const Stdio& stdio, int number) {
   const bool input = number == 0;
   if (stdio.kind == Stdio::Kind::kPipe) {
     std::array<int, 2> pair{};
-    if (::pipe2(pair.data(), O_CLOEXEC) != 0) return system_error("making a pipe", errno);
+    if (::pipe2(pair.data(), O_CLOEXEC) != 0) return system_error("creating a pipe", errno);
     ends.parent = Fd(pair[input ? 1 : 0]);
     ends.child = Fd(pair[input ? 0 : 1]);
   } else if (stdio.kind == Stdio::Kind::kNull) {
@@ -246,7 +246,7 @@ Result<std::string> find_program(const std::string& name) {
       return candidate;
     }
   }
-  return Error{ErrorCode::kNotFound, fmt::format("starting {}: it is not in PATH", name),
+  return Error{ErrorCode::kNotFound, fmt::format("starting {}: not found in PATH", name),
                Cause::kLocal};
 }
 
@@ -289,7 +289,7 @@ struct Subprocess::State {
   }
 
   Result<void> send(int number) {
-    if (reap()) return Error{ErrorCode::kNotFound, "the process has ended"};
+    if (reap()) return Error{ErrorCode::kNotFound, "the process has exited"};
     const int failed = own_group
                            ? ::kill(-pid, number)
                            : static_cast<int>(::syscall(SYS_pidfd_send_signal,
@@ -367,7 +367,7 @@ Result<Subprocess> Subprocess::start(Executor executor, Options options) {
   ETCDMON_TRY(auto out, open_stream(options.out, 1));
   ETCDMON_TRY(auto err, open_stream(options.err, 2));
   std::array<int, 2> error_pipe{};
-  if (::pipe2(error_pipe.data(), O_CLOEXEC) != 0) return system_error("making a pipe", errno);
+  if (::pipe2(error_pipe.data(), O_CLOEXEC) != 0) return system_error("creating a pipe", errno);
   const Fd error_read(error_pipe[0]);
   Fd error_write(error_pipe[1]);
 
@@ -382,7 +382,7 @@ Result<Subprocess> Subprocess::start(Executor executor, Options options) {
       .own_group = options.own_group,
       .kill_with_parent = options.kill_with_parent};
   const pid_t pid = start_child(setup);
-  if (pid < 0) return system_error("making a process", errno);
+  if (pid < 0) return system_error("creating a process", errno);
   error_write.reset();
   const int failure = read_exec_error(error_read.get());
   if (failure != 0) {
@@ -467,7 +467,7 @@ Task<Result<std::string>> Subprocess::read_to_end(Output from, std::size_t limit
     if (!filled) co_return filled.error();
     if (source.buffer.size() > limit) {
       co_return Error{ErrorCode::kResourceExhausted,
-                      fmt::format("a child's output is above {} bytes", limit)};
+                      fmt::format("a child's output exceeds {} bytes", limit)};
     }
   }
   co_return std::exchange(source.buffer, {});
@@ -563,7 +563,7 @@ Task<Result<ProcessResult>> capture(Subprocess::Options options, std::string inp
   if (!process) co_return process.error();
   auto result = co_await with_deadline(communicate(*process, std::move(input)), deadline);
   if (result) co_return *std::move(result);
-  co_return Error{ErrorCode::kDeadlineExceeded, fmt::format("{} did not end in time", program),
+  co_return Error{ErrorCode::kDeadlineExceeded, fmt::format("{} did not exit in time", program),
                   Cause::kTimeout};
 }
 

@@ -60,7 +60,7 @@ void TaskScope::ended(std::list<Child>::iterator child, const std::exception_ptr
   } catch (const std::exception& error) {
     what = error.what();
   }
-  logger_.error("a task ended by an exception; this is a bug",
+  logger_.error("a task failed with an unhandled exception; this is a bug",
                 {{"task", name}, {"exception", what}});
   if (on_failure_) on_failure_(name);
 }
