@@ -48,8 +48,8 @@ Result<T> parse_number(const Node& node, std::string_view expected) {
     return Error{ErrorCode::kOutOfRange, fmt::format("{} is out of range", *text), {}};
   if (error != std::errc{} || stop != end) {
     const auto meant = std::is_floating_point_v<T> ? meant_number(*text) : std::string();
-    return detail::bad_value(fmt::format("\"{}\" is not {}{}", *text, expected,
-                                         meant.empty() ? "" : "; write " + meant));
+    return detail::bad_value(
+        fmt::format("\"{}\" is not {}{}", *text, expected, meant.empty() ? "" : "; use " + meant));
   }
   return value;
 }
@@ -69,7 +69,7 @@ Result<std::string_view> any_text(const Node& node) {
 
 Result<std::string_view> bare_text(const Node& node, std::string_view expected) {
   if (node.kind == Node::Kind::kText) {
-    return bad_value(fmt::format("\"{}\" is text because of its quotes; write {} without quotes",
+    return bad_value(fmt::format("\"{}\" is quoted, so it is a string; write {} without quotes",
                                  node.text, expected));
   }
   return any_text(node);
@@ -88,7 +88,7 @@ Result<Duration> parse_duration_value(const Node& node) {
   if (!text) return text.error();
   if (*text != "0" && is_bare_number(*text)) {
     return bad_value(
-        fmt::format("{0} has no unit; write {0}s for seconds, or {0}ms, {0}m, {0}h", *text));
+        fmt::format("{0} has no unit; use {0}s for seconds, or {0}ms, {0}m, {0}h", *text));
   }
   return parse_duration(*text);
 }
@@ -108,7 +108,7 @@ Result<bool> Codec<bool>::parse(const Node& node) {
   constexpr std::array<std::string_view, 3> kFalse = {"false", "False", "FALSE"};
   if (std::ranges::find(kTrue, *text) != kTrue.end()) return true;
   if (std::ranges::find(kFalse, *text) != kFalse.end()) return false;
-  return detail::bad_value(fmt::format("\"{}\" is not valid; write true or false", *text));
+  return detail::bad_value(fmt::format("\"{}\" is not valid; use true or false", *text));
 }
 
 Result<double> Codec<double>::parse(const Node& node) {
@@ -123,7 +123,7 @@ Result<Bytes> Codec<Bytes>::parse(const Node& node) {
   if (!text) return text.error();
   if (*text != "0" && is_bare_number(*text)) {
     return detail::bad_value(
-        fmt::format("{0} has no unit; write {0}B for bytes, or {0}KiB, {0}MiB, {0}GiB", *text));
+        fmt::format("{0} has no unit; use {0}B for bytes, or {0}KiB, {0}MiB, {0}GiB", *text));
   }
   return parse_bytes(*text);
 }

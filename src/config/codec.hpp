@@ -131,7 +131,7 @@ using StringMap = std::map<std::string, std::string>;
 
 template <>
 struct Codec<StringMap> {
-  static TypeDoc type() { return {"names and texts", "object", {}, {}}; }
+  static TypeDoc type() { return {"map of strings", "object", {}, {}}; }
   static Result<StringMap> parse(const Node& node);
   static Node to_node(const StringMap& value);
 };

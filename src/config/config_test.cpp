@@ -186,12 +186,12 @@ std::string error_of(const Node& node) {
 
 TEST(Codec, ErrorsSayWhatToWrite) {
   using Ms = std::chrono::milliseconds;
-  EXPECT_THAT(error_of<Ms>(Node::plain("30")), HasSubstr("30 has no unit; write 30s"));
+  EXPECT_THAT(error_of<Ms>(Node::plain("30")), HasSubstr("30 has no unit; use 30s"));
   EXPECT_THAT(error_of<Ms>(Node::plain("1us")), HasSubstr("use a multiple of 1ms"));
   EXPECT_THAT(error_of<Ms>(Node::plain("soon")), HasSubstr("not a duration"));
-  EXPECT_THAT(error_of<Ms>(Node::plain("1,5 s")), HasSubstr("not a duration; write 1.5s"));
-  EXPECT_THAT(error_of<Bytes>(Node::plain("1,5GiB")), HasSubstr("not a size; write 1.5GiB"));
-  EXPECT_THAT(error_of<double>(Node::plain("99,9%")), HasSubstr("not a number; write 99.9"));
+  EXPECT_THAT(error_of<Ms>(Node::plain("1,5 s")), HasSubstr("not a duration; use 1.5s"));
+  EXPECT_THAT(error_of<Bytes>(Node::plain("1,5GiB")), HasSubstr("not a size; use 1.5GiB"));
+  EXPECT_THAT(error_of<double>(Node::plain("99,9%")), HasSubstr("not a number; use 99.9"));
   EXPECT_THAT(error_of<double>(Node::plain("1,000")), testing::Not(HasSubstr("write 1.000")));
   EXPECT_THAT(error_of<Bytes>(Node::plain("4096")), HasSubstr("write 4096B"));
   EXPECT_THAT(error_of<std::uint16_t>(Node::plain("65536")),
@@ -201,8 +201,8 @@ TEST(Codec, ErrorsSayWhatToWrite) {
               HasSubstr("out of range"));
   EXPECT_THAT(error_of<int>(Node::plain("18446744073709551616")), HasSubstr("use -2147483648 to"));
   EXPECT_THAT(error_of<int>(Node::plain("8x")), HasSubstr("not a whole number"));
-  EXPECT_THAT(error_of<int>(Node::text_of("8")), HasSubstr("because of its quotes"));
-  EXPECT_THAT(error_of<bool>(Node::plain("yes")), HasSubstr("write true or false"));
+  EXPECT_THAT(error_of<int>(Node::text_of("8")), HasSubstr("is quoted, so it is a string"));
+  EXPECT_THAT(error_of<bool>(Node::plain("yes")), HasSubstr("use true or false"));
   EXPECT_THAT(error_of<double>(Node::plain("nan")), HasSubstr("not a number"));
   EXPECT_THAT(error_of<std::string>(Node::null()), HasSubstr("has no value"));
   EXPECT_THAT(error_of<std::string>(Node::list()), HasSubstr("must be a single value, not a list"));

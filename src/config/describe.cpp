@@ -159,7 +159,7 @@ class Reference {
     const auto is_row = [](const Field& field) { return field.nested == nullptr; };
     if (std::ranges::any_of(schema.fields(), is_row)) {
       out_ +=
-          "| key | value | default | meaning | flag | environment | a change "
+          "| key | value | default | meaning | flag | environment | on change "
           "|\n|---|---|---|---|---|---|---|\n";
       const auto defaults = schema.make_default();
       for (const auto& field : schema.fields()) {
@@ -172,8 +172,8 @@ class Reference {
       const auto here = dotted(path, field.name) + (field.shape == Shape::kSections ? "[]" : "");
       auto text = field.doc;
       if (!field.single_key.empty())
-        text +=
-            fmt::format(" A single one can also be written as a section `{}:`.", field.single_key);
+        text += fmt::format(" A single entry can also be written as a section `{}:`.",
+                            field.single_key);
       section(field.nested(), here, text, live || (field.live && field.shape == Shape::kSection));
     }
   }

@@ -73,7 +73,7 @@ TEST(Markdown, ListsEveryOption) {
   const auto text = markdown(ExampleOptions::schema());
   EXPECT_THAT(text, HasSubstr("| `pulse` | duration, 0 or ≥ 100ms | `1s` | Time between two "
                               "pulses. | `--pulse` | `ETCD_MONITOR_PULSE` | restart |\n"));
-  EXPECT_THAT(text, HasSubstr("## `servers[]`\n\nServers to query. A single one can also be "
+  EXPECT_THAT(text, HasSubstr("## `servers[]`\n\nServers to query. A single entry can also be "
                               "written as a section `server:`.\n"));
   EXPECT_THAT(text, HasSubstr("| `password`, `password_file` | secret |  | Password of the user. | "
                               "`--password`, `--password-file` |"));

@@ -165,7 +165,7 @@ class CommandLine {
     if (auto value = switch_value(text)) {
       parsed_.values.push_back(FlagValue{name, *std::move(value)});
     } else {
-      add_issue("--" + name, fmt::format("\"{}\" is not valid; write true or false", text));
+      add_issue("--" + name, fmt::format("\"{}\" is not valid; use true or false", text));
     }
     const bool spaced =
         next_ < words_.size() && (words_[next_] == "true" || words_[next_] == "false");

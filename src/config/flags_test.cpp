@@ -69,7 +69,7 @@ INSTANTIATE_TEST_SUITE_P(
              {},
              {},
              {"--prot: unknown flag; did you mean --port?",
-              "--probe: \"maybe\" is not valid; write true or false",
+              "--probe: \"maybe\" is not valid; use true or false",
               "--pulse: needs a value; write --pulse=…"}},
         Case{"ValueIsAFlag",
              {"--password", "--port=1"},

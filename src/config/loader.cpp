@@ -337,7 +337,7 @@ void Loader::apply_binding(const Binding& binding, const std::string& value, boo
   } else if (!field.flag_unit.empty()) {
     if (value.empty() || value.find_first_not_of("0123456789") != std::string::npos) {
       add_issue(path, 0,
-                fmt::format("\"{}\" is not a whole number; write the number of {} without a unit",
+                fmt::format("\"{}\" is not a whole number; give the number of {} without a unit",
                             value, field.flag_unit));
       return;
     }

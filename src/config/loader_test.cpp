@@ -181,7 +181,7 @@ TEST(Loader, ErrorsNameTheFlagOrVariable) {
   EXPECT_THAT(
       outcome.issues,
       ElementsAre(HasSubstr("ETCD_MONITOR_PORT: \"tcp://10.0.0.1:8080\" is not a whole number"),
-                  "--latency-ms: \"100ms\" is not a whole number; write the number of ms without a "
+                  "--latency-ms: \"100ms\" is not a whole number; give the number of ms without a "
                   "unit",
                   HasSubstr("--pulse: 5 has no unit"), "--addresses: needs a value",
                   HasSubstr("--size-mb: ")));

@@ -107,11 +107,11 @@ std::string misquoted(std::string_view text, bool can_be_quoted) {
   if (last != nullptr && last->likeness == Likeness::kBlank)
     return fmt::format("ends with {}; remove it", described(back, *last));
   if (can_be_quoted && front.size() < text.size() && is_full_width(text))
-    return fmt::format("begins with {}; write ASCII, or quote it", described(front, *first));
+    return fmt::format("begins with {}; use ASCII, or quote the value", described(front, *first));
   const bool in_quotes = first != nullptr && last != nullptr && front.size() < text.size() &&
                          first->likeness == Likeness::kQuote && last->likeness == Likeness::kQuote;
   if (!in_quotes) return {};
-  return fmt::format("is in typographic quotes ({}), which quote nothing; write \" or '",
+  return fmt::format("is in typographic quotes ({}), which do not work as quotes; use \" or '",
                      described(front, *first));
 }
 

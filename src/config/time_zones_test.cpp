@@ -17,9 +17,8 @@ TEST(TimeZones, MisspeltNamesGetASuggestion) {
            NameCase{"europe/berlin",
                     "\"europe/berlin\" is not a time zone; did you mean Europe/Berlin?"},
            NameCase{"Berlin", "\"Berlin\" is not a time zone; did you mean Europe/Berlin?"},
-           NameCase{
-               "+02:00:00 in summer",
-               "\"+02:00:00 in summer\" is not a time zone; write a name such as Europe/Berlin"},
+           NameCase{"+02:00:00 in summer",
+                    "\"+02:00:00 in summer\" is not a time zone; use a name such as Europe/Berlin"},
        }) {
     EXPECT_EQ(time_zone_error(name), error);
     EXPECT_EQ(tz_error(name), error);

@@ -224,8 +224,9 @@ bool begins_with_tab(std::string_view line) {
 
 // yaml-cpp's messages do not mention tabs, and it reports some errors on the line after them.
 std::string reason_of(const YAML::Exception& error, std::string_view text, int line) {
-  if (begins_with_tab(line_in(text, line))) return "a tab cannot indent; use spaces";
-  if (line_in(text, line).starts_with("```")) return "``` belongs to Markdown; remove this line";
+  if (begins_with_tab(line_in(text, line)))
+    return "tabs are not allowed for indentation; use spaces";
+  if (line_in(text, line).starts_with("```")) return "``` is Markdown syntax; remove this line";
   for (const int near : {line, line - 1}) {
     const auto found = near > 0 ? lookalike_in(line_in(text, near)) : std::string();
     if (!found.empty()) return fmt::format("{}; line {} contains {}", error.msg, near, found);
