@@ -118,7 +118,7 @@ Result<LabelMatcher> LabelMatcher::parse(std::string_view text) {
   const auto whole = trim(text);
   const auto at = whole.find_first_of("=!");
   if (at == std::string_view::npos) {
-    return wrong(fmt::format("\"{}\" is not a matcher{}: write label=value, !=, =~ or !~", whole,
+    return wrong(fmt::format("\"{}\" is not a matcher{}: use label=value, !=, =~ or !~", whole,
                              config::lookalike_hint(whole)));
   }
   const auto rest = whole.substr(at);
@@ -197,7 +197,7 @@ Result<std::vector<LabelMatcher>> parse_matcher_list(std::string_view text) {
   std::vector<LabelMatcher> matchers;
   while (true) {
     if (matchers.size() == kMostMatchers)
-      return wrong(fmt::format("more than {} matchers in one text", kMostMatchers));
+      return wrong(fmt::format("more than {} matchers in one string", kMostMatchers));
     const auto end = end_of_matcher(rest);
     ETCDMON_TRY(auto matcher, LabelMatcher::parse(rest.substr(0, end)));
     matchers.push_back(std::move(matcher));

@@ -153,7 +153,8 @@ Vector match_vectors(const Node& node, const Vector& left, const Vector& right,
   for (const auto& one : ones) {
     if (by_key.emplace(key_of(one, matching), &one).second) continue;
     fault = fmt::format(
-        "{}: several elements on the {} side match one on the other, one of them {}; use on or "
+        "{}: several elements on the {} side match the same element on the other side, for example "
+        "{}; use on or "
         "ignoring to select the common labels",
         name_of(node.op), swapped ? "left" : "right", text_of(*one.labels));
     return {};
@@ -172,7 +173,8 @@ Vector match_vectors(const Node& node, const Vector& left, const Vector& right,
     // Checked even if the comparison is false, so that a rule's validity does not depend on values.
     if (matching.many == Matching::Many::kNone && !taken.insert(key).second) {
       fault = fmt::format(
-          "{}: several elements on the left side match one on the right, one of them {}; add "
+          "{}: several elements on the left side match the same element on the right, for example "
+          "{}; add "
           "group_left if this is intended",
           name_of(node.op), text_of(*element.labels));
       return {};

@@ -172,8 +172,8 @@ class Parser {
     auto inner = expression(kPowerStrength);
     if (!inner) return nullptr;
     if (inner->type != Type::kScalar && inner->type != Type::kVector)
-      return fail(at,
-                  fmt::format("a sign needs a number or a vector, not {}", name_of(inner->type)));
+      return fail(at, fmt::format("a unary + or - needs a number or a vector, not {}",
+                                  name_of(inner->type)));
     if (!minus) return inner;
     auto node = make(Node::Kind::kNegate, inner->type, at);
     node->children.push_back(std::move(inner));
@@ -182,7 +182,8 @@ class Parser {
 
   bool modifiers(Node& node) {
     if (is_word("bool")) {
-      if (!is_comparison(node.op)) return fail(now().at, "bool is only for comparisons") != nullptr;
+      if (!is_comparison(node.op))
+        return fail(now().at, "bool is only allowed on comparisons") != nullptr;
       step();
       node.returns_bool = true;
     }
@@ -218,7 +219,8 @@ class Parser {
                   fmt::format("{} needs a vector on both sides; vector(…) converts a number",
                               name_of(node->op)));
     if (scalars && is_comparison(node->op) && !node->returns_bool)
-      return fail(node->at, fmt::format("between two numbers, write {} bool", name_of(node->op)));
+      return fail(node->at, fmt::format("a comparison between two numbers must use {} bool",
+                                        name_of(node->op)));
     const auto& matching = node->matching;
     if (!vectors && (matching.on || !matching.labels.empty()))
       return fail(node->at, "on and ignoring need a vector on both sides");
@@ -259,15 +261,16 @@ class Parser {
       }
       case Kind::kDuration:
         return fail(token.at,
-                    "durations are allowed in brackets and after offset; write seconds here");
+                    "durations are only allowed in brackets and after offset; use a number of "
+                    "seconds here");
       case Kind::kWord:
         return word();
       case Kind::kSign:
         break;
       case Kind::kEnd:
-        return fail(token.at, "the expression ends too early");
+        return fail(token.at, "unexpected end of the expression");
     }
-    if (token.is("{")) return fail(token.at, "name the metric: metric{label=\"value\"}");
+    if (token.is("{")) return fail(token.at, "a metric name is required: metric{label=\"value\"}");
     if (!take("(")) return fail(token.at, fmt::format("unexpected \"{}\"", token.text));
     auto inner = expression(0);
     if (!inner || !expect(")", "to close the parenthesis")) return nullptr;
@@ -312,8 +315,7 @@ class Parser {
       return fail(label.at, "expected a label: {label=\"value\"}") != nullptr;
     if (label.text == "__name__")
       return fail(label.at,
-                  "write the metric's name in front of the braces; a rule must name its metrics") !=
-             nullptr;
+                  "put the metric name before the braces; a rule must name its metrics") != nullptr;
     step();
     static constexpr std::array kWays{
         std::pair<std::string_view, LabelMatcher::Op>{"=", LabelMatcher::Op::kEqual},
@@ -326,7 +328,7 @@ class Parser {
       return fail(now().at, "expected =, !=, =~ or !~ after the label") != nullptr;
     step();
     if (now().kind != Kind::kString)
-      return fail(now().at, "a label's value needs quotes") != nullptr;
+      return fail(now().at, "a label value must be quoted") != nullptr;
     auto made = LabelMatcher::make(std::string(label.text), way->second, now().value);
     if (!made) return fail(now().at, made.error().message) != nullptr;
     step();
@@ -348,7 +350,7 @@ class Parser {
       return fail(
           at,
           "a range is only allowed after a metric; after an expression write [5m:1m], with a step");
-    if (inner->selector.offset != 0) return fail(at, "write the range before offset");
+    if (inner->selector.offset != 0) return fail(at, "the range must come before offset");
     inner->selector.range = length;
     inner->type = Type::kRange;
     return inner;
@@ -454,10 +456,11 @@ class Parser {
       for (const auto& function : functions()) names.emplace_back(function.name);
       for (const auto& aggregator : kAggregators) names.emplace_back(aggregator.text);
       const auto near = config::closest(std::string(name), names);
-      return fail(node->at,
-                  fmt::format("unknown function {}(){}", name,
-                              near.empty() ? "; the documentation page Rules lists all functions"
-                                           : fmt::format("; did you mean {}()?", near)));
+      return fail(
+          node->at,
+          fmt::format("unknown function {}(){}", name,
+                      near.empty() ? "; the Rules page of the documentation lists all functions"
+                                   : fmt::format("; did you mean {}()?", near)));
     }
     step();
     if (!arguments(*node)) return nullptr;
@@ -485,7 +488,7 @@ class Parser {
         const auto type = kTypes.at(kLetters.find(last));
         const auto& child = *node->children[given];
         if (child.type != type)
-          return fail(child.at, fmt::format("argument {} of {}() is {}, not {}{}", given + 1,
+          return fail(child.at, fmt::format("argument {} of {}() must be {}, not {}{}", given + 1,
                                             function.name, name_of(type), name_of(child.type),
                                             type == Type::kRange ? "; write metric[5m]" : ""));
         ++given;
@@ -517,7 +520,7 @@ class Parser {
 
 std::string_view name_of(Type type) {
   static constexpr std::array<std::string_view, 4> kNames{"a number", "a vector", "a range",
-                                                          "a text"};
+                                                          "a string"};
   return kNames.at(static_cast<std::size_t>(type));
 }
 

@@ -35,12 +35,12 @@ std::optional<double> take_number(std::string_view& text) {
 Result<std::size_t> times_in(std::string_view word, std::string_view text) {
   std::size_t times = 0;
   const auto* const end = text.data() + text.size();
-  if (!text.starts_with('x')) return wrong(word, "a sequence ends with x and a count");
+  if (!text.starts_with('x')) return wrong(word, "a sequence must end with x and a count");
   const auto read = std::from_chars(text.data() + 1, end, times);
   if (read.ec == std::errc::result_out_of_range || times >= kMostSteps)
     return wrong(word, kTooLong);
   if (read.ec != std::errc{} || read.ptr != end)
-    return wrong(word, "a sequence ends with x and a count");
+    return wrong(word, "a sequence must end with x and a count");
   return times;
 }
 
@@ -106,7 +106,7 @@ Result<SeriesName> parse_series_name(std::string_view text) {
   if (!only_labels) out.metric = node->selector.metric;
   for (const auto& matcher : node->selector.matchers) {
     if (matcher.op() != LabelMatcher::Op::kEqual)
-      return wrong(text, "write the labels of a series with =");
+      return wrong(text, "the labels of a series must use =");
     if (!matcher.value().empty()) out.labels[matcher.name()] = matcher.value();
   }
   return out;

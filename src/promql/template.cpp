@@ -200,8 +200,8 @@ class PipelineReader {
     if (!operand) operand = constant(word);
     if (!operand) {
       return bad_template(fmt::format(
-          "{} is not supported{}; texts can use $labels, $value, if, with and the "
-          "functions on the documentation page Rules, but no variables, loops or queries",
+          "{} is not supported{}; templates can use $labels, $value, if, with and the "
+          "functions on the Rules page of the documentation, but not variables, loops or queries",
           word, config::lookalike_hint(word)));
     }
     words_ = words_.subspan(1);

@@ -106,7 +106,7 @@ TEST(Template, NumbersAreWrittenAsGoWritesThem) {
 }
 
 TEST(Template, SaysWhatIsNotKnownHere) {
-  EXPECT_THAT(rendered("{{ range query \"up\" }}{{ end }}"), HasSubstr("no variables, loops"));
+  EXPECT_THAT(rendered("{{ range query \"up\" }}{{ end }}"), HasSubstr("not variables, loops"));
   EXPECT_THAT(rendered("{{ $value | sparkle }}"), HasSubstr("sparkle"));
   EXPECT_THAT(rendered("{{ if $value }}"), HasSubstr("{{ end }} is missing"));
   EXPECT_THAT(rendered("{{ end }}"), HasSubstr("without if or with"));
