@@ -41,12 +41,12 @@ Task<Result<EtcdBinary>> query_etcd(std::string path, Deadline deadline) {
   const fs::path program =
       fs::is_directory(path, ignored) ? fs::path(path) / "etcd" : fs::path(path);
   if (!is_program(program)) {
-    co_return Error{ErrorCode::kNotFound, fmt::format("no etcd at {}", program.string())};
+    co_return Error{ErrorCode::kNotFound, fmt::format("etcd not found at {}", program.string())};
   }
   binary.etcd = fs::absolute(program).lexically_normal().string();
   binary.etcdctl = (fs::path(binary.etcd).parent_path() / "etcdctl").string();
   if (!is_program(binary.etcdctl)) {
-    co_return Error{ErrorCode::kNotFound, fmt::format("no etcdctl beside {}", binary.etcd)};
+    co_return Error{ErrorCode::kNotFound, fmt::format("etcdctl not found next to {}", binary.etcd)};
   }
   async::Subprocess::Options options;
   options.argv = {binary.etcd, "--version"};
@@ -55,7 +55,7 @@ Task<Result<EtcdBinary>> query_etcd(std::string path, Deadline deadline) {
   if (!output) co_return output.error();
   if (!output->status.ok() || !read_version(output->out, binary)) {
     co_return Error{ErrorCode::kFailedPrecondition,
-                    fmt::format("unexpected output of {} --version", binary.etcd)};
+                    fmt::format("unexpected output from {} --version", binary.etcd)};
   }
   co_return binary;
 }
@@ -67,8 +67,7 @@ Task<Result<EtcdBinary>> find_etcd(Deadline deadline) {
   if (auto found = async::find_program("etcd"))
     co_return co_await query_etcd(*std::move(found), deadline);
   if (is_program(kFetched)) co_return co_await query_etcd(kFetched, deadline);
-  co_return Error{ErrorCode::kNotFound,
-                  "no etcd found: not in $ETCD_BIN, not in PATH, not in .deps/etcd-3.5"};
+  co_return Error{ErrorCode::kNotFound, "etcd not found in $ETCD_BIN, PATH or .deps/etcd-3.5"};
 }
 
 }  // namespace etcdmon::launcher

@@ -364,11 +364,11 @@ Task<Result<void>> LocalEtcd::ready(std::size_t i, Deadline deadline) {
       co_await async::with_deadline(ready_or_ended(*slot.notify, *slot.process), deadline);
   if (!outcome) {
     co_return Error{ErrorCode::kDeadlineExceeded,
-                    slot.member.name + " has not joined its cluster in time", Cause::kTimeout};
+                    slot.member.name + " did not join its cluster in time", Cause::kTimeout};
   }
   if (const auto& ended = *outcome) {
     co_return Error{ErrorCode::kUnavailable,
-                    fmt::format("{} ended during its start, {}: {}", slot.member.name,
+                    fmt::format("{} exited during startup, {}: {}", slot.member.name,
                                 to_string(*ended), last_line(slot.member.log_file))};
   }
   slot.notify.reset();

@@ -28,7 +28,7 @@ Result<ReservedPort> ReservedPort::take(const std::string& address) {
     const int number = errno;
     if (fd >= 0) ::close(fd);
     return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot reserve a port of {}: {}", address, std::strerror(number)),
+                 fmt::format("cannot reserve a port on {}: {}", address, std::strerror(number)),
                  Cause::kLocal};
   }
   return ReservedPort(fd, endpoint.port());

@@ -63,7 +63,7 @@ Result<ScratchDir> ScratchDir::make(fs::path parent, Fate fate) {
       const auto code = errno == ENOENT   ? ErrorCode::kNotFound
                         : errno == EACCES ? ErrorCode::kPermissionDenied
                                           : ErrorCode::kResourceExhausted;
-      return Error{code, fmt::format("cannot create a folder in {}: {}", parent.string(),
+      return Error{code, fmt::format("cannot create a directory in {}: {}", parent.string(),
                                      std::strerror(errno))};
     }
     const int lock = lock_folder(pattern);
