@@ -68,7 +68,7 @@ Result<std::vector<net::Endpoint>> endpoints_of(const ClusterSettings& cluster) 
 Result<std::string> child_configuration(const Settings& settings, const std::string& cluster) {
   const auto found = std::ranges::find(settings.clusters, cluster, &ClusterSettings::name);
   if (found == settings.clusters.end())
-    return Error{ErrorCode::kNotFound, fmt::format("no cluster \"{}\"", cluster)};
+    return Error{ErrorCode::kNotFound, fmt::format("unknown cluster \"{}\"", cluster)};
   Settings selected;
   selected.clusters = {*found};
   selected.benchmark = settings.benchmark;

@@ -88,7 +88,7 @@ std::vector<std::string> fleet_warnings(const Settings& settings) {
       is_on_network_disk(backup.directory))
     return {};
   return {
-      fmt::format("backup.directory: {} is on a local disk, so a standby that takes over does not "
+      fmt::format("backup.directory: {} is on a local disk, so a standby that takes over will not "
                   "have the backups. Use backup.s3, or a directory that all monitors share",
                   backup.directory)};
 }

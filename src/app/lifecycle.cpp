@@ -28,7 +28,7 @@ Task<bool> Lifecycle::stop(std::chrono::milliseconds bound_per_step) {
     const auto ended = co_await async::with_deadline(
         to_end(step.stop()), std::chrono::steady_clock::now() + bound_per_step);
     if (!ended) {
-      logger_.warn("a step of the shutdown took too long", {{"step", step.name}});
+      logger_.warn("a shutdown step timed out", {{"step", step.name}});
       all = false;
     }
   }

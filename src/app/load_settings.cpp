@@ -23,14 +23,13 @@ namespace etcdmon::app {
 namespace {
 
 std::vector<config::FlagSpec> general_flags() {
-  return {
-      {"config", "file", "Configuration file. Without it, ./config.yaml is read if it is there.",
-       "", "ETCD_MONITOR_CONFIG", "General"},
-      {"run-benchmark", "",
-       "Benchmark the cluster and exit: same as `etcd-monitor bench`, with its flags.", "", "",
-       "Benchmark"},
-      {"version", "", "Print the version and exit.", "", "", "General"},
-      {"help", "", "Print this help and exit.", "", "", "General"}};
+  return {{"config", "file", "Configuration file. If not set, ./config.yaml is read if it exists.",
+           "", "ETCD_MONITOR_CONFIG", "General"},
+          {"run-benchmark", "",
+           "Benchmark the cluster and exit: same as `etcd-monitor bench`, with its flags.", "", "",
+           "Benchmark"},
+          {"version", "", "Print the version and exit.", "", "", "General"},
+          {"help", "", "Print this help and exit.", "", "", "General"}};
 }
 
 std::string variable(std::string_view name) {
@@ -235,8 +234,10 @@ Loaded load_settings(const LoadRequest& request) {
   append(loaded.issues, loaded.flags.issues);
   if (!request.takes_arguments) {
     for (const auto& argument : loaded.flags.arguments) {
-      loaded.issues.push_back(config::Issue{
-          {argument, 0}, {}, "unexpected argument; write the command first, and flags with --"});
+      loaded.issues.push_back(
+          config::Issue{{argument, 0},
+                        {},
+                        "unexpected argument; put the command first, and start flags with --"});
     }
   }
   if (request.check_flags) append(loaded.issues, request.check_flags(loaded.flags));

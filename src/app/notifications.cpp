@@ -46,16 +46,18 @@ notify::DigestSender::Options digest_options(const DeliverySettings& delivery) {
 std::vector<alert::Finding> findings_about(const store::WriteFailure& failure, bool is_over,
                                            const std::string& path, Now now) {
   if (is_over) return {};
-  return {{.subject = "state.db",
-           .summary = fmt::format("The monitor cannot save its state: {}.", failure.why),
-           .detail = "Alerts are still sent. A restart would repeat some of them and lose silences "
-                     "and acknowledgements that are new.",
-           .since = now.steady - (now.wall - failure.since),
-           .next = model::Advice{
-               .text = "Free space on its disk, and do not restart the monitor before.",
-               .host = host_name(),
-               .command = fmt::format("df -h {}", path),
-               .touches = "nothing"}}};
+  return {
+      {.subject = "state.db",
+       .summary = fmt::format("The monitor cannot save its state: {}.", failure.why),
+       .detail = "Alerts are still being sent. A restart would repeat some of them and lose recent "
+                 "silences and acknowledgements.",
+       .since = now.steady - (now.wall - failure.since),
+       .next = model::Advice{
+           .text =
+               "Free up space on the monitor's disk, and do not restart the monitor until then.",
+           .host = host_name(),
+           .command = fmt::format("df -h {}", path),
+           .touches = "nothing"}}};
 }
 
 // libcurl is loaded at the first use.
@@ -189,9 +191,9 @@ Task<> Notifications::stop(Deadline deadline) {
 Result<void> Notifications::check_reload(const AlertSettings& alerts) {
   if (enabled_channels(alerts).empty()) return {};
   if (parts_.state.path() == kInMemory)
-    return Error{
-        ErrorCode::kFailedPrecondition,
-        "the first channel needs a state.db, which is created at start: restart the monitor"};
+    return Error{ErrorCode::kFailedPrecondition,
+                 "adding the first channel requires a state.db, which is created at startup: "
+                 "restart the monitor"};
   return check_transport(parts_.outbound);
 }
 
@@ -221,7 +223,7 @@ void Notifications::start_heartbeat(std::function<std::vector<notify::ClusterSta
     auto all = clusters();
     if (!all.empty() && writer().failing_for(clock_.now().steady) >= kMaxWithoutSaving) {
       all.front().state = notify::ClusterStatus::State::kUnwatched;
-      all.front().why = "state.db cannot be written: alerts are lost if the monitor restarts";
+      all.front().why = "state.db cannot be written: alerts will be lost if the monitor restarts";
     }
     return all;
   };

@@ -43,7 +43,7 @@ Result<std::string> locate(const std::string& program) {
     auto candidate = (std::filesystem::path(directory) / program).string();
     if (is_executable(candidate)) return candidate;
   }
-  return not_found(fmt::format("{} is in no directory of PATH", program));
+  return not_found(fmt::format("{} was not found in PATH", program));
 }
 
 /// The first line of a script has its interpreter and at most one argument.
@@ -71,7 +71,8 @@ Result<void> check_program(const std::string& program) {
   if (found && by_name && !argument.empty()) found = locate(argument);
   if (found) return {};
   constexpr auto kNoShell =
-      ". The container image without a shell runs no scripts: use the one with the tag -debian";
+      ". This container image has no shell and cannot run scripts: use the image with the -debian "
+      "tag";
   return not_found(fmt::format("{} is a script, and {}{}", program, found.error().message,
                                is_executable("/bin/sh") ? "" : kNoShell));
 }

@@ -29,14 +29,14 @@ namespace {
 constexpr std::chrono::minutes kDefaultTime = std::chrono::hours(8);
 
 config::ValueError report_time_error(const std::string& text) {
-  if (text == "off") return "is a time of the day; `schedule: off` turns the reports off";
+  if (text == "off") return "must be a time of day; to turn reports off, set `schedule: off`";
   return notify::digest_time_error(text);
 }
 
 config::ValueError report_recipient_error(const std::string& address) {
   if (notify::parse_mailbox(address)) return std::nullopt;
-  return fmt::format("\"{}\" is not an address; write user@example.com or Name <user@example.com>",
-                     address);
+  return fmt::format(
+      "\"{}\" is not an email address; use user@example.com or Name <user@example.com>", address);
 }
 
 bool is_report_day(ReportSchedule schedule, std::chrono::local_days day) {
@@ -61,16 +61,17 @@ const config::Schema& ReportSettings::schema() {
   static const auto kSchema = config::Schema::of<T>(
       "Reports",
       {field("schedule", &T::schedule,
-             "Sends reports by mail: daily, weekly (on Mondays) or monthly (on the first day).")
+             "How often to send reports by email: daily, weekly (on Mondays) or monthly (on the "
+             "first day).")
            .applies_live(),
-       field("at", &T::at, "Time of the day at which they are sent.")
+       field("at", &T::at, "Time of day at which reports are sent.")
            .rule(report_time_error)
            .applies_live(),
        field("location", &T::location,
-             "Time zone of `at`: Europe/Berlin. Empty: that of this process.")
+             "Time zone of `at`, for example Europe/Berlin. Empty: the local time zone.")
            .rule(config::time_zone_error)
            .applies_live(),
-       field("to", &T::to, "Addresses of the recipients. Empty: those of `alerts.email`.")
+       field("to", &T::to, "Recipient addresses. Empty: the recipients of `alerts.email`.")
            .rule(report_recipient_error)
            .applies_live()});
   return kSchema;

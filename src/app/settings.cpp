@@ -19,16 +19,18 @@ const Schema& SchemaOf<net::TlsOptions>::schema() {
   using Tls = net::TlsOptions;
   static const auto kSchema = Schema::of<Tls>(
       "Connection",
-      {field("cert_file", &Tls::cert_file, "Client certificate (PEM). Read again when it changes.")
+      {field("cert_file", &Tls::cert_file, "Client certificate (PEM). Reloaded when it changes.")
            .flag_named("cert"),
-       field("key_file", &Tls::key_file, "Key of the client certificate (PEM).").flag_named("key"),
+       field("key_file", &Tls::key_file, "Private key of the client certificate (PEM).")
+           .flag_named("key"),
        field("ca_file", &Tls::ca_file,
-             "Certificate authorities for the members' certificates (PEM). Empty: the system's.")
+             "CA bundle for verifying the members' certificates (PEM). Empty: the system CAs.")
            .flag_named("cacert"),
        field("server_name", &Tls::server_name,
-             "Required name in the members' certificates. Empty: the host of the endpoint."),
+             "Name that the members' certificates must be valid for. Empty: the host of the "
+             "endpoint."),
        field("insecure_skip_verify", &Tls::insecure_skip_verify,
-             "Accept any certificate. Only for tests.")
+             "Do not verify the members' certificates. For testing only.")
            .flag_named("insecure-skip-tls-verify")});
   return kSchema;
 }
@@ -63,7 +65,7 @@ ValueError name_fault(const std::string& name) {
                     name.find_first_not_of(kAllowed) == std::string::npos;
   if (fine) return std::nullopt;
   return fmt::format(
-      "\"{}\" is not a name; write 1 to {} letters, digits, dots, dashes and underscores", name,
+      "\"{}\" is not a valid name; use 1 to {} letters, digits, dots, dashes and underscores", name,
       kLongest);
 }
 
@@ -101,7 +103,8 @@ void check_login(std::vector<ValidationError>& complaints, const std::string& us
                  const Secret& password) {
   if (user.empty() && !password.empty()) complaints.push_back({"password", "needs `user`"});
   if (password.empty() && user.find(':') != std::string::npos) {
-    complaints.push_back({"user", "must contain the name only; write the password as `password`"});
+    complaints.push_back(
+        {"user", "must contain only the user name; set the password in `password`"});
   }
 }
 
@@ -130,8 +133,8 @@ const Schema& ThresholdSettings::schema() {
            .applies_live()
            .flag_named("max-latency-ms", "ms"),
        field("max_db_size", &T::max_db_size,
-             "Maximum database size of a member, or etcd's quota if that is smaller. The flag "
-             "takes MiB.")
+             "Maximum database size of a member, or etcd's quota if that is smaller. The flag's "
+             "value is in MiB.")
            .min(1_MiB)
            .applies_live()
            .flag_named("max-db-size-mb", "MiB"),
@@ -174,8 +177,8 @@ const Schema& PrivilegedSettings::schema() {
   using T = PrivilegedSettings;
   static const auto kSchema = Schema::of<T>(
       "Connection",
-      {field("user", &T::user, "A user with the root role. Empty: the ordinary user is used."),
-       field("password", &T::password, "Its password.")
+      {field("user", &T::user, "A user with the root role. Empty: the regular user is used."),
+       field("password", &T::password, "Password of that user.")
            .env_named("PRIVILEGED_PASSWORD")
            .applies_live()});
   return kSchema;
@@ -195,27 +198,29 @@ const Schema& ClusterSettings::schema() {
            .rule(name_fault)
            .flag_named("cluster-name"),
        field("endpoints", &T::endpoints,
-             "Members to start from, as host:port or URL; the others are found automatically. "
+             "Initial members to connect to, as host:port or URL; the others are discovered "
+             "automatically. "
              "Default, if no file configures a cluster: 127.0.0.1:2379.")
            .rule(endpoint_fault)
            .flag_named("endpoints")
            .applies_live(),
-       field("discovery_srv", &T::discovery_srv, "Domain whose SRV records name the endpoints.")
+       field("discovery_srv", &T::discovery_srv, "Domain whose SRV records list the endpoints.")
            .flag_named("discovery-srv"),
        field("discovery_srv_name", &T::discovery_srv_name,
              "Suffix of the service name in the SRV records.")
            .flag_named("discovery-srv-name"),
        field("metrics_url", &T::metrics_url,
              "URL of the members' /metrics, if it is not on the client URL. {host}, {port}, {name} "
-             "and {id} are replaced for each member: http://{host}:2381/metrics.")
+             "and {id} are substituted for each member, for example http://{host}:2381/metrics.")
            .rule(pattern_fault)
            .flag_named("metrics-url"),
        field("node_exporter_url", &T::node_exporter_url,
-             "URL of node_exporter on the members' hosts: http://{host}:9100/metrics.")
+             "URL of node_exporter on the members' hosts, for example http://{host}:9100/metrics.")
            .rule(pattern_fault)
            .flag_named("node-exporter-url"),
        field("data_dir", &T::data_dir,
-             "The members' data directory on their hosts: the disk that node_exporter reports."),
+             "The members' data directory on their hosts. It selects the disk in node_exporter's "
+             "metrics."),
        field("distribution", &T::distribution,
              "How etcd is run, for the commands in next steps: " + distribution::names() +
                  ". Empty: detected if possible.")
@@ -224,7 +229,8 @@ const Schema& ClusterSettings::schema() {
            .applies_live(),
        field(
            "backup_directory", &T::backup_directory,
-           "Directory of its snapshots, which may be in subdirectories. The newest one with a "
+           "Directory that contains the cluster's snapshots; subdirectories are searched too. The "
+           "newest one with a "
            "valid checksum counts as the last backup. Empty: unknown, unless backups are reported "
            "to the API."),
        field("dial_timeout", &T::dial_timeout, "Maximum time to open a connection.")
@@ -232,23 +238,23 @@ const Schema& ClusterSettings::schema() {
            .max(5min)
            .flag_named("dial-timeout"),
        field("tls", &T::tls, "Certificates for the connections to the members."),
-       field("user", &T::user, "User for etcd's authentication. The flag also takes name:password.")
+       field("user", &T::user, "User for etcd authentication. The flag also accepts name:password.")
            .flag_named("user"),
        field("password", &T::password, "Password of the user.")
            .flag_named("password")
            .applies_live(),
        field("privileged", &T::privileged,
-             "A second login for hash checks and repairs, which need the root role."),
+             "A second user for hash checks and repairs, which require the root role."),
        field("thresholds", &T::thresholds,
-             "Thresholds for this cluster only; null: the common ones."),
+             "Thresholds for this cluster only; null: the global ones."),
        field("rules", &T::rules,
-             "Changes to built-in rules, and your own rules, for this cluster, in addition to "
+             "Overrides of built-in rules, and custom rules, for this cluster, in addition to "
              "`alerts.rules`.")
            .identified_by_key("name", "alert")
            .applies_live(),
        field("benchmark", &T::benchmark, "Scheduled benchmarks of this cluster."),
        field("objectives", &T::objectives,
-             "Objectives for this cluster only; null: the common ones.")
+             "Objectives for this cluster only; null: the global ones.")
            .applies_live(),
        field("remediation", &T::remediation, "Repairs of this cluster.").applies_live()});
   return kSchema;
@@ -291,23 +297,24 @@ const Schema& ConsoleSettings::schema() {
 const Schema& DeliverySettings::schema() {
   using T = DeliverySettings;
   static const auto kSchema = Schema::of<T>(
-      "Alerts", {field("broken_after", &T::broken_after,
-                       "After failing this long, a channel is reported through the others.")
-                     .min(10s)
-                     .max(24h),
-                 field("give_up_after", &T::give_up_after,
-                       "A notification that was not accepted for this long becomes a dead letter.")
-                     .min(1min)
-                     .max(30 * 24h),
-                 field("digest_at", &T::digest_at,
-                       "When chat and mail receive the info alerts of the last day in one message: "
-                       "a time of the day, or off. Channels with a `min_severity` of their own do "
-                       "not receive it.")
-                     .rule(notify::digest_time_error),
-                 field("digest_location", &T::digest_location,
-                       "Time zone of `digest_at`, for example Europe/Berlin. Empty: that of this "
-                       "machine.")
-                     .rule(config::time_zone_error)});
+      "Alerts",
+      {field(
+           "broken_after", &T::broken_after,
+           "A channel that has been failing for this long is reported through the other channels.")
+           .min(10s)
+           .max(24h),
+       field("give_up_after", &T::give_up_after,
+             "A notification that cannot be delivered within this time is moved to the dead-letter "
+             "queue.")
+           .min(1min)
+           .max(30 * 24h),
+       field("digest_at", &T::digest_at,
+             "When chat and email channels receive a digest of the last day's info alerts: a time "
+             "of day, or off. Channels with their own `min_severity` do not receive it.")
+           .rule(notify::digest_time_error),
+       field("digest_location", &T::digest_location,
+             "Time zone of `digest_at`, for example Europe/Berlin. Empty: the local time zone.")
+           .rule(config::time_zone_error)});
   return kSchema;
 }
 
@@ -316,11 +323,12 @@ const Schema& AlertSettings::schema() {
   static const auto kSchema = [] {
     std::vector<config::Field> fields{
         field("rules", &T::rules,
-              "Changes to built-in rules, and your own rules, for all clusters.")
+              "Overrides of built-in rules, and custom rules, for all clusters.")
             .identified_by_key("name", "alert")
             .applies_live(),
         field("rule_files", &T::rule_files,
-              "Rule files in Prometheus' format; * matches several. Read again at every reload.")
+              "Rule files in Prometheus format; * is a wildcard. They are read again on every "
+              "reload.")
             .applies_live(),
         field("console", &T::console, "Alerts in the log.")};
     std::vector<config::Field> channels;
@@ -333,7 +341,8 @@ const Schema& AlertSettings::schema() {
                          .applies_live());
     fields.push_back(field("delivery", &T::delivery, "Delivery of notifications.").applies_live());
     fields.push_back(
-        field("heartbeat", &T::heartbeat, "Reports to an outside service that the monitor works."));
+        field("heartbeat", &T::heartbeat,
+              "Heartbeats that tell an external service that the monitor is working."));
     fields.push_back(field("external_url", &T::external_url,
                            "Public URL of this monitor, for links in messages."));
     return Schema::of<T>("Alerts", std::move(fields));
@@ -379,11 +388,12 @@ const Schema& ExportSettings::schema() {
 const Schema& LoggingSettings::schema() {
   using T = LoggingSettings;
   static const auto kSchema = Schema::of<T>(
-      "Logging", {field("level", &T::level, "Minimum level of log lines.")
-                      .applies_live()
-                      .flag_named("log-level"),
-                  field("format", &T::format, "console: text for people; json: one object a line.")
-                      .flag_named("log-format")});
+      "Logging",
+      {field("level", &T::level, "Minimum level of log lines.")
+           .applies_live()
+           .flag_named("log-level"),
+       field("format", &T::format, "console: human-readable text; json: one object per line.")
+           .flag_named("log-format")});
   return kSchema;
 }
 
@@ -405,7 +415,7 @@ const Schema& Settings::schema() {
        field("backup", &T::backup, "Backups of the clusters.").applies_live(),
        field("objectives", &T::objectives, "Service level objectives of the clusters.")
            .applies_live(),
-       field("reports", &T::reports, "Reports by mail.").applies_live(),
+       field("reports", &T::reports, "Reports by email.").applies_live(),
        field("key_usage", &T::key_usage, "Scheduled counts of the keys and bytes of each prefix.")
            .applies_live(),
        field("anomalies", &T::anomalies, "Detection of unusual values.").applies_live(),
@@ -418,7 +428,8 @@ std::vector<ValidationError> Settings::check() const {
   std::vector<ValidationError> complaints;
   if (fleet.enabled && storage.type != store::StorageType::kPostgres)
     complaints.push_back(
-        {"fleet.enabled", "needs `storage.type: postgres`, where the monitors share their state"});
+        {"fleet.enabled",
+         "requires `storage.type: postgres`, where the monitors share their state"});
   for (std::size_t i = 0; i < clusters.size(); ++i) {
     for (std::size_t j = 0; j < i; ++j) {
       if (clusters[i].name != clusters[j].name) continue;
@@ -432,7 +443,7 @@ std::vector<ValidationError> Settings::check() const {
       (alerts.email.smtp_server.empty() || alerts.email.from.empty() ||
        (reports.to.empty() && alerts.email.to.empty())))
     complaints.push_back({"reports.schedule",
-                          "needs `smtp_server`, `from` and `to` of `alerts.email`, also if that "
+                          "requires `smtp_server`, `from` and `to` in `alerts.email`, even if that "
                           "channel is not enabled"});
   for (std::size_t i = 0; i < clusters.size(); ++i) {
     const auto& remediation = clusters[i].remediation;
@@ -441,8 +452,8 @@ std::vector<ValidationError> Settings::check() const {
       continue;
     complaints.push_back(
         {fmt::format("clusters[{}].remediation.mode", i),
-         "auto needs `only_monitor: true`, `fleet.enabled`, or `queue.type: redis` "
-         "with the Redis that all monitors share: two monitors must not repair a "
+         "auto requires `only_monitor: true`, `fleet.enabled`, or `queue.type: redis` with a Redis "
+         "server that all monitors share: two monitors must not repair a "
          "cluster at the same time"});
   }
   const bool scheduled = std::ranges::any_of(

@@ -50,8 +50,8 @@ Result<void> check_directory(const std::string& directory, std::vector<std::stri
   }
   if (::access(existing.c_str(), W_OK | X_OK) != 0) {
     warnings.push_back(
-        fmt::format("storage.directory: this user cannot write to {}; the user of the "
-                    "monitor must be able to",
+        fmt::format("storage.directory: the current user cannot write to {}; the user that runs "
+                    "the monitor needs write access",
                     existing.string()));
   }
   return {};
@@ -150,7 +150,7 @@ std::vector<std::string> disabled_channel_warnings(const Settings& settings) {
         *given.find(row.name) == *defaults.find(row.name))
       continue;
     warnings.push_back(
-        fmt::format("alerts.{0} is configured but not enabled, so it receives no alerts: set "
+        fmt::format("alerts.{0} is configured but not enabled, so it will not receive alerts: set "
                     "`alerts.{0}.enabled: true`",
                     row.name));
   }
@@ -169,7 +169,8 @@ std::vector<std::string> backup_errors(const Settings& settings) {
   if (const auto& encryption = settings.backup.encryption; encryption.enabled) {
     if (!settings.backup.is_configured()) {
       errors.add(
-          "backup.encryption: no backups are made: set `backup.directory` or `backup.s3.bucket`");
+          "backup.encryption: backups are not enabled: set `backup.directory` or "
+          "`backup.s3.bucket`");
     }
     Loop loop{1};
     errors.add("backup.encryption.recipients",

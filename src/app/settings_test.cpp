@@ -200,10 +200,10 @@ TEST(LoadSettings, FileFlagsAndVariablesFailTogether) {
       lines_of(loaded.issues),
       ElementsAre(
           "config.yaml:1: api.prot: unknown key; did you mean `port`?",
-          "ETCD_MONITOR_METRICS_INTERVAL: 10 has no unit; write 10s for seconds, or 10ms, 10m, 10h",
+          "ETCD_MONITOR_METRICS_INTERVAL: 10 has no unit; use 10s for seconds, or 10ms, 10m, 10h",
           "--pulse-interval: must be 0 (off) or at least 100ms, not 50ms",
           "--endpoint: unknown flag; did you mean --endpoints?",
-          "extra: unexpected argument; write the command first, and flags with --"));
+          "extra: unexpected argument; put the command first, and start flags with --"));
 }
 
 TEST(LoadSettings, HelpAndVersionComeBeforeErrors) {

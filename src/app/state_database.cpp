@@ -70,7 +70,8 @@ Task<> StateDatabase::flush(Deadline deadline) {
   writer_->mark_running();
   const bool saved = co_await writer_->flush(deadline);
   if (!saved)
-    logger_.error("some alerts were not saved: their messages are repeated after a restart");
+    logger_.error(
+        "some alerts were not saved: their notifications will be repeated after a restart");
 }
 
 Task<> StateDatabase::close(Deadline deadline) {

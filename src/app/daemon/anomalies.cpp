@@ -64,7 +64,7 @@ void Anomalies::add_cluster(const std::string& name, const std::vector<store::Re
   auto record = std::ranges::lower_bound(records, folder, {}, &store::Record::key);
   for (; record != records.end() && record->key.starts_with(folder); ++record) {
     if (const auto restored = cluster.anomalies.restore(*record); !restored)
-      parts_.logger.warn("saved values are ignored and learned again",
+      parts_.logger.warn("ignoring the saved anomaly baseline; it will be learned again",
                          {{"record", record->key}, {"why", restored.error().message}});
   }
   for (const auto& series : cluster.anomalies.series_records()) cluster.saved.insert(series.key);

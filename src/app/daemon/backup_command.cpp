@@ -62,7 +62,7 @@ Task<Result<std::string>> finish_backup_command(std::shared_ptr<async::Subproces
   auto texts = co_await async::with_deadline(std::move(all), deadline);
   if (!texts) (void)child->signal(SIGTERM);
   const auto status = co_await child->stop(kEndGrace, 0);
-  if (!texts) co_return Error{ErrorCode::kDeadlineExceeded, "the backup took too long"};
+  if (!texts) co_return Error{ErrorCode::kDeadlineExceeded, "the backup timed out"};
   if (status.ok()) co_return std::move((*texts)[0]);
   const auto why = reason_in((*texts)[1], input.cluster);
   co_return Error{ErrorCode::kUnavailable, why.empty() ? to_string(status) : why};

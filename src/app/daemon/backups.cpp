@@ -36,7 +36,7 @@ constexpr Duration kExtraTime = 1min;
 Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
   const auto json = nlohmann::json::parse(page, nullptr, false);
   if (!json.is_object() || !json.contains("backups"))
-    return Error{ErrorCode::kInternal, "unexpected output of `backup list`"};
+    return Error{ErrorCode::kInternal, "unexpected output from `backup list`"};
   std::vector<backup::BackupRecord> records;
   for (const auto& item : json["backups"]) {
     ETCDMON_TRY(auto record, backup::parse_record(item.dump()));
@@ -251,7 +251,7 @@ Task<Result<void>> Backups::read_backups(std::string name) {
 void Backups::log_wrong_clock(const std::string& name, Cluster& cluster) const {
   auto notice = clock_notice(cluster.page.backups, SystemClock{}.now().wall);
   if (!notice.empty() && notice != cluster.notice)
-    logger_.warn("a backup has a wrong time", {{"cluster", name}, {"why", notice}});
+    logger_.warn("a backup has an incorrect timestamp", {{"cluster", name}, {"why", notice}});
   cluster.notice = std::move(notice);
 }
 
@@ -264,7 +264,7 @@ void Backups::report_new_backup(const std::string& name, Cluster& cluster) const
   // If the newest backup was deleted, an older one takes its place in the list.
   if (cluster.reported && newest > *cluster.reported) {
     const auto& made = backups.front();
-    publish_event(name, fmt::format("The backup {} was made: {}, revision {}.", made.name,
+    publish_event(name, fmt::format("Backup {} was created: {}, revision {}.", made.name,
                                     human_bytes(made.bytes), made.revision));
   }
   cluster.reported = std::max(newest, cluster.reported.value_or(newest));
@@ -281,7 +281,7 @@ void Backups::publish_event(const std::string& cluster, std::string text) const 
 
 Task<Result<void>> Backups::report(std::string cluster, WallTime at) {
   auto reported = co_await tracker_.report(cluster, at);
-  if (reported) publish_event(cluster, "A backup by another program was reported.");
+  if (reported) publish_event(cluster, "An external backup was reported.");
   co_return reported;
 }
 
@@ -290,10 +290,10 @@ Task<> Backups::make_backup(std::string name) {
   const auto output = co_await run(name, "now");
   if (output) {
     forget_failures(name, cluster);
-    logger_.info("backup made", {{"cluster", name}});
+    logger_.info("backup created", {{"cluster", name}});
     auto warning = warning_in(*output);
     if (!warning.empty() && warning != cluster.warning) {
-      logger_.warn("check the storage of the backups", {{"cluster", name}, {"why", warning}});
+      logger_.warn("check the backup storage", {{"cluster", name}, {"why", warning}});
       cluster.warning = std::move(warning);
     }
   } else {

@@ -15,7 +15,7 @@ Result<etcd::ClusterConnectionOptions> ClusterAccess::connection_options(
     const std::string& cluster) const {
   const auto found = std::ranges::find(settings_.clusters, cluster, &ClusterSettings::name);
   if (found == settings_.clusters.end())
-    return Error{ErrorCode::kNotFound, fmt::format("no cluster \"{}\"", cluster)};
+    return Error{ErrorCode::kNotFound, fmt::format("unknown cluster \"{}\"", cluster)};
   auto configured = *found;
   // With discovery by SRV records, the members that were found.
   if (const auto view = views_.view(cluster); view && configured.endpoints.empty()) {
@@ -25,7 +25,7 @@ Result<etcd::ClusterConnectionOptions> ClusterAccess::connection_options(
   etcd::ClusterConnectionOptions options{.dial_timeout = configured.dial_timeout};
   ETCDMON_TRY(options.endpoints, endpoints_of(configured));
   if (options.endpoints.empty())
-    return Error{ErrorCode::kUnavailable, "no member of the cluster is known yet"};
+    return Error{ErrorCode::kUnavailable, "no cluster members have been discovered yet"};
   if (std::ranges::any_of(options.endpoints, &net::Endpoint::tls)) {
     ETCDMON_TRY(options.tls, net::TlsContext::client(configured.tls));
   }
@@ -61,7 +61,7 @@ bool ClusterAccess::is_repaired(const std::string& cluster) const {
 // A member that is defragmented waits for the end of its snapshots.
 std::string ClusterAccess::work_besides_repairs(const std::string& cluster) const {
   if (workers_.backups != nullptr && workers_.backups->is_running(cluster))
-    return "a backup is being made or verified";
+    return "a backup is being taken or verified";
   return is_benchmarked(cluster) ? "a benchmark is running" : "";
 }
 

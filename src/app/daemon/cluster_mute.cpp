@@ -50,7 +50,7 @@ repair::Obstacles find_mutes(const model::ClusterView& view,
     }
   }
   if (const auto time = find_mute_time(view.cluster, routing, now); !time.empty())
-    found.push_back({Wait::kMuteTime, fmt::format("the mute time {} is in effect", time)});
+    found.push_back({Wait::kMuteTime, fmt::format("the mute time interval {} is active", time)});
   return found;
 }
 

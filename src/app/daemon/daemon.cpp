@@ -46,7 +46,7 @@ Lifecycle::Stop stop_of(Part& part, Limit... limit) {
 std::vector<alert::Finding> findings_about(const store::HistoryRecorder::Loss& loss) {
   if (loss.over) return {};
   return {{.subject = "history",
-           .summary = fmt::format("Metrics and events are not stored: {}.", loss.why)}};
+           .summary = fmt::format("Metrics and events are not being stored: {}.", loss.why)}};
 }
 
 }  // namespace
@@ -135,7 +135,7 @@ Result<void> Daemon::start_history() {
   ETCDMON_TRY(const auto directory, state_directory(settings_));
   if (const auto provided = default_state_directory(); directory.empty() && !provided.empty())
     logger_.warn(
-        "silences and history are lost when this program stops: the directory is read-only",
+        "silences and history will be lost when the monitor stops: the directory is read-only",
         {{"directory", provided}});
   auto storage = settings_.storage;
   storage.postgres.fleet_holder = state_->fleet_holder();
@@ -372,14 +372,14 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
   auto changes = compare(settings_, settings);
   if (!changes.need_restart.empty()) {
     co_return Error{ErrorCode::kFailedPrecondition,
-                    fmt::format("{} cannot change while running: restart the monitor",
+                    fmt::format("{} cannot be changed at runtime: restart the monitor",
                                 fmt::join(changes.need_restart, ", "))};
   }
   // Checks everything before it applies anything.
   for (const auto& name : changes.removed) {
     if (access_->repair_in_progress(name).empty()) continue;
     co_return Error{ErrorCode::kFailedPrecondition,
-                    fmt::format("{} cannot be removed while it is repaired", name)};
+                    fmt::format("{} cannot be removed while it is being repaired", name)};
   }
   std::vector<std::string> warnings;
   auto options = clusters_->load_options(settings, warnings);
@@ -406,7 +406,7 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
   for (const auto& done : {clusters_->add_new(*std::move(options)), workers_.backups->add_new(),
                            workers_.repairs->reload(), insight_->reload()}) {
     if (!done)
-      logger_.error("a new cluster is not watched completely: restart the monitor",
+      logger_.error("a new cluster is only partially monitored: restart the monitor",
                     {{"why", done.error().message}});
   }
   for (const auto& event : events_of(changes, clusters_->clusters(), SystemClock{}.now().wall))

@@ -48,7 +48,7 @@ Result<void> Objectives::reload() {
     if (level) {
       cluster->second.level = *std::move(level);
     } else {
-      parts_.logger.error("the service level begins again",
+      parts_.logger.error("cannot load the saved service level; starting from scratch",
                           {{"cluster", name}, {"why", level.error().message}});
     }
   }
@@ -78,21 +78,20 @@ void Objectives::register_metrics(const std::string& name) {
                           });
   };
   for (const auto* const objective : {"availability", "read_latency"}) {
-    add("etcdmon_objective_target_ratio", "Share that the objective requires, 0 to 1.", objective,
+    add("etcdmon_objective_target_ratio", "Target ratio of the objective, 0 to 1.", objective,
         [](const insight::BudgetStatus& budget) { return budget.target_percent / 100; });
     add("etcdmon_objective_actual_ratio",
-        "Share of the seconds with quorum, or of the reads that were fast, in the period.",
-        objective, [](const insight::BudgetStatus& budget) {
+        "Fraction of seconds with quorum, or of reads that were fast, over the period.", objective,
+        [](const insight::BudgetStatus& budget) {
           return budget.actual_percent.value_or(kUnknown) / 100;
         });
     add("etcdmon_objective_budget_left_ratio",
-        "Share of the error budget that is left; negative if it is exceeded.", objective,
+        "Fraction of the error budget remaining; negative if it is exceeded.", objective,
         [](const insight::BudgetStatus& budget) {
           return budget.left_percent().value_or(kUnknown) / 100;
         });
     add("etcdmon_objective_burn_rate_1h",
-        "How fast the error budget was used up in the last hour; 1: it lasts exactly for its "
-        "period.",
+        "Error budget burn rate over the last hour; at 1, the budget lasts exactly one period.",
         objective, [](const insight::BudgetStatus& budget) {
           return budget.burn_rates.front().value_or(kUnknown);
         });

@@ -52,13 +52,14 @@ static_assert(std::atomic<void (*)(int)>::is_always_lock_free);
 }
 
 extern "C" void on_late_stop(int /*signal*/) {
-  leave_now("etcd-monitor: the shutdown took too long; exiting\n");
+  leave_now("etcd-monitor: shutdown timed out; exiting\n");
 }
 
 // The loop itself may hang, so the last message and the second signal do not depend on it.
 extern "C" void on_stop_signal(int signal) {
   if (duplicate_signals.is_duplicate(signal)) return;
-  if (stop_asked.exchange(true)) leave_now("etcd-monitor: second signal: exiting at once\n");
+  if (stop_asked.exchange(true))
+    leave_now("etcd-monitor: received a second signal; exiting immediately\n");
   ::alarm(kLeaveAfterSeconds);
   tell_loop.load()(signal);
 }
@@ -163,7 +164,8 @@ Task<Result<Loaded>> load_again(LoadRequest request) {
   co_await files.close(deadline);
   if (loaded) co_return std::move(*loaded);
   co_return Error{ErrorCode::kDeadlineExceeded,
-                  fmt::format("its files could not be read within {}", human_duration(kReadWithin)),
+                  fmt::format("the configuration files could not be read within {}",
+                              human_duration(kReadWithin)),
                   Cause::kLocal};
 }
 
@@ -176,7 +178,7 @@ Task<> reload(Process& process) {
   if (!loaded) co_return refuse(process, loaded.error().message);
   if (!loaded->issues.empty()) co_return refuse(process, config::to_string(loaded->issues));
   if (process.stands_by) {
-    process.logger.info("reloaded: the standby starts again with the new configuration");
+    process.logger.info("reloaded: restarting the standby with the new configuration");
     restart_program();
   }
   const auto done = co_await process.daemon.reload(loaded->settings);
@@ -219,13 +221,13 @@ void start_watching(Process& process, TakeOver from) {
 }
 
 void become_standby(const Process& process, const store::Owner& owner) {
-  process.logger.warn("this monitor does not have the lease: it starts again as a standby",
+  process.logger.warn("this monitor does not hold the lease; restarting as a standby",
                       {{"monitor", store::parse_monitor_facts(owner.about).host}});
   restart(process);
 }
 
 void hand_over(Process& process, std::string_view why) {
-  process.logger.warn("this monitor hands over, and starts again as a standby", {{"why", why}});
+  process.logger.warn("this monitor is handing over; restarting as a standby", {{"why", why}});
   process.restarts = true;
   process.scope.spawn("stop", stop(process));
 }

@@ -54,15 +54,14 @@ std::vector<alert::Finding> blocked_findings(const std::string& cluster,
   const auto& warning = readiness.warning;
   if (!warning) return {};
   const auto& [reason, text] = warning->obstacle;
-  return {
-      {.subject = cluster,
-       .summary =
-           warning->blocks()
-               ? fmt::format("The monitor cannot repair {}: {}.", cluster, text)
-               : fmt::format("The monitor needs an approval to repair a full database of {}: {}.",
-                             cluster, text),
-       .detail = {},
-       .next = look_at_repairs(std::string(definition_of(reason).fix), "plan", cluster)}};
+  return {{.subject = cluster,
+           .summary =
+               warning->blocks()
+                   ? fmt::format("The monitor cannot repair {}: {}.", cluster, text)
+                   : fmt::format("The monitor needs approval to repair a full database on {}: {}.",
+                                 cluster, text),
+           .detail = {},
+           .next = look_at_repairs(std::string(definition_of(reason).fix), "plan", cluster)}};
 }
 
 model::Advice recovery_advice(const std::string& cluster,
@@ -78,9 +77,10 @@ model::Advice recovery_advice(const std::string& cluster,
   const auto& wait = readiness.recovery_waits_for;
   if (!wait || (wait->reason == Wait::kOtherMonitor && runs))
     return look_at_repairs(
-        fmt::format("{} Do not defragment by hand meanwhile.",
-                    runs ? "The monitor is repairing the database."
-                         : "The monitor repairs the database as soon as all members are ready."),
+        fmt::format("{} Do not defragment manually in the meantime.",
+                    runs
+                        ? "The monitor is repairing the database."
+                        : "The monitor will repair the database as soon as all members are ready."),
         "list", cluster);
   auto text = fmt::format("The monitor's repair is waiting: {}.", wait->text);
   if (const auto fix = definition_of(wait->reason).fix; !fix.empty())
@@ -102,10 +102,10 @@ std::vector<alert::Finding> proposal_findings(const std::string& cluster, repair
   return {
       {.subject = cluster,
        .summary =
-           fmt::format("A repair of {} waits for your approval. {}", cluster, current->reason),
+           fmt::format("A repair of {} is waiting for your approval. {}", cluster, current->reason),
        .detail = next_steps.empty() ? "" : fmt::format("Steps: {}.", fmt::join(next_steps, ", ")),
        .since = now.steady - (now.wall - current->created),
-       .next = approve_repair("Approve the repair, or reject it.", *current)}};
+       .next = approve_repair("Approve or reject the repair.", *current)}};
 }
 
 std::vector<alert::Finding> failure_findings(const std::string& cluster, repair::Mode mode,
@@ -117,9 +117,8 @@ std::vector<alert::Finding> failure_findings(const std::string& cluster, repair:
   return {{.subject = cluster,
            .severity = model::Severity::kCritical,
            .summary = fmt::format("A repair of {} has stopped. {}", cluster, failure->result),
-           .detail =
-               "The next one begins after a pause, which `etcd-monitor repair list` shows and "
-               "`etcd-monitor repair resume` ends.",
+           .detail = "The next repair starts after a pause. `etcd-monitor repair list` shows the "
+                     "pause, and `etcd-monitor repair resume` ends it.",
            .since = now.steady - age}};
 }
 

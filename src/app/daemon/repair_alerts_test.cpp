@@ -44,8 +44,7 @@ TEST(RepairAlerts, NameWhatBlocksARepairAndItsFix) {
   };
   EXPECT_EQ(finding(Wait::kNoAccess).summary, "The monitor cannot repair prod: it is so.");
   EXPECT_THAT(finding(Wait::kNoAccess).next->text, testing::HasSubstr("`privileged`"));
-  EXPECT_THAT(finding(Wait::kLearner).summary,
-              testing::StartsWith("The monitor needs an approval"));
+  EXPECT_THAT(finding(Wait::kLearner).summary, testing::StartsWith("The monitor needs approval"));
 }
 
 TEST(RepairAlerts, SayWhatTheMonitorDoesAboutAFullDatabase) {
@@ -61,7 +60,7 @@ TEST(RepairAlerts, SayWhatTheMonitorDoesAboutAFullDatabase) {
   } table[] = {
       {kOff, {}, {}, "Automatic repair is off.", ""},
       {kObserve, Plan::State::kProposed, {}, "Automatic repair is off.", ""},
-      {kAuto, {}, {}, "The monitor repairs the database as soon as", kList},
+      {kAuto, {}, {}, "The monitor will repair the database as soon as", kList},
       {kAuto, Plan::State::kRunning, {}, "The monitor is repairing the database.", kList},
       {kAuto, {}, Wait::kNoAccess, "The monitor's repair is waiting: it is so. Set `privi", ""},
       {kAuto, Plan::State::kRunning, Wait::kNoRoom, "The monitor's repair is waiting", kList},

@@ -47,11 +47,12 @@ Task<std::string> run_backup(Executor executor, BackupInput input, std::chrono::
 }  // namespace
 
 Task<std::string> back_up_for_repair(RepairBackup request) {
-  constexpr std::string_view kNone = "No backup was made before the history was deleted: {}.";
+  constexpr std::string_view kNone = "No backup was taken before the history was deleted: {}.";
   if (!request.settings.backup.is_configured())
     co_return fmt::format(kNone, "`backup` is not configured");
   const auto existing = find_backup_with(request.backups, request.cluster, request.revision);
-  if (!existing.empty()) co_return fmt::format("The backup {} has all data.", existing);
+  if (!existing.empty())
+    co_return fmt::format("Backup {} already contains all the data.", existing);
   const std::chrono::seconds limit =
       kMaxBackup + std::chrono::seconds(request.db_size / kBytesPerSecond);
   // Writes may be failing meanwhile, and the limit has no time for compression.
@@ -62,7 +63,7 @@ Task<std::string> back_up_for_repair(RepairBackup request) {
   BackupInput input{.cluster = request.cluster, .configuration = *std::move(configuration)};
   const auto why = co_await run_backup(request.executor, std::move(input), limit);
   if (!why.empty()) co_return fmt::format(kNone, why);
-  co_return std::string("A backup was made before the history was deleted.");
+  co_return std::string("A backup was taken before the history was deleted.");
 }
 
 }  // namespace etcdmon::app

@@ -132,7 +132,7 @@ Task<std::string> Repairs::Cluster::back_up(std::int64_t revision) {
 }
 
 void Repairs::Cluster::end_other_work() {
-  parts_.logger.warn("a backup ends, because it keeps a full database from being repaired",
+  parts_.logger.warn("cancelling a backup because it is blocking the repair of a full database",
                      {{"cluster", name_}});
   parts_.backups.interrupt(name_);
 }
@@ -239,7 +239,7 @@ std::string Repairs::Cluster::silence_consequences(const repair::Plan& plan, std
        .starts_at = now,
        .ends_at = now + kMaxSilence,
        .created_by = std::string(kMonitorName),
-       .comment = fmt::format("Repair {}: what its steps cause", plan.id)});
+       .comment = fmt::format("Repair {}: alerts caused by its steps", plan.id)});
   return added ? added->id : std::string();
 }
 

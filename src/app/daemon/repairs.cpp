@@ -33,7 +33,7 @@ void warn_about_auto(const Logger& logger, const std::vector<std::string>& clust
 }
 
 Error unknown_cluster(std::string_view name) {
-  return {ErrorCode::kNotFound, fmt::format("there is no cluster \"{}\"", name)};
+  return {ErrorCode::kNotFound, fmt::format("unknown cluster \"{}\"", name)};
 }
 
 }  // namespace
@@ -53,8 +53,9 @@ Result<void> Repairs::start() {
   const auto stop = std::ranges::find(records, kStopKey, &store::Record::key);
   if (stop != records.end()) stop_->restore(stop->body);
   if (stop_->state().is_stopped)
-    parts_.logger.warn("all repairs are stopped; `etcd-monitor repair start-all` allows them again",
-                       {{"why", stop_->state().obstacle()}});
+    parts_.logger.warn(
+        "all repairs are stopped; run `etcd-monitor repair start-all` to allow them again",
+        {{"why", stop_->state().obstacle()}});
   if (stop_lock_) scope_.spawn("stop of all repairs", stop_->share());
   return reload();
 }
@@ -128,7 +129,7 @@ Result<Plan> Repairs::decide(Request request) {
   for (const auto& cluster : clusters_)
     if (cluster->loop().memory().find(request.id) != nullptr)
       return cluster->loop().handle(std::move(request));
-  return Error{ErrorCode::kNotFound, fmt::format("there is no repair {}", request.id)};
+  return Error{ErrorCode::kNotFound, fmt::format("unknown repair {}", request.id)};
 }
 
 Result<Plan> Repairs::approve(std::string_view id, api::RepairDecision decision) {

@@ -126,7 +126,7 @@ Task<> Reports::send_when_due() {
   while (true) {
     const auto sent = co_await send_if_due(clock_.now().wall);
     if (!sent)
-      parts_.logger.warn("a report cannot be sent: it is tried again in 10 minutes",
+      parts_.logger.warn("cannot send a report; retrying in 10 minutes",
                          {{"why", sent.error().message}});
     co_await async::sleep_for(sent ? Duration(kCheckReportEvery) : Duration(kRetryReportAfter));
   }
@@ -185,7 +185,7 @@ Task<Result<void>> Reports::send(const insight::Report& report) {
       continue;
     }
     why = fmt::format("{}: {}", recipient, outcome.why);
-    parts_.logger.warn("a recipient did not get the report",
+    parts_.logger.warn("a recipient did not receive the report",
                        {{"recipient", recipient}, {"why", outcome.why}});
   }
   // The others would get it again.
