@@ -66,7 +66,7 @@ Result<std::unique_ptr<store::StateStore>> open_store(const Job& job) {
   if (path == ":memory:")
     return wrong(
         "authentication is off. Set `api.auth.enabled: true` in the configuration (--config) and "
-        "restart the monitor, or name its data directory with --storage-directory");
+        "restart the monitor, or specify its data directory with --storage-directory");
   return store::StateStore::open({.path = path, .monitor_may_run = true});
 }
 
@@ -152,7 +152,7 @@ Task<Result<Secret>> ask_password(ctl::Terminal& terminal) {
   if (!first) co_return first;
   const auto again = co_await terminal.read_password("Repeat the password: ");
   if (!again) co_return again.error();
-  if (!(*first == *again)) co_return wrong("the passwords differ");
+  if (!(*first == *again)) co_return wrong("the passwords do not match");
   co_return first;
 }
 
@@ -188,7 +188,7 @@ Result<void> change_password(const Job& job) {
   ETCDMON_TRY(auto user, auth::parse_user(*known));
   user.password = std::move(hash);
   return save(job, *store, {.put = {record_of(user)}},
-              fmt::format("Password of {} changed.", user.name));
+              fmt::format("Password changed for {}.", user.name));
 }
 
 Result<void> create_token(const Job& job) {
@@ -201,7 +201,7 @@ Result<void> create_token(const Job& job) {
     const auto lasts = parse_duration(*given);
     if (!lasts || *lasts <= Duration::zero())
       return wrong(
-          fmt::format("--expires: \"{}\" is not a duration; write for example 2160h", *given));
+          fmt::format("--expires: \"{}\" is not a duration; use a value such as 2160h", *given));
     token.expires = SystemClock{}.now().wall + *lasts;
   }
   ETCDMON_TRY(const auto store, open_store(job));
@@ -319,8 +319,8 @@ constexpr std::array kVerbs = {
 };
 
 Usage usage_of(std::string_view noun) {
-  std::string about = noun == "user" ? "Manages the users of the API and their passwords:\n\n"
-                                     : "Manages the API tokens of programs:\n\n";
+  std::string about = noun == "user" ? "Manages API users and their passwords:\n\n"
+                                     : "Manages API tokens for programs:\n\n";
   std::vector<std::string> words;
   for (const auto& verb : kVerbs) {
     if (verb.noun != noun) continue;
@@ -329,8 +329,9 @@ Usage usage_of(std::string_view noun) {
         "  {:<15}{}\n", fmt::format("{}{}", verb.name, verb.takes_name ? " NAME" : ""), verb.about);
   }
   about +=
-      "\nThey are stored in the monitor's state.db, also while it runs. The command needs write "
-      "access to that file and no login.\n\nExit code 0: done; 1: failed; 2: invalid flags or "
+      "\nThey are stored in the monitor's state.db and can be changed while it is running. The "
+      "command needs write access\nto that file, but does not need a login.\n\nExit code 0: done; "
+      "1: failed; 2: invalid flags or "
       "arguments.";
   return {
       .line = fmt::format("etcd-monitor {} COMMAND [NAME] [flags]", noun),
@@ -360,14 +361,13 @@ int run_accounts(std::string_view noun, const std::vector<std::string>& argument
   std::vector<config::FlagSpec> flags = {
       output_flag("Accounts"),
       {"role", "name",
-       fmt::format(
-           "{}: viewer (read-only), operator, admin, or a custom role. Repeat it for several.",
-           noun == "user" ? "add" : "create"),
+       fmt::format("{}: viewer (read-only), operator, admin, or a custom role. Can be repeated.",
+                   noun == "user" ? "add" : "create"),
        "", "", "Accounts"}};
   if (noun == "token")
     flags.push_back({"expires", "duration",
-                     "create: how long the token is valid; by default until it is revoked.", "", "",
-                     "Accounts"});
+                     "create: how long the token is valid; by default, until it is revoked.", "",
+                     "", "Accounts"});
   const auto [start, exit] =
       start_up(arguments, usage_of(noun), std::move(flags), true, check_account_flags);
   if (!start) return exit;
@@ -384,7 +384,7 @@ int run_accounts(std::string_view noun, const std::vector<std::string>& argument
   }
   if (words.size() != (verb->takes_name ? 2U : 1U))
     return report_failure(wrong(
-        fmt::format("{} requires {}", verb->name, verb->takes_name ? "one name" : "no name")));
+        fmt::format("{} requires {}", verb->name, verb->takes_name ? "one name" : "no arguments")));
   const auto done = verb->run({noun, words[0], verb->takes_name ? words[1] : "", *start});
   return done ? kOk : report_failure(done.error());
 }

@@ -55,8 +55,8 @@ Usage alerts_usage_of(const AlertsCommand& command) {
     usage.words.emplace_back(subcommand.words);
   }
   usage.about += fmt::format(
-      "\nAn id may be abbreviated to four or more characters. While authentication is off, changes "
-      "work only on the\nmonitor's own machine.\n{}",
+      "\nAn id may be abbreviated to four or more characters. If authentication is off, changes "
+      "are accepted only\nfrom the monitor's own machine.\n{}",
       command.notes);
   return usage;
 }
@@ -88,13 +88,12 @@ void report(const notify::TestMessageResult& trial) {
   fmt::print("result    not delivered: {}\n          {}\n", outcome.why,
              outcome.kind == notify::Outcome::Kind::kRetry
                  ? "the monitor would retry"
-                 : "the monitor would not retry, but keep it as a dead letter");
+                 : "the monitor would not retry, and would move it to the dead-letter queue");
 }
 
 void announce(const notify::ChannelRow& row, const notify::CommonOptions& common,
               const model::Notification& notification) {
-  fmt::print("channel   {} (at most {} for an attempt)\n", row.name,
-             format_duration(common.timeout));
+  fmt::print("channel   {} (timeout {} per attempt)\n", row.name, format_duration(common.timeout));
   fmt::print("message   {}\n          id {}\n", notify::title(notification),
              message_id(notification));
   if (!common.enabled)
@@ -126,7 +125,7 @@ int run_test(const std::vector<std::string>& words, const app::Settings& setting
   const auto row = notify::find_channel(words.size() == 2 ? words[1] : "");
   if (row) return test_channel(**row, settings, as_json);
   fmt::print(stderr, "etcd-monitor alerts test: {}\n",
-             words.size() == 2 ? row.error().message : "name a channel");
+             words.size() == 2 ? row.error().message : "specify a channel");
   return kUsage;
 }
 
@@ -176,8 +175,9 @@ std::vector<config::Issue> check_alerts_flags(const AlertsCommand& command,
   }
   for (const auto& flag : monitor_client_flags()) {
     if (subcommand->run == nullptr && flags.last(flag.name) != nullptr)
-      issues.push_back(
-          {{"--" + flag.name, 0}, {}, "has no effect on `test`, which needs no running monitor"});
+      issues.push_back({{"--" + flag.name, 0},
+                        {},
+                        "has no effect on `test`, which does not use a running monitor"});
   }
   return issues;
 }
@@ -205,7 +205,7 @@ int run_alerts_command(const AlertsCommand& command, const std::vector<std::stri
   if (is_missing || (!rest.empty() && subcommand->arguments.empty())) {
     fmt::print(stderr, "etcd-monitor {0} {1}: {2}; see etcd-monitor {0} {1} --help\n", command.name,
                subcommand->words,
-               is_missing ? fmt::format("needs {}", subcommand->arguments)
+               is_missing ? fmt::format("requires {}", subcommand->arguments)
                           : fmt::format("does not take \"{}\"", rest.front()));
     return kUsage;
   }
@@ -227,10 +227,12 @@ std::vector<config::FlagSpec> alerts_subcommand_flags(AlertsSubcommands subcomma
       Row{"rule", "name", "only this rule."},
       Row{"member", "name", "only this member."},
       Row{"state", "state", "only pending or only firing alerts."},
-      Row{"fail-on", "severity", "exit with 3 if an alert with at least this severity fires."},
+      Row{"fail-on", "severity",
+          "exit with code 3 if an alert of this severity or higher is firing."},
       Row{"alert", "ID", "only this alert."},
-      Row{"from", "time", "start, as 2026-03-02T15:00:00Z or how long ago: 24h."},
-      Row{"to", "time", "end, in the same format."},
+      Row{"from", "time",
+          "start time, as a timestamp (2026-03-02T15:00:00Z) or a duration before now (24h)."},
+      Row{"to", "time", "end time, in the same format."},
       Row{"limit", "count", "maximum number of entries, 1 to 1000."},
       Row{"by", "name", "your name. Default: the system user."},
       Row{"comment", "text", "shown to others, for example the reason."},
@@ -249,11 +251,11 @@ int run_alerts(const std::vector<std::string>& arguments) {
   return run_alerts_command(
       {.name = "alerts",
        .subcommands = subcommands,
-       .introduction = "Lists and changes the alerts of a running monitor",
-       .notes =
-           "test: reads the configuration itself, so it needs no running monitor. It sends the "
-           "message once, without the queue.\n\nExit code 0: done; 1: failed; 2: invalid flags "
-           "or arguments; 3: list --fail-on found an alert.",
+       .introduction = "Lists and manages the alerts of a running monitor",
+       .notes = "test: reads the configuration itself, so the monitor does not have to be running. "
+                "It sends the message once, bypassing the queue.\n\nExit code 0: done; 1: failed; "
+                "2: invalid flags "
+                "or arguments; 3: list --fail-on found an alert.",
        .examples = "  etcd-monitor alerts list --severity=warning\n"
                    "  etcd-monitor alerts list --fail-on=critical -o json\n"
                    "  etcd-monitor alerts ack 9f3b7a --for=1h --comment='new disk is on its way'\n"
@@ -267,7 +269,7 @@ int run_incident(const std::vector<std::string>& arguments) {
   return run_alerts_command(
       {.name = "incident",
        .subcommands = incident_subcommands(),
-       .introduction = "Lists and handles the incidents of a running monitor",
+       .introduction = "Lists and manages the incidents of a running monitor",
        .notes = "\nExit code 0: done; 1: failed; 2: invalid flags or arguments.",
        .examples = "  etcd-monitor incident list --cluster=prod --from=7d\n"
                    "  etcd-monitor incident show 9f3b7a\n"
@@ -282,7 +284,7 @@ int run_silence(const std::vector<std::string>& arguments) {
       {.name = "silence",
        .subcommands = silence_subcommands(),
        .introduction = "Mutes alerts of a running monitor",
-       .notes = "add: a matcher is the name of a rule, or LABEL=VALUE (also !=, =~ or !~). An "
+       .notes = "add: a matcher is a rule name or LABEL=VALUE (also !=, =~ or !~). An "
                 "alert must match "
                 "all matchers and flags.\nA silence lasts 1h unless --for is given.\n\nExit code "
                 "0: done; 1: failed; 2: invalid flags or arguments.",

@@ -83,7 +83,7 @@ Result<void> check_rule_name(const MonitorClient& monitor, const std::string& ru
   if (std::ranges::find(known, rule) != known.end()) return {};
   const auto meant = config::closest(rule, known);
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("there is no rule \"{}\"; {}", rule,
+               fmt::format("unknown rule \"{}\"; {}", rule,
                            meant.empty() ? "see etcd-monitor rules list"
                                          : fmt::format("did you mean {}?", meant)),
                Cause::kLocal};
@@ -168,7 +168,8 @@ int for_each_id(Arguments ids, const std::function<Result<json>(const std::strin
     if (code == kOk) code = failure;
     if (error.cause == Cause::kNone) continue;
     if (id + 1 != ids.end())
-      report_failure({error.code, fmt::format("not tried: {}", fmt::join(id + 1, ids.end(), " "))});
+      report_failure(
+          {error.code, fmt::format("not attempted: {}", fmt::join(id + 1, ids.end(), " "))});
     break;
   }
   return code;
@@ -217,7 +218,7 @@ int change_each(const ParsedFlags& flags, Arguments ids, std::string_view change
 int acknowledge_each(const MonitorClient& monitor, const ParsedFlags& flags, Arguments ids,
                      std::string_view kind) {
   const auto body = body_with_reason(flags, "by");
-  const auto changed = fmt::format("is acknowledged by {}", json_text_of(body, "by"));
+  const auto changed = fmt::format("acknowledged by {}", json_text_of(body, "by"));
   return change_each(flags, ids, changed, [&](const std::string& id) {
     return monitor.post(fmt::format("/api/v1/{}/{}/ack", kind, url_escape(id)), body);
   });
@@ -280,22 +281,21 @@ int channels(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) 
                                  Column{"FAILING SINCE", "failing_since", kTime},
                                  Column{"LAST ERROR", "last_error"}};
   const auto answer = monitor.get("/api/v1/alerts/channels");
-  const int code = show(flags, answer, "channels", kShown, "no channel is enabled");
+  const int code = show(flags, answer, "channels", kShown, "no channels are enabled");
   const auto state = answer ? answer->value("state_db", json()) : json();
   if (state.is_object() && !wants_json(flags))
     fmt::print(
-        "\nstate.db cannot be written since {}: {}. Notifications are sent from memory; changes "
-        "are "
-        "lost if the monitor restarts.\n",
+        "\nWrites to state.db have been failing since {}: {}. Notifications are being sent from "
+        "memory; changes will be lost if the monitor restarts.\n",
         timeline_time(json_text_of(state, "failing_since")), json_text_of(state, "why"));
   return code;
 }
 
 int deliveries(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
-  constexpr std::array kShown = {Column{"WHEN", "at", kTime}, Column{"CHANNEL", "channel"},
-                                 Column{"TRY", "attempt"},    Column{"RESULT", "result"},
-                                 Column{"STATUS", "status"},  Column{"MS", "took_ms"},
-                                 Column{"ALERTS", "alerts"},  Column{"WHY", "why"}};
+  constexpr std::array kShown = {Column{"WHEN", "at", kTime},  Column{"CHANNEL", "channel"},
+                                 Column{"ATTEMPT", "attempt"}, Column{"RESULT", "result"},
+                                 Column{"STATUS", "status"},   Column{"MS", "took_ms"},
+                                 Column{"ALERTS", "alerts"},   Column{"REASON", "why"}};
   const auto limit = text_of(flags, "limit");
   const auto path =
       "/api/v1/alerts/deliveries?limit=" + (limit.empty() ? "100" : url_escape(limit));
@@ -304,12 +304,15 @@ int deliveries(const MonitorClient& monitor, const ParsedFlags& flags, Arguments
 }
 
 int dead_letters(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) {
-  constexpr std::array kShown = {
-      Column{"ID", "id"},         Column{"CHANNEL", "channel"},     Column{"SEVERITY", "severity"},
-      Column{"STATUS", "status"}, Column{"DIED", "died_at", kTime}, Column{"TRIES", "attempts"},
-      Column{"WHY", "why"}};
+  constexpr std::array kShown = {Column{"ID", "id"},
+                                 Column{"CHANNEL", "channel"},
+                                 Column{"SEVERITY", "severity"},
+                                 Column{"STATUS", "status"},
+                                 Column{"FAILED", "died_at", kTime},
+                                 Column{"ATTEMPTS", "attempts"},
+                                 Column{"REASON", "why"}};
   return show(flags, monitor.get(std::string(kDeadLetters) + "?limit=1000"), "dead_letters", kShown,
-              "there are no dead letters");
+              "the dead-letter queue is empty");
 }
 
 // "all" stands for each one that there is.
@@ -332,7 +335,7 @@ Result<std::vector<std::string>> letters_named(const MonitorClient& monitor, Arg
 int retry_dead(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
   const auto ids = letters_named(monitor, arguments);
   if (!ids) return report_failure(ids.error());
-  return change_each(flags, *ids, "is queued again", [&](const std::string& id) {
+  return change_each(flags, *ids, "requeued", [&](const std::string& id) {
     return monitor.post(fmt::format("{}/{}/retry", kDeadLetters, url_escape(id)), json::object());
   });
 }
@@ -340,7 +343,7 @@ int retry_dead(const MonitorClient& monitor, const ParsedFlags& flags, Arguments
 int drop_dead(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
   const auto ids = letters_named(monitor, arguments);
   if (!ids) return report_failure(ids.error());
-  return change_each(flags, *ids, "is deleted", [&](const std::string& id) {
+  return change_each(flags, *ids, "deleted", [&](const std::string& id) {
     return monitor.remove(fmt::format("{}/{}", kDeadLetters, url_escape(id)));
   });
 }
@@ -365,7 +368,7 @@ int silences(const MonitorClient& monitor, const ParsedFlags& flags, Arguments) 
       if (applies_to_cluster(silence, *cluster)) kept.push_back(std::move(silence));
     (*answer)["silences"] = std::move(kept);
   }
-  return show(flags, answer, "silences", kShown, "there are no silences");
+  return show(flags, answer, "silences", kShown, "no silences found");
 }
 
 std::string equality_matcher(std::string_view label, const std::string& value) {
@@ -416,7 +419,7 @@ int add_silence(const MonitorClient& monitor, const ParsedFlags& flags, Argument
 }
 
 int expire_silence(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
-  return change_each(flags, arguments, "has ended", [&](const std::string& id) {
+  return change_each(flags, arguments, "expired", [&](const std::string& id) {
     return monitor.remove("/api/v1/silences/" + url_escape(id));
   });
 }
@@ -452,8 +455,8 @@ int show_incident(const MonitorClient& monitor, const ParsedFlags& flags, Argume
 
 int add_note(const MonitorClient& monitor, const ParsedFlags& flags, Arguments arguments) {
   if (text_of(flags, "comment").empty())
-    return report_failure(
-        Error{ErrorCode::kInvalidArgument, "a text is required: --comment=TEXT", Cause::kLocal});
+    return report_failure(Error{ErrorCode::kInvalidArgument,
+                                "the note is missing; use --comment=TEXT", Cause::kLocal});
   const auto author = text_of(flags, "by");
   const json body = {{"by", author.empty() ? login_name() : author},
                      {"text", text_of(flags, "comment")}};
@@ -470,8 +473,8 @@ constexpr AlertsSubcommand named(std::string_view words, AlertsSubcommand subcom
 constexpr std::string_view kHandlingFlags = "by, comment, for";
 
 constexpr std::array kIncidentSubcommands = {
-    AlertsSubcommand{"list", "", "alerts with one cause, open ones first", &incidents,
-                     "cluster, severity, from, to, limit"},
+    AlertsSubcommand{"list", "", "incidents (alerts with a common cause), open ones first",
+                     &incidents, "cluster, severity, from, to, limit"},
     AlertsSubcommand{"show", "ID...", "one incident: impact, next step, cause and timeline",
                      &show_incident},
     AlertsSubcommand{"note", "ID...", "add the text of --comment to the timeline of an incident",
@@ -480,35 +483,36 @@ constexpr std::array kIncidentSubcommands = {
                      kHandlingFlags}};
 
 constexpr std::array kSilenceSubcommands = {
-    AlertsSubcommand{"add", "MATCHER...", "mute matching alerts, also before they fire",
+    AlertsSubcommand{"add", "MATCHER...", "mute matching alerts, including future ones",
                      &add_silence, "cluster, rule, member, alert, by, comment, for"},
-    AlertsSubcommand{"list", "", "list silences, also future and recently ended ones", &silences,
-                     "cluster"},
-    AlertsSubcommand{"expire", "ID...", "end silences", &expire_silence}};
+    AlertsSubcommand{"list", "", "list silences, including scheduled and recently expired ones",
+                     &silences, "cluster"},
+    AlertsSubcommand{"expire", "ID...", "expire silences now", &expire_silence}};
 
 constexpr std::array kAlertsSubcommands = {
-    AlertsSubcommand{"list", "", "pending and firing alerts, the most severe first", &list,
+    AlertsSubcommand{"list", "", "pending and firing alerts, most severe first", &list,
                      "cluster, severity, rule, state, fail-on"},
-    AlertsSubcommand{"history", "", "state changes of alerts, the newest first", &history,
+    AlertsSubcommand{"history", "", "alert state changes, newest first", &history,
                      "cluster, alert, from, to, limit"},
     AlertsSubcommand{"show", "ID...", "one alert with its state changes and notifications",
                      &show_alert},
     named("incidents", kIncidentSubcommands[0]),
     named("incident", kIncidentSubcommands[1]),
     kIncidentSubcommands[2],
-    AlertsSubcommand{"deliveries", "", "delivery attempts, the newest first", &deliveries,
+    AlertsSubcommand{"deliveries", "", "delivery attempts, newest first", &deliveries,
                      "alert, limit"},
-    AlertsSubcommand{"ack", "ID...", "acknowledge alerts: no reminders, no escalation",
+    AlertsSubcommand{"ack", "ID...", "acknowledge alerts to stop reminders and escalation",
                      &acknowledge, kHandlingFlags},
     AlertsSubcommand{"acks", "", "list acknowledgements", &acknowledgements},
     named("silence add", kSilenceSubcommands[0]),
     named("silence list", kSilenceSubcommands[1]),
     named("silence expire", kSilenceSubcommands[2]),
-    AlertsSubcommand{"dead retry", "ID...|all", "put dead letters back into their queue",
+    AlertsSubcommand{"dead retry", "ID...|all", "requeue notifications from the dead-letter queue",
                      &retry_dead},
-    AlertsSubcommand{"dead drop", "ID...|all", "delete dead letters", &drop_dead},
+    AlertsSubcommand{"dead drop", "ID...|all", "delete notifications from the dead-letter queue",
+                     &drop_dead},
     AlertsSubcommand{"dead", "",
-                     "list dead letters: notifications that were given up, the newest first",
+                     "list the dead-letter queue (undeliverable notifications), newest first",
                      &dead_letters},
     AlertsSubcommand{"channels", "", "status of the notification channels", &channels},
 };

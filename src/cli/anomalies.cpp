@@ -29,15 +29,15 @@ const Usage& anomalies_usage() {
       .line = "etcd-monitor anomalies list|mute METRIC|unmute METRIC|test FILE.csv... [flags]",
       .about =
           "list: prints the unusual values that a running monitor has found, with the expected "
-          "range.\nmute: reports no more unusual values of a metric, or of one member. unmute: "
-          "reports them again.\ntest: scores how unusual each value of a series is in its own "
-          "past, and marks alarms. "
-          "Works without a monitor, etcd\nand configuration. \"-\" reads standard input.\nA file "
-          "is a table with the columns timestamp and value, the oldest row first. One value every "
+          "range.\nmute: stops reporting unusual values for a metric, on all members or on one. "
+          "unmute: resumes reporting them.\ntest: scores each value of a series against the "
+          "earlier values, and marks alarms. Does not need a monitor, etcd\nor a configuration. "
+          "\"-\" reads standard input.\nEach file is a table with the columns timestamp and value, "
+          "oldest row first. One value every "
           "five minutes works best;\nthe detector needs 600 values before its alarms are reliable. "
-          "The output has the columns timestamp, value, score and\nalarm, and file if there are "
+          "The output has the columns timestamp, value, score and\nalarm, plus file if there are "
           "several files.\n\nExit code 0: done, with or without alarms; 2: invalid flags or "
-          "files; 1: no monitor answers.",
+          "files; 1: the monitor is unreachable.",
       .examples =
           "  etcd-monitor anomalies list --from=24h\n"
           "  etcd-monitor anomalies mute wal_fsync_p99_seconds --member=m2 --for=7d\n"
@@ -56,7 +56,8 @@ std::vector<config::FlagSpec> anomalies_flags() {
   return {
       {"w", "format", "Output format: csv (list: simple) or json.", "csv", "", "Anomalies"},
       {"threshold", "score",
-       "test: the score of an alarm. 6.2 finds most anomalies; 8 or more has few false alarms.",
+       "test: the score that triggers an alarm. 6.2 finds most anomalies; 8 or more gives few "
+       "false alarms.",
        "6.2", "", "Anomalies"},
       {"floor", "value",
        "test: ignore smaller deviations, in the unit of the values. Needed for a series that is "
@@ -85,7 +86,7 @@ TestOptions options_of(const config::ParsedFlags& flags, std::vector<config::Iss
     if (error != std::errc{} || last != end || !std::isfinite(out) || out < 0)
       issues.push_back({{fmt::format("--{}", name), 0},
                         {},
-                        fmt::format("\"{}\" is not a number of at least 0", *text)});
+                        fmt::format("\"{}\" is not a non-negative number", *text)});
   };
   read("threshold", options.detector.threshold);
   read("floor", options.detector.absolute_floor);
@@ -156,7 +157,7 @@ int run_anomalies_test(std::span<const std::string> arguments) {
   auto issues = flags.issues;
   const auto options = options_of(flags, issues);
   if (issues.empty() && flags.arguments.empty())
-    issues.push_back({{"etcd-monitor anomalies test", 0}, {}, "name at least one file"});
+    issues.push_back({{"etcd-monitor anomalies test", 0}, {}, "specify at least one file"});
   if (issues.empty()) return test_series(flags.arguments, options);
   return report_flag_issues(std::move(issues), arguments);
 }

@@ -48,7 +48,7 @@ void print_series(const json& page) {
   fmt::print("{}: {} series", json_text_of(page, "cluster"), series.size());
   if (muted > 0) fmt::print("; {} muted", muted);
   if (learning > 0)
-    fmt::print("; {} still learning what is usual (ready in {})", learning,
+    fmt::print("; {} still learning a baseline (ready in {})", learning,
                human_duration(std::chrono::minutes(5) * missing));
   fmt::print("\n");
 }
@@ -57,7 +57,7 @@ void print_findings(const json& page) {
   print_series(page);
   const auto findings = page.value("findings", json::array());
   if (page.value("series", json::array()).empty())
-    fmt::print("The first values come 10 to 15 minutes after the start of the monitor.\n");
+    fmt::print("The first values arrive 10 to 15 minutes after the monitor starts.\n");
   else if (findings.empty())
     fmt::print("No unusual values were reported.\n");
   for (const auto& finding : findings) {
@@ -101,10 +101,11 @@ std::vector<config::FlagSpec> monitored_anomalies_flags() {
   std::vector<config::FlagSpec> flags{
       {"cluster", "name", "list, mute, unmute: the cluster. Default: the only one.", "", "",
        "Anomalies"},
-      {"from", "time", "list: only later ones: 2026-12-20T03:00Z, or how long ago: 24h.", "", "",
-       "Anomalies"},
+      {"from", "time",
+       "list: start time, as a timestamp (2026-12-20T03:00Z) or a duration before now (24h).", "",
+       "", "Anomalies"},
       {"member", "name", "mute, unmute: only the series of this member.", "", "", "Anomalies"},
-      {"for", "duration", "mute: for how long: 30d. Default: without an end.", "", "",
+      {"for", "duration", "mute: how long to mute, for example 30d. Default: indefinitely.", "", "",
        "Anomalies"}};
   for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
   return flags;
@@ -119,9 +120,10 @@ int run_monitored_anomalies(const std::vector<std::string>& arguments, const Usa
   const auto& words = flags.arguments;
   const bool lists = words.size() == 1 && words[0] == "list";
   if (!lists && words.size() != 2) {
-    fmt::print(stderr,
-               "etcd-monitor anomalies: write list, mute METRIC or unmute METRIC; see etcd-monitor "
-               "anomalies --help\n");
+    fmt::print(
+        stderr,
+        "etcd-monitor anomalies: expected list, mute METRIC or unmute METRIC; see etcd-monitor "
+        "anomalies --help\n");
     return kUsage;
   }
   const auto monitor = MonitorClient::from(start->loaded, start->request.environment);

@@ -49,20 +49,22 @@ const Usage& backup_usage() {
           "etcd-monitor backup list|now|verify [BACKUP]|fetch [BACKUP]|restore-plan [BACKUP] "
           "[flags]",
       .about =
-          "list: prints the backups, and the data that a restore would lose (RPO)."
-          "\nnow: takes a snapshot from a healthy follower, verifies it if it can, and "
+          "list: prints the backups, and how much data a restore would lose (RPO)."
+          "\nnow: takes a snapshot from a healthy follower, verifies it if possible, and "
           "deletes "
           "expired backups.\nverify: restores a backup into a temporary directory, starts etcd "
-          "with it on "
-          "loopback, and compares\nrevision, keys and hash.\nfetch: writes a stored backup to "
+          "from it on loopback, and compares\nthe revision, keys and hash.\nfetch: writes a stored "
+          "backup to "
           "standard "
-          "output, for example to get it out of a pod.\nrestore-plan: prints the commands "
-          "that create the cluster from a backup, or writes them as scripts. Runs "
-          "nothing.\n\nBACKUP is a "
-          "name from `list`, or the path of a snapshot or a member/snap/db; without it, the newest "
-          "one is used. A "
-          "monitor whose\nconfiguration has `backup.directory` makes backups on a "
-          "schedule.\n\nExit code 0: done; 1: failed; 2: invalid flags, or the result of `verify` "
+          "output, for example to get it out of a pod.\nrestore-plan: prints the commands to "
+          "restore the cluster from a backup, or writes them as scripts. It does not run "
+          "them.\n\nBACKUP is a "
+          "name from `list`, or the path to a snapshot or a member/snap/db file. If it is omitted, "
+          "`verify` uses the\nnewest backup; `fetch` and `restore-plan` skip damaged backups, and "
+          "use one that is still awaiting\nverification only if there is no other.\nIf "
+          "`backup.directory` is configured, the monitor takes "
+          "backups on a schedule.\n\nExit code 0: done; 1: failed; 2: invalid flags, or the result "
+          "of `verify` "
           "is "
           "unknown; 130: interrupted.",
       .examples =
@@ -80,23 +82,24 @@ const Usage& backup_usage() {
 
 std::vector<config::FlagSpec> backup_flags() {
   return {
-      {"cluster", "name", "Only this cluster. Default: all that are configured.", "", "", "Backup"},
+      {"cluster", "name", "Only this cluster. Default: all configured clusters.", "", "", "Backup"},
       {"no-verify", "",
-       "now: leave the verification to the monitor or to `verify`. An encrypted backup is still "
+       "now: leave verification to the monitor or to `verify`. An encrypted backup is still "
        "verified, since that is not possible later.",
        "", "", "Backup"},
       {"bump-revision", "number",
-       "restore-plan: how much to raise the revision, so that clients with caches read "
-       "everything again. Default: for Kubernetes, above any revision that a client can have "
-       "seen; else 0.",
+       "restore-plan: how much to bump the revision, so that clients with caches read everything "
+       "again. Default: for Kubernetes, beyond any revision that a client could have seen; "
+       "otherwise 0.",
        "", "", "Backup"},
       {"distribution", "name",
-       fmt::format("restore-plan: how etcd is run: {}. Default: the configured one, or found from "
-                   "the members and the backup.",
+       fmt::format("restore-plan: how etcd is run: {}. Default: the configured one, or detected "
+                   "from the members and the backup.",
                    distribution_names()),
        "", "", "Backup"},
       {"initial-cluster", "list",
-       "restore-plan: the members of the new cluster, as for etcd: NAME=PEER_URL,... Default: the "
+       "restore-plan: the members of the new cluster, in etcd's format: NAME=PEER_URL,... Default: "
+       "the "
        "current members.",
        "", "", "Backup"},
       {"scripts", "directory",
@@ -104,7 +107,8 @@ std::vector<config::FlagSpec> backup_flags() {
        "directory, instead of printing the commands.",
        "", "", "Backup"},
       {"run-with", "command",
-       "restore-plan: how the scripts reach a host. Like ssh, it gets the host and a command line.",
+       "restore-plan: the command that the scripts use to reach a host. Like ssh, it takes the "
+       "host and a command line.",
        "ssh", "", "Backup"},
       {"w", "format", "Output format: simple or json.", "simple", "", "Backup"},
       {"write-out", "format", "Same as -w.", "simple", "", "Backup"}};

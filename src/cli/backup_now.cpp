@@ -42,10 +42,12 @@ Result<backup::WorkDirectory> claim_work_directory(const std::string& cluster,
     ETCDMON_TRY(auto claimed, backup::WorkDirectory::claim(path));
     if (claimed) return *std::move(claimed);
     if (steady_clock::now() > report_at && !std::exchange(reported, true))
-      fmt::print(stderr, "etcd-monitor backup: {}: waiting for another backup of it\n", cluster);
+      fmt::print(stderr,
+                 "etcd-monitor backup: {}: waiting for another backup of this cluster to finish\n",
+                 cluster);
     std::this_thread::sleep_for(100ms);
   }
-  return Error{ErrorCode::kAborted, "another process still makes a backup"};
+  return Error{ErrorCode::kAborted, "another process is still taking a backup"};
 }
 
 Result<etcd::ClusterConnectionOptions> connection_to(const app::ClusterSettings& cluster,
@@ -264,7 +266,7 @@ void print_backup(const BackupResult& result) {
   if (record.encryption)
     fmt::print("; encrypted for {}", fmt::join(record.encryption->recipients, ", "));
   fmt::print("\n");
-  for (const auto& name : result.deleted) fmt::print("  deleted the expired {}\n", name);
+  for (const auto& name : result.deleted) fmt::print("  deleted expired backup {}\n", name);
   if (!result.notice.empty()) fmt::print("  {}\n", result.notice);
 }
 
@@ -282,7 +284,7 @@ int make_backups(const BackupRequest& request) {
       continue;
     }
     if (!result->deletion_error.empty()) {
-      fmt::print(stderr, "etcd-monitor backup: {}: an expired backup was not deleted: {}\n",
+      fmt::print(stderr, "etcd-monitor backup: {}: failed to delete an expired backup: {}\n",
                  cluster->name, result->deletion_error);
     }
     if (result->storage_keeps_deleted)

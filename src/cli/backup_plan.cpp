@@ -81,13 +81,13 @@ std::string describe_loss(const std::string& cluster, const RestoreSource& sourc
   const auto& record = source.contents.record;
   if (source.is_survivor) {
     return fmt::format(
-        "Restore {} from the surviving member {}. Only changes that did not reach it "
-        "are lost: those after revision {}.",
+        "Restore {} from the surviving member {}. Only changes after revision {}, which did not "
+        "reach that member, will be lost.",
         cluster, record.member, record.revision);
   }
   auto text =
-      fmt::format("Restore {} from {} ({}). All changes after {} are lost", cluster, record.name,
-                  to_string(record.verification),
+      fmt::format("Restore {} from {} ({}). All changes after {} will be lost", cluster,
+                  record.name, to_string(record.verification),
                   record.taken_at == WallTime() ? fmt::format("revision {}", record.revision)
                                                 : timeline_time(to_rfc3339(record.taken_at)));
   if (current.revision > record.revision)
@@ -111,14 +111,15 @@ std::vector<std::string> notes_about(const backup::DatabaseFile& contents) {
   if (!contents.has_checksum) notes.emplace_back(backup::kAboutMemberDatabase);
   if (contents.has_nospace_alarm) {
     notes.emplace_back(
-        "The database was full (alarm NOSPACE). The check after the restore disarms the alarm. If "
+        "The database was full (NOSPACE alarm). The check after the restore disarms the alarm. If "
         "the data still exceeds the quota, the cluster stays read-only until you compact and "
         "defragment it, or raise --quota-backend-bytes.");
   }
   if (contents.has_corrupt_alarm) {
     notes.emplace_back(
-        "The members had different data (alarm CORRUPT). Make sure that this data is from a good "
-        "member: all members get it, and the check after the restore disarms the alarm.");
+        "The members had different data (CORRUPT alarm). Make sure that this data comes from a "
+        "good member: it will be copied to all members, and the check after the restore disarms "
+        "the alarm.");
   }
   return notes;
 }
@@ -134,8 +135,8 @@ Result<PlannedRestore> plan_restore(const BackupRequest& request,
   if (current.members.empty() && !source.backups.empty()) {
     current.members = source.backups.front().members;
     current.note =
-        "No member and no monitor answers, so these are the members at the time of the "
-        "newest backup. Name others with --initial-cluster.";
+        "Neither the members nor the monitor responded, so these are the members at the time of "
+        "the newest backup. Use --initial-cluster to specify different ones.";
   }
   for (const auto& each : source.backups)
     current.revision = std::max(current.revision, each.revision);
@@ -160,7 +161,7 @@ Result<PlannedRestore> plan_restore(const BackupRequest& request,
                    .check = access_for_check(*request.start_up, cluster)}));
   if (shares_a_host(planned.plan))
     notes.emplace_back(
-        "Several members have the same host, but this plan has one data directory for each host. "
+        "Several members share a host, but this plan assumes one data directory per host. "
         "Give each member its own directory in the commands before you run them.");
   planned.plan.notes.insert(planned.plan.notes.begin(), notes.begin(), notes.end());
   planned.source = std::move(source);
@@ -195,8 +196,8 @@ Result<PlannedRestore> plan_with_scripts(const BackupRequest& request,
   if (fs::exists(directory, failure) &&
       !(fs::is_directory(directory, failure) && fs::is_empty(directory, failure))) {
     return Error{ErrorCode::kFailedPrecondition,
-                 fmt::format("--scripts: {} is not an empty directory. Continue the restore that "
-                             "is in it, or name a new directory",
+                 fmt::format("--scripts: {} is not an empty directory. Continue the restore from "
+                             "that directory, or specify a new one",
                              directory.string())};
   }
   if (const auto made = backup::make_private_directory(directory); !made) return made.error();
@@ -287,16 +288,17 @@ void print_choice(const PlannedRestore& planned) {
   fmt::print("\n{}\nNothing has been changed yet. This plan is for {} and follows {}\n",
              columns(std::move(rows)), plan.distribution, plan.documentation);
   if (!plan.is_rehearsed)
-    fmt::print("It was not tested on a real installation: compare it with that page first.\n");
+    fmt::print(
+        "The plan has not been tested on a real installation: compare it with that page first.\n");
   for (const auto& note : plan.notes) fmt::print("- {}\n", note);
 }
 
 void print_plan(const backup::RestorePlan& plan) {
   fmt::print(
-      "Paste each block as a whole. It stops at its first error: fix that, and paste it again.\n"
-      "Begin a step only when all blocks of the previous one have succeeded.\n");
+      "Paste each block as a whole. A block stops at its first error: fix the error and paste the "
+      "block again.\nStart a step only after all blocks of the previous step have succeeded.\n");
   if (!plan.rollback.empty())
-    fmt::print("With --scripts=DIR, one script runs all steps, and another one rolls them back.\n");
+    fmt::print("With --scripts=DIR, one script runs all steps, and another rolls them back.\n");
   int number = 0;
   for (const auto& step : plan.steps) {
     fmt::print("\n{}. {}\n", ++number, step.title);
@@ -318,8 +320,8 @@ void print_scripts(const fs::path& directory) {
     return backup::shell_word((directory / name).string());
   };
   fmt::print(
-      "\nTo prepare, switch and verify all members (it asks before it stops etcd):\n  {}\n"
-      "To return to the old data afterwards:\n  {}\n",
+      "\nTo prepare, switch and verify all members (prompts before stopping etcd):\n  {}\n"
+      "To roll back to the old data afterwards:\n  {}\n",
       script(backup::kRestoreScript), script(backup::kRollbackScript));
 }
 

@@ -105,7 +105,7 @@ Result<CurrentMembers> find_members(const BackupRequest& request,
   if (current.members.empty() && !config_file_of(*request.start_up).empty())
     current.members = ask_monitor(*request.start_up, cluster.name);
   if (!current.members.empty() && !has_answer)
-    current.note = "No member answers, so these are the members that the monitor last saw.";
+    current.note = "No member responded, so these are the members that the monitor last saw.";
   return current;
 }
 

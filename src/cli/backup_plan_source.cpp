@@ -147,7 +147,7 @@ Result<RestoreSource> use_stored(const BackupRequest& request, const std::string
     source.download = storage->download_command(record, copy);
     if (!request.settings.backup.s3.bucket.empty()) {
       source.notes.emplace_back(
-          "The download needs the credentials of the bucket: set S3_KEY, S3_SECRET and, if they "
+          "The download requires the bucket's credentials: set S3_KEY, S3_SECRET and, if they "
           "are temporary, S3_TOKEN.");
     }
   } else {
@@ -181,7 +181,7 @@ Result<RestoreSource> find_backup(const BackupRequest& request, const app::Clust
                  fmt::format("{}; {}", stored.error().message, other.error().message)};
   }
   other->notes.push_back(
-      fmt::format("This snapshot is from `backup_directory`, since {}.", stored.error().message));
+      fmt::format("This snapshot is from `backup_directory`, because {}.", stored.error().message));
   return other;
 }
 
@@ -218,7 +218,7 @@ Result<RestoreSource> save_survivor(const BackupRequest& request, app::ClusterSe
   progress.clear();
   run_on(loop, pool.close(std::chrono::steady_clock::now() + std::chrono::seconds(10)));
   run_on(loop, connection.close());
-  if (!saved) return Error{ErrorCode::kDeadlineExceeded, "the snapshot did not arrive in time"};
+  if (!saved) return Error{ErrorCode::kDeadlineExceeded, "timed out waiting for the snapshot"};
   if (!*saved) return saved->error();
   ETCDMON_TRY(auto source, use_file(path));
   auto& record = source.contents.record;
@@ -243,8 +243,8 @@ bool may_have_newer_data(const backup::SourceMember& member, const Result<Restor
 // `offer`: how to get the survivor's data.
 Error needs_decision(const Survivor& survivor, const Result<RestoreSource>& backup,
                      const std::string& offer) {
-  auto text = fmt::format("the cluster has no quorum, but {} survives", survivor.name);
-  if (survivor.source) text += fmt::format(" with revision {}", survivor.source->revision);
+  auto text = fmt::format("the cluster has no quorum, but {} is still running", survivor.name);
+  if (survivor.source) text += fmt::format(" at revision {}", survivor.source->revision);
   text += ". " + offer + "\n";
   if (!backup)
     return {ErrorCode::kFailedPrecondition,
@@ -254,7 +254,7 @@ Error needs_decision(const Survivor& survivor, const Result<RestoreSource>& back
   return {
       ErrorCode::kFailedPrecondition,
       text + fmt::format("To restore the backup with revision {} instead, and lose all later "
-                         "changes, name it: `backup restore-plan {}`",
+                         "changes, run `backup restore-plan {}`",
                          record.revision,
                          backup::shell_word(backup->backups.empty() ? backup->file : record.name))};
 }
@@ -263,7 +263,7 @@ std::string offer_database(const app::ClusterSettings& cluster, const std::strin
   return fmt::format(
       "It cannot send a snapshot ({}). To restore its data, stop etcd there, copy "
       "{}/member/snap/db "
-      "to this machine, and name that file: `backup restore-plan ./db`.",
+      "to this machine, and pass that file: `backup restore-plan ./db`.",
       why, cluster.data_dir);
 }
 
@@ -278,10 +278,10 @@ Result<RestoreSource> choose_restore_source(const BackupRequest& request,
   if (!request.backup.empty() || !current.survivor) return stored;
   const auto& survivor = *current.survivor;
   if (!survivor.source) {
-    return needs_decision(
-        survivor, stored,
-        offer_database(cluster,
-                       "it does not give its status; with authentication, a login needs a quorum"));
+    return needs_decision(survivor, stored,
+                          offer_database(cluster,
+                                         "it does not report its status; with authentication "
+                                         "enabled, logging in requires a quorum"));
   }
   if (!may_have_newer_data(*survivor.source, stored)) return stored;
   if (directory.empty()) {
@@ -297,8 +297,8 @@ Result<RestoreSource> choose_restore_source(const BackupRequest& request,
   if (backup::lacks_data_of(newer, stored->contents.record)) {
     return needs_decision(
         survivor, stored,
-        fmt::format("It seems to have lost data: it has {} keys, and the backup {}. To restore its "
-                    "data anyway, save it with `backup now`, and name that backup.",
+        fmt::format("It seems to have lost data: it has {} keys, but the backup has {}. To restore "
+                    "its data anyway, save it with `backup now` and specify that backup.",
                     newer.keys, stored->contents.record.keys));
   }
   std::error_code ignored;

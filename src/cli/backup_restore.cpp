@@ -143,7 +143,7 @@ Task<Verification> query_restored(const RestoreTest& test, const launcher::Local
   const auto endpoint = net::parse_endpoint(server.member(0).client_url);
   auto context = net::TlsContext::client(
       {.ca_file = tls.ca, .cert_file = tls.client_cert, .key_file = tls.client_key});
-  if (!endpoint || !context) co_return not_verified("no connection to the restored etcd");
+  if (!endpoint || !context) co_return not_verified("cannot connect to the restored etcd");
   const auto executor = co_await async::this_executor();
   net::Resolver resolver(executor);
   const bool logs_in = test.backup.has_authentication;
@@ -158,10 +158,10 @@ Task<Verification> query_restored(const RestoreTest& test, const launcher::Local
   if (!data) {
     co_return etcd::is_not_authorised(data.error())
         ? not_verified(
-              "the backup has authentication, and the login of this cluster lacks the "
-              "root role: " +
+              "authentication is enabled in the backup, and this cluster's user lacks the root "
+              "role: " +
               data.error().message)
-        : not_verified("the restored etcd does not answer: " + data.error().message);
+        : not_verified("the restored etcd is not responding: " + data.error().message);
   }
   auto result = compare_restored(test, *data);
   if (result.state == State::kRestored) result.restore_time = data->first_read - started;
@@ -249,7 +249,7 @@ Task<std::optional<RestoreTools>> find_restore_tools(std::vector<std::string> di
 Task<Verification> restore_and_compare(RestoreTest test, Deadline deadline) {
   if (auto fault = check_file(test)) co_return *std::move(fault);
   const auto version = model::minor_release(test.backup.etcd_version);
-  if (version.empty()) co_return not_verified("the version of its etcd is unknown");
+  if (version.empty()) co_return not_verified("its etcd version is unknown");
   const auto tools = co_await find_restore_tools(test.etcd_dirs, version, deadline);
   if (!tools) co_return not_verified(std::string(backup::kNeedsEtcd) + version);
   if (auto full = check_scratch_space(test)) co_return *std::move(full);

@@ -63,13 +63,13 @@ Result<ChosenBackup> choose_backup(const BackupRequest& request, const std::stri
   ETCDMON_TRY(auto storage, open_backup_storage(request, cluster));
   ETCDMON_TRY(const auto backups, run_on(request.loop, storage->list()));
   if (backups.empty())
-    return Error{ErrorCode::kNotFound, "there is no backup in " + storage->location()};
+    return Error{ErrorCode::kNotFound, "no backups found in " + storage->location()};
   auto found = backups.begin();
   if (!request.backup.empty())
     found = std::ranges::find(backups, request.backup, &BackupRecord::name);
   if (found == backups.end()) {
     return Error{ErrorCode::kNotFound,
-                 fmt::format("there is no backup {} in {}", request.backup, storage->location())};
+                 fmt::format("backup {} not found in {}", request.backup, storage->location())};
   }
   auto scratch = storage->work_directory();
   return ChosenBackup{*found, std::move(storage), {}, std::move(scratch)};
@@ -141,8 +141,8 @@ void print_verification(const std::string& cluster, const BackupRecord& record) 
                human_number(static_cast<double>(record.keys)));
   if (record.encryption) {
     fmt::print(
-        "  This was before it was encrypted. The stored file is {}.\n"
-        "  To restore it again, decrypt it with `age`, and verify the decrypted file.\n",
+        "  The backup was verified before it was encrypted. The stored file is {}.\n"
+        "  To repeat the test restore, decrypt it with `age` and verify the decrypted file.\n",
         record.is_bad() ? "damaged" : "unchanged");
   }
 }
@@ -150,12 +150,12 @@ void print_verification(const std::string& cluster, const BackupRecord& record) 
 // A verification does not copy data or restart members, so its time is not an RTO.
 std::string objectives_text(const std::vector<BackupRecord>& backups, WallTime now) {
   const auto point = backup::recovery_point(backups, now);
-  if (!point) return "no backup is verified yet: run `etcd-monitor backup verify`";
+  if (!point) return "no backup has been verified yet: run `etcd-monitor backup verify`";
   const auto time = backup::summarize(backups, {}).restore_time;
   auto text =
-      fmt::format("a restore loses the changes of the last {} (RPO)", human_duration(*point));
+      fmt::format("a restore would lose the last {} of changes (RPO)", human_duration(*point));
   if (time) {
-    text += fmt::format("; a test restore of one member took {}, without copying and restarts",
+    text += fmt::format("; a test restore of one member took {}, excluding copying and restarts",
                         human_duration(*time));
   }
   return text;
@@ -250,7 +250,9 @@ int verify_backups(const BackupRequest& request) {
     // It was restored before, and that is still true.
     const bool keeps_result = record.is_good() && result->state == State::kNotVerified;
     if (keeps_result) {
-      fmt::print(stderr, "etcd-monitor backup: {}: {} was restored before, but not again: {}\n",
+      fmt::print(stderr,
+                 "etcd-monitor backup: {}: {} passed an earlier test restore, but could not be "
+                 "verified again: {}\n",
                  cluster->name, record.name, result->why);
     } else {
       record.verification = *result;

@@ -42,15 +42,15 @@ const Usage& bench_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor bench [workload] [flags] | etcd-monitor bench compare A.json B.json",
       .about = fmt::format(
-          "Measures the throughput and the latency of a cluster. Refuses a cluster that is "
-          "unhealthy, near its\n"
-          "quota or busy, unless --force is given. All keys are under --prefix and are deleted "
+          "Measures the throughput and latency of a cluster. Refuses to run if the cluster is "
+          "unhealthy, near its\nquota or busy, unless --force is given. All keys are under "
+          "--prefix and are deleted "
           "afterwards. Ctrl-C\n"
-          "ends the run, deletes the keys and prints the results so far.\n\n"
+          "stops the run, deletes the keys and prints the results so far.\n\n"
           "Workloads:\n{}\n"
-          "Exit code 0: done; 1: an SLO that was set was missed, a preset failed, or worse than "
-          "the baseline; 2: invalid\n"
-          "flags; 3: refused, or could not start; 4: ended by an abort limit; 130: interrupted.",
+          "Exit code 0: done; 1: a configured SLO was missed, a preset failed, or the result is "
+          "worse than the baseline; 2: invalid\n"
+          "flags; 3: refused, or could not start; 4: stopped by an abort limit; 130: interrupted.",
           workload_list()),
       .examples =
           "  etcd-monitor bench --endpoints=localhost:2379\n"
@@ -97,7 +97,7 @@ void parse_workload(const std::vector<std::string>& arguments, Request& request,
                     std::vector<config::Issue>& issues) {
   if (arguments.empty()) return;
   if (arguments.size() > 1)
-    issues.push_back(bench_issue(arguments[1], "unexpected argument; give only one workload"));
+    issues.push_back(bench_issue(arguments[1], "unexpected argument; specify only one workload"));
   request.workload = arguments[0];
   if (auto error = bench::workload_error(request.workload, {"compare"}))
     issues.push_back(bench_issue("bench", *std::move(error)));
@@ -115,7 +115,7 @@ std::vector<config::Issue> parse_request(const config::ParsedFlags& flags, Reque
       bench::apply_preset(request.options, *request.preset);
       if (!request.workload.empty() && request.workload != "write") {
         issues.push_back(bench_issue(
-            "--preset", "a preset always uses the workload write; omit the workload argument"));
+            "--preset", "a preset always uses the write workload; omit the workload argument"));
       }
       request.workload = "write";
     }

@@ -17,16 +17,17 @@ constexpr int kUnclear = 3;
 
 std::vector<config::FlagSpec> compare_flags() {
   return {{"w", "format", "Output format: simple or json.", "simple", "", "Compare"},
-          {"margin", "share", "Ignore differences below this share.", "0.05", "", "Compare"}};
+          {"margin", "share", "Ignore differences below this fraction.", "0.05", "", "Compare"}};
 }
 
 Usage compare_usage() {
   return {
       .line = "etcd-monitor bench compare BEFORE.json AFTER.json [flags]",
       .about =
-          "Compares two results and says whether the second one is better or worse. The noise is "
-          "estimated from the\nvariation between seconds, and between runs if you give several "
-          "files for a side, separated by commas.\n\n"
+          "Compares two results and reports whether the second one is better or worse. The noise "
+          "is "
+          "estimated from the\nvariation between seconds, and between runs if you pass several "
+          "files per side, separated by commas.\n\n"
           "Exit code 0: better or no difference; 1: worse; 2: invalid flags or files; 3: unclear.",
       .examples =
           "  etcd-monitor bench compare before.json after.json\n"
@@ -54,7 +55,7 @@ int run_bench_compare(const std::vector<std::string>& arguments) {
   if (options.format != ReportFormat::kSimple && options.format != ReportFormat::kJson)
     issues.push_back({{"-w", 0}, {}, "a comparison supports only simple and json"});
   if (flags.arguments.size() != 2)
-    issues.push_back({{"bench compare", 0}, {}, "needs two arguments: BEFORE.json AFTER.json"});
+    issues.push_back({{"bench compare", 0}, {}, "requires two arguments: BEFORE.json AFTER.json"});
   if (!issues.empty()) return report_flag_issues(std::move(issues), arguments);
   const auto comparison = comparison_of(flags.arguments[0], flags.arguments[1], options.margin);
   if (!comparison) {

@@ -133,7 +133,8 @@ void parse_margin(const config::ParsedFlags& flags, double& margin,
 std::vector<config::FlagSpec> output_flags() {
   const std::string group = "Output";
   return {
-      {"w", "format", "Output format: simple, json, csv, or etcd (that of etcd's own benchmark).",
+      {"w", "format",
+       "Output format: simple, json, csv, or etcd (the format of etcd's own benchmark tool).",
        "simple", "", group},
       {"write-out", "format", "Same as -w.", "simple", "", group},
       {"format", "format", "Same as -w.", "simple", "", group},
@@ -142,7 +143,7 @@ std::vector<config::FlagSpec> output_flags() {
       {"html", "file", "Also write an HTML page with charts to this file.", "", "", group},
       {"baseline", "files",
        "Compare with saved results, separated by commas; exit code 1 if worse.", "", "", group},
-      {"margin", "share", "Ignore differences below this share.", "0.05", "", group},
+      {"margin", "share", "Ignore differences below this fraction.", "0.05", "", group},
       {"progress", "format",
        "Progress on standard error: bar, json (one object per line) or none; auto: a bar on a "
        "terminal.",

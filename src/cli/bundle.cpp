@@ -36,11 +36,13 @@ const Usage& bundle_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor bundle [flags]",
       .about =
-          "Writes one archive for a maintainer or vendor: versions, configuration, status, alerts, "
+          "Writes a support archive for a maintainer or vendor: versions, configuration, status, "
+          "alerts, "
           "incidents, events and\nmetrics history of a running monitor, and each member's "
-          "/metrics. It has no secrets, keys or values: every text\nthat could quote one is "
-          "redacted. It does have the names and addresses of clusters and members.\n\nWhat cannot "
-          "be read is listed in manifest.json. Exit code 0: written; 1: failed; 2: invalid flags.",
+          "/metrics. It does not contain secrets, keys or values:\nany text that could quote one "
+          "is redacted. It does contain the names and addresses of clusters and "
+          "members.\n\nAnything that cannot be read is listed in manifest.json. Exit code 0: "
+          "written; 1: failed; 2: invalid flags.",
       .examples =
           "  etcd-monitor bundle\n"
           "  etcd-monitor bundle --cluster=prod --from=24h --file=prod.tar.gz\n",
@@ -50,10 +52,11 @@ const Usage& bundle_usage() {
 
 std::vector<config::FlagSpec> bundle_flags() {
   std::vector<config::FlagSpec> flags{
-      {"file", "path", "The new archive. Default: etcd-monitor-bundle-TIME.tar.gz.", "", "",
-       "Bundle"},
+      {"file", "path", "Path of the archive to create. Default: etcd-monitor-bundle-TIME.tar.gz.",
+       "", "", "Bundle"},
       {"cluster", "name", "Only this cluster. Default: all.", "", "", "Bundle"},
-      {"from", "duration", "How far back events and metrics go, at most 30d.", "6h", "", "Bundle"},
+      {"from", "duration", "How far back to include events and metrics, at most 30d.", "6h", "",
+       "Bundle"},
       output_flag("Bundle")};
   std::ranges::move(monitor_client_flags(), std::back_inserter(flags));
   return flags;
@@ -106,7 +109,7 @@ Result<std::string> scrape_for_bundle(const std::string& url, const net::TlsOpti
               run_on(loop, client.get(std::chrono::steady_clock::now() + kBundleScrapeTimeout)));
   if (answer.status == 200 && answer.body.starts_with("# ")) return std::string(answer.body);
   return Error{ErrorCode::kUnavailable,
-               fmt::format("the answer (HTTP {}) is not a page of metrics", answer.status)};
+               fmt::format("the response (HTTP {}) is not a metrics page", answer.status)};
 }
 
 /// Reads one part after the other, and notes those that cannot be read.
@@ -127,7 +130,7 @@ class BundleWriter {
     const auto page = monitor_.get("/api/v1/config");
     if (!page && page.error().code == ErrorCode::kPermissionDenied)
       return add("config.yaml", Error{ErrorCode::kPermissionDenied,
-                                      "only the role admin may read the monitor's configuration"});
+                                      "only the admin role can read the monitor's configuration"});
     if (!page) return add("config.yaml", page.error());
     auto parsed = config::parse_yaml(bundle_text(*page, "text"));
     if (!parsed) return add("config.yaml", Error{ErrorCode::kInternal, "it is not YAML"});
@@ -204,7 +207,7 @@ class BundleWriter {
     const auto url = bundle_text(member, "metrics_url");
     add(fmt::format("{}members/{}.txt", folder,
                     bundle_file_name(name) + "-" + bundle_file_name(bundle_text(member, "id_hex"))),
-        url.empty() ? Error{ErrorCode::kNotFound, "the URL of the member's metrics is unknown"}
+        url.empty() ? Error{ErrorCode::kNotFound, "the member's metrics URL is unknown"}
                     : scrape_for_bundle(url, tls_of(cluster)));
   }
 
@@ -314,7 +317,7 @@ int run_bundle(const std::vector<std::string>& arguments) {
   }
   const auto missing = manifest->at("missing").size();
   fmt::print(
-      "Wrote {} ({} files{}).\nIt has the names and addresses of clusters and members, but no "
+      "Wrote {} ({} files{}).\nIt contains the names and addresses of clusters and members, but no "
       "secrets, keys or values.\n",
       bundle_text(*manifest, "file"), manifest->at("files").size() + 1,
       missing == 0 ? "" : fmt::format("; {} could not be read", missing));

@@ -39,13 +39,14 @@ const Usage& check_usage() {
       .line = "etcd-monitor check [permissions|restore|upgrade] [flags]",
       .about =
           "Checks each configured cluster once and prints the result. With --down, prints what "
-          "would still work without these members.\n\npermissions: calls every RPC that the "
-          "monitor uses, and prints which ones its logins may call and how to allow the "
+          "would still work without the given members.\n\npermissions: calls every RPC that the "
+          "monitor uses, and prints which ones its etcd users are allowed to call and how to allow "
+          "the "
           "others.\nrestore: the last step of `backup restore-plan`. Waits for all members, and "
-          "first compares revision and keys with the backup.\nupgrade: prints what prevents or "
-          "endangers an upgrade of etcd, and the "
-          "fix.\n\nExit code 0: healthy (--down: writes would work; permissions: all are allowed; "
-          "upgrade: ready); 1: not; 2: unknown.",
+          "compares the revision and keys with the backup before the usual check.\nupgrade: prints "
+          "anything that blocks an etcd upgrade or puts it at risk, and how to fix it.\n\nExit "
+          "code 0: healthy (--down: writes would work; permissions: all are allowed; "
+          "upgrade: ready); 1: otherwise; 2: unknown.",
       .examples =
           "  etcd-monitor check --endpoints=localhost:2379\n"
           "  etcd-monitor check --endpoints=localhost:2379 -w json\n"
@@ -63,28 +64,28 @@ std::vector<config::FlagSpec> check_flags() {
       {"w", "format", "Output format: simple or json.", "simple", "", "Check"},
       {"write-out", "format", "Same as -w.", "simple", "", "Check"},
       {"timeout", "duration", "Maximum time for the check. restore: 5m.", "15s", "", "Check"},
-      {"cluster", "name", "Only this cluster. Default: all that are configured.", "", "", "Check"},
+      {"cluster", "name", "Only this cluster. Default: all configured clusters.", "", "", "Check"},
       {"down", "members",
-       "Names or ids, separated by commas: print what would still work without them.", "", "",
-       "Check"},
-      {"revision", "number", "restore: the revision with which the restored cluster started.", "",
+       "Print what would still work without these members (names or ids, separated by commas).", "",
        "", "Check"},
+      {"revision", "number", "restore: the revision at which the restored cluster started.", "", "",
+       "Check"},
       {"keys", "number", "restore: the number of keys in the backup.", "", "", "Check"},
-      {"cluster-id", "id", "restore: the id that the restore gave the cluster.", "", "", "Check"},
-      {"disarm", "", "restore: disarm the alarms that came with the backup.", "", "", "Check"},
+      {"cluster-id", "id", "restore: the id of the restored cluster.", "", "", "Check"},
+      {"disarm", "", "restore: disarm the alarms carried over from the backup.", "", "", "Check"},
       {"to", "release", "upgrade: the release to upgrade to, such as 3.6 or 3.6.14.", "", "",
        "Check"},
       {"snapshot", "file",
        "upgrade: a snapshot of the cluster, which is searched for removed members. Default: the "
-       "newest backup. restore: the restored file, whose hash the members must have.",
+       "newest backup. restore: the restored file, whose hash the members must match.",
        "", "", "Check"}};
 }
 
 // What only a running monitor can know.
 constexpr std::array kNotChecked{"data", "history"};
 constexpr std::string_view kNotCheckedText =
-    "Not checked: whether the members have the same data, and what happened earlier. Ask a "
-    "running monitor with `etcd-monitor status`.";
+    "Not checked: whether the members have the same data, and what happened earlier. Use "
+    "`etcd-monitor status` to get this from a running monitor.";
 
 json to_json(const model::Verdict& verdict) {
   return {{"check", model::name_of(verdict.check)},
@@ -175,7 +176,7 @@ void print(const model::NextStep& next) {
   const auto& advice = next.advice;
   fmt::print("\n  Next: {}\n", advice.text);
   if (advice.command.empty()) return;
-  const auto place = advice.host.empty() ? std::string("Run") : "On " + advice.host;
+  const auto place = advice.host.empty() ? std::string("Run") : "Run on " + advice.host;
   fmt::print("  {} (changes {}):\n", place, advice.touches);
   std::string_view lines = advice.command;
   while (!lines.empty()) {
@@ -199,8 +200,9 @@ void print(const model::ClusterView& view, const std::vector<SilentServer>& sile
                                            : "UNHEALTHY";
   fmt::print("  {}", state);
   if (assessment.quorum.voters > 0) {
-    fmt::print(", {} of {} voting members available, {} more may fail", assessment.quorum.available,
-               assessment.quorum.voters, assessment.quorum.failures_tolerated);
+    fmt::print(", {} of {} voting members available, failure tolerance {}",
+               assessment.quorum.available, assessment.quorum.voters,
+               assessment.quorum.failures_tolerated);
   }
   if (assessment.leader.leader) fmt::print(", leader {}", printable_line(assessment.leader.name));
   if (!view.observation.distribution.empty())
@@ -486,7 +488,9 @@ std::optional<CheckOptions> parse_check_options(const config::ParsedFlags& flags
   if (const auto* down = flags.last("down")) {
     options.down = config::split_list(*down);
     if (options.down.empty()) {
-      fmt::print(stderr, "etcd-monitor check: --down: is empty; name the members: --down=m2,m3\n");
+      fmt::print(
+          stderr,
+          "etcd-monitor check: --down: is empty; specify the members, for example --down=m2,m3\n");
       return std::nullopt;
     }
   }

@@ -24,7 +24,7 @@ void print_text(const membership::Outlook& outlook) {
   print_row("serializable reads", word(outlook.serializable_reads));
   print_row("voters up", fmt::format("{} of {}, quorum is {}", outlook.available, outlook.voters,
                                      outlook.quorum_size));
-  print_row("more may fail", std::to_string(outlook.failures_tolerated));
+  print_row("failure tolerance", std::to_string(outlook.failures_tolerated));
   print_row("can lead", outlook.can_lead.empty()
                             ? "none"
                             : printable_line(model::join_names(outlook.can_lead)));

@@ -151,15 +151,15 @@ std::string_view fix_for(const MemberPermissions& result) {
 void print_unanswered(const MemberPermissions& result) {
   const auto fix = fix_for(result);
   fmt::print("  unknown: {}\n\n  Next: {}\n", result.logins.front().permissions.front().message,
-             fix.empty() ? "Check `--endpoints`, and whether etcd works there." : fix);
+             fix.empty() ? "Check `--endpoints`, and that etcd is running at that address." : fix);
 }
 
 void print_optional_hash_check(const MemberPermissions& result) {
   const auto& hash = result.logins.front().permissions.back();
   if (!result.wants_hash || hash.verdict != Verdict::kDenied || exit_code_of(result) != kOk) return;
   fmt::print(
-      "  This login is enough for monitoring. Hash checks, backups and repairs need a second one "
-      "with the root role\n  (`privileged` in the configuration).\n");
+      "  This user is sufficient for monitoring. Hash checks, backups and repairs require a second "
+      "user with the root role\n  (`privileged` in the configuration).\n");
 }
 
 void print_text(const std::string& cluster, const MemberPermissions& result) {

@@ -59,7 +59,7 @@ Task<Result<RestoreResult>> compare_hashes(etcd::MemberConnections& connections,
   const auto contents = etcd::read_snapshot(file->bytes());
   if (!contents) co_return not_compared(contents.error().message);
   if (contents->revision() != expected.revision)
-    co_return not_compared("etcd cannot hash the old revision after it was raised");
+    co_return not_compared("etcd cannot hash the old revision after a revision bump");
   for (const auto& member : state.members) {
     if (member.learner) continue;
     const auto connection = connections.connect_to_member(member.endpoint);
@@ -68,17 +68,17 @@ Task<Result<RestoreResult>> compare_hashes(etcd::MemberConnections& connections,
     const auto deadline = std::chrono::steady_clock::now() + kCountTimeout;
     const auto reply = co_await maintenance.hash_kv(expected.revision, deadline);
     if (!reply && reply.error().code == ErrorCode::kOutOfRange)
-      co_return not_compared("the revision is compacted");
+      co_return not_compared("the revision has been compacted");
     if (!reply) co_return reply.error();
     const auto hash = etcd::kv_hash(file->bytes(), expected.revision, reply->compact_revision());
     if (!hash) co_return not_compared(hash.error().message);
     if (*hash != reply->hash()) {
       co_return not_restored(
-          fmt::format("the keys of {} have the hash {:08x}, but those of the backup {:08x}",
+          fmt::format("the keys on {} have hash {:08x}, but the backup has hash {:08x}",
                       member.title(), reply->hash(), *hash));
     }
   }
-  co_return RestoreResult{kOk, "Every member has the hash of the backup."};
+  co_return RestoreResult{kOk, "Every member's hash matches the backup."};
 }
 
 // etcd checks the quota for both branches of a transaction, so this one writes nothing.
@@ -98,14 +98,14 @@ Task<Result<RestoreResult>> disarm_old_alarms(etcd::MemberConnections& connectio
     if (state.find(alarm.member) != nullptr) continue;
     const auto disarmed = co_await maintenance.disarm(alarm, connections.deadline());
     if (!disarmed) co_return disarmed.error();
-    result.text = "The alarms that came with the backup are disarmed.";
+    result.text = "The alarms carried over from the backup were disarmed.";
   }
   const auto tried = co_await try_quota(connections.cluster(), connections.deadline());
   if (tried) co_return result;
   if (tried.error().code != ErrorCode::kResourceExhausted) co_return tried.error();
   co_return RestoreResult{kUnhealthy,
-                          "But the database is full, so the cluster is read-only: compact and "
-                          "defragment it (`etcd-monitor check` prints how), and check again."};
+                          "However, the database is full, so the cluster is read-only: compact and "
+                          "defragment it (`etcd-monitor check` shows how), and check again."};
 }
 
 // Errors: it is too early to tell.
@@ -116,7 +116,7 @@ Task<Result<RestoreResult>> compare_keys(etcd::MemberConnections& connections,
   if (!now) co_return now.error();
   if (expected.cluster_id && now->cluster_id != *expected.cluster_id) {
     co_return not_restored(
-        fmt::format("the cluster that answers is not the restored one: its id is {}, not {}, and "
+        fmt::format("the cluster that responded is not the restored one: its id is {}, not {}, and "
                     "it has {} keys",
                     to_hex(now->cluster_id), to_hex(*expected.cluster_id), now->keys));
   }
@@ -127,7 +127,7 @@ Task<Result<RestoreResult>> compare_keys(etcd::MemberConnections& connections,
   }
   for (const auto& member : state.members) {
     if (!member.learner && !member.up)
-      co_return Error{ErrorCode::kUnavailable, member.title() + " does not answer"};
+      co_return Error{ErrorCode::kUnavailable, member.title() + " is not responding"};
   }
   const auto then = co_await count_keys(connections.cluster(), expected.revision);
   if (!then && then.error().code != ErrorCode::kOutOfRange) co_return then.error();
@@ -135,11 +135,12 @@ Task<Result<RestoreResult>> compare_keys(etcd::MemberConnections& connections,
     // Only the restore gives a cluster this id.
     co_return RestoreResult{
         expected.cluster_id ? kOk : kUsage,
-        fmt::format("{}. Revision {} is compacted, so the keys cannot be compared exactly: the "
-                    "cluster has {} now, and the backup has {}.",
-                    expected.cluster_id ? "This is the restored cluster"
-                                        : "It is unknown whether the restore has succeeded",
-                    expected.revision, now->keys, expected.keys)};
+        fmt::format(
+            "{}. Revision {} has been compacted, so the keys cannot be compared exactly: the "
+            "cluster has {} now, and the backup has {}.",
+            expected.cluster_id ? "This is the restored cluster"
+                                : "It is unknown whether the restore succeeded",
+            expected.revision, now->keys, expected.keys)};
   }
   if (then->keys != expected.keys) {
     co_return not_restored(
@@ -196,7 +197,7 @@ Result<std::int64_t> required_number(const config::ParsedFlags& flags, std::stri
   if (text == nullptr) {
     return Error{
         ErrorCode::kInvalidArgument,
-        fmt::format("--{} is missing; `backup restore-plan` prints the whole command", name)};
+        fmt::format("--{} is missing; `backup restore-plan` prints the full command", name)};
   }
   std::int64_t number = 0;
   const auto* const end = text->data() + text->size();

@@ -54,11 +54,11 @@ Task<SilentServer> connect(net::Resolver& resolver, Target target) {
 }  // namespace
 
 std::string describe(const SilentServer& server) {
-  return fmt::format("{} {}", printable_line(server.name),
-                     server.accepts_connections
-                         ? "accepts connections, but does not answer: its host runs, and etcd "
-                           "hangs."
-                         : "accepts no connections: its host is down, or the network drops them.");
+  return fmt::format(
+      "{} {}", printable_line(server.name),
+      server.accepts_connections
+          ? "accepts connections but does not respond: its host is up, but etcd is hung."
+          : "does not accept connections: its host is down, or the network is dropping them.");
 }
 
 Task<std::vector<SilentServer>> find_silent_servers(net::Resolver& resolver,

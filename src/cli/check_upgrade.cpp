@@ -123,15 +123,17 @@ Result<UpgradeReport> inspect_upgrade(const app::Settings& settings,
     report.running.insert(member.status->version);
     const auto release = model::parse_release(member.status->version);
     if (release && release->minor > target.minor) {
-      return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("the cluster runs {} already. The way back to 3.{}: {} See \"{}\".",
-                               member.status->version, release->minor - 1,
-                               membership::downgrade_steps(release->minor),
-                               membership::downgrade_guide(release->minor))};
+      return Error{
+          ErrorCode::kInvalidArgument,
+          fmt::format("the cluster is already running {}. To downgrade to 3.{}: {} See \"{}\".",
+                      member.status->version, release->minor - 1,
+                      membership::downgrade_steps(release->minor),
+                      membership::downgrade_guide(release->minor))};
     }
   }
   if (report.running.empty())
-    return Error{ErrorCode::kUnavailable, "no member answers, so its release is unknown"};
+    return Error{ErrorCode::kUnavailable,
+                 "no member responded, so the cluster's version is unknown"};
   ETCDMON_TRY(auto members, read_settings(cluster, *view, options.timeout));
   ETCDMON_TRY(auto snapshot, find_snapshot(settings, cluster, options.snapshot));
   report.issues = membership::check_upgrade(
@@ -184,7 +186,7 @@ int check_upgrade(const app::Settings& settings, const CheckOptions& options) {
   if (!target || target->major != 3) {
     fmt::print(
         stderr,
-        "etcd-monitor check upgrade: --to: {}; name a release of etcd: --to=3.6 or "
+        "etcd-monitor check upgrade: --to: {}; specify an etcd release, such as --to=3.6 or "
         "--to=3.6.14\n",
         options.to.empty() ? "is missing" : fmt::format("unknown release \"{}\"", options.to));
     return kUsage;

@@ -34,7 +34,7 @@ Result<etcd::ClusterConnectionOptions> root_connection(const app::ClusterSetting
   etcd::ClusterConnectionOptions options{.dial_timeout = cluster.dial_timeout};
   ETCDMON_TRY(options.endpoints, endpoints_of(cluster));
   if (options.endpoints.empty())
-    return Error{ErrorCode::kInvalidArgument, "name at least one member with --endpoints"};
+    return Error{ErrorCode::kInvalidArgument, "specify at least one member with --endpoints"};
   // Members may advertise https although only plain endpoints are configured.
   ETCDMON_TRY(options.tls, net::TlsContext::client(cluster.tls));
   if (const auto login = root_login(cluster); !login.user.empty())

@@ -99,8 +99,8 @@ int run_completion(const std::vector<std::string>& arguments) {
   }
   const bool helps = asks_for_help(arguments);
   fmt::print(helps ? stdout : stderr,
-             "Usage: etcd-monitor completion bash|zsh|fish\n\nPrints a script that completes the "
-             "command line of this program:\n\n"
+             "Usage: etcd-monitor completion bash|zsh|fish\n\nPrints the shell completion script. "
+             "To load it:\n\n"
              "  bash: source <(etcd-monitor completion bash)\n"
              "  zsh:  source <(etcd-monitor completion zsh)\n"
              "  fish: etcd-monitor completion fish | source\n");

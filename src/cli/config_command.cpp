@@ -23,7 +23,7 @@ const Usage& config_usage() {
       .about =
           "init: tests the connection flags, and writes a short configuration with a channel; see "
           "`config init --help`.\ncheck: lists all errors in the configuration; exit code 2 if "
-          "there is one.\nshow: "
+          "there are any.\nshow: "
           "prints the effective configuration from defaults, file, environment and flags, without "
           "secrets.\ndocs: prints the reference in Markdown. schema: prints a JSON Schema for "
           "editors.",

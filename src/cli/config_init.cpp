@@ -38,7 +38,7 @@ constexpr auto kSimpleChannels = std::to_array<SimpleChannel>({
     {"mattermost", "webhook_url", "URL", "Send alerts to this Mattermost webhook."},
     {"pagerduty", "routing_key", "key", "Send alerts to PagerDuty, with this integration key."},
     {"opsgenie", "api_key", "key", "Send alerts to Opsgenie, with this API key."},
-    {"ntfy", "topic", "topic", "Send alerts to this topic of ntfy.sh."},
+    {"ntfy", "topic", "topic", "Send alerts to this ntfy.sh topic."},
     {"webhook", "url", "URL", "Post alerts as JSON to this URL."},
 });
 
@@ -52,10 +52,10 @@ const Usage& config_init_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor config init [flags]",
       .about =
-          "Tests the connection to etcd, then writes the connection and the channels to "
-          "./config.yaml, or to "
-          "--config. Only its owner\ncan read the file. A channel's flag also takes @FILE: the "
-          "secret then stays in that file.\n\nExit code 0: written; 1: the test failed, or the "
+          "Tests the connection to etcd, then writes the connection and channel settings to "
+          "./config.yaml, or to --config. The file\nis readable only by its owner. Channel flags "
+          "also accept @FILE, which keeps the secret in that file.\n\nExit code 0: written; 1: the "
+          "test failed, or the "
           "file cannot be written; 2: invalid flags.",
       .examples =
           "  etcd-monitor config init --endpoints=etcd1:2379 "
@@ -143,7 +143,7 @@ std::string initial_configuration(const StartUp& start, const config::Node& chan
   auto root = config::Node::map();
   root.set("clusters", std::move(clusters));
   if (!channels.children.empty()) root.set("alerts", channels);
-  return fmt::format("# `etcd-monitor config docs` explains every key.\n{}{}",
+  return fmt::format("# `etcd-monitor config docs` describes every key.\n{}{}",
                      config::to_yaml(root), channels.children.empty() ? kChannelExample : "");
 }
 
@@ -189,7 +189,8 @@ void print_steps_after_init(const std::string& path, const config::Node& channel
   const auto flag = path == app::kDefaultConfigFile ? "" : " --config=" + shell_word(path);
   fmt::print("\nWrote {}. ", path);
   if (channels.children.empty()) {
-    fmt::print("It has no channel, so alerts are only printed; the file shows how to add one.\n");
+    fmt::print(
+        "No channel is configured, so alerts are only printed; the file shows how to add one.\n");
   } else {
     fmt::print("Send a test message:\n");
   }
@@ -226,8 +227,8 @@ int run_config_init(const std::vector<std::string>& arguments) {
   if (exists(existing) && !is_regular_file(existing))
     return config_init_failed(fmt::format("--config: {} is not a regular file", path));
   if (exists(existing) && !flags.is_on("force")) {
-    return config_init_failed(
-        fmt::format("{} exists; use --force to replace it, or --config=FILE for another", path));
+    return config_init_failed(fmt::format(
+        "{} exists; use --force to replace it, or --config=FILE to write a different file", path));
   }
   if (check_permissions(loaded.settings, {.json_output = wants_json(flags)}) != kOk &&
       !flags.is_on("force")) {

@@ -17,8 +17,8 @@ namespace etcdmon::cli {
 namespace {
 
 constexpr std::string_view kCtlClusterHelp =
-    "\nTo use a cluster of etcd-monitor's configuration, with its endpoints, TLS files and "
-    "login:\n\n"
+    "\nTo use a cluster from etcd-monitor's configuration, with its endpoints, TLS files and "
+    "credentials:\n\n"
     "      --config file        the configuration file (ETCD_MONITOR_CONFIG, or ./config.yaml)\n"
     "      --cluster-name text  the cluster, if the file has several\n";
 

@@ -53,7 +53,7 @@ Task<Result<void>> decrypt_for_ctl(const backup::BackupRecord& record, std::stri
   async::Subprocess::Options age{
       .argv = {"age", "--decrypt", "--identity", identity, "--output", to, "--", from}};
   const auto done = co_await async::capture(std::move(age), {}, Deadline::max());
-  if (!done) co_return with_context(done.error(), "decrypting it with the program age");
+  if (!done) co_return with_context(done.error(), "decrypting it with age");
   if (done->status.ok()) co_return Result<void>{};
   co_return Error{ErrorCode::kInvalidArgument, done->err.substr(0, done->err.find('\n'))};
 }
@@ -130,12 +130,14 @@ Task<Result<etcd::MappedFile>> map_named_backup(Loop& loop, BackupLookup lookup,
   if (!lookup.config.empty()) load.arguments.push_back("--config=" + lookup.config);
   const auto loaded = app::load_settings(load);
   const auto missing = [&name](const std::string& reason) {
-    return Error{ErrorCode::kNotFound, fmt::format("there is no file {}, and {}", name, reason)};
+    return Error{ErrorCode::kNotFound,
+                 fmt::format("the file {} does not exist, and {}", name, reason)};
   };
   if (!loaded.issues.empty())
     co_return missing("the configuration is invalid: " + config::to_string(loaded.issues.front()));
   if (!loaded.settings.backup.is_configured())
-    co_return missing("no backups are configured: name the monitor's configuration with --config");
+    co_return missing(
+        "no backups are configured: specify the monitor's configuration with --config");
   const BackupRequest request{.loop = loop, .settings = loaded.settings};
   for (const auto& cluster : loaded.settings.clusters) {
     if (!name.starts_with(cluster.name)) continue;
@@ -147,7 +149,7 @@ Task<Result<etcd::MappedFile>> map_named_backup(Loop& loop, BackupLookup lookup,
     const auto found = std::ranges::find(*backups, name, &backup::BackupRecord::name);
     if (found != backups->end()) co_return co_await map_from_storage(request, **storage, *found);
   }
-  co_return missing("no backup with this name: `etcd-monitor backup list` prints the names");
+  co_return missing("no backup has this name: `etcd-monitor backup list` prints the names");
 }
 
 Result<etcd::MappedFile> map_for_ctl(const BackupLookup& lookup, const std::string& name) {

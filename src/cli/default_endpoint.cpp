@@ -39,10 +39,10 @@ std::string ignored_cluster(std::string_view source, const std::vector<std::stri
   if (flag.empty())
     flag = endpoints.empty() ? "--discovery-srv=" + domain
                              : fmt::format("--endpoints={}", fmt::join(endpoints, ","));
-  return printable_line(fmt::format(
-      "using the default endpoint {}, because this command does not read {}. To use the cluster "
-      "that is named there, pass {}",
-      app::kDefaultEndpoint, source, flag));
+  return printable_line(
+      fmt::format("using the default endpoint {}, because this command does not read {}. To use "
+                  "the cluster specified there, pass {}",
+                  app::kDefaultEndpoint, source, flag));
 }
 
 // `prefix`: "ETCDCTL_".

@@ -24,7 +24,7 @@ TEST(DefaultEndpoint, IsReportedIfTheEnvironmentNamesAnotherCluster) {
       {{{"ETCD_MONITOR_ENDPOINTS", "a:2379"}}, "", "does not read ETCD_MONITOR_ENDPOINTS", ""},
       {{},
        prod,
-       "config.yaml. To use the cluster that is named there, pass "
+       "config.yaml. To use the cluster specified there, pass "
        "--config=config.yaml --cluster-name=prod",
        ""},
       {{{"ETCD_MONITOR_CONFIG", "/etc/m.yaml"}}, prod, "does not read /etc/m.yaml", ""},

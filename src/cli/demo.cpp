@@ -38,7 +38,7 @@ const Usage& demo_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor demo [kill|hang|start|log MEMBER | fill | ctl COMMAND | env] [flags]",
       .about =
-          "Starts three etcd members and a small workload in a temporary folder, and monitors "
+          "Starts three etcd members and a small workload in a temporary directory, and monitors "
           "them with history, backups,\na benchmark, repairs and the key browser. Ctrl-C removes "
           "everything. "
           "Needs etcd on PATH, or its path in ETCD_BIN. Does not\nread ./config.yaml.\n\n"
@@ -50,7 +50,7 @@ const Usage& demo_usage() {
           "  fill          write until the database is full\n"
           "  ctl COMMAND   run `etcd-monitor ctl COMMAND` on the demo's cluster\n"
           "  env           print shell commands that point the other commands at the demo\n\n"
-          "If several demos are running, --api-port chooses one.",
+          "If several demos are running, --api-port selects one.",
       .examples =
           "  etcd-monitor demo\n"
           "  etcd-monitor demo --members=5 --api-port=9090\n"
@@ -113,8 +113,8 @@ void print_suggestions(launcher::LocalEtcd& etcd, const app::Daemon& daemon) {
       "Then break the cluster from another terminal, and watch the dashboard:\n"
       "      eval \"$({1} demo env)\"\n"
       "      etcd-monitor demo kill {2}     the member dies, as with kill -9 {3}\n"
-      "      etcd-monitor demo hang {2}     it stops answering\n"
-      "      etcd-monitor demo start {2}    it works again\n"
+      "      etcd-monitor demo hang {2}     it stops responding\n"
+      "      etcd-monitor demo start {2}    it recovers\n"
       "      etcd-monitor demo fill        the database runs out of space\n"
       "      etcd-monitor demo ctl del --prefix /shop/config/\n"
       "      etcd-monitor demo ctl undelete /shop/config/\n"

@@ -128,7 +128,8 @@ class DemoControl {
     const auto ready = co_await etcd_->ready(i, seconds_from_now(5));
     if (ready) co_return fmt::format("{} was started and has joined the cluster.\n", name_of(i));
     if (ready.error().code != ErrorCode::kDeadlineExceeded) co_return ready.error();
-    co_return fmt::format("{} was started. It joins when the cluster has a quorum.\n", name_of(i));
+    co_return fmt::format("{} was started. It will join when the cluster has a quorum.\n",
+                          name_of(i));
   }
 
   Task<Result<std::string>> kill(std::size_t i) {
@@ -215,7 +216,7 @@ Result<Task<>> listen_for_demo_requests(Executor executor, launcher::LocalEtcd& 
   if (!error) acceptor.listen(ControlAcceptor::max_listen_connections, error);
   if (error) {
     return Error{ErrorCode::kUnavailable,
-                 fmt::format("cannot listen at {}: {}", path, error.message()), Cause::kLocal};
+                 fmt::format("cannot listen on {}: {}", path, error.message()), Cause::kLocal};
   }
   return serve_demo_requests(std::move(acceptor), DemoControl(etcd, std::move(monitor_url)));
 }
@@ -242,7 +243,7 @@ Result<DemoReply> ask_demo(const DemoRequest& request, std::optional<std::uint16
       {{"action", request.action}, {"member", request.member}, {"lines", request.lines}});
   const auto reply = run_on(loop, async::with_deadline(std::move(exchange), seconds_from_now(30)));
   if (!reply || !reply->is_object())
-    return Error{ErrorCode::kUnavailable, "the demo does not answer"};
+    return Error{ErrorCode::kUnavailable, "the demo is not responding"};
   const std::string text = reply->value("text", "");
   if (const auto code = reply->value("code", ErrorCode::kOk); code != ErrorCode::kOk)
     return Error{code, text};

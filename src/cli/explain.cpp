@@ -21,10 +21,11 @@ const Usage& explain_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor explain [--at=TIME] [flags]",
       .about =
-          "Prints what happened before a cluster broke: unusual values, events, alerts and changes "
-          "in the order of time, and\nthe most likely first cause. Everything comes from the "
-          "history of a running monitor; it compares the half hour\nbefore --at with the hours "
-          "before. Times are in UTC, as in notifications.\n\nExit code 0: done, also if nothing "
+          "Prints what happened before a cluster failure: unusual values, events, alerts and "
+          "changes in chronological order, and\nthe most likely root cause. The data comes from "
+          "the history of a running monitor, which compares the half hour\nbefore --at with the "
+          "preceding hours. Times are in UTC, as in notifications.\n\nExit code 0: done, even if "
+          "nothing "
           "unusual was found; 1: failed; 2: invalid flags or arguments.",
       .examples =
           "  etcd-monitor explain --at=03:12\n"
@@ -37,7 +38,8 @@ const Usage& explain_usage() {
 std::vector<config::FlagSpec> explain_flags() {
   std::vector<config::FlagSpec> flags{
       {"at", "time",
-       "When it broke: 03:12 (the last one), 2026-12-20T03:12Z, or how long ago: 2h. Default: now.",
+       "Time of the failure: 03:12 (its most recent occurrence), 2026-12-20T03:12Z, or a duration "
+       "before now (2h). Default: now.",
        "", "", "Explain"},
       {"cluster", "name", "Name of the cluster. Default: the only one.", "", "", "Explain"},
       {"w", "format", "Output format: simple or json.", "simple", "", "Explain"},
@@ -78,9 +80,9 @@ void print_explanation(const json& page) {
   const auto at = date_and_time(explain_text(page, "at"));
   fmt::print("{}\n\n", explain_text(page, "summary"));
   if (findings.empty())
-    fmt::print("The time in question is {}.\n", at);
+    fmt::print("Time analysed: {}.\n", at);
   else
-    fmt::print("What happened in {} before {} (*: most likely the first cause)\n",
+    fmt::print("What happened in {} before {} (*: most likely root cause)\n",
                explain_text(page, "cluster"), at);
   for (const auto& finding : findings) {
     fmt::print("{} {}  {}\n", finding.value("rank", 0) == 1 ? '*' : ' ',

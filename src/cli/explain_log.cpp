@@ -33,12 +33,12 @@ const Usage& explain_log_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor explain-log MESSAGE|FILE...|- [flags]",
       .about =
-          "MESSAGE: prints what a line of etcd's log or an error of a client means, how bad it is, "
-          "and what to do.\nFILE..., or - for standard input: finds the lines that matter, merges "
-          "those of several members by time, and shows\nwhat led to what.\n\nReads JSON and text "
-          "logs, with the prefixes of journalctl, kubectl, docker and container runtimes, also "
-          "compressed\nones (gzip; xz, zstd, bzip2 and lz4 if their program is installed). Works "
-          "without etcd, monitor and configuration; nothing leaves "
+          "MESSAGE: prints what an etcd log line or a client error means, how serious it is, "
+          "and what to do.\nFILE..., or - for standard input: finds the relevant lines, merges the "
+          "logs of several members by time, and shows\nwhat led to what.\n\nReads JSON and text "
+          "logs, with the prefixes of journalctl, kubectl, docker and container runtimes. Logs can "
+          "be\ncompressed with gzip, or with xz, zstd, bzip2 or lz4 if that program is installed. "
+          "Does not need etcd, a monitor or a\nconfiguration; nothing leaves "
           "this machine. Times are in UTC.\n\nExit code 0: explained; 1: the message is unknown, "
           "or a file cannot be read; 2: invalid flags; 130: interrupted.",
       .examples =
@@ -58,12 +58,12 @@ std::vector<config::FlagSpec> explain_log_flags() {
           {"write-out", "format", "Same as -w.", "simple", "", "Explain log"},
           {"limit", "number", "How many findings to print; 0: all.", "20", "", "Explain log"},
           {"time-zone", "name",
-           "Time zone of times that are written without one, such as Europe/Berlin or UTC.",
-           "that of this machine", "", "Explain log"},
+           "Time zone for timestamps that do not have one, such as Europe/Berlin or UTC.",
+           "the local time zone", "", "Explain log"},
           {"distribution", "name",
            "How etcd is run, for the commands that are printed: systemd, kubeadm, docker, …",
-           "what the log shows", "", "Explain log"},
-          {"list", "", "Print all messages that are known.", "", "", "Explain log"}};
+           "detected from the log", "", "Explain log"},
+          {"list", "", "Print all known messages.", "", "", "Explain log"}};
 }
 
 struct ExplainLogOptions {
@@ -91,7 +91,7 @@ ExplainLogOptions log_options_of(const config::ParsedFlags& flags,
     const auto* const end = limit->data() + limit->size();
     const auto [last, error] = std::from_chars(limit->data(), end, options.limit);
     if (error != std::errc{} || last != end)
-      refuse("limit", fmt::format("\"{}\" is not a number of at least 0", *limit));
+      refuse("limit", fmt::format("\"{}\" is not a non-negative number", *limit));
   }
   if (const auto* name = flags.last("time-zone")) {
     auto zone = TimeZone::find(*name);
@@ -184,9 +184,10 @@ int explain_arguments(std::vector<std::string> arguments, const ExplainLogOption
   // `journalctl -u etcd | etcd-monitor explain-log` without "-".
   if (arguments.empty() && ::isatty(STDIN_FILENO) == 0) arguments = {"-"};
   if (arguments.empty()) {
-    fmt::print(stderr,
-               "etcd-monitor explain-log: write a message in quotes, files, or - for standard "
-               "input; see etcd-monitor explain-log --help\n");
+    fmt::print(
+        stderr,
+        "etcd-monitor explain-log: pass a quoted message, one or more files, or - for standard "
+        "input; see etcd-monitor explain-log --help\n");
     return kUsage;
   }
   const auto is_file = [](const std::string& word) {

@@ -153,7 +153,7 @@ std::string verdict_of(const Explanation& explanation) {
   });
   auto known = has_problem
                    ? fmt::format("{} {}", with_commas(matter), matter == 1 ? "matters" : "matter")
-                   : "no known problem";
+                   : "no known problems";
   const auto unknown = explanation.unknown_lines;
   if (unknown == 0) return known;
   return fmt::format("{}, {} {} not understood", known, has_problem ? "and" : "but",
@@ -167,7 +167,7 @@ void print_meaning(const std::vector<const KnownMessage*>& messages, const Distr
   const auto& message = *messages.front();
   fmt::print("{}: {}\n\n", name_of(message.severity), message.headline);
   print_advice(message, next_step(message, run_by), run_by, "");
-  fmt::print("Written {}: \"{}\"\n", origin_of(message), message.name());
+  fmt::print("Logged {}: \"{}\"\n", origin_of(message), message.name());
   for (std::size_t i = 1; i < messages.size(); ++i) {
     if (messages[i]->is_generic) continue;
     fmt::print("\nAlso \"{}\": {}\n", messages[i]->name(), messages[i]->headline);
@@ -183,11 +183,10 @@ void print_unknown_message(const std::string& line, bool as_json) {
     fmt::print("{}\n", json{{"findings", json::array()}, {"similar", std::move(names)}}.dump(2));
     return;
   }
-  fmt::print(stderr, "etcd-monitor explain-log: this message is not known: {}\n",
-             etcdlog::message_of(line));
+  fmt::print(stderr, "etcd-monitor explain-log: unknown message: {}\n", etcdlog::message_of(line));
   for (const auto* const message : similar)
     fmt::print(stderr, "  Similar: \"{}\": {}\n", message->name(), message->headline);
-  fmt::print(stderr, "etcd-monitor explain-log --list prints those that are known.\n");
+  fmt::print(stderr, "etcd-monitor explain-log --list prints all known messages.\n");
 }
 
 void print_slow_requests(const Explanation& explanation) {

@@ -35,12 +35,12 @@ const Usage& fleet_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor fleet status|hand-over [flags]",
       .about =
-          "status: prints which monitor watches the clusters, and which ones can take over.\n"
+          "status: prints which monitor is active, and which ones can take over.\n"
           "hand-over: lets a standby take over, and waits until it has the lease. The active "
           "monitor becomes a standby.\n\n"
-          "Both use PostgreSQL, so they work on every machine with the configuration.\n\n"
-          "Exit code 0: one monitor watches and a standby can take over, or a standby has taken "
-          "over; 1: not; 2: invalid flags or arguments.",
+          "Both use PostgreSQL, so they work on any machine that has the configuration.\n\n"
+          "Exit code 0: one monitor is active and a standby can take over, or the hand-over "
+          "succeeded; 1: otherwise; 2: invalid flags or arguments.",
       .examples =
           "  etcd-monitor fleet status --config=/etc/etcd-monitor/config.yaml\n"
           "  etcd-monitor fleet status -w json\n"
@@ -123,7 +123,9 @@ int print_status(const StartUp& start) {
   if (prints_fleet_json(start))
     print_json(*members);
   else if (members->empty())
-    fmt::print("no monitor has reported here: start one with fleet.enabled, or check fleet.name\n");
+    fmt::print(
+        "no monitor has registered in this fleet: start one with fleet.enabled, or check "
+        "fleet.name\n");
   else
     print_members(*members);
   const auto has = [&](std::string_view state) {
@@ -181,11 +183,10 @@ Task<Result<HandOver>> request_hand_over(store::OwnerTable& table) {
     auto to = store::parse_monitor_facts(owner->about);
     if (to.host != from.host || to.directory != from.directory)
       co_return HandOver{from, std::move(to)};
-    co_return no_hand_over(
-        fmt::format("no standby has taken over, so {} is active again", from.host));
+    co_return no_hand_over(fmt::format("no standby took over, so {} is active again", from.host));
   }
   co_return no_hand_over(
-      fmt::format("no standby has taken over within {}: see `etcd-monitor fleet status`",
+      fmt::format("no standby took over within {}: see `etcd-monitor fleet status`",
                   human_duration(kHandOverWithin)));
 }
 
@@ -224,7 +225,7 @@ void warn_if_provisional(const app::Settings& settings, WallTime at) {
   }
   fmt::print(stderr,
              "warning: the change is provisional ({}). If another monitor is or becomes the active "
-             "one, check that it has the change\n",
+             "one, check that the change was applied there\n",
              why);
 }
 
@@ -239,8 +240,8 @@ int run_fleet(const std::vector<std::string>& arguments) {
     return report_subcommand("fleet", words, {"status", "hand-over"});
   if (start->loaded.settings.storage.type != store::StorageType::kPostgres) {
     fmt::print(stderr,
-               "etcd-monitor fleet: the configuration has no PostgreSQL: set storage.type and "
-               "fleet.enabled, or name the file with --config\n");
+               "etcd-monitor fleet: PostgreSQL is not configured: set storage.type and "
+               "fleet.enabled, or specify the configuration file with --config\n");
     return kUsage;
   }
   return words[0] == "status" ? print_status(*start) : hand_over_fleet(*start);

@@ -21,9 +21,8 @@ const Usage& health_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor health [flags]",
       .about =
-          "Asks a running monitor whether it works, for probes of containers. The health of etcd "
-          "does not matter here: see `etcd-monitor status`.\n\nExit code 0: the monitor answers; "
-          "1: "
+          "Checks that the monitor is running, for container probes. It does not check the health "
+          "of etcd: for that, see `etcd-monitor status`.\n\nExit code 0: the monitor responds; 1: "
           "it does not; 2: invalid flags.",
       .examples =
           "  etcd-monitor health\n"
@@ -37,8 +36,9 @@ std::vector<config::FlagSpec> health_flags() {
       {"ready", "", "Fail until the first health check of every cluster has finished.", "", "",
        "Health"},
       {"pid", "number",
-       "Process id of the monitor, whose flags say where it listens. It is 1 in a container.", "",
-       "", "Health"},
+       "Process id of the monitor, whose flags are read to find its address. It is 1 in a "
+       "container.",
+       "", "", "Health"},
       output_flag("Health")};
   for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
   return flags;

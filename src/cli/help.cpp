@@ -24,7 +24,7 @@ struct CommandGroup {
 };
 constexpr std::array kCommandGroups{
     CommandGroup{"Get started", "demo, config, run, login, logout"},
-    CommandGroup{"See the state", "status, top, check"},
+    CommandGroup{"Check status", "status, top, check"},
     CommandGroup{"Respond to alerts", "incident, alerts, silence, rules"},
     CommandGroup{"Find the cause", "explain, explain-log, history, anomalies, report"},
     CommandGroup{"Work on a cluster", "member, maintenance, repair, backup, bench, ctl"},
@@ -33,7 +33,7 @@ constexpr std::array kCommandGroups{
 
 constexpr std::string_view kProgramIntroduction =
     "Usage: etcd-monitor [COMMAND] [flags]\n\n"
-    "Watches etcd clusters from outside, and reports problems with their cause.\n"
+    "Monitors etcd clusters from the outside, and reports problems and their causes.\n"
     "Without a command, it runs the monitor.\n\n";
 constexpr std::string_view kProgramExamples =
     "Examples:\n"
@@ -223,15 +223,16 @@ int run_help(const std::vector<std::string>& arguments) {
   }
   const bool is_command = !arguments.empty() && !arguments.front().starts_with('-');
   if (is_command && arguments.front() != "help") return report_unknown_command(arguments.front());
-  fmt::print("{}{}{}\nFlags and examples of a command: etcd-monitor COMMAND [SUBCOMMAND] --help\n",
+  fmt::print("{}{}{}\nFlags and examples for a command: etcd-monitor COMMAND [SUBCOMMAND] --help\n",
              kProgramIntroduction, command_list_text(), kProgramExamples);
   return kOk;
 }
 
 int run_version(const std::vector<std::string>& arguments) {
-  const Usage usage{.line = "etcd-monitor version [flags]",
-                    .about = "Prints the version of this program, and its compiler.",
-                    .examples = "  etcd-monitor version -o json\n"};
+  const Usage usage{
+      .line = "etcd-monitor version [flags]",
+      .about = "Prints the version of this program and the compiler it was built with.",
+      .examples = "  etcd-monitor version -o json\n"};
   const auto [flags, exit] =
       start_without_settings(arguments, usage, {output_flag("Output")}, false, &check_output_flag);
   if (!flags) return exit;

@@ -29,11 +29,11 @@ const Usage& history_usage() {
       .line = "etcd-monitor history events|export METRIC...|prefixes [PREFIX]|status [flags]",
       .about =
           "events: prints elections, restarts, alarms, alerts with their notifications, and "
-          "benchmarks, the newest first.\nexport: prints metrics over time as CSV or JSON, with "
+          "benchmarks, newest first.\nexport: prints metrics over time as CSV or JSON, with "
           "any --step and number of points.\nprefixes: prints which prefixes or "
-          "Kubernetes resources grew, the fastest first.\nstatus: prints where the history is "
-          "stored, and "
-          "whether that works.\n\nExit code 0: done; 1: failed; 2: invalid flags or arguments.",
+          "Kubernetes resources grew, fastest first.\nstatus: prints where the history is "
+          "stored, and whether writes are succeeding.\n\nExit code 0: done; 1: failed; 2: invalid "
+          "flags or arguments.",
       .examples =
           "  etcd-monitor history events --from=2026-03-03T03:10:00Z --to=2026-03-03T03:15:00Z\n"
           "  etcd-monitor history events --from=24h --type=leader_changed,member_down -w csv\n"
@@ -48,10 +48,12 @@ const Usage& history_usage() {
 std::vector<config::FlagSpec> history_flags() {
   std::vector<config::FlagSpec> flags = {
       {"from", "time",
-       "events, export, prefixes: start, as 2026-03-02T15:00:00Z or how long ago: 24h. For "
+       "events, export, prefixes: start time, as a timestamp (2026-03-02T15:00:00Z) or a duration "
+       "before now (24h). For "
        "prefixes, the default is 7d.",
        "1h", "", "History"},
-      {"to", "time", "events, export: end, in the same format. Default: now.", "", "", "History"},
+      {"to", "time", "events, export: end time, in the same format. Default: now.", "", "",
+       "History"},
       {"cluster", "name",
        "events, export, prefixes: the cluster. export and prefixes require it if there are "
        "several.",
@@ -59,8 +61,7 @@ std::vector<config::FlagSpec> history_flags() {
       {"type", "types", "events: only these types, separated by commas.", "", "", "History"},
       {"step", "duration", "export: interval between points. Default: about 300 points.", "", "",
        "History"},
-      {"member", "name",
-       "export: only this member; \"cluster\" for the values of the cluster itself.", "", "",
+      {"member", "name", "export: only this member; \"cluster\" for cluster-wide values.", "", "",
        "History"},
       {"w", "format", "Output format: simple, csv or json.", "simple", "", "History"}};
   for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
@@ -145,7 +146,7 @@ int print_events(const MonitorClient& monitor, const config::ParsedFlags& flags)
     const auto missing = text_of(*page, "missing", "");
     if (!missing.empty())
       return report_failure(
-          {ErrorCode::kUnavailable, "only the last events are available: " + missing});
+          {ErrorCode::kUnavailable, "only the most recent events are available: " + missing});
     const auto next = page->value("next_cursor", json());
     if (!next.is_string()) return kOk;
     cursor = "&cursor=" + next.get<std::string>();
@@ -160,7 +161,8 @@ Result<WallTime> time_of(const config::ParsedFlags& flags, const char* name, Wal
   if (auto time = parse_rfc3339(*text)) return time;
   return Error{
       ErrorCode::kInvalidArgument,
-      fmt::format("--{}: use a time such as 2026-03-02T15:00:00Z, or how long ago: 24h", name)};
+      fmt::format("--{}: use a timestamp such as 2026-03-02T15:00:00Z, or a duration such as 24h",
+                  name)};
 }
 
 // The API limits the points of an answer, so fine steps need several requests.

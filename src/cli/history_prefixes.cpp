@@ -73,12 +73,12 @@ std::string csv_of(const std::vector<json>& rows) {
 // "The keys are counted since 2026-03-02 00:00:00: 420000 of 1000000 so far."
 std::string progress_text(const json& progress, const std::string& problem) {
   auto text =
-      fmt::format("The keys are counted since {}: {}{} so far.\n",
+      fmt::format("Counting keys since {}: {}{} so far.\n",
                   timeline_time(progress["begun_at"].get<std::string>()), progress["keys"].dump(),
                   progress["expected_keys"].is_number()
                       ? fmt::format(" of {}", progress["expected_keys"].dump())
                       : "");
-  if (!problem.empty()) text += fmt::format("The count pauses: {}.\n", problem);
+  if (!problem.empty()) text += fmt::format("Counting is paused: {}.\n", problem);
   return text;
 }
 
@@ -91,9 +91,10 @@ std::string state_text(const json& page) {
   if (!problem.empty())
     return fmt::format(
         "{}: {}.\n",
-        was_measured ? "There is no newer count" : "The keys have not been counted yet", problem);
+        was_measured ? "No newer count is available" : "The keys have not been counted yet",
+        problem);
   if (was_measured) return {};
-  return fmt::format("The keys have not been counted yet: the first count begins at {}.\n",
+  return fmt::format("The keys have not been counted yet: the first count starts at {}.\n",
                      timeline_time(page["next_at"].get<std::string>()));
 }
 
@@ -112,17 +113,18 @@ std::string prefixes_text(const json& page, const std::string& format) {
       "Counted at {}{}.\n{}", timeline_time(measured.get<std::string>()),
       page["from"].is_string()
           ? fmt::format("; growth since {}", timeline_time(page["from"].get<std::string>()))
-          : "; the growth is known after the next count",
+          : "; growth will be shown after the next count",
       state);
   std::vector<std::vector<std::string>> table{
-      {"PREFIX OR RESOURCE", "KEYS", "SIZE", "GROWTH", "A DAY", "WRITES/S"}};
+      {"PREFIX OR RESOURCE", "KEYS", "SIZE", "GROWTH", "PER DAY", "WRITES/S"}};
   for (std::size_t i = 0; i < std::min(rows.size(), kShownPrefixes); ++i)
     table.push_back(cells_of(name_of_prefix(rows[i]), rows[i]));
   table.push_back(cells_of("all", page));
   out += "\n" + columns(std::move(table));
   if (rows.size() > kShownPrefixes)
-    out += fmt::format("\n{} more prefixes grew less: -w csv prints all.\n",
-                       rows.size() - kShownPrefixes);
+    out +=
+        fmt::format("\n{} more prefixes with less growth are not shown; -w csv prints them all.\n",
+                    rows.size() - kShownPrefixes);
   return out;
 }
 

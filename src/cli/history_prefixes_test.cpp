@@ -42,19 +42,19 @@ struct StateCase {
 TEST(HistoryPrefixes, SaysHowFarTheCountIs) {
   const StateCase cases[] = {
       {"First", R"({"next_at": "2026-03-09T00:03:00Z"})",
-       "The keys have not been counted yet: the first count begins at " +
+       "The keys have not been counted yet: the first count starts at " +
            timeline_time("2026-03-09T00:03:00Z") + ".\n"},
       {"Refused", R"({"problem": "no follower answers"})",
        "The keys have not been counted yet: no follower answers.\n"},
       {"Running", R"({"progress": {"begun_at": "2026-03-09T00:03:00Z", "keys": 50,
                                   "expected_keys": null}})",
-       "The keys are counted since " + timeline_time("2026-03-09T00:03:00Z") + ": 50 so far.\n"},
+       "Counting keys since " + timeline_time("2026-03-09T00:03:00Z") + ": 50 so far.\n"},
       {"Paused", R"({"problem": "the cluster is unhealthy",
                     "progress": {"begun_at": "2026-03-09T00:03:00Z", "keys": 420000,
                                  "expected_keys": 1000000}})",
-       "The keys are counted since " + timeline_time("2026-03-09T00:03:00Z") +
+       "Counting keys since " + timeline_time("2026-03-09T00:03:00Z") +
            ": 420000 of 1000000 so far.\n"
-           "The count pauses: the cluster is unhealthy.\n"},
+           "Counting is paused: the cluster is unhealthy.\n"},
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.name);

@@ -59,7 +59,7 @@ std::string local_text(WallTime time, const TimeZone& zone, const char* format) 
 std::string text_of_number(double value, std::string_view unit) {
   if (unit == "bytes") return human_bytes(static_cast<std::uint64_t>(std::max(0.0, value)));
   if (unit == "bytes_per_second")
-    return human_bytes(static_cast<std::uint64_t>(std::max(0.0, value))) + " a second";
+    return human_bytes(static_cast<std::uint64_t>(std::max(0.0, value))) + " per second";
   if (unit == "seconds") return human_duration(std::chrono::duration<double>(value));
   if (unit == "per_second") return human_rate(value);
   return unit == "ratio" ? human_percent(100 * value) : human_number(value);
@@ -95,7 +95,7 @@ class IncidentPage {
     }
     add_cause();
     if (const auto end = text_member(story_, "ended_by"); !end.empty())
-      line("\nWhat ended it\n  {}", end);
+      line("\nResolution\n  {}", end);
     add_timeline();
     return std::move(out_);
   }
@@ -141,7 +141,7 @@ class IncidentPage {
     const auto command = object_in(next, "command");
     if (command.is_string()) {
       const auto host = text_member(next, "host");
-      line("  {}", host.empty() ? "Run:" : fmt::format("On {}:", host));
+      line("  {}", host.empty() ? "Run:" : fmt::format("Run on {}:", host));
       for (const auto& each : lines_of(command.get<std::string>())) line("    {}", each);
       if (const auto touches = text_member(next, "touches"); !touches.empty())
         line("  Changes: {}", touches);
@@ -171,7 +171,7 @@ class IncidentPage {
       add("impact began", "impact_after_seconds");
       add("impact ended", "recovered_after_seconds");
     } else if (number_member(story_, "recovered_after_seconds")) {
-      add("problem over", "recovered_after_seconds");
+      add("problem ended", "recovered_after_seconds");
     }
     add("all alerts resolved", "resolved_after_seconds");
     const auto left = number_member(story_, "budget_left_seconds");

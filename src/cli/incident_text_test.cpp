@@ -78,14 +78,14 @@ TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {
   error budget left    20 of 43 min
 )"));
   EXPECT_THAT(text, testing::HasSubstr("The cause is not known."));
-  EXPECT_THAT(text, testing::HasSubstr("What ended it\n  m2 answers again."));
+  EXPECT_THAT(text, testing::HasSubstr("Resolution\n  m2 answers again."));
   EXPECT_THAT(text, testing::Not(testing::HasSubstr("Next step")));
   story["impact_after_seconds"] = nullptr;
   story["acknowledged_after_seconds"] = nullptr;
   story["acknowledgement"] = nullptr;
   EXPECT_THAT(printed(story), testing::HasSubstr(R"(
   acknowledged         never
-  problem over         after 21 min 38 s
+  problem ended        after 21 min 38 s
 )"));
 }
 

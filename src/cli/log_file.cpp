@@ -222,14 +222,14 @@ class LogFile {
     if (!inflater_)
       on_bytes_(bytes);
     else if (!inflater_->add(bytes, on_bytes_))
-      return failure("the compressed data is damaged; the lines before it were read");
+      return failure("the compressed data is damaged; the lines before the damage were read");
     return {};
   }
 
   Result<void> finish() const {
     if (!begun_) return failure("it is empty");
     if (inflater_ && !inflater_->complete())
-      return failure("the compressed file is incomplete; its lines up to there were read");
+      return failure("the compressed file is truncated; the lines up to that point were read");
     return {};
   }
 
@@ -286,13 +286,13 @@ Result<void> read_log_file(const std::string& path, const std::atomic<bool>& sto
   }
   Decompressor decompressor(program);
   if (const int error = decompressor.start(file.descriptor()); error != 0) {
-    return log.failure(
-        error == ENOENT ? fmt::format("it is compressed with {0}; install the program {0}", program)
-                        : fmt::format("cannot start {}: {}", program, std::strerror(error)));
+    return log.failure(error == ENOENT
+                           ? fmt::format("it is compressed with {0}; install {0}", program)
+                           : fmt::format("cannot start {}: {}", program, std::strerror(error)));
   }
   if (auto read = read_pieces(decompressor.output(), path, stop, add); !read || stop) return read;
   if (!decompressor.wait())
-    return log.failure(fmt::format("{} failed; the lines before were read", program));
+    return log.failure(fmt::format("{} failed; the lines up to that point were read", program));
   return log.finish();
 }
 

@@ -26,12 +26,13 @@ constexpr std::size_t kLongestLoginToken = 16'384;
 Usage login_usage() {
   return {.line = "etcd-monitor login URL [flags]",
           .about =
-              "Tests the connection to a monitor, and remembers its URL, its certificate authority "
+              "Tests the connection to a monitor, and saves its URL, its certificate authority "
               "and a token for\nthe other commands. If the monitor requires a token and none is "
-              "given, it asks for one or reads it\nfrom standard input. `etcd-monitor token "
-              "create` on the monitor's machine creates a token.\n\nThe login is saved in "
-              "~/.config/etcd-monitor/login.json, or in the file that ETCD_MONITOR_LOGIN_FILE "
-              "names.\n\nExit code 0: done; 1: failed; 2: invalid flags or arguments.",
+              "given, it prompts for one or reads it\nfrom standard input. To create a token, run "
+              "`etcd-monitor token create` on the monitor's machine.\n\nThe login is saved in "
+              "~/.config/etcd-monitor/login.json, or in the file given by "
+              "ETCD_MONITOR_LOGIN_FILE.\n\nExit code 0: done; 1: failed; 2: invalid flags or "
+              "arguments.",
           .examples =
               "  etcd-monitor login https://monitor.example.com:8080 --cacert=ca.pem\n"
               "  etcd-monitor login https://monitor.example.com:8080 < token.txt\n"};
@@ -40,7 +41,7 @@ Usage login_usage() {
 Usage logout_usage() {
   return {.line = "etcd-monitor logout [flags]",
           .about =
-              "Deletes what `login` has saved. The token stays valid until `etcd-monitor token "
+              "Deletes the saved login. The token stays valid until you run `etcd-monitor token "
               "revoke`.\n\nExit code 0: done; 1: failed; 2: invalid flags or arguments.",
           .examples = "  etcd-monitor logout\n"};
 }
@@ -63,7 +64,7 @@ Result<json> identity_at(const MonitorAddress& address, const config::ParsedFlag
   const auto& token = address.token.reveal();
   const auto is_visible = [](char c) { return c > ' ' && c < '\x7F'; };
   if (token.size() > kLongestLoginToken || !std::ranges::all_of(token, is_visible))
-    return login_usage_error("a token is one word of at most 16 KiB");
+    return login_usage_error("a token must be a single word of at most 16 KiB");
   ETCDMON_TRY(const auto monitor, MonitorClient::at(address, flags));
   ETCDMON_TRY(auto identity, monitor.get("/auth/me"));
   if (identity.contains("authentication")) return identity;
@@ -89,7 +90,7 @@ Result<json> authenticate_at(MonitorAddress& address, const config::ParsedFlags&
   }
   if (!is_anonymous(identity)) return identity;
   return Error{ErrorCode::kPermissionDenied,
-               "the monitor does not accept the token; it may be revoked or expired"};
+               "the monitor rejected the token; it may have expired or been revoked"};
 }
 
 void warn_if_login_is_overridden(const MonitorAddress& saved,
@@ -98,7 +99,7 @@ void warn_if_login_is_overridden(const MonitorAddress& saved,
   const auto target = resolve_target(loaded, environment);
   if (!target || target->address.url == saved.url) return;
   fmt::print(stderr,
-             "warning: here, commands still ask {}, because ETCD_MONITOR_* variables and "
+             "warning: commands run here will still use {}, because ETCD_MONITOR_* variables and "
              "./config.yaml take precedence over the login\n",
              net::redacted_url(Secret(target->address.url)));
 }
@@ -118,7 +119,7 @@ void print_login(const json& identity, const std::string& url, const std::string
     return;
   }
   const auto name = json_text_of(identity, "name");
-  const auto user = name.empty() ? std::string(", whose authentication is off")
+  const auto user = name.empty() ? std::string(" (authentication is off)")
                                  : fmt::format(" as {} ({})", name, fmt::join(roles, ", "));
   fmt::print("Logged in to {}{}.\nClusters: {}\nSaved in {}\n", url, printable_line(user),
              clusters.empty() ? "none" : fmt::format("{}", fmt::join(clusters, ", ")), path);
@@ -126,11 +127,11 @@ void print_login(const json& identity, const std::string& url, const std::string
 
 Result<void> log_in(const config::ParsedFlags& flags) {
   if (flags.arguments.size() != 1)
-    return login_usage_error("name one monitor: etcd-monitor login URL");
+    return login_usage_error("specify exactly one monitor: etcd-monitor login URL");
   const auto environment = config::process_environment();
   const auto path = login_path(environment);
   if (path.empty())
-    return login_usage_error("HOME is not set; name a file with ETCD_MONITOR_LOGIN_FILE");
+    return login_usage_error("HOME is not set; specify a file with ETCD_MONITOR_LOGIN_FILE");
   auto address =
       with_given_credentials({.url = normalised_url(flags.arguments[0])}, flags, environment);
   if (!address.url.starts_with("http://") && !address.url.starts_with("https://"))

@@ -42,13 +42,14 @@ const Usage& maintenance_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor maintenance start|status|extend|end [flags]",
       .about =
-          "start: begins planned work on a cluster. Alerts that the work causes are not sent; a "
-          "lost quorum, damaged data, and members\nthat were not chosen or that fail out of turn "
-          "are still reported.\n"
-          "status: prints whether the next member may be stopped now, or why not.\n"
-          "extend: moves the end by --for.\n"
-          "end: ends it; alerts that still fire are sent now. It also ends by itself.\n\n"
-          "With --wait-safe, start and status return when the next member may be stopped: all "
+          "start: begins planned work on a cluster. Alerts caused by the work are suppressed; "
+          "quorum loss, data corruption, and members\nthat were not selected or that go down out "
+          "of turn are still reported.\n"
+          "status: prints whether it is safe to stop the next member now, and if not, why.\n"
+          "extend: extends the maintenance by --for.\n"
+          "end: ends the maintenance and sends any alerts that are still firing. A maintenance "
+          "also expires automatically.\n\n"
+          "With --wait-safe, start and status return when it is safe to stop the next member: all "
           "others "
           "are up and have caught up.\n\n"
           "Exit code 0: done, or safe; 1: failed; 2: invalid flags or arguments; 3: not safe "
@@ -70,21 +71,24 @@ std::vector<config::FlagSpec> maintenance_flags() {
   std::vector<config::FlagSpec> flags{
       {"w", "format", "Output format: simple or json.", "simple", "", "Maintenance"},
       {"write-out", "format", "Same as -w.", "simple", "", "Maintenance"},
-      {"cluster", "name", "Which one, if there are several.", "", "", "Maintenance"},
+      {"cluster", "name", "Name of the cluster, if there are several.", "", "", "Maintenance"},
       {"member", "list",
-       "start: names or ids of the members to be stopped. Default: all. May be repeated.", "", "",
+       "start: names or ids of the members to be stopped. Default: all. Can be repeated.", "", "",
        "Maintenance"},
-      {"for", "duration", "start: it ends by itself after this time. extend: how much longer.",
+      {"for", "duration",
+       "start: the maintenance expires after this time. extend: the time to add.",
        std::string(kDefaultLength), "", "Maintenance"},
       {"reason", "text", "start: shown to others, for example the new version.", "", "",
        "Maintenance"},
-      {"dry-run", "", "start: only print whether it is safe, and what would not be sent.", "", "",
-       "Maintenance"},
-      {"wait-safe", "", "Wait until the next member may be stopped; end: until all work again.", "",
+      {"dry-run", "", "start: only print whether it is safe, and which alerts would be suppressed.",
+       "", "", "Maintenance"},
+      {"wait-safe", "",
+       "Wait until it is safe to stop the next member; for end, until all members are working "
+       "again.",
+       "", "", "Maintenance"},
+      {"after", "list", "With --wait-safe: also wait until these members have been restarted.", "",
        "", "Maintenance"},
-      {"after", "list", "With --wait-safe: also wait until these members were restarted.", "", "",
-       "Maintenance"},
-      {"wait-timeout", "duration", "Longest time to wait; 0: only check.",
+      {"wait-timeout", "duration", "Maximum time to wait; 0: check without waiting.",
        std::string(kDefaultWait), "", "Maintenance"}};
   for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
   return flags;
@@ -116,14 +120,15 @@ std::vector<config::Issue> check_maintenance_flags(const config::ParsedFlags& fl
     if (!parsed || (parsed->count() == 0 && !may_be_zero))
       issues.push_back({{fmt::format("--{}", name), 0},
                         {},
-                        fmt::format("\"{}\" is not a duration; write for example 1h", *value)});
+                        fmt::format("\"{}\" is not a duration; use a value such as 1h", *value)});
   }
   for (const auto* name : {"after", "wait-timeout"}) {
     if (flags.last(name) != nullptr && !flags.is_on("wait-safe"))
       issues.push_back({{fmt::format("--{}", name), 0}, {}, "has no effect without --wait-safe"});
   }
   if (flags.is_on("dry-run") && flags.is_on("wait-safe"))
-    issues.push_back({{"--dry-run", 0}, {}, "starts nothing, so there is nothing to wait for"});
+    issues.push_back(
+        {{"--dry-run", 0}, {}, "does not start anything, so there is nothing to wait for"});
   if (flags.arguments.size() == 1) {
     for (auto& issue : ignored_flags(flags, flags.arguments[0], kMaintenanceSubcommandFlags))
       issues.push_back(std::move(issue));
@@ -203,7 +208,7 @@ void print_steps(const json& maintenance) {
 void print_unsent(const json& maintenance) {
   const auto unsent = maintenance.value("suppressed", json::array());
   if (unsent.empty()) return;
-  fmt::print("\nNot sent:\n");
+  fmt::print("\nSuppressed alerts:\n");
   for (const auto& alert : unsent)
     fmt::print("  {}  {}\n", moment_text(alert, "at"), maintenance_text(alert, "text"));
 }
@@ -225,7 +230,7 @@ void print_plan_of_maintenance(const json& plan) {
   const auto safe = plan.value("safe", json::object());
   // Monitors up to 0.3.0 have no `judgement`.
   const auto* const by_quorum = safe.value("now", false) ? "Safe to start now." : "Not safe now.";
-  fmt::print("{} {}\n\n{}\nWhile each is stopped:\n",
+  fmt::print("{} {}\n\n{}\nWhile each member is stopped:\n",
              plan.value("judgement", json::object()).value("text", by_quorum),
              maintenance_text(safe, "reason"), members_text(plan));
   const auto members = plan.value("members", json::array());
@@ -233,14 +238,15 @@ void print_plan_of_maintenance(const json& plan) {
   for (std::size_t i = 0; i < std::min(members.size(), outlooks.size()); ++i)
     fmt::print("  {}: {}\n", maintenance_text(members[i], "name"),
                maintenance_text(outlooks[i], "text"));
-  fmt::print("\nNot sent until {}:\n", moment_text(plan, "until"));
+  fmt::print("\nSuppressed until {}:\n", moment_text(plan, "until"));
   for (const auto& rule : plan.value("not_sent", json::array()))
     fmt::print("  {}: {}\n", maintenance_text(rule, "rule"), maintenance_text(rule, "text"));
   fmt::print("\nStill sent:\n");
   for (const auto& text : plan.value("still_sent", json::array()))
     fmt::print("  {}\n", printable_line(text.get<std::string>()));
-  fmt::print("\nIn the last 7 days, it would have stopped {} notifications, {} of them critical.\n",
-             plan.value("notifications_7d", 0), plan.value("critical_7d", 0));
+  fmt::print(
+      "\nIn the last 7 days, this would have suppressed {} notifications, {} of them critical.\n",
+      plan.value("notifications_7d", 0), plan.value("critical_7d", 0));
 }
 
 int print_result(const config::ParsedFlags& flags, const json& answer,
@@ -352,7 +358,7 @@ class SafetyWait {
       if (state_of_member(name).empty())
         return fmt::format("{} is not part of the maintenance", name);
     if (maintenance_text(safe(), "obstacle") != "too_few_members") return {};
-    return fmt::format("waiting does not help: {}", maintenance_text(safe(), "reason"));
+    return fmt::format("waiting will not help: {}", maintenance_text(safe(), "reason"));
   }
 
   // A monitor that restarts continues to follow the maintenance.
@@ -365,12 +371,12 @@ class SafetyWait {
   }
 
   std::string present_reason() const {
-    if (is_unreachable_) return "The monitor does not respond.";
+    if (is_unreachable_) return "The monitor is not responding.";
     const auto awaited = awaited_restart();
     if (!safe().value("now", false) || awaited.empty()) return headline_text(maintenance_);
     return maintenance_text(find_member(awaited), "stopped_at").empty()
-               ? fmt::format("{} was not restarted yet.", awaited)
-               : fmt::format("{} was restarted, but still runs the old version.", awaited);
+               ? fmt::format("{} has not been restarted yet.", awaited)
+               : fmt::format("{} was restarted, but is still running the old version.", awaited);
   }
 
   void print_progress() {
@@ -466,7 +472,8 @@ int run_maintenance(const std::vector<std::string>& arguments) {
   if (command == "status" && found->is_object() && (is_open || !waits))
     return wait_and_print(*monitor, flags, *std::move(found));
   if (!is_open) {
-    fmt::print(stderr, "{} has no maintenance; `etcd-monitor maintenance start` begins one\n",
+    fmt::print(stderr,
+               "{} is not under maintenance; to begin, run `etcd-monitor maintenance start`\n",
                *cluster);
     // Scripts may end it twice.
     return command == "end" || (command == "status" && !waits) ? kOk : kUnhealthy;

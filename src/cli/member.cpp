@@ -42,11 +42,10 @@ const Usage& member_usage() {
           "the members of a cluster one safe step at a time: they print the plan with the "
           "quorum after each step and the\nflags for the new member, make the changes in etcd, "
           "wait until the new member has caught up, and promote it.\n\nadd: NAME is the new "
-          "member.\nremove, replace: NAME is the name or the id of a member. One that is down is "
-          "removed before its replacement is added;\none that is up is removed last. The other "
-          "members must confirm that it is down.\n\nRefuses changes that could lose the quorum. "
-          "After an "
-          "interruption, the same command continues. With "
+          "member.\nremove, replace: NAME is the name or the id of a member. A member that is down "
+          "is removed before its replacement is added;\na member that is up is removed last. A "
+          "member counts as down only if the other members confirm it.\n\nRefuses changes that "
+          "could cause quorum loss. If interrupted, run the same command to resume. With "
           "authentication, the user\nneeds the root role.\n\nExit code 0: done; 1: refused or "
           "failed; 2: invalid flags or not confirmed; 130: interrupted.",
       .examples =
@@ -64,32 +63,31 @@ const Usage& member_usage() {
 }
 
 std::vector<config::FlagSpec> member_flags() {
-  return {
-      {"cluster", "name", "Name of the cluster, if several are configured.", "", "", "Member"},
-      {"peer-urls", "urls",
-       "add, replace: where the other members will reach the new one. Default of replace, if "
-       "the old member is down: its address.",
-       "", "", "Member"},
-      {"client-urls", "urls",
-       "add, replace: where clients will reach the new member. Default: the host of "
-       "--peer-urls, with the port of the other members.",
-       "", "", "Member"},
-      {"new-name", "name",
-       "replace: name of the new member. Default, if the old member is down: its name.", "", "",
-       "Member"},
-      {"wait", "duration", "Maximum time for the new member to start, and to catch up.", "10m", "",
-       "Member"},
-      {"no-wait", "",
-       "Exit when the new member has to be started. The same command continues afterwards.", "", "",
-       "Member"},
-      {"dry-run", "", "Print the plan only.", "", "", "Member"},
-      {"yes", "", "Do not ask for confirmation.", "", "", "Member"},
-      {"assume-down", "",
-       "remove, replace: continue if no other member can tell whether the member is down. If it "
-       "still works, the cluster loses a healthy voter, and stops if one more fails: use it "
-       "only if its machine is lost for good.",
-       "", "", "Member"},
-      output_flag("Member")};
+  return {{"cluster", "name", "Name of the cluster, if several are configured.", "", "", "Member"},
+          {"peer-urls", "urls",
+           "add, replace: where the other members will reach the new one. Default for replace, if "
+           "the old member is down: its address.",
+           "", "", "Member"},
+          {"client-urls", "urls",
+           "add, replace: where clients will reach the new member. Default: the host of "
+           "--peer-urls, with the port of the other members.",
+           "", "", "Member"},
+          {"new-name", "name",
+           "replace: name of the new member. Default, if the old member is down: its name.", "", "",
+           "Member"},
+          {"wait", "duration", "Maximum time for the new member to start and catch up.", "10m", "",
+           "Member"},
+          {"no-wait", "",
+           "Exit when the new member has to be started. Run the same command afterwards to resume.",
+           "", "", "Member"},
+          {"dry-run", "", "Print the plan only.", "", "", "Member"},
+          {"yes", "", "Do not ask for confirmation.", "", "", "Member"},
+          {"assume-down", "",
+           "remove, replace: continue if no other member can tell whether the member is down. If "
+           "it is still running, the cluster loses a healthy voter and stops if one more fails, so "
+           "use this only if its machine is permanently lost.",
+           "", "", "Member"},
+          output_flag("Member")};
 }
 
 config::Issue member_issue(std::string where, std::string message) {
@@ -279,7 +277,8 @@ void use_remaining_members(etcd::ClusterConnectionOptions& options, const etcd::
 
 bool is_confirmed() {
   if (::isatty(STDIN_FILENO) != 1) {
-    fmt::print(stderr, "etcd-monitor member: nothing was changed; --yes confirms the plan\n");
+    fmt::print(stderr,
+               "etcd-monitor member: nothing was changed; pass --yes to confirm the plan\n");
     return false;
   }
   fmt::print(stderr, "Continue? [y/N] ");
@@ -334,7 +333,7 @@ int execute(const MemberRequest& request, const membership::Goal& goal,
   if (removed_first) {
     report.error += "; continue with: " + add_command(*goal.joining, request.connection_flags);
   } else if (report.steps_begun > 0 && changed.error().code != ErrorCode::kAborted) {
-    report.error += "; the same command continues from here";
+    report.error += "; run the same command to resume";
   }
   return finish(request, report, interrupt.stop() ? kInterrupted : kUnhealthy);
 }

@@ -26,8 +26,9 @@ Usage member_list_usage() {
   return {.line = "etcd-monitor member list [flags]",
           .about =
               "Lists the members with their role and state, as a running monitor sees them. With "
-              "--endpoints, or if\nno monitor is named and none runs on this machine, it asks the "
-              "members itself, with the connection\nflags of `check`. It also works without "
+              "--endpoints, or if\nno monitor is specified and none is running on this machine, it "
+              "queries the members directly, using the connection\nflags of `check`. It also works "
+              "without "
               "quorum.\n\nExit code 0: done; 1: the members are unknown; 2: invalid flags.",
           .examples =
               "  etcd-monitor member list --cluster=prod\n"

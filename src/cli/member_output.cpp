@@ -54,15 +54,15 @@ std::string start_text(const std::vector<membership::JoinSetting>& settings,
       "Run on the host of the new member, whose data directory must be empty:\n\n  etcd";
   for (const auto& setting : settings)
     text += fmt::format(" \\\n    --{}={}", setting.flag, backup::shell_word(setting.value));
-  text += "\n\nor set in its environment:\n\n";
+  text += "\n\nor set these environment variables:\n\n";
   for (const auto& setting : settings)
     text += fmt::format("  {}={}\n", setting.variable(), backup::shell_word(setting.value));
   const bool has_tls = std::ranges::any_of(settings, [](const membership::JoinSetting& setting) {
     return setting.value.starts_with("https://");
   });
-  if (has_tls) text += "\nwith the certificate settings of the other members.\n";
+  if (has_tls) text += "\nUse the same certificate settings as on the other members.\n";
   if (!run_by.rejoin.empty())
-    text += fmt::format("\n{} adds its members itself, so prefer `member remove`. {}\n",
+    text += fmt::format("\n{} adds members automatically, so prefer `member remove`. {}\n",
                         run_by.name, run_by.rejoin);
   return text;
 }

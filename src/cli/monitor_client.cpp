@@ -56,21 +56,21 @@ ErrorCode code_of(int status) {
 
 std::vector<config::FlagSpec> monitor_client_flags() {
   return {{"server", "URL",
-           "URL of the monitor. Default: the address in the configuration, else that of "
-           "`etcd-monitor login`.",
+           "URL of the monitor. Default: the address in the configuration, otherwise the one saved "
+           "by `etcd-monitor login`.",
            "", std::string(kServerVariable), "Server"},
           {"token", "token",
-           "API token from `etcd-monitor token create`, if authentication is on. Use the variable: "
-           "other users of the machine can read flags.",
+           "API token from `etcd-monitor token create`, if authentication is on. Prefer the "
+           "environment variable: flags are visible to other users of the machine.",
            "", std::string(kTokenVariable), "Server"},
           {"cacert", "file",
-           "Certificate authorities for the monitor's certificate (PEM). Default: the system's.",
-           "", std::string(kAuthorityVariable), "Server"},
+           "CA bundle for verifying the monitor's certificate (PEM). Default: the system CAs.", "",
+           std::string(kAuthorityVariable), "Server"},
           {"cert", "file", "Client certificate for the monitor (PEM).", "", "", "Server"},
-          {"key", "file", "Key of the client certificate (PEM).", "", "", "Server"},
-          {"insecure-skip-tls-verify", "", "Accept any certificate of the monitor. Only for tests.",
-           "", "", "Server"},
-          {"timeout", "duration", "Timeout of a request.", "10s", "", "Server"}};
+          {"key", "file", "Private key of the client certificate (PEM).", "", "", "Server"},
+          {"insecure-skip-tls-verify", "",
+           "Do not verify the monitor's certificate. For testing only.", "", "", "Server"},
+          {"timeout", "duration", "Timeout for each request.", "10s", "", "Server"}};
 }
 
 Result<MonitorClient> MonitorClient::at(MonitorAddress address, config::ParsedFlags flags) {
@@ -80,7 +80,7 @@ Result<MonitorClient> MonitorClient::at(MonitorAddress address, config::ParsedFl
     if (!parsed || *parsed <= std::chrono::nanoseconds(0)) {
       return Error{
           ErrorCode::kInvalidArgument,
-          fmt::format("--timeout: \"{}\" is not a duration; write for example 10s", *given),
+          fmt::format("--timeout: \"{}\" is not a duration; use a value such as 10s", *given),
           Cause::kLocal};
     }
     timeout = *parsed;
@@ -124,19 +124,19 @@ Result<net::HttpReply> MonitorClient::exchange(std::string method, std::string_v
   if (!reply) {
     const auto* const hint =
         reply.error().cause == Cause::kTls
-            ? "Use --cacert=FILE if a private authority signed its certificate"
+            ? "Use --cacert=FILE if its certificate is signed by a private CA"
             : "Is it running? For another address, use --server=URL or `etcd-monitor login URL`";
-    return Error{
-        ErrorCode::kUnavailable,
-        fmt::format("no monitor answers at {}: {}. {}", shown_url(), reply.error().message, hint),
-        Cause::kLocal};
+    return Error{ErrorCode::kUnavailable,
+                 fmt::format("cannot reach the monitor at {}: {}. {}", shown_url(),
+                             reply.error().message, hint),
+                 Cause::kLocal};
   }
   return reply;
 }
 
 Error MonitorClient::other_program(int status) const {
   return {ErrorCode::kInternal,
-          fmt::format("the answer of {} (HTTP status {}) is not that of etcd-monitor; name the "
+          fmt::format("the response from {} (HTTP status {}) is not from etcd-monitor; specify the "
                       "monitor with --server=URL",
                       shown_url(), status),
           Cause::kLocal};
@@ -160,7 +160,7 @@ Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply)
         "machine",
         shown_url());
   else if (reply.status == 401)
-    detail += ": the token may be revoked or expired";
+    detail += ": the token may have expired or been revoked";
   return {code_of(reply.status), in_command_line_terms(std::move(detail), flags_)};
 }
 

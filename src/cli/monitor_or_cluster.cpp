@@ -38,7 +38,7 @@ Result<int> ask_either(const MonitorOrCluster& command, const StartUp& start) {
   ETCDMON_TRY(const auto monitor, MonitorClient::at(std::move(target.address), flags));
   auto names = monitor.clusters();
   if (!names && !target.is_named && shows_that_no_monitor_runs(names.error())) {
-    fmt::print(stderr, "No monitor answers at {}; connecting to etcd directly.\n",
+    fmt::print(stderr, "Cannot reach the monitor at {}; connecting to etcd directly.\n",
                monitor.shown_url());
     return command.ask_cluster(arguments_for_cluster(flags));
   }

@@ -53,7 +53,7 @@ int finish_output(int code) {
   errno = 0;
   const bool flushed = std::fflush(stdout) == 0;
   if (flushed && std::ferror(stdout) == 0) return code;
-  return output_failed(errno == 0 ? "some of it was lost" : std::strerror(errno));
+  return output_failed(errno == 0 ? "some output was lost" : std::strerror(errno));
 }
 
 void print_notice(std::string_view text) {

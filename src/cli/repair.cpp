@@ -36,27 +36,27 @@ const Usage& repair_usage() {
           "move-leader MEMBER [flags]",
       .about =
           "list: prints the repairs of a running monitor with their steps, and what each cluster "
-          "waits for.\nplan: prints what would be repaired now, with the steps and the reason, or "
-          "why not.\napprove: starts a repair that was proposed.\nreject: rejects a repair, or "
+          "is waiting for.\nplan: prints what would be repaired now, with the steps and the "
+          "reason, or "
+          "why not.\napprove: starts a proposed repair.\nreject: rejects a repair, or "
           "stops it after its current step.\nresume: ends the pause after a repair that failed, "
           "was "
-          "rejected or has ended.\nstop-all: stops the repairs of all clusters after their current "
-          "steps, also those of monitors that share a Redis, until\nstart-all allows them "
-          "again.\nmove-leader: before you restart a member, moves the leader to another one, and "
-          "waits until that is done. Ending the command withdraws the request.\n\nThe setting "
-          "`remediation` of "
-          "a cluster turns repairs on. "
-          "While authentication is off, all but list and plan work "
-          "only on the\nmonitor's own machine.\n\nExit code 0: done; 1: failed; 2: invalid flags "
+          "rejected or has ended.\nstop-all: stops repairs on all clusters after their current "
+          "steps, including on monitors that share a Redis server, until\nstart-all allows them "
+          "again.\nmove-leader: moves leadership off a member before you restart it, and waits for "
+          "the transfer. Interrupting the command withdraws the request.\n\nRepairs are enabled by "
+          "a cluster's `remediation` setting. If authentication is off, subcommands other than "
+          "list and plan work only on the\nmonitor's own machine.\n\nExit code 0: done; 1: failed; "
+          "2: invalid flags "
           "or arguments; 130: interrupted.",
       .examples =
           "  etcd-monitor repair list\n"
           "  etcd-monitor repair list --cluster=prod -w json\n"
           "  etcd-monitor repair plan --cluster=prod\n"
           "  etcd-monitor repair approve 5f3b9a10\n"
-          "  etcd-monitor repair reject 5f3b9a10 --reason='a backup runs until 04:00'\n"
+          "  etcd-monitor repair reject 5f3b9a10 --reason='a backup is running until 04:00'\n"
           "  etcd-monitor repair resume --cluster=prod --reason='keys were deleted'\n"
-          "  etcd-monitor repair stop-all --reason='the network is rebuilt'\n"
+          "  etcd-monitor repair stop-all --reason='network maintenance'\n"
           "  etcd-monitor repair move-leader m1 && systemctl restart etcd\n",
       .words = {"list", "plan", "approve", "reject", "resume", "stop-all", "start-all",
                 "move-leader"},
@@ -69,7 +69,7 @@ std::vector<config::FlagSpec> repair_flags() {
       {"w", "format", "Output format: simple or json.", "simple", "", "Repairs"},
       {"write-out", "format", "Same as -w.", "simple", "", "Repairs"},
       {"cluster", "name",
-       "list, plan: only this cluster. resume, move-leader: which one, if there are several.", "",
+       "list, plan: only this cluster. resume, move-leader: the cluster, if there are several.", "",
        "", "Repairs"},
       {"reason", "text",
        "approve, reject, resume, stop-all, start-all: shown in the list of repairs.", "", "",
@@ -93,7 +93,7 @@ std::vector<config::Issue> check_repair_flags(const config::ParsedFlags& flags) 
     issues.push_back(
         {{"--cluster", 0},
          {},
-         fmt::format("`{}` applies to all clusters; to stop the repairs of one, set its "
+         fmt::format("`{}` applies to all clusters; to stop repairs on one cluster, set its "
                      "`remediation.mode` to off",
                      words[0])});
   return issues;
@@ -158,7 +158,7 @@ void print_stop(const json& answer) {
   const auto stopped = answer.value("stopped", json());
   if (stopped.is_object())
     fmt::print(
-        "All repairs are stopped since {} by {}\nTo allow them again: etcd-monitor repair "
+        "All repairs were stopped at {} by {}\nTo allow them again: etcd-monitor repair "
         "start-all\n",
         timeline_time(repair_text(stopped, "at")), decision_text(stopped));
 }
@@ -166,7 +166,7 @@ void print_stop(const json& answer) {
 void print_cluster(const json& cluster) {
   fmt::print("{}: mode {}", repair_text(cluster, "cluster"), repair_text(cluster, "mode"));
   if (const auto why = repair_text(cluster, "waiting_for"); !why.empty())
-    fmt::print("; waits: {}", why);
+    fmt::print("; waiting: {}", why);
   if (const auto other = repair_text(cluster, "repaired_by"); !other.empty())
     fmt::print("; repaired by the monitor {}", other);
   fmt::print("\n");
@@ -191,7 +191,7 @@ Result<json> read_clusters(const MonitorClient& monitor, const config::ParsedFla
   for (const auto* const list : {"clusters", "repairs"})
     if (answer.contains(list)) keep_cluster(answer[list], *cluster);
   if (answer["clusters"].empty())
-    return Error{ErrorCode::kInvalidArgument, fmt::format("there is no cluster \"{}\"", *cluster)};
+    return Error{ErrorCode::kInvalidArgument, fmt::format("unknown cluster \"{}\"", *cluster)};
   return answer;
 }
 
@@ -199,11 +199,12 @@ void print_preview(const json& repair, std::string_view mode) {
   const auto why = repair_text(repair, "waiting_for");
   const bool is_needed = repair.value("needed", false);
   fmt::print("  {}: {}\n", repair_text(repair, "kind"),
-             !is_needed ? "not needed" + (why.empty() ? why : ", and it could not start: " + why)
-             : !why.empty()      ? "needed, but it waits: " + why
-             : mode == "approve" ? std::string("asks for an approval now")
-             : mode == "observe" ? std::string("needed; `mode: observe` changes nothing")
-                                 : std::string("begins now"));
+             !is_needed
+                 ? "not needed" + (why.empty() ? why : ", and could not start anyway: " + why)
+             : !why.empty()      ? "needed, but waiting: " + why
+             : mode == "approve" ? std::string("would ask for approval now")
+             : mode == "observe" ? std::string("needed, but not run with `mode: observe`")
+                                 : std::string("would start now"));
   fmt::print("    {}\n", repair_text(repair, "reason"));
   for (const auto& step : repair.value("steps", json::array()))
     fmt::print("    - {}\n", printable_line(step.get<std::string>()));
@@ -335,7 +336,7 @@ class RepairWatch {
   void print_reason(const std::string& reason) {
     if (reason.empty() || reason == reason_) return;
     reason_ = reason;
-    fmt::print(stderr, "{} waits: {}\n", cluster_, reason);
+    fmt::print(stderr, "{} is waiting: {}\n", cluster_, reason);
   }
 
   const MonitorClient& monitor_;
@@ -362,7 +363,7 @@ int decide_repair(const MonitorClient& monitor, const config::ParsedFlags& flags
   if (*begun) return print_answer(flags, **begun);
   return repair_failed(
       {ErrorCode::kDeadlineExceeded,
-       fmt::format("the monitor that repairs {} did not begin repair {} within {}; its log has "
+       fmt::format("the monitor that repairs {} did not start repair {} within {}; see its log for "
                    "the reason",
                    repair_text(*answer, "cluster"), id, human_duration(kMaxApproval))});
 }
@@ -381,7 +382,7 @@ void withdraw_request(const MonitorClient& monitor, const std::string& id) {
   if (!answer)
     fmt::print(
         stderr,
-        "etcd-monitor repair: cannot withdraw the request, so it will expire by itself: {}\n",
+        "etcd-monitor repair: cannot withdraw the request, so it will expire on its own: {}\n",
         answer.error().message);
   else if (answer->value("steps", json::array()).empty())
     fmt::print(stderr, "The request was withdrawn.\n");
@@ -410,8 +411,8 @@ int move_leader_off(const MonitorClient& monitor, const config::ParsedFlags& fla
   if (!ended) return repair_failed(ended.error());
   const auto& reason = watch.reason();
   return repair_failed({ErrorCode::kDeadlineExceeded,
-                        fmt::format("the leader was not moved off {}: {}", member,
-                                    reason.empty() ? "the monitors did not answer" : reason)});
+                        fmt::format("leadership was not moved off {}: {}", member,
+                                    reason.empty() ? "the monitors did not respond" : reason)});
 }
 
 }  // namespace

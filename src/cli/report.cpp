@@ -30,9 +30,9 @@ const Usage& report_usage() {
       .line = "etcd-monitor report [flags]",
       .about =
           "Prints a report on the clusters of a running monitor: objectives and error budgets, "
-          "incidents with the times until they\nwere detected, acknowledged and resolved, noisy "
-          "rules with a better setting, capacity, and what needs work.\n\nThe setting `reports` "
-          "sends it by mail.\n\nExit code 0: done; 1: failed; 2: invalid flags.",
+          "incidents with their times to\ndetect, acknowledge and resolve, noisy rules with "
+          "suggested settings, capacity, and what needs attention.\n\nTo send it by email, "
+          "configure `reports`.\n\nExit code 0: done; 1: failed; 2: invalid flags.",
       .examples =
           "  etcd-monitor report --from=30d\n"
           "  etcd-monitor report --from=7d --cluster=prod --output=week.html\n"
@@ -43,11 +43,14 @@ const Usage& report_usage() {
 
 std::vector<config::FlagSpec> report_flags() {
   std::vector<config::FlagSpec> flags{
-      {"from", "time", "Start: 2026-11-01, 2026-11-01T08:00:00Z, or how long ago: 7d.", "30d", "",
+      {"from", "time",
+       "Start time: 2026-11-01, 2026-11-01T08:00:00Z, or a duration before now (7d).", "30d", "",
        "Report"},
-      {"to", "time", "End, in the same format. Default: now.", "", "", "Report"},
+      {"to", "time", "End time, in the same format. Default: now.", "", "", "Report"},
       {"cluster", "name", "Only this cluster.", "", "", "Report"},
-      {"w", "format", "html, markdown or json. Default: by the ending of --output, else markdown.",
+      {"w", "format",
+       "html, markdown or json. Default: based on the file extension of --output, otherwise "
+       "markdown.",
        "", "", "Report"},
       {"output", "file", "Write the report to this file. Default: standard output.", "", "",
        "Report"}};
@@ -86,7 +89,7 @@ int write_report(const std::string& report, const std::string* path) {
     return report_failure(
         {ErrorCode::kUnavailable, fmt::format("cannot write {}: {}", *path, std::strerror(errno))});
   }
-  fmt::print("The report is in {}.\n", *path);
+  fmt::print("Report written to {}.\n", *path);
   return kOk;
 }
 

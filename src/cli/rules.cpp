@@ -31,9 +31,8 @@ const Usage& rules_usage() {
           "threshold, and whether its data is\navailable.\nshow: prints the runbook of an alert: "
           "its meaning and the next steps. Works without a monitor.\ndocs: prints all built-in "
           "rules with their defaults, as Markdown. Works without a monitor.\ntest: runs unit tests "
-          "of "
-          "rules, from the same files as `promtool test rules`. Works without a monitor, etcd "
-          "and\nconfiguration.\n\nExit code 0: done, or all tests passed; 1: failed; 2: invalid "
+          "for rules, from the same files as `promtool test rules`. Does not need a monitor, etcd "
+          "or\na configuration.\n\nExit code 0: done, or all tests passed; 1: failed; 2: invalid "
           "flags, arguments or files.",
       .examples =
           "  etcd-monitor rules list --cluster=prod\n"
@@ -87,11 +86,11 @@ int list(const StartUp& start) {
     return kOk;
   }
   std::vector<std::vector<std::string>> rows = {
-      {"CLUSTER", "RULE", "STATE", "VALUE", "THRESHOLD", "OF", "DATA"}};
+      {"CLUSTER", "RULE", "STATE", "VALUE", "THRESHOLD", "SUBJECT", "DATA"}};
   std::string faults;
   for (const auto& rule : answer->value("rules", json::array())) {
     const auto name =
-        json_text_of(rule, "name") + (json_text_of(rule, "kind") == "own" ? " (own)" : "");
+        json_text_of(rule, "name") + (json_text_of(rule, "kind") == "own" ? " (custom)" : "");
     rows.push_back({json_text_of(rule, "cluster"), name, json_text_of(rule, "state"),
                     number_in(rule, "value"), number_in(rule, "threshold"),
                     json_text_of(rule, "subject"), data_of(rule)});
@@ -108,7 +107,8 @@ int run_test(const std::vector<std::string>& arguments) {
       arguments, rules_usage(), {output_flag("Rules")}, true, &check_output_flag);
   if (!flags) return exit;
   if (flags->arguments.empty())
-    return report_flag_issues({{{"etcd-monitor rules test", 0}, {}, "name at least one file"}}, {});
+    return report_flag_issues({{{"etcd-monitor rules test", 0}, {}, "specify at least one file"}},
+                              {});
   return test_rules(flags->arguments, wants_json(*flags));
 }
 
@@ -134,7 +134,7 @@ int show(const std::vector<std::string>& arguments) {
   const auto& run_by = distribution::find(wanted == nullptr ? "" : *wanted);
   if (wanted != nullptr && run_by.name.empty())
     wrong += fmt::format("--distribution: {}\n", distribution::describe_unknown(*wanted));
-  if (names.empty()) wrong += "name an alert: etcd-monitor rules show QuorumLost\n";
+  if (names.empty()) wrong += "specify an alert, for example: etcd-monitor rules show QuorumLost\n";
   std::vector<std::string> known;
   for (const auto& page : alert::runbooks()) known.emplace_back(page.name);
   for (const auto& alias : alert::aliases()) known.emplace_back(alias.name);

@@ -23,8 +23,8 @@ const Usage& usage() {
   static const Usage kUsage{
       .line = "etcd-monitor run [flags] | etcd-monitor [flags]",
       .about =
-          "Watches etcd clusters from outside: finds all members from any endpoint, reports "
-          "problems with their cause\nwithin seconds, and serves the results over HTTP.",
+          "Monitors etcd clusters from the outside: discovers all members from any endpoint, "
+          "reports problems and their causes\nwithin seconds, and serves the results over HTTP.",
       .examples =
           "  etcd-monitor --endpoints=localhost:2379\n"
           "  etcd-monitor --endpoints=https://10.0.0.1:2379 --cacert=ca.pem --cert=client.pem "
@@ -36,14 +36,14 @@ const Usage& usage() {
 
 // Which clients can use the API.
 std::string exposed(const api::ApiSettings& api) {
-  if (api.auth.enabled) return "clients need a login or token; roles decide what they may do";
-  if (net::is_loopback(api.host)) return "it answers this machine only";
+  if (api.auth.enabled)
+    return "clients must log in or use a token; their roles determine what they can do";
+  if (net::is_loopback(api.host)) return "the API is reachable from this machine only";
   const std::string open_access =
-      "without api.auth, every client that reaches this port can read everything; changes are "
-      "accepted ";
+      "without api.auth, any client that can reach this port can read everything; changes are ";
   const bool everywhere = api.host.empty() || api.host == "0.0.0.0" || api.host == "::";
-  return open_access + (everywhere ? "from this machine only"
-                                   : "from no client, since it does not listen on 127.0.0.1");
+  return open_access + (everywhere ? "accepted from this machine only"
+                                   : "not accepted, because the API is not listening on 127.0.0.1");
 }
 
 void print_addresses(const app::Daemon& daemon) {
@@ -81,7 +81,7 @@ std::string describe_found_cluster(const model::ClusterView& view) {
   return printable_line(fmt::format(
       "found {}: {} member{} ({}), leader {}, etcd {}, {}", view.cluster, count,
       count == 1 ? "" : "s", fmt::join(names, ", "), assessment.leader.name,
-      versions.empty() ? "of an unknown version" : fmt::format("{}", fmt::join(versions, " and ")),
+      versions.empty() ? "version unknown" : fmt::format("{}", fmt::join(versions, " and ")),
       *assessment.healthy ? "healthy" : "not healthy"));
 }
 
@@ -132,7 +132,7 @@ int run_daemon(const std::vector<std::string>& arguments) {
   for (auto& warning : disabled_channel_warnings(start->loaded.settings))
     start->loaded.warnings.push_back(std::move(warning));
   const auto logger = make_logger(start->loaded.settings.logging);
-  logger.info("etcd-monitor starts", {{"version", version()}});
+  logger.info("starting etcd-monitor", {{"version", version()}});
   Loop loop(1);
   async::TaskScope first_contact(loop.get_executor(), logger);
   const auto on_started = [&first_contact](const app::Daemon& daemon) {

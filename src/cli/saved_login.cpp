@@ -37,7 +37,7 @@ Result<std::optional<MonitorAddress>> read_saved_login(const config::Environment
   };
   if (text("server").empty()) {
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("the saved login {} is damaged; run `etcd-monitor login URL` or "
+                 fmt::format("the saved login {} is corrupt; run `etcd-monitor login URL` or "
                              "`etcd-monitor logout`",
                              path),
                  Cause::kLocal};
@@ -61,7 +61,7 @@ Result<void> save_login(const std::string& path, const MonitorAddress& monitor) 
   const auto text = saved.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
   const auto failure = [&path](int number) {
     return Error{ErrorCode::kUnavailable,
-                 fmt::format("cannot write {}: {}; ETCD_MONITOR_LOGIN_FILE names another file",
+                 fmt::format("cannot write {}: {}; set ETCD_MONITOR_LOGIN_FILE to use another file",
                              path, std::strerror(number)),
                  Cause::kLocal};
   };

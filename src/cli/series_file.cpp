@@ -174,7 +174,7 @@ bool Reader::read_header(Fields header) {
   columns_.emplace();
   columns_->time = *time;
   columns_->value = value.value_or(*time);
-  if (!value) add_issue(line_, "no column is called `value`");
+  if (!value) add_issue(line_, "there is no column named `value`");
   for (const auto name : {"metric", "member_id"}) {
     if (const auto column = find_column(header, {name})) columns_->series.push_back(*column);
   }
@@ -188,7 +188,7 @@ void Reader::read_row(const Fields& row) {
   const auto& written = field(columns_->time);
   const auto time = time_of(written);
   if (!time) {
-    add_issue(line_, fmt::format("\"{}\" is not a time that can be read; write 2026-03-02 15:00:00 "
+    add_issue(line_, fmt::format("\"{}\" is not a valid timestamp; use 2026-03-02 15:00:00 "
                                  "(UTC), 2026-03-02T15:00:00+01:00 or seconds since 1970",
                                  printable_line(written)));
     return;
@@ -199,7 +199,7 @@ void Reader::read_row(const Fields& row) {
   if (table_.rows.empty()) series_ = series;
   if (series != series_) {
     add_issue(line_,
-              "another series begins here; write each to a file of its own, for example "
+              "another series begins here; put each series in its own file, for example "
               "with `etcd-monitor history export --member=NAME`");
     return;
   }
@@ -208,7 +208,7 @@ void Reader::read_row(const Fields& row) {
 
 std::optional<double> Reader::number_in(const std::string& text) {
   const auto refuse = [&](std::string_view advice) {
-    add_issue(line_, fmt::format("\"{}\" is not a number{}", printable_line(text), advice));
+    add_issue(line_, fmt::format("\"{}\" is not a valid number{}", printable_line(text), advice));
     return std::optional<double>();
   };
   constexpr auto kNoValue =
@@ -219,7 +219,8 @@ std::optional<double> Reader::number_in(const std::string& text) {
   has_decimal_commas_ |= has_comma;
   has_decimal_points_ |= text.find('.') != std::string::npos;
   if (has_decimal_commas_ && has_decimal_points_)
-    return refuse(" without doubt, since the file has commas and points in numbers; write 1234.5");
+    return refuse(
+        ": the file mixes decimal commas and points, so it is ambiguous; use the format 1234.5");
   auto digits = text;
   if (has_comma) std::ranges::replace(digits, ',', '.');
   if (digits.starts_with('+')) digits.erase(0, 1);
@@ -227,19 +228,20 @@ std::optional<double> Reader::number_in(const std::string& text) {
   const auto* const end = digits.data() + digits.size();
   const auto [last, error] = std::from_chars(digits.data(), end, number);
   if (error != std::errc{} || last != end)
-    return refuse("; write 1234.5, or nothing for a missing value");
-  if (!std::isfinite(number)) return refuse(" that can be compared; leave it out");
+    return refuse("; use the format 1234.5, or leave a missing value empty");
+  if (!std::isfinite(number)) return refuse(": it is not finite; omit it");
   return number;
 }
 
 SeriesTable Reader::take() {
   auto& rows = table_.rows;
   if (!columns_)
-    add_issue(0, "there is no table of times and values; the first line should be timestamp,value");
+    add_issue(0,
+              "no table of timestamps and values found; the first line should be timestamp,value");
   else if (table_.issues.empty() && rows.empty())
     add_issue(line_, "there are no values");
   else if (table_.issues.empty() && rows.back().at < rows.front().at)
-    add_issue(line_, "the last time is before the first; sort the rows, the oldest first");
+    add_issue(line_, "the last timestamp is earlier than the first; sort the rows oldest first");
   if (!table_.issues.empty()) rows.clear();
   return std::move(table_);
 }

@@ -20,11 +20,12 @@ const Usage& state_usage() {
           "check: reads all of state.db and counts its rows.\nbackup: writes a complete copy. A "
           "running monitor also writes state.db.backup once a day.\nrepair: copies every readable "
           "row into a new state.db and keeps the damaged one. Stop the monitor first.\nrestore: "
-          "replaces state.db by a copy, by default state.db.backup, and keeps the old one. Stop "
+          "replaces state.db with a copy, by default state.db.backup, and keeps the old one. Stop "
           "the "
-          "monitor first.\n\nstate.db contains firing alerts, what was notified, undelivered "
+          "monitor first.\n\nstate.db contains firing alerts, a record of sent notifications, "
+          "undelivered "
           "notifications, users and tokens.\n\nExit code 0: valid, copied, restored, or completely "
-          "repaired; 1: not; 2: invalid flags or arguments.",
+          "repaired; 1: otherwise; 2: invalid flags or arguments.",
       .examples =
           "  etcd-monitor state check --config=/etc/etcd-monitor/config.yaml\n"
           "  etcd-monitor state backup /var/backups/etcd-monitor.db "
@@ -77,9 +78,8 @@ Result<StateOutcome> repair(const std::string& path) {
   ETCDMON_TRY(auto saved, store::repair_state(path, SystemClock{}.now().wall));
   if (saved.aside.empty())
     return StateOutcome{fmt::format("{} is valid: nothing was changed", path)};
-  return StateOutcome{
-      fmt::format("{} was created again; the damaged file is {}", path, saved.aside),
-      std::move(saved.tables)};
+  return StateOutcome{fmt::format("{} was rebuilt; the damaged file is {}", path, saved.aside),
+                      std::move(saved.tables)};
 }
 
 Result<StateOutcome> restore(const std::string& path, const std::string& from) {

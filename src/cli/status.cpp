@@ -16,16 +16,17 @@ namespace {
 using nlohmann::json;
 
 Usage status_usage() {
-  return {.line = "etcd-monitor status [flags]",
-          .about =
-              "Prints the state of each cluster, its cause and the next step, as a running monitor "
-              "sees them.\nWith --endpoints, or if no monitor is named and none runs on this "
-              "machine, it runs `check` instead\nand takes the flags of `check`.\n\nExit code 0: "
-              "healthy; 1: unhealthy; 2: unknown, or invalid flags.",
-          .examples =
-              "  etcd-monitor status\n"
-              "  etcd-monitor status --cluster=prod -o json\n"
-              "  etcd-monitor status --endpoints=localhost:2379\n"};
+  return {
+      .line = "etcd-monitor status [flags]",
+      .about =
+          "Prints the state of each cluster, its cause and the next step, as a running monitor "
+          "sees them.\nWith --endpoints, or if no monitor is specified and none is running on this "
+          "machine, it runs `check` instead\nand takes the flags of `check`.\n\nExit code 0: "
+          "healthy; 1: unhealthy; 2: unknown, or invalid flags.",
+      .examples =
+          "  etcd-monitor status\n"
+          "  etcd-monitor status --cluster=prod -o json\n"
+          "  etcd-monitor status --endpoints=localhost:2379\n"};
 }
 
 int exit_code_of_status(const json& status) {

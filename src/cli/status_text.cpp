@@ -21,7 +21,7 @@ std::string status_counts_line(const json& status) {
   const auto state = json_text_of(status, "state");
   auto line = "  " + (state == "unhealthy" ? "UNHEALTHY" : state);
   if (const auto voters = json_text_of(status, "voters"); !voters.empty()) {
-    line += fmt::format(", {} of {} voting members available, {} more may fail",
+    line += fmt::format(", {} of {} voting members available, failure tolerance {}",
                         json_text_of(status, "available"), voters,
                         json_text_of(status, "failures_tolerated"));
   }
@@ -55,7 +55,7 @@ std::string status_next_step_lines(const json& next) {
   auto out = fmt::format("\n  Next: {}\n", json_text_of(next, "text"));
   if (json_text_of(next, "command").empty()) return out;
   const auto host = json_text_of(next, "host");
-  out += fmt::format("  {} (changes {}):\n", host.empty() ? "Run" : "On " + host,
+  out += fmt::format("  {} (changes {}):\n", host.empty() ? "Run" : "Run on " + host,
                      json_text_of(next, "touches"));
   const auto command = next.value("command", "");
   for (std::size_t at = 0; at < command.size();) {

@@ -18,10 +18,10 @@ TEST(StatusText, HasTheTextsOfTheApi) {
     "next": {"text": "Look at it.", "host": "h2", "command": "iostat\ndf", "touches": "nothing"}})");
   EXPECT_EQ(cluster_status_text(status, {}),
             "prod: Writes are slow. They work.\n"
-            "  healthy, 3 of 3 voting members available, 1 more may fail, leader m1 [2J\n"
+            "  healthy, 3 of 3 voting members available, failure tolerance 1, leader m1 [2J\n"
             "  warning  FsyncSlow: Slow.\n\n"
             "  Cause (likely): The disk of m2 is slow.\n    80 ms\n\n"
-            "  Next: Look at it.\n  On h2 (changes nothing):\n    iostat\n    df\n");
+            "  Next: Look at it.\n  Run on h2 (changes nothing):\n    iostat\n    df\n");
 }
 
 TEST(RelativeTime, IsAnAgeOrTheTimeThatRemains) {

@@ -59,7 +59,7 @@ TEST(Target, IsTheFirstThatIsNamed) {
        {{"/x/etcd-monitor/login.json", kLogin}},
        "https://m:1 saved /ca true"},
       {{}, {{"ETCD_MONITOR_LOGIN_FILE", "/none"}}, login, "http://127.0.0.1:8080   false"},
-      {{}, {}, {{kLoginFile, "[1"}}, "is damaged"},
+      {{}, {}, {{kLoginFile, "[1"}}, "is corrupt"},
       {{"--server=a:1"}, {}, {{kLoginFile, "[1"}}, "http://a:1   true"}};
   for (auto [arguments, environment, files, expected] : table) {
     environment["HOME"] = "/h";

@@ -39,10 +39,11 @@ Usage top_usage(std::vector<std::string> settings) {
           .about =
               "Shows whether a cluster is healthy, what to do next, its members, the last hour, "
               "alerts and events in the\nterminal. The data comes from a running monitor, or with "
-              "--endpoints directly from the members: then the flags\nfor connections are those of "
-              "`check`. Press ? for the keys; none of them changes anything.\nPrints one frame if "
+              "--endpoints directly from the members: in that case it\ntakes the connection flags "
+              "of `check`. Press ? for the key bindings; none of them changes anything.\nPrints "
+              "one frame if "
               "the output is not a terminal; for JSON, use `status -o json`.\n\nExit code 0: done; "
-              "1: the monitor does not answer; "
+              "1: the monitor is unreachable; "
               "2: invalid flags.",
           .examples = kTopExamples,
           .settings = std::move(settings)};

@@ -30,9 +30,9 @@ std::string differing(const ExpectedAlert& expected, const model::Alert& alert) 
   for (const auto& [name, wanted] : expected.annotations) {
     const auto is = name == "summary"       ? alert.summary
                     : name == "description" ? alert.detail
-                                            : std::string("not there");
+                                            : std::string("not set");
     if (wanted != is)
-      return fmt::format("annotation {}: expected \"{}\", is \"{}\"", name, wanted, is);
+      return fmt::format("annotation {}: expected \"{}\", got \"{}\"", name, wanted, is);
   }
   return {};
 }
