@@ -27,9 +27,10 @@ void AccessCheck::record(const Result<void>& checked, SteadyTime now) {
   if (etcd::is_unknown_token(error)) return;
   if (etcd::is_not_authorised(error) &&
       error.message.find("permission denied") != std::string::npos)
-    refusal_ = fmt::format("the user for repairs does not have the root role ({})", error.message);
+    refusal_ = fmt::format("the user configured for repairs does not have the root role ({})",
+                           error.message);
   else if (etcd::is_not_authorised(error) || etcd::is_unknown_user(error))
-    refusal_ = fmt::format("etcd refuses the login for repairs ({})", error.message);
+    refusal_ = fmt::format("etcd rejects the credentials for repairs ({})", error.message);
 }
 
 }  // namespace etcdmon::repair

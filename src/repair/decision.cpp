@@ -119,7 +119,7 @@ Decision offer(const RemediationSettings& settings, Plan plan, const Obstacles& 
                WallTime now) {
   for (const auto& risk : risks) plan.risks.push_back(risk.reason);
   if (!risks.empty())
-    plan.reason += fmt::format(" Before you approve it, consider that {}.", list_risks(risks));
+    plan.reason += fmt::format(" Before you approve it, note that {}.", list_risks(risks));
   const bool begins = settings.mode == Mode::kAuto && risks.empty();
   plan.state = begins ? Plan::State::kRunning : Plan::State::kProposed;
   if (begins && !plan.begun) plan.begun = now;
@@ -151,7 +151,7 @@ Decision review_proposal(const RemediationSettings& settings, const Memory& memo
   auto plan = *memory.current;
   if (settings.mode == Mode::kOff) return end(kCancelled, "Repairs were turned off.");
   if (!ends_nospace(plan.kind) && facts.state.has_alarm(AlarmType::kNospace))
-    return end(kCancelled, "A NOSPACE alarm was raised, which needs another repair.");
+    return end(kCancelled, "A NOSPACE alarm was raised, which requires a different repair.");
   auto [blockers, risks] = find_objections(settings, memory, facts, plan);
   if (!blockers.empty()) return wait(std::move(blockers.front()));
   const auto needed = needed_repairs(with_margin(settings), facts);
@@ -162,9 +162,9 @@ Decision review_proposal(const RemediationSettings& settings, const Memory& memo
   // A new id keeps an operator from approving what the old notification did not mention.
   for (const auto& risk : risks)
     if (std::ranges::find(plan.risks, risk.reason) == plan.risks.end())
-      return end(kCancelled, fmt::format("It has a new risk: {}.", risk.text));
+      return end(kCancelled, fmt::format("There is a new risk: {}.", risk.text));
   if (settings.mode == Mode::kAuto && risks.empty()) {
-    if (plan.steps.empty()) return end(kCancelled, "It no longer needs an approval.");
+    if (plan.steps.empty()) return end(kCancelled, "It no longer requires approval.");
     // A new repair would have to wait for the pause after this one.
     plan.risks.clear();
     return offer(settings, std::move(plan), {}, now);
@@ -201,7 +201,7 @@ std::optional<Decision> next_defragmentation(const RemediationSettings& settings
   });
   if (moves >= kMaxLeaderMoves)
     return end(Plan::State::kFailed,
-               fmt::format("{} became the leader again and again.", name_or_id(*leader)));
+               fmt::format("{} was repeatedly re-elected as leader.", name_or_id(*leader)));
   const auto& successor = done != nullptr ? *done : *other;
   return begin(
       {.kind = Step::Kind::kMoveLeader, .member = successor.id, .name = name_or_id(successor)});
@@ -227,16 +227,18 @@ Decision next_of_move(const RemediationSettings& settings, const Plan& plan,
   const auto* const leader = facts.state.leader();
   const auto* const successor = find_successor(settings, plan, facts);
   if (leader->id != plan.members.front())
-    return end(kDone, fmt::format("{} leads the cluster.", name_or_id(*leader)));
+    return end(kDone, fmt::format("{} is now the leader.", name_or_id(*leader)));
   if (has_succeeded(plan, Step::Kind::kMoveLeader))
     return end(kFailed, fmt::format("{} became the leader again.", name_or_id(*leader)));
   if (successor == nullptr && plan.requested)
     return end(kCancelled, "No other member can lead the cluster.");
   if (successor == nullptr && facts.compares_members)
-    return wait({Wait::kSettling,
-                 "after its start, the monitor first has to find out which members are faster"});
+    return wait(
+        {Wait::kSettling,
+         "the monitor has recently started and is still measuring which members are faster"});
   if (successor == nullptr)
-    return end(kCancelled, "No other member is known to be a faster leader any more.");
+    return end(kCancelled,
+               "There is no longer a member that is known to be faster than the leader.");
   return begin(
       {.kind = Step::Kind::kMoveLeader, .member = successor->id, .name = name_or_id(*successor)});
 }
@@ -245,14 +247,14 @@ Decision next_of_promotion(const Plan& plan, const ClusterState& state) {
   using enum Plan::State;
   const auto* const learner = state.find(plan.members.front());
   if (learner == nullptr) return end(kCancelled, "The learner is no longer in the cluster.");
-  if (!learner->learner) return end(kDone, fmt::format("{} is a voter.", name_or_id(*learner)));
+  if (!learner->learner) return end(kDone, fmt::format("{} is now a voter.", name_or_id(*learner)));
   return begin({.kind = Step::Kind::kPromote, .member = learner->id, .name = name_or_id(*learner)});
 }
 
 Decision next_of_compaction(const Plan& plan, const ClusterFacts& facts) {
   using enum Plan::State;
-  if (has_succeeded(plan, Step::Kind::kCompact)) return end(kDone, "The history is compacted.");
-  if (facts.compactable == 0) return end(kDone, "The history has been compacted meanwhile.");
+  if (has_succeeded(plan, Step::Kind::kCompact)) return end(kDone, "The history was compacted.");
+  if (facts.compactable == 0) return end(kDone, "The history was compacted in the meantime.");
   return begin({.kind = Step::Kind::kCompact, .revision = facts.compactable});
 }
 
@@ -263,7 +265,7 @@ Decision next_of_disarming(const Plan& plan, const ClusterState& state) {
   if (has_succeeded(plan, Step::Kind::kDisarm))
     return end(kFailed, "etcd raised the NOSPACE alarm again.");
   if (const auto full = etcd::find_full_member(state); !full.empty())
-    return end(kCancelled, fmt::format("There is no space again: {}.", full));
+    return end(kCancelled, fmt::format("The database is full again: {}.", full));
   return begin({.kind = Step::Kind::kDisarm});
 }
 
@@ -293,9 +295,10 @@ Decision next_of_recovery(const RemediationSettings& settings, const Plan& plan,
     if (auto next = next_defragmentation(settings, plan, state)) return *std::move(next);
   if (const auto full = full_data.empty() ? etcd::find_full_member(state) : full_data;
       !full.empty())
-    return end(kFailed, fmt::format("The data does not fit: {}. {}{}Delete keys, or raise "
-                                    "--quota-backend-bytes.",
-                                    full, facts.filled_by, facts.filled_by.empty() ? "" : " "));
+    return end(kFailed,
+               fmt::format("The data does not fit in the quota: {}. {}{}Delete keys, or raise "
+                           "--quota-backend-bytes.",
+                           full, facts.filled_by, facts.filled_by.empty() ? "" : " "));
   return begin({.kind = Step::Kind::kDisarm});
 }
 
@@ -315,18 +318,19 @@ Decision next_step_of(const RemediationSettings& settings, const Plan& plan,
       break;
   }
   if (facts.state.has_alarm(AlarmType::kNospace))
-    return end(Plan::State::kCancelled, "A NOSPACE alarm was raised, which needs another repair.");
+    return end(Plan::State::kCancelled,
+               "A NOSPACE alarm was raised, which requires a different repair.");
   if (plan.kind == Kind::kCompact) return next_of_compaction(plan, facts);
   return next_defragmentation(settings, plan, facts.state)
-      .value_or(end(Plan::State::kDone, "All members are defragmented."));
+      .value_or(end(Plan::State::kDone, "All members were defragmented."));
 }
 
 Decision pause(const Plan& plan, const ClusterFacts& facts, Obstacle obstacle) {
   using enum Plan::State;
   if (plan.requested && facts.paused >= kMaxPauseOfRequest)
-    return end(kCancelled, fmt::format("It was not possible: {}.", obstacle.text));
+    return end(kCancelled, fmt::format("The repair could not run: {}.", obstacle.text));
   if (facts.paused < kMaxPause) return wait(std::move(obstacle));
-  return end(kFailed, fmt::format("It could not continue for an hour: {}.", obstacle.text));
+  return end(kFailed, fmt::format("The repair was blocked for an hour: {}.", obstacle.text));
 }
 
 // Missing room is no failure: only an operator can make room, and a full database needs the repair
@@ -336,7 +340,7 @@ Decision wait_for_room(const RemediationSettings& settings, const Plan& plan,
   const auto pause = now - last_progress(plan);
   if (plan.kind != Kind::kRecoverSpace && pause >= kMaxPause)
     return end(Plan::State::kCancelled,
-               fmt::format("The disks had no room for an hour: {}.", missing.text));
+               fmt::format("There was not enough disk space for an hour: {}.", missing.text));
   if (plan.kind == Kind::kRecoverSpace && pause >= kCompactAgain &&
       !find_first_without_room(settings, plan, facts, true))
     return begin({.kind = Step::Kind::kCompact, .revision = facts.state.leader()->revision});
@@ -347,9 +351,9 @@ Decision wait_for_room(const RemediationSettings& settings, const Plan& plan,
 Decision record_outcome(const Plan& plan, const ClusterState& state, WallTime now) {
   Decision decision{.what = Decision::What::kOutcome, .plan = with_outcome(plan, state, now)};
   const auto& record = decision.plan.steps.back();
-  decision.why =
-      fmt::format("the monitor was stopped during the step \"{}\", {}", to_text(record.step),
-                  record.succeeded() ? "which etcd has done" : "which is repeated if needed");
+  decision.why = fmt::format(
+      "the monitor was stopped during the step \"{}\", {}", to_text(record.step),
+      record.succeeded() ? "which etcd has completed" : "which will be repeated if needed");
   return decision;
 }
 
@@ -364,14 +368,14 @@ std::string find_reason_to_yield(const Plan& plan, const ClusterFacts& facts,
   if (plan.requested && plan.steps.empty() && now - plan.created >= kMaxPauseOfRequest)
     return objections.blockers.empty()
                ? "The request has expired."
-               : fmt::format("It was not possible: {}.", objections.blockers.front().text);
+               : fmt::format("The repair could not run: {}.", objections.blockers.front().text);
   if (plan.has_open_step() && objections.blockers.size() > 1) return {};
   // The maintenance waits for the end of this repair.
-  if (objections.is_blocked_by(Wait::kMaintenance)) return "A maintenance has started.";
+  if (objections.is_blocked_by(Wait::kMaintenance)) return "Maintenance has started.";
   // What blocks this repair may not block the recovery.
   if (!objections.blockers.empty() && !plan.has_open_step() && !plan.requested &&
       !ends_nospace(plan.kind) && facts.state.has_alarm(AlarmType::kNospace))
-    return "A NOSPACE alarm was raised, which needs another repair.";
+    return "A NOSPACE alarm was raised, which requires a different repair.";
   return {};
 }
 
@@ -390,7 +394,7 @@ Decision continue_plan(const RemediationSettings& settings, const Memory& memory
       plan.kind == Kind::kMoveLeader && leader != nullptr && leader->id != plan.members.front()) {
     if (is_interrupted) return record_outcome(plan, facts.state, now);
     if (has_succeeded(plan, Step::Kind::kMoveLeader))
-      return end(kDone, fmt::format("{} leads the cluster.", name_or_id(*leader)));
+      return end(kDone, fmt::format("{} is now the leader.", name_or_id(*leader)));
   }
   auto objections = find_objections(settings, memory, facts, plan);
   if (auto why = find_reason_to_yield(plan, facts, objections, now); !why.empty())
@@ -452,7 +456,8 @@ Objections find_objections_now(const RemediationSettings& settings, const Memory
   if (plan.kind != Kind::kDefragment) return objections;
   // The settings were checked when the configuration was read.
   if (const auto window = settings.defragment.window(); !window || !window->contains(now))
-    objections.add(plan, {Wait::kOutsideTimes, "it is outside the configured times"});
+    objections.add(plan,
+                   {Wait::kOutsideTimes, "the current time is outside the configured window"});
   return objections;
 }
 
@@ -505,14 +510,15 @@ Result<Plan> plan_requested_move(const ClusterState& state, std::string_view nam
   });
   if (member == state.members.end())
     return Error{ErrorCode::kInvalidArgument, fmt::format("there is no member \"{}\"", name)};
-  return Plan{.kind = Kind::kMoveLeader,
-              .state = Plan::State::kRunning,
-              .reason = fmt::format("{} asked to move the leader off {}.", by, name_or_id(*member)),
-              .members = {member->id},
-              .created = now,
-              .begun = now,
-              .approved_by = std::move(by),
-              .requested = true};
+  return Plan{
+      .kind = Kind::kMoveLeader,
+      .state = Plan::State::kRunning,
+      .reason = fmt::format("{} asked to move leadership away from {}.", by, name_or_id(*member)),
+      .members = {member->id},
+      .created = now,
+      .begun = now,
+      .approved_by = std::move(by),
+      .requested = true};
 }
 
 }  // namespace etcdmon::repair

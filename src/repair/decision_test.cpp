@@ -90,7 +90,7 @@ TEST(RepairDecision, ProposesARepairOnlyIfItIsNeededAndSafe) {
        [](Scene& s) { s.facts.obstacles = {{Wait::kNotReady, "m2 is hung"}}; }, What::kWait,
        "m2 is hung"},
       {"AVoterIsDown", [](Scene& s) { s.facts.state.members[2].up = false; }, What::kWait,
-       "1 of 3 voters do not answer"},
+       "1 of 3 voters are not responding"},
       {"OneOfFiveVotersIsDown",
        [](Scene& s) {
          s.facts = {.state = fragmented(5), .down = {MemberId{3}}};
@@ -102,7 +102,7 @@ TEST(RepairDecision, ProposesARepairOnlyIfItIsNeededAndSafe) {
          s.facts.state = full(5);
          s.facts.state.members[2].up = false;
        },
-       What::kWait, "1 of 5 voters do not answer"},
+       What::kWait, "1 of 5 voters are not responding"},
       {"TheMembersDisagree", [](Scene& s) { s.facts.state.members[2].follows = MemberId{2}; },
        What::kWait, "do not agree on a leader"},
       {"AMemberIsBehind", [](Scene& s) { s.facts.state.members[1].applied_index = 9; }, What::kWait,
@@ -111,7 +111,7 @@ TEST(RepairDecision, ProposesARepairOnlyIfItIsNeededAndSafe) {
        [](Scene& s) {
          for (auto& m : s.facts.state.members) m.version = "3.5.5";
        },
-       What::kWait, "may damage the data"},
+       What::kWait, "may corrupt the data"},
       {"ACorruptMember",
        [](Scene& s) { s.facts.state.alarms = {{MemberId{2}, model::AlarmType::kCorrupt}}; },
        What::kWait, "an alarm other than NOSPACE"},
@@ -137,16 +137,16 @@ TEST(RepairDecision, ProposesARepairOnlyIfItIsNeededAndSafe) {
        },
        What::kWait, ""},
       {"OutsideItsTimes", [](Scene& s) { s.options.defragment.times = {"04:00-05:00"}; },
-       What::kWait, "outside the configured times"},
+       What::kWait, "outside the configured window"},
       {"CoolDown",
        [](Scene& s) { s.memory.ended = {past(Kind::kDefragment, Plan::State::kDone, 5h)}; },
-       What::kWait, "may begin in 1 h"},
+       What::kWait, "can start in 1 h"},
       {"AfterTheCoolDown",
        [](Scene& s) { s.memory.ended = {past(Kind::kDefragment, Plan::State::kDone, 7h)}; },
        What::kPropose, ""},
       {"AfterAFailure",
        [](Scene& s) { s.memory.ended = {past(Kind::kRecoverSpace, Plan::State::kFailed, 20min)}; },
-       What::kWait, "the last repair failed: the next one may begin in 10 min"},
+       What::kWait, "the last repair failed: the next one can start in 10 min"},
       {"ADayAfterARejection",
        [](Scene& s) { s.memory.ended = {past(Kind::kDefragment, Plan::State::kRejected, 23h)}; },
        What::kWait, "an operator rejected the last repair"},
@@ -184,13 +184,13 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          s.memory.current = running(Kind::kDefragment, {defragment(2)});
          s.facts.state.members[1].up = false;
        },
-       What::kWait, "1 of 3 voters do not answer"},
+       What::kWait, "1 of 3 voters are not responding"},
       {"AMaintenanceWaitsForIt",
        [&](Scene& s) {
          s.memory.current = running(Kind::kDefragment, {defragment(2)});
          s.facts.obstacles = {{Wait::kSilenced, "a silence"}, {Wait::kMaintenance, "ann works"}};
        },
-       What::kEnd, "A maintenance has started"},
+       What::kEnd, "Maintenance has started"},
       {"AFullDatabaseWaitsForIt",
        [&](Scene& s) {
          s.memory.current = running(Kind::kDefragment, {defragment(2)});
@@ -209,20 +209,20 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          s.facts.paused = 61min;
          s.facts.obstacles = {{Wait::kNotReady, "m2 is hung"}};
        },
-       What::kEnd, "could not continue for an hour: m2 is hung"},
+       What::kEnd, "was blocked for an hour: m2 is hung"},
       {"TheMonitorWasStoppedForHours",
        [&](Scene& s) {
          s.memory.current = running(Kind::kDefragment);
          s.memory.current->begun = now() - 5h;
-         s.facts.obstacles = {{Wait::kNotReady, "the cluster has not been judged yet"}};
+         s.facts.obstacles = {{Wait::kNotReady, "the cluster has not been evaluated yet"}};
        },
-       What::kWait, "not been judged"},
+       What::kWait, "not been evaluated"},
       {"AnOperatorDefragmentedAllMeanwhile",
        [&](Scene& s) {
          s.memory.current = running(Kind::kDefragment);
          for (auto& m : s.facts.state.members) m.db_size = 401 * kMiB;
        },
-       What::kEnd, "All members are defragmented"},
+       What::kEnd, "All members were defragmented"},
       {"AStepFailed",
        [&](Scene& s) {
          auto failed = defragment(2);
@@ -243,7 +243,7 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          interrupted.db_size = 1'000 * kMiB;
          s.memory.current = running(Kind::kDefragment, {interrupted});
        },
-       What::kOutcome, "the step \"defragment m2\", which is repeated"},
+       What::kOutcome, "the step \"defragment m2\", which will be repeated"},
       {"InterruptedAfterItsEffect",
        [&](Scene& s) {
          auto interrupted = defragment(2);
@@ -252,7 +252,7 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          s.memory.current = running(Kind::kDefragment, {interrupted});
          s.facts.state.members[1].db_size = 401 * kMiB;
        },
-       What::kOutcome, "the step \"defragment m2\", which etcd has done"},
+       What::kOutcome, "the step \"defragment m2\", which etcd has completed"},
       {"InterruptedWhileTheMemberIsStillDefragmented",
        [&](Scene& s) {
          auto interrupted = defragment(2);
@@ -267,7 +267,7 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          s.memory.current =
              running(Kind::kDefragment, {defragment(2), defragment(3), moved, moved, moved});
        },
-       What::kEnd, "m1 became the leader again and again"},
+       What::kEnd, "m1 was repeatedly re-elected as leader"},
       {"AnOperatorDisarmed", [](Scene& s) { s.memory.current = running(Kind::kRecoverSpace); },
        What::kEnd, "accepts writes"},
       {"TheDataDoesNotFit",
@@ -331,7 +331,7 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          s.memory.current->requested = false;
          s.facts.faster_members = faster({2}, 40);
        },
-       What::kEnd, "No other member is known to be a faster leader"},
+       What::kEnd, "no longer a member that is known to be faster"},
       {"TheFormerLeaderIsStillBusy",
        [](Scene& s) {
          s.memory.current = running(
@@ -339,7 +339,7 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          s.memory.current->members = {MemberId{3}};
          s.facts.obstacles = {{Wait::kNotReady, "m3 is backend_busy"}};
        },
-       What::kEnd, "m1 leads the cluster"},
+       What::kEnd, "m1 is now the leader"},
       {"TheFormerLeaderIsStillBusyAfterAnInterruption",
        [&](Scene& s) {
          auto interrupted = done({.kind = Step::Kind::kMoveLeader, .member = MemberId{2}});
@@ -348,7 +348,7 @@ TEST(RepairDecision, ContinuesEndsOrPausesARepair) {
          s.memory.current->members = {MemberId{3}};
          s.facts.obstacles = {{Wait::kNotReady, "m3 is backend_busy"}};
        },
-       What::kOutcome, "which etcd has done"},
+       What::kOutcome, "which etcd has completed"},
       {"ABusyLeaderDuringADefragmentation",
        [](Scene& s) {
          s.memory.current = running(Kind::kDefragment);
@@ -380,8 +380,9 @@ TEST(RepairDecision, ChoosesTheRepairThatTheClusterNeeds) {
       {"Healthy", [](Scene&) {}, "", {}},
       {"ASlowLeader",
        [](Scene& s) { s.facts.faster_members = faster({3}); },
-       "move_leader: The disk or CPU of the leader m1 is slow, which slows all writes: fsync p90 "
-       "is 0.48 s, of m3 12 ms.",
+       "move_leader: The disk or CPU of the leader m1 is slow, which slows down all writes: its "
+       "fsync p90 "
+       "is 0.48 s, while m3 has 12 ms.",
        {"move the leader to m3"}},
       {"TheFarthestOfTheFasterMembers",
        [](Scene& s) {
@@ -415,7 +416,7 @@ TEST(RepairDecision, ChoosesTheRepairThatTheClusterNeeds) {
        {}},
       {"ALongHistory",
        [](Scene& s) { s.facts.compactable = 400; },
-       "compact: No other program compacts",
+       "compact: Nothing else compacts",
        {"compact the history before revision 400"}},
       {"AnAlarmWhoseCauseIsGone",
        [](Scene& s) { s.facts.state.alarms = {{MemberId{2}, model::AlarmType::kNospace}}; },
@@ -518,7 +519,7 @@ TEST(RepairDecision, MovesTheLeaderOnRequest) {
   EXPECT_THAT(decision.why, HasSubstr("m3 is hung"));
 
   // Members that are restarted one after the other need more requests than the daily budget.
-  end_current(scene.memory, Plan::State::kDone, "m2 leads the cluster.", now());
+  end_current(scene.memory, Plan::State::kDone, "m2 is now the leader.", now());
   scene.memory.ended = {scene.memory.ended.back()};
   scene.options = all_repairs();
   scene.facts = {.state = fragmented()};
@@ -542,13 +543,13 @@ TEST(RepairDecision, EndsRepairsWithTheirEffect) {
       {after(Step::Kind::kMoveLeader, Kind::kMoveLeader, 1), healthy(), Plan::State::kFailed,
        "m1 became the leader again"},
       {after(Step::Kind::kPromote, Kind::kPromote, 3), healthy(), Plan::State::kDone,
-       "m3 is a voter"},
+       "m3 is now a voter"},
       {after(Step::Kind::kPromote, Kind::kPromote, 9), healthy(), Plan::State::kCancelled,
        "no longer in the cluster"},
       {after(Step::Kind::kCompact, Kind::kCompact, 1), healthy(), Plan::State::kDone, "compacted"},
       {after(Step::Kind::kDisarm, Kind::kDisarm, 1), healthy(), Plan::State::kDone,
        "accepts writes"},
-      {running(Kind::kDisarm), full(), Plan::State::kCancelled, "no space again"},
+      {running(Kind::kDisarm), full(), Plan::State::kCancelled, "is full again"},
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.why);

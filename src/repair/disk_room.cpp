@@ -94,7 +94,7 @@ std::optional<Obstacle> find_missing_room(const ClusterFacts& facts, const Membe
   if (disk->is_outdated && facts.state.has_alarm(model::AlarmType::kNospace)) return std::nullopt;
   return Obstacle{
       Wait::kNoRoom,
-      fmt::format("the disk of {} {} {} of free space{}, and its defragmentation needs {}{}",
+      fmt::format("the disk of {} {} {} of free space{}, but defragmentation needs {}{}",
                   name_or_id(member), disk->is_current ? "has" : "had", bytes_text(disk->free),
                   disk->is_current ? "" : " when node_exporter last responded",
                   is_compacted_first ? "at least " : "", bytes_text(needed))};
@@ -118,7 +118,8 @@ std::string describe_unknown_room(const ClusterFacts& facts, const std::vector<M
   }
   if (names.empty()) return {};
   return fmt::format(
-      "It is not known whether these members have disk space for a copy of their data: {}. Set "
+      "It is not known whether these members have enough disk space for a copy of their data: {}. "
+      "Set "
       "`node_exporter_url` to find out.",
       fmt::join(names, ", "));
 }

@@ -67,7 +67,7 @@ TEST(DiskRoom, LimitsWhichDefragmentationsBegin) {
   } cases[] = {
       {"Room", [](RoomScene&) {}, What::kPropose, ""},
       {"NoRoomOnOneDisk", [](RoomScene& s) { s.facts.disks[2].free = 500 * kMiB; }, What::kWait,
-       "the disk of m3 has 524 MB of free space, and its defragmentation needs 566 MB"},
+       "the disk of m3 has 524 MB of free space, but defragmentation needs 566 MB"},
       {"NoRoomWhenItWasLastKnown",
        [](RoomScene& s) { s.facts.disks[2] = {MemberId{3}, 30 * kMiB, false}; }, What::kWait,
        "the disk of m3 had 31 MB of free space when node_exporter last responded"},
@@ -208,7 +208,7 @@ TEST(DiskRoom, LimitsWhichDefragmentationsBegin) {
          s.memory.current->begun = test::now() - 61min;
          s.facts.disks[0].free = 30 * kMiB;
        },
-       What::kEnd, "The disks had no room for an hour: the disk of m1 has 31 MB"},
+       What::kEnd, "There was not enough disk space for an hour: the disk of m1 has 31 MB"},
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.name);
@@ -236,8 +236,9 @@ TEST(DiskRoom, IsMentionedInTheReasonOfARepairIfItIsUnknown) {
     EXPECT_THAT(reason(), Not(HasSubstr("not known")));
     scene.facts.disks.erase(scene.facts.disks.begin());
     scene.facts.disks[0].is_current = false;
-    EXPECT_THAT(reason(), HasSubstr("not known whether these members have disk space for a copy "
-                                    "of their data: m1, m2."));
+    EXPECT_THAT(reason(),
+                HasSubstr("not known whether these members have enough disk space for a copy "
+                          "of their data: m1, m2."));
   }
 }
 

@@ -86,16 +86,17 @@ std::string find_unready_member(const model::ClusterView& view) {
     if (member.metrics->defrag_inflight.value_or(false))
       return fmt::format("{} is being defragmented", member.entry.name);
     if (member.metrics->snapshot_apply_inflight.value_or(false))
-      return fmt::format("{} receives a snapshot", member.entry.name);
+      return fmt::format("{} is receiving a snapshot", member.entry.name);
   }
   return {};
 }
 
 std::string find_unknown(const model::ClusterView& view, SteadyTime now) {
   const auto& judged = view.assessment;
-  if (view.version == 0 || !judged.healthy) return "the cluster has not been judged yet";
+  if (view.version == 0 || !judged.healthy) return "the cluster has not been evaluated yet";
   if (now - judged.at.steady > kMaxViewAge) return "the last check of the cluster is too old";
-  if (view.observation.round_void) return "the monitor was late, so its last check proves nothing";
+  if (view.observation.round_void)
+    return "the monitor was delayed, so its last check is unreliable";
   return {};
 }
 
@@ -104,7 +105,7 @@ std::string find_unready(const model::ClusterView& view) {
   if (!judged.quorum.has_quorum.value_or(false)) return "the cluster may have no quorum";
   if (!judged.leader.leader || judged.leader.disputed) return "the cluster has no leader";
   if (judged.partition.kind != model::PartitionKind::kNone || judged.partition.suspected)
-    return "links between members may be cut";
+    return "there may be a network partition between members";
   return find_unready_member(view);
 }
 

@@ -33,7 +33,7 @@ TEST(Facts, FindWhateverIsWrongOrUnknown) {
   };
   const Case cases[] = {
       {"Healthy", [](View&) {}, ""},
-      {"NotJudged", [](View& v) { v.assessment.healthy.reset(); }, "not been judged"},
+      {"NotJudged", [](View& v) { v.assessment.healthy.reset(); }, "not been evaluated"},
       {"Old", [](View& v) { v.assessment.at.steady -= 11s; }, "too old"},
       {"TheMonitorWasLate", [](View& v) { v.observation.round_void = true; }, "was late"},
       {"Unhealthy",
@@ -55,7 +55,7 @@ TEST(Facts, FindWhateverIsWrongOrUnknown) {
       {"QuorumUnknown", [](View& v) { v.assessment.quorum.has_quorum.reset(); }, "no quorum"},
       {"NoLeader", [](View& v) { v.assessment.leader.leader.reset(); }, "no leader"},
       {"FirstSignsOfAPartition", [](View& v) { v.assessment.partition.suspected = true; },
-       "may be cut"},
+       "may be a network partition"},
       {"AfterAnElection",
        [](View& v) {
          v.assessment.leader.history = {{.to = MemberId{1}, .at_steady = kCheckedAt - 5s}};
@@ -75,7 +75,7 @@ TEST(Facts, FindWhateverIsWrongOrUnknown) {
        "m3 is being defragmented"},
       {"ASnapshotIsApplied",
        [](View& v) { v.observation.members[2].metrics->snapshot_apply_inflight = true; },
-       "m3 receives a snapshot"},
+       "m3 is receiving a snapshot"},
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.name);

@@ -31,11 +31,12 @@ std::optional<Plan> disarm(const ClusterState& state) {
   if (quota_is_unknown || !etcd::find_full_member(state).empty()) return std::nullopt;
   const bool all_respond =
       std::ranges::find(state.members, false, &MemberState::up) == state.members.end();
-  return Plan{.kind = Kind::kDisarm,
-              .reason = fmt::format(
-                  "{} smaller than their quota again, but etcd refuses writes until the NOSPACE "
-                  "alarm is disarmed.",
-                  all_respond ? "All databases are" : "The databases of members that respond are")};
+  return Plan{
+      .kind = Kind::kDisarm,
+      .reason = fmt::format(
+          "{} below their quota again, but etcd rejects writes until the NOSPACE "
+          "alarm is disarmed.",
+          all_respond ? "All databases are" : "The databases of the responding members are")};
 }
 
 void add_unknown_room(Plan& plan, const ClusterFacts& facts) {
@@ -47,15 +48,15 @@ Plan recover_space(const ClusterFacts& facts) {
   // `disarm` may not be allowed although it would be enough.
   Plan plan{.kind = Kind::kRecoverSpace,
             .reason = disarm(facts.state)
-                          ? "etcd refuses writes until the NOSPACE alarm is disarmed."
-                          : "The database has reached its quota, and etcd refuses writes until the "
+                          ? "etcd rejects writes until the NOSPACE alarm is disarmed."
+                          : "The database has reached its quota, and etcd rejects writes until the "
                             "NOSPACE alarm is disarmed."};
   for (const auto& member : facts.state.members)
     if (!member.learner || &member == find_full_learner(facts.state))
       plan.members.push_back(member.id);
   if (!facts.filled_by.empty())
     plan.reason +=
-        fmt::format(" Compacting and defragmenting will free little: {}", facts.filled_by);
+        fmt::format(" Compacting and defragmenting will not free much space: {}", facts.filled_by);
   add_unknown_room(plan, facts);
   return plan;
 }
@@ -69,14 +70,12 @@ std::optional<Plan> move_leader(const MoveLeaderSettings& settings, const Cluste
   const auto time = [](double seconds) {
     return human_duration(std::chrono::duration<double>(seconds));
   };
-  return Plan{
-      .kind = Kind::kMoveLeader,
-      .reason = fmt::format(
-          "The disk or CPU of the leader {} is slow, which slows all writes: fsync p90 is {}, of "
-          "{} {}.",
-          name_or_id(*leader), time(faster->leader_sync), name_or_id(*facts.state.find(faster->id)),
-          time(faster->sync)),
-      .members = {leader->id}};
+  return Plan{.kind = Kind::kMoveLeader,
+              .reason = fmt::format("The disk or CPU of the leader {} is slow, which slows down "
+                                    "all writes: its fsync p90 is {}, while {} has {}.",
+                                    name_or_id(*leader), time(faster->leader_sync),
+                                    name_or_id(*facts.state.find(faster->id)), time(faster->sync)),
+              .members = {leader->id}};
 }
 
 std::optional<Plan> promote(const ClusterState& state) {
@@ -87,7 +86,7 @@ std::optional<Plan> promote(const ClusterState& state) {
   });
   if (learner == state.members.end()) return std::nullopt;
   return Plan{.kind = Kind::kPromote,
-              .reason = fmt::format("The learner {} has caught up, and does not vote yet.",
+              .reason = fmt::format("The learner {} has caught up but is not a voter yet.",
                                     name_or_id(*learner)),
               .members = {learner->id}};
 }
@@ -95,7 +94,7 @@ std::optional<Plan> promote(const ClusterState& state) {
 std::optional<Plan> compact(const ClusterFacts& facts) {
   if (facts.compactable == 0) return std::nullopt;
   return Plan{.kind = Kind::kCompact,
-              .reason = "No other program compacts the history, which grows with every write."};
+              .reason = "Nothing else compacts the history, so it grows with every write."};
 }
 
 std::optional<Plan> defragment(const DefragmentSettings& settings, const ClusterFacts& facts) {
@@ -109,7 +108,8 @@ std::optional<Plan> defragment(const DefragmentSettings& settings, const Cluster
                                 name_or_id(member)));
   }
   if (plan.members.empty()) return std::nullopt;
-  plan.reason = fmt::format("The database files have much free space: {}.", fmt::join(names, ", "));
+  plan.reason =
+      fmt::format("The database files contain a lot of free space: {}.", fmt::join(names, ", "));
   add_unknown_room(plan, facts);
   return plan;
 }

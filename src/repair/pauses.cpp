@@ -118,7 +118,7 @@ std::vector<Pause> active_pauses(const RemediationSettings& settings, const Memo
 
 std::string describe(const Pause& pause, WallTime now) {
   const auto left = std::chrono::ceil<std::chrono::minutes>(pause.until - now);
-  return fmt::format("{}: the next one may begin in {}", pause.reason, human_duration(left));
+  return fmt::format("{}: the next one can start in {}", pause.reason, human_duration(left));
 }
 
 void lift_pauses(Memory& memory, std::string by, std::string reason, WallTime now) {

@@ -268,7 +268,7 @@ void end_unreadable(Memory& memory, std::string cluster, std::string id, WallTim
                         .cluster = std::move(cluster),
                         .reason = "The saved repairs cannot be read.",
                         .created = now};
-  end_current(memory, Plan::State::kFailed, "It is not known which steps ran before.", now);
+  end_current(memory, Plan::State::kFailed, "It is not known which steps have already run.", now);
 }
 
 std::string to_json(const Plan& plan) {
@@ -307,7 +307,7 @@ Result<Memory> parse_memory(std::string_view text) {
                       .newer = parse_mark(history.at("newer"))};
     return memory;
   } catch (const std::exception& error) {
-    return Error{ErrorCode::kDataLoss, fmt::format("the stored repairs: {}", error.what())};
+    return Error{ErrorCode::kDataLoss, fmt::format("parsing the saved repairs: {}", error.what())};
   }
 }
 

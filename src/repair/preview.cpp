@@ -25,14 +25,14 @@ std::string list_free_space(const etcd::ClusterState& state) {
       texts.push_back(fmt::format("{} % of {} on {}", free_percent(member),
                                   human_bytes(static_cast<std::uint64_t>(member.db_size)),
                                   name_or_id(member)));
-  return texts.empty() ? "No member answers."
-                       : fmt::format("The database files have little free space: {}.",
+  return texts.empty() ? "No member is responding."
+                       : fmt::format("The database files contain little free space: {}.",
                                      fmt::join(texts, ", "));
 }
 
 std::string why_not_needed(Kind kind, const ClusterFacts& facts) {
   const bool is_full = facts.state.has_alarm(model::AlarmType::kNospace);
-  if (is_full && !ends_nospace(kind)) return "A full database is repaired first.";
+  if (is_full && !ends_nospace(kind)) return "The full database must be repaired first.";
   switch (kind) {
     case Kind::kRecoverSpace:
       return "No NOSPACE alarm is active.";
@@ -42,9 +42,9 @@ std::string why_not_needed(Kind kind, const ClusterFacts& facts) {
     case Kind::kMoveLeader:
       return "No other member was much faster than the leader.";
     case Kind::kPromote:
-      return "There is no learner that has caught up.";
+      return "There is no caught-up learner.";
     case Kind::kCompact:
-      return "Another program compacts the history, or it is still short.";
+      return "Another program compacts the history, or the history is still short.";
     case Kind::kDefragment:
       return list_free_space(facts.state);
   }
@@ -54,10 +54,10 @@ std::string why_not_needed(Kind kind, const ClusterFacts& facts) {
 std::string find_reason_to_wait(const RemediationSettings& settings, const Memory& memory,
                                 const ClusterFacts& facts, const Plan& plan, WallTime now) {
   if (!settings.allows(plan.kind))
-    return fmt::format("`remediation.repairs` does not have {}", name_of(plan.kind));
+    return fmt::format("`remediation.repairs` does not include {}", name_of(plan.kind));
   if (settings.mode == Mode::kOff) return "`remediation.mode` is off";
   if (memory.current && memory.current->kind != plan.kind)
-    return fmt::format("the repair {} comes first", memory.current->id);
+    return fmt::format("repair {} must finish first", memory.current->id);
   if (memory.current) return {};
   auto [blockers, risks] = find_objections_now(settings, memory, facts, plan, now);
   if (!blockers.empty()) return std::move(blockers.front().text);

@@ -29,7 +29,7 @@ TEST(Preview, ShowsWhatBeginsAndWhatWaits) {
   EXPECT_THAT(off.waits_for, HasSubstr("mode` is off"));
   const Memory failed{.ended = {test::past(Kind::kDefragment, Plan::State::kFailed, Duration(0))}};
   EXPECT_THAT(preview_of(Kind::kDefragment, test::all_repairs(), fragmented, failed).waits_for,
-              HasSubstr("may begin in 30 min"));
+              HasSubstr("can start in 30 min"));
 }
 
 TEST(Preview, ShowsWhyNothingIsNeeded) {
@@ -39,7 +39,7 @@ TEST(Preview, ShowsWhyNothingIsNeeded) {
   EXPECT_THAT(preview_of(Kind::kDefragment, settings, {.state = state}).reason,
               HasSubstr("little free space: 10 % of 1 GB on m1"));
   const auto full = preview_of(Kind::kDefragment, settings, {.state = test::full()});
-  EXPECT_EQ(full.reason, "A full database is repaired first.");
+  EXPECT_EQ(full.reason, "The full database must be repaired first.");
   EXPECT_FALSE(full.is_needed);
 }
 
@@ -52,9 +52,9 @@ TEST(Preview, SaysOnlyOfFullDatabasesThatTheyAreFull) {
     const char* disarm;
   } table[] = {
       {"Full", true, true, "The database has reached its quota", "A database is still full"},
-      {"SpaceAgain", false, true, "etcd refuses writes", "All databases are smaller"},
-      {"AMemberIsDown", false, false, "etcd refuses writes",
-       "The databases of members that respond"},
+      {"SpaceAgain", false, true, "etcd rejects writes", "All databases are below"},
+      {"AMemberIsDown", false, false, "etcd rejects writes",
+       "The databases of the responding members"},
   };
   for (const auto& [name, is_full, is_up, recover_space, disarm] : table) {
     SCOPED_TRACE(name);

@@ -34,7 +34,7 @@ Result<void> RepairJournal::restore(const std::string& saved) {
   // The command that waited for it has lost its connection and failed.
   if (memory_.current && memory_.current->requested && memory_.current->steps.empty())
     end_current(memory_, Plan::State::kCancelled,
-                "The monitor was restarted before it could move the leader.", clock_.now().wall);
+                "The monitor was restarted before it could move leadership.", clock_.now().wall);
   return {};
 }
 
@@ -72,8 +72,8 @@ void RepairJournal::begin(Plan plan) {
   progress_ = clock_.now().steady;
   const bool starts = current.state == Plan::State::kRunning;
   cluster_.publish(EventKind::kRepairProposed, Severity::kInfo,
-                   fmt::format("Repair {} {}: {}", current.id, starts ? "begins" : "is proposed",
-                               current.reason));
+                   fmt::format("Repair {} {}: {}", current.id,
+                               starts ? "has started" : "is proposed", current.reason));
 }
 
 void RepairJournal::approve(const Request& approval) {
@@ -96,7 +96,7 @@ void RepairJournal::end(Plan::State state, std::string result) {
   cluster_.publish(
       EventKind::kRepairEnded, failed ? Severity::kCritical : Severity::kInfo,
       fmt::format("Repair {} {}: {}", plan.id,
-                  failed ? "has stopped" : fmt::format("is {}", name_of(state)), plan.result));
+                  failed ? "has failed" : fmt::format("is {}", name_of(state)), plan.result));
 }
 
 void RepairJournal::reject(const Request& rejection) {
@@ -118,7 +118,7 @@ void RepairJournal::resume(const Request& request) {
   lift_pauses(memory_, request.by, request.reason, clock_.now().wall);
   save();
   cluster_.publish(EventKind::kConfigurationChanged, Severity::kInfo,
-                   fmt::format("{} has ended the pause of the repairs{}{}", request.by,
+                   fmt::format("{} resumed repairs{}{}", request.by,
                                request.reason.empty() ? "." : ": ", request.reason));
 }
 

@@ -27,13 +27,14 @@ constexpr auto kAfterOutage = 6s;
 
 std::string RepairLock::obstacle() const {
   if (!error_.empty())
-    return fmt::format("Redis is unavailable, so another monitor may repair the cluster: {}",
+    return fmt::format("Redis is unavailable, so another monitor may be repairing the cluster: {}",
                        error_);
   if (!is_held())
-    return holder_.empty() ? "it is not known yet which monitor repairs the cluster"
-                           : fmt::format("the monitor {} repairs this cluster", holder_);
+    return holder_.empty()
+               ? "it is not known yet which monitor is responsible for repairs"
+               : fmt::format("monitor {} is responsible for repairing this cluster", holder_);
   if (clock_.now().steady - taken_ < kAfterTaking)
-    return "this monitor has just taken over the repairs of the cluster";
+    return "this monitor has just taken over repairs for the cluster";
   if (clock_.now().steady < outage_ended_ + kAfterOutage)
     return "Redis has just become available again";
   return {};

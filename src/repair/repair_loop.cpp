@@ -129,7 +129,7 @@ Obstacles RepairLoop::find_obstacles() const {
   const auto now = clock_.now().steady;
   const auto view = cluster_.view();
   auto found = view ? repair::find_obstacles(*view, now)
-                    : Obstacles{{Wait::kNotReady, "the cluster has not been judged yet"}};
+                    : Obstacles{{Wait::kNotReady, "the cluster has not been evaluated yet"}};
   const auto add = [&found](Wait reason, std::string text) {
     if (!text.empty()) found.push_back({reason, std::move(text)});
   };
@@ -144,7 +144,8 @@ Obstacles RepairLoop::find_obstacles() const {
     add(Wait::kSettling, "the last step has just ended");
   if (is_client_silent()) add(Wait::kSettling, "the command that requested it is not responding");
   if (view && view->maintenance)
-    add(Wait::kMaintenance, fmt::format("{} works on the cluster", view->maintenance->by));
+    add(Wait::kMaintenance,
+        fmt::format("{} is doing maintenance on the cluster", view->maintenance->by));
   add(Wait::kOtherWork, cluster_.other_work());
   for (auto& obstacle : cluster_.other_obstacles()) found.push_back(std::move(obstacle));
   return found;
@@ -188,7 +189,7 @@ void RepairLoop::limit_other_work(const ClusterFacts& facts) {
 
 Task<> RepairLoop::back_up(std::int64_t revision) {
   const auto id = memory().current->id;
-  wait_for(Obstacle{Wait::kOtherWork, "a backup is made before the history is deleted"});
+  wait_for(Obstacle{Wait::kOtherWork, "a backup is being taken before the history is deleted"});
   auto backup = co_await cluster_.back_up(revision);
   // Meanwhile, an operator may have rejected the repair, or another monitor may have taken over.
   if (!decides() || !memory().current || memory().current->id != id) co_return;
@@ -207,7 +208,7 @@ Task<> RepairLoop::update_state(ClusterFacts& facts, Kind kind) {
   facts.obstacles = find_obstacles();
   if (!state) {
     facts.obstacles.push_back(
-        {Wait::kNotReady, fmt::format("the members cannot be asked: {}", state.error().message)});
+        {Wait::kNotReady, fmt::format("cannot query the members: {}", state.error().message)});
   } else {
     if (const auto view = cluster_.view()) add_missing_quotas(*state, *view);
     facts.state = *std::move(state);
@@ -286,7 +287,7 @@ Task<std::optional<Obstacle>> RepairLoop::find_last_obstacle(ClusterFacts facts)
     if (!written) co_return Obstacle{Wait::kNoLock, written.error().message};
   }
   const auto view = cluster_.view();
-  if (!view) co_return Obstacle{Wait::kNotReady, "the cluster has not been judged yet"};
+  if (!view) co_return Obstacle{Wait::kNotReady, "the cluster has not been evaluated yet"};
   // That may have taken seconds, in which a member may have died.
   facts.obstacles = find_obstacles();
   facts.down = find_down_members(*view);

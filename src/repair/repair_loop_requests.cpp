@@ -57,7 +57,7 @@ void RepairLoop::withdraw_abandoned_request() {
 Result<Plan> RepairLoop::approve(const Request& request) {
   const auto& plan = *memory().current;
   if (plan.state != Plan::State::kProposed)
-    return refused(fmt::format("repair {} has already begun", plan.id));
+    return refused(fmt::format("repair {} has already started", plan.id));
   if (!is_active(settings_.mode))
     return refused(
         fmt::format("remediation.mode of {} is {}, not approve", name_, name_of(settings_.mode)));
@@ -93,7 +93,7 @@ Result<Plan> RepairLoop::move_leader(const Request& request) {
                                name_of(settings_.mode)));
   if (auto why = cluster_.stop_reason(); !why.empty()) return refused(std::move(why));
   const auto view = cluster_.view();
-  if (!view) return refused("the cluster has not been judged yet");
+  if (!view) return refused("the cluster has not been evaluated yet");
   ETCDMON_TRY(auto plan,
               plan_requested_move(state_of(*view), request.member, request.by, clock_.now().wall));
   plan.id = request.id;
@@ -105,7 +105,7 @@ Result<Plan> RepairLoop::move_leader(const Request& request) {
     if (auto asked = ask_other(request); !asked) return std::move(asked).error();
     return plan;
   }
-  if (current) journal_.end(Plan::State::kCancelled, "An operator asked for another repair.");
+  if (current) journal_.end(Plan::State::kCancelled, "An operator requested a different repair.");
   journal_.begin(plan);
   changed_.set();
   return plan;
@@ -152,7 +152,7 @@ Task<> RepairLoop::synchronize() {
 }
 
 void RepairLoop::adopt(const store::LockState& state) {
-  if (state.is_held) logger_.info("this monitor repairs the cluster from now on");
+  if (state.is_held) logger_.info("this monitor is now responsible for repairing the cluster");
   const auto adopted = journal_.adopt(state);
   if (!adopted)
     logger_.error("the repairs of another monitor cannot be read",
@@ -170,20 +170,21 @@ void RepairLoop::handle_shared(const std::string& text) {
   }
   const auto done = request ? handle(*request) : Result<Plan>(request.error());
   if (done) return;
-  logger_.warn("a request about a repair was refused", {{"why", done.error().message}});
+  logger_.warn("a repair request was refused", {{"why", done.error().message}});
   if (!request || request->kind != Request::Kind::kMoveLeader) return;
   // The operator waits at another monitor, which shows this record.
   const auto now = clock_.now().wall;
-  add_ended(
-      journal_.memory(),
-      {.id = request->id,
-       .cluster = name_,
-       .kind = Kind::kMoveLeader,
-       .reason = fmt::format("{} asked to move the leader off {}.", request->by, request->member),
-       .created = now,
-       .approved_by = request->by,
-       .requested = true},
-      Plan::State::kCancelled, fmt::format("It was refused: {}.", done.error().message), now);
+  add_ended(journal_.memory(),
+            {.id = request->id,
+             .cluster = name_,
+             .kind = Kind::kMoveLeader,
+             .reason = fmt::format("{} asked to move leadership away from {}.", request->by,
+                                   request->member),
+             .created = now,
+             .approved_by = request->by,
+             .requested = true},
+            Plan::State::kCancelled,
+            fmt::format("The request was refused: {}.", done.error().message), now);
   journal_.save();
 }
 

@@ -42,7 +42,7 @@ Result<Request> parse_request(std::string_view text) {
                    .by = document.at("by").get<std::string>(),
                    .reason = document.at("reason").get<std::string>()};
   } catch (const std::exception& error) {
-    return Error{ErrorCode::kDataLoss, fmt::format("a request about repairs: {}", error.what())};
+    return Error{ErrorCode::kDataLoss, fmt::format("parsing a repair request: {}", error.what())};
   }
 }
 

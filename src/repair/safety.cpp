@@ -36,8 +36,8 @@ void add_quorum_obstacles(Kind kind, const ClusterFacts& facts, Obstacles& found
     if (member.up || member.learner) continue;
     // A member that is only silent may be in the middle of a defragmentation.
     if (std::ranges::find(facts.down, member.id) == facts.down.end())
-      found.push_back(
-          {Wait::kNotReady, fmt::format("{} of {} voters do not answer", voters - up, voters)});
+      found.push_back({Wait::kNotReady,
+                       fmt::format("{} of {} voters are not responding", voters - up, voters)});
     else
       found.push_back({Wait::kMemberDown, fmt::format("{} is down", name_or_id(member))});
   }
@@ -46,15 +46,14 @@ void add_quorum_obstacles(Kind kind, const ClusterFacts& facts, Obstacles& found
   if (!defragments(kind) || up > etcd::quorum_of(voters)) return;
   if (voters == 1)
     found.push_back(
-        {Wait::kTooFewVoters, "the single voter does not respond while it is defragmented"});
+        {Wait::kTooFewVoters, "the only voter cannot respond while it is being defragmented"});
   else if (up == voters)
     found.push_back({Wait::kTooFewVoters, etcd::quorum_danger(state)});
   else
     found.push_back(
-        {Wait::kNoSpareVoter,
-         fmt::format(
-             "only {} of {} voters are up, so there is no quorum while one of them is defragmented",
-             up, voters)});
+        {Wait::kNoSpareVoter, fmt::format("only {} of {} voters are up, so quorum is lost while "
+                                          "one of them is being defragmented",
+                                          up, voters)});
 }
 
 // Learners do not count for the quorum, so they matter only to a repair that promotes them.
@@ -72,19 +71,18 @@ void add_member_obstacles(const Plan& plan, const ClusterState& state, Obstacles
     if (!takes_part(plan, state, member)) continue;
     const auto name = name_or_id(member);
     if (!member.up) {
-      found.push_back({Wait::kNotReady, fmt::format("{} does not respond", name)});
+      found.push_back({Wait::kNotReady, fmt::format("{} is not responding", name)});
       continue;
     }
     if (first == nullptr) first = &member;
     // The leader is also moved before a member is restarted with another version.
     if (plan.kind != Kind::kMoveLeader && member.version != first->version)
-      found.push_back(
-          {Wait::kMixedVersions,
-           "the members have different versions, so one of them may be restarted soon"});
+      found.push_back({Wait::kMixedVersions,
+                       "the members run different versions, so one of them may be restarted soon"});
     if (defragments(plan.kind) && is_unsafe_release(member))
       found.push_back(
           {Wait::kUnsafeRelease,
-           fmt::format("a crash during a defragmentation may damage the data of etcd \"{}\"",
+           fmt::format("a crash during defragmentation may corrupt the data of etcd \"{}\"",
                        member.version)});
     if (newest - member.applied_index > kCaughtUp)
       found.push_back({Wait::kNotReady, fmt::format("{} is {} entries behind", name,
@@ -92,7 +90,7 @@ void add_member_obstacles(const Plan& plan, const ClusterState& state, Obstacles
     if (member.db_size_quota == 0)
       found.push_back(
           {Wait::kUnknownQuota,
-           fmt::format("the quota of {} is unknown, since its metrics cannot be read", name)});
+           fmt::format("the quota of {} is unknown because its metrics cannot be read", name)});
   }
 }
 
@@ -146,8 +144,9 @@ Objections find_objections(const RemediationSettings& settings, const Memory& me
       learner != nullptr && plan.kind == Kind::kRecoverSpace && !settings.allows(Kind::kPromote))
     found.push_back(
         {Wait::kLearner,
-         fmt::format("the learner {} has to become a voter, since etcd cannot defragment a learner",
-                     name_or_id(*learner))});
+         fmt::format(
+             "the learner {} must be promoted to a voter because etcd cannot defragment a learner",
+             name_or_id(*learner))});
   for (const auto& member : state.members) {
     if (!defragments(plan.kind) || !is_planned(plan, member) || !member.up) continue;
     if (auto why = find_doubtful_room(memory, facts, member); !why.empty())

@@ -19,8 +19,8 @@ TEST(RepairSafety, AsksForAnApprovalOfAJudgementCall) {
     std::function<void(etcd::ClusterState&)> change;
     const char* risk;
   } cases[] = {
-      {[](etcd::ClusterState& s) { s = test::fragmented(1); }, "single voter"},
-      {[](etcd::ClusterState& s) { s = test::fragmented(2); }, "2 voters have no quorum"},
+      {[](etcd::ClusterState& s) { s = test::fragmented(1); }, "only voter"},
+      {[](etcd::ClusterState& s) { s = test::fragmented(2); }, "2 voters loses quorum"},
       {[](etcd::ClusterState& s) { s.members[1].version = "3.5.17"; }, "different versions"},
       {[](etcd::ClusterState& s) {
          s = test::full();
@@ -47,7 +47,7 @@ TEST(RepairSafety, AsksForAnApprovalOfAJudgementCall) {
     plan.risks.clear();
     EXPECT_EQ(next().what, What::kWait) << "the approval did not name this risk";
     plan.state = Plan::State::kProposed;
-    EXPECT_THAT(next().why, HasSubstr("It has a new risk"));
+    EXPECT_THAT(next().why, HasSubstr("There is a new risk"));
   }
 }
 

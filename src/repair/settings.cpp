@@ -66,22 +66,25 @@ const Schema& DefragmentSettings::schema() {
   static const auto kSchema = Schema::of<T>(
       "Repairs",
       {field("min_free_percent", &T::min_free_percent,
-             "Defragment members whose database file has at least this share of free space.")
+             "Defragment members whose database file has at least this percentage of free space.")
            .min(10)
            .max(99),
-       field("min_size", &T::min_size, "Ignore smaller database files.").min(1_MiB),
+       field("min_size", &T::min_size, "Ignore database files smaller than this.").min(1_MiB),
        field("min_free", &T::min_free,
-             "Also defragment members whose file has at least this much free space: 200MiB. 0: "
-             "only `min_free_percent` counts."),
+             "Also defragment members whose file has at least this much free space, such as "
+             "200MiB. 0: only `min_free_percent` applies."),
        field("min_quota_percent", &T::min_quota_percent,
-             "Also defragment members whose file has reached this share of the quota, if at least "
-             "10 % of it are free. 0: never for this reason.")
+             "Also defragment members whose file has reached this percentage of the quota, if at "
+             "least 10 % of the file is free. 0: disabled.")
            .max(100),
        field("times", &T::times,
-             "Times of the day at which a defragmentation may begin: 02:00-05:00. Empty: any."),
-       field("weekdays", &T::weekdays, "The same for days of the week: sat-sun. Empty: any."),
+             "Times of day at which defragmentation can start, such as 02:00-05:00. Empty: any "
+             "time."),
+       field(
+           "weekdays", &T::weekdays,
+           "Days of the week on which defragmentation can start, such as sat-sun. Empty: any day."),
        field("location", &T::location,
-             "Time zone of `times` and `weekdays`: Europe/Berlin. Empty: UTC.")});
+             "Time zone of `times` and `weekdays`, such as Europe/Berlin. Empty: UTC.")});
   return kSchema;
 }
 
@@ -92,25 +95,27 @@ const Schema& CompactSettings::schema() {
                         "Compact if no other program has compacted the cluster for this long.")
                       .min(1min)
                       .max(30 * 24h),
-                  field("keep", &T::keep, "History that is kept, for watches that are behind.")
+                  field("keep", &T::keep, "How much history to retain for watches that lag behind.")
                       .min(1s)
                       .max(7 * 24h),
-                  field("min_revisions", &T::min_revisions, "Ignore a shorter history.").min(1U)});
+                  field("min_revisions", &T::min_revisions,
+                        "Do not compact a history with fewer revisions than this.")
+                      .min(1U)});
   return kSchema;
 }
 
 const Schema& MoveLeaderSettings::schema() {
   using T = MoveLeaderSettings;
   static const auto kSchema = Schema::of<T>(
-      "Repairs",
-      {field("window", &T::window, "Time over which the leader is compared with the other members.")
-           .min(1min)
-           .max(1h),
-       field(
-           "min_slow_percent", &T::min_slow_percent,
-           "Move the leader if another member was much faster in at least this share of `window`.")
-           .min(50U)
-           .max(95U)});
+      "Repairs", {field("window", &T::window,
+                        "Period over which the leader is compared with the other members.")
+                      .min(1min)
+                      .max(1h),
+                  field("min_slow_percent", &T::min_slow_percent,
+                        "Move leadership if another member was much faster for at least this "
+                        "percentage of `window`.")
+                      .min(50U)
+                      .max(95U)});
   return kSchema;
 }
 
@@ -127,22 +132,23 @@ const Schema& RemediationSettings::schema() {
              "each repair; auto: repairs without asking, which is experimental: use approve for "
              "clusters that you cannot afford to lose."),
        field("only_monitor", &T::only_monitor,
-             "Confirms that no other monitor repairs this cluster. `mode: auto` needs it, or "
-             "`queue.type: redis`."),
+             "Confirms that no other monitor repairs this cluster. `mode: auto` requires either "
+             "this or `queue.type: redis`."),
        field("repairs", &T::repairs, "Which repairs are allowed."),
        field("cool_down", &T::cool_down,
-             "Time between two repairs of the same kind. A full database waits for minutes only.")
+             "Minimum time between repairs of the same kind. For a full database, the pause is "
+             "only minutes.")
            .min(1min)
            .max(30 * 24h),
        field("max_per_day", &T::max_per_day,
-             "Maximum number of repairs within 24 hours. Those of a full database count too, but "
-             "have no limit.")
+             "Maximum number of repairs within 24 hours. Repairs of a full database count towards "
+             "the limit, but are not blocked by it.")
            .min(1)
            .max(100),
        field("defragment", &T::defragment,
-             "When a member is worth a defragmentation, and when one may begin."),
+             "When a member needs defragmentation, and at what times it can start."),
        field("compact", &T::compact, "When the history is compacted."),
-       field("move_leader", &T::move_leader, "When the leader is moved off a slow member.")});
+       field("move_leader", &T::move_leader, "When leadership is moved away from a slow member.")});
   return kSchema;
 }
 

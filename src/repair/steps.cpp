@@ -111,7 +111,7 @@ Task<Result<void>> move_leader(etcd::MemberConnections& connections, MemberId to
     co_await async::sleep_for(kPoll);
   }
   if (!moved) co_return moved.error();
-  co_return not_verified("the members do not follow the new leader");
+  co_return not_verified("the members are not following the new leader");
 }
 
 Task<Result<void>> defragment(etcd::MemberConnections& connections, MemberId id, std::string url,
@@ -123,7 +123,7 @@ Task<Result<void>> defragment(etcd::MemberConnections& connections, MemberId id,
                                               steady_clock::now() + etcd::kMaxDefragmentation);
   if (!done) co_return done.error();
   if (done->recovered) co_return Result<void>{};
-  co_return not_verified("the cluster was not healthy again within a minute");
+  co_return not_verified("the cluster did not become healthy again within a minute");
 }
 
 Task<Result<void>> disarm(etcd::MemberConnections& connections) {
@@ -140,7 +140,7 @@ Task<Result<void>> disarm(etcd::MemberConnections& connections) {
   if (!left) co_return left.error();
   for (const auto& alarm : left->alarms()) {
     if (alarm.alarm() == wire::NOSPACE)
-      co_return Error{ErrorCode::kFailedPrecondition, "the alarm was raised again at once"};
+      co_return Error{ErrorCode::kFailedPrecondition, "the alarm was raised again immediately"};
   }
   // The status of a member that applies this late would look like a new alarm.
   for (const auto until = steady_clock::now() + kMaxElection; steady_clock::now() < until;) {
@@ -163,7 +163,7 @@ Task<Result<void>> promote(etcd::MemberConnections& connections, MemberId id,
     if (!promoted && member != nullptr && member->learner) co_return promoted.error();
     co_await async::sleep_for(kPoll);
   }
-  co_return not_verified("the new voter does not respond");
+  co_return not_verified("the new voter is not responding");
 }
 
 }  // namespace
@@ -175,7 +175,7 @@ Task<Result<etcd::ClusterState>> read_state(etcd::MemberConnections& connections
   const auto blocked = co_await etcd::find_blocked_member(connections, *state, patience);
   if (!blocked.empty())
     co_return Error{ErrorCode::kUnavailable,
-                    fmt::format("{} does not answer reads, as during a defragmentation", blocked)};
+                    fmt::format("{} is not responding to reads and may be defragmenting", blocked)};
   co_return state;
 }
 
@@ -208,7 +208,7 @@ Task<Result<void>> run_step(etcd::MemberConnections& connections, Step step,
       if (leader == nullptr) break;
       co_return co_await promote(connections, step.member, leader->endpoint);
   }
-  co_return Error{ErrorCode::kFailedPrecondition, "the member is not there any more"};
+  co_return Error{ErrorCode::kFailedPrecondition, "the member no longer exists"};
 }
 
 }  // namespace etcdmon::repair

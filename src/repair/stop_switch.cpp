@@ -52,7 +52,8 @@ Result<StopState> parse_stop_state(std::string_view json) {
                               .by = document.at("by").get<std::string>(),
                               .reason = document.at("reason").get<std::string>()}};
   } catch (const std::exception& error) {
-    return Error{ErrorCode::kDataLoss, fmt::format("the stop of all repairs: {}", error.what())};
+    return Error{ErrorCode::kDataLoss,
+                 fmt::format("parsing the saved stop-all state: {}", error.what())};
   }
 }
 
@@ -63,7 +64,7 @@ void StopSwitch::restore(std::string_view saved) {
                       .is_stopped = true,
                       .last = {.at = clock_.now().wall,
                                .by = "the monitor",
-                               .reason = "it cannot read whether an operator had stopped them"}};
+                               .reason = "it cannot tell whether an operator had stopped them"}};
   state_ = *std::move(state);
 }
 
