@@ -43,7 +43,7 @@ Task<Result<void>> check_others_work(etcd::MemberConnections& connections, Membe
   std::erase_if(state.members, [leaving](const auto& member) { return member.id == leaving; });
   const auto blocked = co_await etcd::find_blocked_member(connections, state);
   if (blocked.empty()) co_return Result<void>{};
-  co_return not_yet(fmt::format("{} does not answer reads, as during a defragmentation", blocked));
+  co_return not_yet(fmt::format("{} is not responding to reads and may be defragmenting", blocked));
 }
 
 Task<Result<void>> add(etcd::MemberConnections& connections, NewMember joining) {
@@ -51,7 +51,7 @@ Task<Result<void>> add(etcd::MemberConnections& connections, NewMember joining) 
   etcd::MemberAddOptions options{.peer_urls = std::move(joining.peer_urls), .learner = true};
   const auto reply = co_await membership.add(std::move(options), connections.deadline());
   if (!reply && reply.error().message.find("unhealthy cluster") != std::string::npos)
-    co_return not_yet("etcd adds a member when the voters have been connected for 5 s");
+    co_return not_yet("etcd only adds a member after the voters have been connected for 5 s");
   if (!reply && reply.error().message.find("too many learner") != std::string::npos) {
     co_return Error{ErrorCode::kFailedPrecondition,
                     "the cluster has as many learners as --max-learners allows: promote or remove "
@@ -74,8 +74,9 @@ Result<void> explain_promotion(const Result<void>& promoted, MemberId id,
 std::string describe_start(const NewMember& joining, const etcd::MemberState* member) {
   if (member == nullptr || member->client_urls.empty())
     return fmt::format("{} has not joined yet", joining.name);
-  return fmt::format("{} has joined, but does not answer at {}, which this machine must reach",
-                     joining.name, fmt::join(member->client_urls, ","));
+  return fmt::format(
+      "{} has joined, but is not responding at {}, which must be reachable from this machine",
+      joining.name, fmt::join(member->client_urls, ","));
 }
 
 // The effect is verified by reading the state again.
@@ -126,10 +127,11 @@ Task<Result<void>> check_permission(etcd::MemberConnections& connections) {
   etcd::Auth auth(connections.cluster());
   const auto users = co_await auth.user_list(connections.deadline());
   if (users || !lacks_permission(users.error())) co_return Result<void>{};
-  co_return Error{ErrorCode::kPermissionDenied,
-                  fmt::format("{}: changing members needs a user with the root role: --user=root "
-                              "--password-file=FILE",
-                              users.error().message)};
+  co_return Error{
+      ErrorCode::kPermissionDenied,
+      fmt::format("{}: membership changes require a user with the root role: --user=root "
+                  "--password-file=FILE",
+                  users.error().message)};
 }
 
 // Waiting does not help.
@@ -193,7 +195,7 @@ Task<Result<etcd::ClusterState>> read_state(etcd::MemberConnections& connections
   if (!has_no_answer || state.error().cause == Cause::kTls) co_return state;
   auto error = std::move(state).error();
   error.message = fmt::format(
-      "the cluster does not answer ({}): if it has lost its quorum, start the members that are "
+      "the cluster is not responding ({}): if it has lost quorum, start the members that are "
       "down",
       error.message);
   co_return error;
@@ -215,7 +217,7 @@ Task<Result<void>> change_members(etcd::MemberConnections& connections, Goal goa
       watch.begin(**next, *state);
       const auto taken = co_await take(connections, goal, **next, *state, confirm);
       if (taken && watch.succeeds_first()) continue;
-      error = taken ? not_yet("etcd has accepted the change, but does not show its effect")
+      error = taken ? not_yet("etcd has accepted the change, but it has not taken effect yet")
                     : taken.error();
     } else {
       error = next.error();

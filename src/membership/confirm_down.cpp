@@ -92,15 +92,15 @@ std::string title_of(const etcd::ClusterState& state, MemberId id) {
 }
 
 std::string place_of(const etcd::MemberState& member) {
-  if (member.client_urls.empty()) return "its client URL, which the member list does not have";
+  if (member.client_urls.empty()) return "its client URL, which is missing from the member list";
   return fmt::format("{}", fmt::join(member.client_urls, ","));
 }
 
 Error works(const etcd::ClusterState& state, const etcd::MemberState& silent, MemberId receiver) {
   return Error{ErrorCode::kFailedPrecondition,
-               fmt::format("{} works: {} receives messages from it. Only this machine does not "
-                           "reach it, at {}. Correct that address or the network, or run the "
-                           "command on a machine that reaches all members",
+               fmt::format("{} is running: {} receives messages from it. It is only unreachable "
+                           "from this machine, at {}. Fix that address or the network, or run the "
+                           "command on a machine that can reach all members",
                            silent.title(), title_of(state, receiver), place_of(silent))};
 }
 
@@ -109,32 +109,32 @@ Error unknown(const etcd::ClusterState& state, const etcd::MemberState& silent,
   std::string why = "the other members do not agree";
   std::string remedy = "run the command again";
   if (!history.has_leader()) {
-    why = "only the leader knows, and it does not answer this machine";
-    remedy = "run the command on a machine that reaches the leader";
+    why = "only the leader can tell, and it is unreachable from this machine";
+    remedy = "run the command on a machine that can reach the leader";
     for (const auto& reporter : reporters) {
       if (reporter.error.empty() || state.leader() != reporter.member) continue;
-      why = fmt::format("only the leader, {}, knows, and its metrics cannot be read ({})",
+      why = fmt::format("only the leader, {}, can tell, and its metrics cannot be read ({})",
                         reporter.member->title(), reporter.error);
-      remedy = "name their address, such as --metrics-url=http://{host}:2381/metrics";
+      remedy = "pass the metrics URL, such as --metrics-url=http://{host}:2381/metrics";
     }
   }
   return Error{
       ErrorCode::kFailedPrecondition,
-      fmt::format("{} does not answer this machine at {}, but may work: {}. To be certain, "
-                  "{}. If its machine is lost for good, add --assume-down",
-                  silent.title(), place_of(silent), why, remedy)};
+      fmt::format(
+          "{} is unreachable from this machine at {}, but may be running: {}. To be certain, "
+          "{}. If its machine is permanently lost, add --assume-down",
+          silent.title(), place_of(silent), why, remedy)};
 }
 
 std::string describe_wait(const etcd::ClusterState& state, const etcd::MemberState& silent,
                           const ContactHistory& history) {
   const auto connected = history.connected_to();
   if (!history.has_leader())
-    return fmt::format("waiting for the leader's report about {}", silent.title());
+    return fmt::format("waiting for the leader to report on {}", silent.title());
   if (connected.none())
-    return fmt::format("waiting for reports of the other members about {}", silent.title());
+    return fmt::format("waiting for the other members to report on {}", silent.title());
   return fmt::format(
-      "{} still has connections to {}: waiting until it is certain that they are "
-      "silent, at least 10 s",
+      "{} still has connections to {}: waiting at least 10 s to confirm that they carry no traffic",
       title_of(state, connected), silent.title());
 }
 

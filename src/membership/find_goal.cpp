@@ -58,11 +58,11 @@ Result<void> check_is_free(const ClusterState& state, const NewMember& joining,
     if (leaves_first || (same_urls && (member.name.empty() || member.name == joining.name)))
       continue;
     if (same_urls)
-      return invalid(fmt::format("{} has the address {} already", member.title(),
+      return invalid(fmt::format("{} already has the address {}", member.title(),
                                  fmt::join(joining.peer_urls, ",")));
     if (member.name == joining.name)
-      return invalid(
-          fmt::format("{} has this name already; the new member needs its own", member.title()));
+      return invalid(fmt::format("{} already has this name; the new member needs a different one",
+                                 member.title()));
   }
   return {};
 }
@@ -75,7 +75,7 @@ Result<void> check_name(const std::string& name) {
   });
   if (is_valid) return {};
   return invalid(
-      fmt::format("\"{}\" cannot be the name of a member: use letters, digits, dots, "
+      fmt::format("\"{}\" is not a valid member name: use letters, digits, dots, "
                   "dashes and underscores",
                   name));
 }
@@ -85,7 +85,8 @@ Result<Goal> goal_of_add(const ChangeRequest& request, const ClusterState& state
   joining.name = request.member;
   if (auto valid = check_name(joining.name); !valid) return valid.error();
   if (joining.peer_urls.empty())
-    return invalid("--peer-urls is missing: the address where the others will reach the member");
+    return invalid(
+        "--peer-urls is missing: the address at which the other members will reach the new one");
   if (auto is_free = check_is_free(state, joining, nullptr); !is_free) return is_free.error();
   return Goal{.joining = std::move(joining)};
 }
@@ -153,11 +154,11 @@ Result<Goal> goal_of_replace(const ChangeRequest& request, const ClusterState& s
     return Goal{.joining = std::move(joining)};
   }
   if (old->up && (joining.peer_urls.empty() || joining.name.empty())) {
-    return invalid(fmt::format(
-        "{} is up: if an earlier run has replaced it, nothing is left to do. To replace "
-        "it now, name the address and the name of the new member, since it is removed "
-        "last: --peer-urls=URL --new-name=NAME",
-        old->title()));
+    return invalid(
+        fmt::format("{} is up: if an earlier run has replaced it, there is nothing left to do. To "
+                    "replace it now, give the new member its own address and name, because the old "
+                    "one is removed last: --peer-urls=URL --new-name=NAME",
+                    old->title()));
   }
   if (joining.name.empty()) joining.name = old->name;
   if (same_urls) {

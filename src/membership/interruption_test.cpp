@@ -72,7 +72,7 @@ class CommandRuns {
   // After the removal, the message at that step names the command to continue with.
   std::string end_of(const std::string& error) {
     // The reply to the last step was lost.
-    if (error.find("nothing is left to do") != std::string::npos) return {};
+    if (error.find("there is nothing left to do") != std::string::npos) return {};
     const bool has_left = cluster_.member("m2") == nullptr;
     if (operation_.request.kind == Kind::kRemove && has_left) return {};
     if (operation_.request.kind != Kind::kReplace || !has_left || continues_as_add_) return error;

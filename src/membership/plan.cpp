@@ -78,19 +78,22 @@ bool leads_unreached(const MemberState& member, const ClusterState& state) {
 }
 
 Error refuse_while_silent(std::string_view rule, const MemberState& silent) {
-  return refusal(fmt::format(
-      "{}, and {} does not answer this machine: start it, or use a machine that reaches it. If it "
-      "is lost, remove it: etcd-monitor member remove {}",
-      rule, silent.title(), silent.name.empty() ? to_hex(silent.id) : silent.name));
+  return refusal(
+      fmt::format("{}, and {} is unreachable from this machine: start it, or use a machine that "
+                  "can reach it. If it "
+                  "is lost, remove it: etcd-monitor member remove {}",
+                  rule, silent.title(), silent.name.empty() ? to_hex(silent.id) : silent.name));
 }
 
 NextStep remove(const MemberState& member, const ClusterState& state) {
   const auto voters = state.voters();
   if (!member.learner && voters == 1)
-    return refusal(fmt::format("{} is the only voter: the cluster would be lost", member.title()));
+    return refusal(
+        fmt::format("{} is the only voter: removing it would destroy the cluster", member.title()));
   const auto* const failed = find_failed_voter(state, member.id);
   if (!member.learner && member.up && failed != nullptr)
-    return refuse_while_silent("no running member is removed until all others work", *failed);
+    return refuse_while_silent("a running member cannot be removed until all others are up",
+                               *failed);
   const auto* const lagging = find_lagging_voter(state, member.id);
   if (!member.learner && member.up && lagging != nullptr) {
     return refusal(fmt::format("{} is {} entries behind: wait until it has caught up",
@@ -98,10 +101,9 @@ NextStep remove(const MemberState& member, const ClusterState& state) {
                                state.newest_applied_index() - lagging->applied_index));
   }
   if (leads_unreached(member, state)) {
-    return refusal(
-        fmt::format("{} is the leader, but does not answer at {}, which this machine "
-                    "must reach",
-                    member.title(), fmt::join(member.client_urls, ",")));
+    return refusal(fmt::format(
+        "{} is the leader, but is not responding at {}, which must be reachable from this machine",
+        member.title(), fmt::join(member.client_urls, ",")));
   }
   if (member.leader) {
     const MemberState* successor = nullptr;
@@ -113,7 +115,7 @@ NextStep remove(const MemberState& member, const ClusterState& state) {
     if (successor != nullptr)
       return Step{
           Step::Kind::kMoveLeader, successor->id,
-          fmt::format("Move the leadership from {} to {}.", member.title(), successor->title())};
+          fmt::format("Move leadership from {} to {}.", member.title(), successor->title())};
   }
   return Step{Step::Kind::kRemove, member.id,
               fmt::format("Remove {}{}.", member.title(), member.up ? "" : ", which is down")};
@@ -137,21 +139,22 @@ NextStep add(const NewMember& joining, const ClusterState& state) {
   if (failed != nullptr && state.voters_up() < needed) {
     const auto rule =
         needed == state.voters()
-            ? std::string("etcd adds no member until all voters work")
-            : fmt::format("etcd adds a member while {} of {} voters work", needed, state.voters());
+            ? std::string("etcd does not add a member until all voters are up")
+            : fmt::format("etcd only adds a member while at least {} of {} voters are up", needed,
+                          state.voters());
     return refuse_while_silent(rule, *failed);
   }
   const auto learner = std::ranges::find(state.members, true, &MemberState::learner);
   if (learner != state.members.end() && !model::may_have_several_learners(release)) {
-    return refusal(
-        fmt::format("{} is a learner, and etcd allows one before 3.6: promote it (etcd-monitor ctl "
-                    "member promote {}), or "
-                    "remove it",
-                    learner->title(), to_hex(learner->id)));
+    return refusal(fmt::format(
+        "{} is a learner, and etcd before 3.6 allows only one: promote it (etcd-monitor ctl "
+        "member promote {}), or "
+        "remove it",
+        learner->title(), to_hex(learner->id)));
   }
   return Step{Step::Kind::kAdd,
               {},
-              fmt::format("Add {} at {} as a learner, which has no vote.", joining.name,
+              fmt::format("Add {} at {} as a learner (a non-voting member).", joining.name,
                           fmt::join(joining.peer_urls, ","))};
 }
 
@@ -161,7 +164,7 @@ NextStep join(const Goal& goal, const ClusterState& state) {
   if (member == nullptr) return add(joining, state);
   if (!member->up)
     return Step{Step::Kind::kStart, member->id,
-                fmt::format("Start etcd for {}, and wait until it answers.", joining.name)};
+                fmt::format("Start etcd for {}, and wait until it responds.", joining.name)};
   if (member->learner)
     return Step{
         Step::Kind::kPromote, member->id,
@@ -226,17 +229,19 @@ NextStep next_step(const Goal& goal, const ClusterState& state) {
     return outdated("another client has added or removed a voter", state);
   const auto voters = state.voters();
   if (state.voters_up() < etcd::quorum_of(voters)) {
-    return refusal(fmt::format(
-        "the cluster has no quorum ({} of {} voters up), so its members cannot be changed: start "
-        "the voters that are down; if they run, use a machine that reaches them; if they are lost, "
-        "restore a backup",
-        state.voters_up(), voters));
+    return refusal(
+        fmt::format("the cluster has no quorum ({} of {} voters up), so its membership cannot be "
+                    "changed: start "
+                    "the voters that are down; if they are running, use a machine that can reach "
+                    "them; if they are lost, "
+                    "restore a backup",
+                    state.voters_up(), voters));
   }
   const auto* const leaving = goal.leaving.none() ? nullptr : state.find(goal.leaving);
   if (leaving != nullptr && goal.leaving_is_down) {
     if (!leaving->up || !goal.joining) return remove(*leaving, state);
-    return refusal(
-        fmt::format("{} answers again: run the command again for a new plan", leaving->title()));
+    return refusal(fmt::format("{} is responding again: run the command again for a new plan",
+                               leaving->title()));
   }
   if (goal.joining) {
     auto step = join(goal, state);

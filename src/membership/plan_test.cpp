@@ -114,34 +114,35 @@ INSTANTIATE_TEST_SUITE_P(
     Table, PlanOf,
     testing::Values(
         PlanCase{"AddToThree", add_m4(), {{leader(1), voter(2), voter(3)}}, "add start promote"},
-        PlanCase{"AddWhileAnotherIsDown",
-                 add_m4(),
-                 {{leader(1), voter(2), voter(3, false)}},
-                 "",
-                 "etcd adds no member until all voters work, and m3 (a3) does not answer this "
-                 "machine: start it, or use a machine that reaches it. If it is lost, remove it: "
-                 "etcd-monitor member remove m3"},
+        PlanCase{
+            "AddWhileAnotherIsDown",
+            add_m4(),
+            {{leader(1), voter(2), voter(3, false)}},
+            "",
+            "etcd does not add a member until all voters are up, and m3 (a3) is unreachable from "
+            "this machine: start it, or use a machine that can reach it. If it is lost, remove it: "
+            "etcd-monitor member remove m3"},
         PlanCase{"AddWithAnotherLearner",
                  add_m4(),
                  {{leader(1), voter(2), voter(3), learner(5)}},
                  "",
-                 "m5 (a5) is a learner, and etcd allows one before 3.6"},
+                 "m5 (a5) is a learner, and etcd before 3.6 allows only one"},
         PlanCase{"AddWithAnotherLearnerIn3_6", add_m4(),
                  running("3.6.14", {{leader(1), voter(2), voter(3), learner(5)}}),
                  "add start promote"},
         PlanCase{"AddToFiveWhileOneIsDownIn3_5_29", add_m4(),
                  running("3.5.29", {{leader(1), voter(2), voter(3), voter(5), voter(6, false)}}),
-                 "", "etcd adds no member until all voters work, and m6"},
+                 "", "etcd does not add a member until all voters are up, and m6"},
         PlanCase{"AddToFiveWhileOneIsDownIn3_5_30", add_m4(),
                  running("3.5.30", {{leader(1), voter(2), voter(3), voter(5), voter(6, false)}}),
                  "add start promote"},
         PlanCase{
             "AddToFiveWhileTwoAreDownIn3_6_11", add_m4(),
             running("3.6.11", {{leader(1), voter(2), voter(3), voter(5, false), voter(6, false)}}),
-            "", "etcd adds a member while 4 of 5 voters work, and m5"},
+            "", "etcd only adds a member while at least 4 of 5 voters are up, and m5"},
         PlanCase{"AddToThreeWhileOneIsDownIn3_6_11", add_m4(),
                  running("3.6.11", {{leader(1), voter(2), voter(3, false)}}), "",
-                 "etcd adds no member until all voters work, and m3"},
+                 "etcd does not add a member until all voters are up, and m3"},
         PlanCase{"AddThatWasAddedBefore",
                  add_m4(),
                  {{leader(1), voter(2), voter(3), unstarted(4)}},
@@ -152,15 +153,15 @@ INSTANTIATE_TEST_SUITE_P(
         PlanCase{"AddSeveralAtOnce",
                  {Kind::kAdd, "m4,m5", {.peer_urls = {url_of(4)}}},
                  {{leader(1)}},
-                 "\"m4,m5\" cannot be the name of a member"},
+                 "\"m4,m5\" is not a valid member name"},
         PlanCase{"ReplaceBySeveral",
                  {Kind::kReplace, "m2", {.name = "a,b"}},
                  {{leader(1), voter(2, false), voter(3)}},
-                 "\"a,b\" cannot be the name of a member"},
+                 "\"a,b\" is not a valid member name"},
         PlanCase{"AddWithTheNameOfAnother",
                  {Kind::kAdd, "m1", {.peer_urls = {url_of(4)}}},
                  {{leader(1)}},
-                 "m1 (a1) has this name already"},
+                 "m1 (a1) already has this name"},
         PlanCase{"AddWithTheAddressOfAnother",
                  {Kind::kAdd, "m4", {.peer_urls = {url_of(1)}}},
                  {{leader(1)}},
@@ -180,8 +181,8 @@ INSTANTIATE_TEST_SUITE_P(
                  remove_m2(),
                  {{leader(1), voter(2), voter(3), voter(4), voter(5, false)}},
                  "",
-                 "no running member is removed until all others work, and m5 (a5) does not answer "
-                 "this machine: start it, or use a machine that reaches it"},
+                 "a running member cannot be removed until all others are up, and m5 (a5) is "
+                 "unreachable from this machine: start it, or use a machine that can reach it"},
         PlanCase{"RemoveALivingOneWhileAnotherIsBehind",
                  remove_m2(),
                  {{following(leader(1), 1), following(voter(2), 1), lagging(3)}},
@@ -191,7 +192,7 @@ INSTANTIATE_TEST_SUITE_P(
                  remove_m2(),
                  {{following(voter(1), 2), voter(2, false), following(voter(3), 2)}},
                  "",
-                 "m2 (a2) is the leader, but does not answer at"},
+                 "m2 (a2) is the leader, but is not responding at"},
         PlanCase{"RemoveTheOnlyVoter", remove_m2(), {{leader(2)}}, "", "is the only voter"},
         PlanCase{"RemoveALearner", remove_m2(), {{leader(1), learner(2)}}, "remove:a2"},
         PlanCase{"RemoveWithoutQuorum",
@@ -212,7 +213,7 @@ INSTANTIATE_TEST_SUITE_P(
                  replace_m2(),
                  {{leader(1), voter(2, false), voter(3), voter(4), voter(5, false)}},
                  "remove:a2",
-                 "etcd adds no member until all voters work, and m5 (a5) does not answer"},
+                 "etcd does not add a member until all voters are up, and m5 (a5) is unreachable"},
         PlanCase{"ReplaceALivingOne",
                  replace_m2_by_m4(),
                  {{leader(1), voter(2), voter(3)}},
@@ -228,7 +229,7 @@ INSTANTIATE_TEST_SUITE_P(
         PlanCase{"ReplaceALivingOneAtItsAddress",
                  replace_m2(),
                  {{leader(1), voter(2), voter(3)}},
-                 "m2 (a2) is up: if an earlier run has replaced it, nothing is left to do"},
+                 "m2 (a2) is up: if an earlier run has replaced it, there is nothing left to do"},
         PlanCase{"ReplaceOneThatWasRemovedBefore",
                  replace_m2_by_m4(),
                  {{leader(1), voter(3)}},
@@ -270,15 +271,15 @@ TEST(NextStep, StopsIfTheMemberThatWasDownAnswersAgain) {
   ASSERT_TRUE(goal);
   const auto next = next_step(*goal, {{leader(1), voter(2), voter(3)}});
   ASSERT_FALSE(next);
-  EXPECT_THAT(next.error().message, HasSubstr("m2 (a2) answers again"));
+  EXPECT_THAT(next.error().message, HasSubstr("m2 (a2) is responding again"));
 }
 
 TEST(MakePlan, ShowsTheQuorumAfterEachStep) {
   const ClusterState one_down{{leader(1), voter(2, false), voter(3)}};
   const auto plan = make_plan(*find_goal(replace_m2(), one_down), one_down);
   ASSERT_EQ(plan.steps.size(), 4U);
-  EXPECT_EQ(plan.steps[0].quorum, "2 of 2 voters up, quorum is 2: no room for a failure");
-  EXPECT_EQ(plan.steps[3].quorum, "3 of 3 voters up, quorum is 2: 1 more may fail");
+  EXPECT_EQ(plan.steps[0].quorum, "2 of 2 voters up, quorum is 2: no redundancy");
+  EXPECT_EQ(plan.steps[3].quorum, "3 of 3 voters up, quorum is 2: tolerates 1 failure");
   ASSERT_TRUE(plan.at_start);
   EXPECT_EQ(plan.at_start->members.size(), 3U);
 }

@@ -83,7 +83,7 @@ void check_downgrade(const UpgradeFacts& facts, UpgradeIssues& issues) {
   if (newer.empty()) return;
   issues.push_back(
       {Effect::kBlocks,
-       fmt::format("{} run{} {} already: {} would be a downgrade.", model::join_names(newer),
+       fmt::format("{} already run{} {}: {} would be a downgrade.", model::join_names(newer),
                    newer.size() == 1 ? "s" : "", to_string(newest), to_string(target)),
        fmt::format("Choose {} or newer.",
                    to_string(std::max(
@@ -99,18 +99,19 @@ void check_versions(const UpgradeFacts& facts, UpgradeIssues& issues) {
   if (oldest.minor < members.rbegin()->first.minor) {
     issues.push_back(
         {Effect::kBlocks,
-         fmt::format("An upgrade is not finished: {} still run{} {}.",
+         fmt::format("An earlier upgrade is incomplete: {} still run{} {}.",
                      model::join_names(members.begin()->second),
                      members.begin()->second.size() == 1 ? "s" : "", to_string(oldest)),
          "Finish it first.", upgrade_guide(target.minor)});
   }
   if (target.minor - oldest.minor > 1) {
-    issues.push_back({Effect::kBlocks,
-                      fmt::format("etcd upgrades one minor version at a time, and the cluster runs "
-                                  "{}.",
-                                  to_string(oldest)),
-                      fmt::format("Upgrade to {}.{} first.", oldest.major, oldest.minor + 1),
-                      upgrade_guide(target.minor)});
+    issues.push_back(
+        {Effect::kBlocks,
+         fmt::format("etcd can only be upgraded one minor version at a time, and the cluster runs "
+                     "{}.",
+                     to_string(oldest)),
+         fmt::format("Upgrade to {}.{} first.", oldest.major, oldest.minor + 1),
+         upgrade_guide(target.minor)});
     return;
   }
   const auto* const needed = needed_release(target.minor);
@@ -121,7 +122,7 @@ void check_versions(const UpgradeFacts& facts, UpgradeIssues& issues) {
   }
   issues.push_back(
       {Effect::kBlocks,
-       fmt::format("{} run{} {}, and {}.{} needs {} or newer on all members: {}.",
+       fmt::format("{} run{} {}, but {}.{} requires {} or newer on all members: {}.",
                    model::join_names(old), old.size() == 1 ? "s" : "", to_string(oldest),
                    target.major, target.minor, to_string(needed->least), needed->reason),
        fmt::format(
@@ -132,7 +133,7 @@ void check_versions(const UpgradeFacts& facts, UpgradeIssues& issues) {
 }
 
 void check_known_faults(const UpgradeFacts& facts, UpgradeIssues& issues) {
-  constexpr std::string_view kChangelogs = "CHANGELOG files of etcd";
+  constexpr std::string_view kChangelogs = "etcd's CHANGELOG files";
   const auto traits = traits_of(facts);
   for (const auto& [release, names] : members_by_release(facts.view)) {
     // The upgrade itself replaces a release of the same branch.
@@ -142,9 +143,10 @@ void check_known_faults(const UpgradeFacts& facts, UpgradeIssues& issues) {
     const auto safest = release_before_upgrade(release.minor, traits);
     issues.push_back(
         {Effect::kEndangers,
-         fmt::format("etcd {} has known faults: {}.", to_string(release), fmt::join(faults, "; ")),
+         fmt::format("etcd {} has known bugs: {}.", to_string(release), fmt::join(faults, "; ")),
          safest ? fmt::format("Upgrade to {} first.", to_string(*safest))
-                : "Make a backup, and defragment or change no members until the upgrade is done.",
+                : "Take a backup, and do not defragment, add or remove members until the upgrade "
+                  "is done.",
          kChangelogs});
   }
   const auto safest = safest_release(facts.target.minor, traits);
@@ -155,13 +157,13 @@ void check_known_faults(const UpgradeFacts& facts, UpgradeIssues& issues) {
   if (facts.target.patch < 0) {
     if (!has_safe_release) return;
     issues.push_back({Effect::kNote,
-                      fmt::format("The first release of {} without known faults is {}.",
+                      fmt::format("The first release of {} without known bugs is {}.",
                                   to_string(facts.target), to_string(*safest)),
                       fix, kChangelogs});
   } else if (const auto faults = faults_of(facts.target, traits, has_safe_release);
              !faults.empty()) {
     issues.push_back({Effect::kEndangers,
-                      fmt::format("etcd {} has known faults: {}.", to_string(facts.target),
+                      fmt::format("etcd {} has known bugs: {}.", to_string(facts.target),
                                   fmt::join(faults, "; ")),
                       fix, kChangelogs});
   }
@@ -172,7 +174,7 @@ void check_health(const UpgradeFacts& facts, UpgradeIssues& issues) {
   for (const auto& verdict : assessment.verdicts) {
     if (!model::counts_against_health(verdict)) continue;
     issues.push_back({Effect::kBlocks, verdict.summary,
-                      "Repair it first: every member must be healthy before one is restarted.",
+                      "Fix this first: every member must be healthy before one is restarted.",
                       upgrade_guide(facts.target.minor)});
   }
   if (!assessment.healthy) {
@@ -185,10 +187,10 @@ void check_health(const UpgradeFacts& facts, UpgradeIssues& issues) {
     issues.push_back(
         // Nothing shows whether an interruption is planned.
         {quorum.available == quorum.voters ? Effect::kNote : Effect::kEndangers,
-         fmt::format("No member may fail ({} of {} voters are up): the cluster accepts no writes "
-                     "while a member restarts.",
+         fmt::format("The cluster has no redundancy ({} of {} voters are up): it cannot accept "
+                     "writes while a member restarts.",
                      quorum.available, quorum.voters),
-         quorum.voters < 3 ? "Add members until there are 3, or plan an interruption."
+         quorum.voters < 3 ? "Add members until there are 3, or plan for downtime."
                            : "Start the members that are down.",
          {}});
   }
@@ -221,8 +223,8 @@ void check_stored_members(const UpgradeFacts& facts, UpgradeIssues& issues) {
   if (!enters_minor(facts, 6)) return;
   if (!facts.stored_members) {
     issues.push_back({Effect::kNote,
-                      "Removed members that are still in the database (\"zombie\" members) were "
-                      "not looked for: that needs a snapshot.",
+                      "The check for removed members that are still in the database (\"zombie\" "
+                      "members) was skipped: it requires a snapshot.",
                       "etcd-monitor ctl snapshot save FILE, then add --snapshot=FILE.", kSource});
     return;
   }
@@ -233,17 +235,17 @@ void check_stored_members(const UpgradeFacts& facts, UpgradeIssues& issues) {
     const auto name = known.name.empty() ? to_hex(stored.id)
                                          : fmt::format("{} ({})", known.name, to_hex(stored.id));
     if (member == listed.end()) {
-      issues.push_back({Effect::kBlocks,
-                        fmt::format("{} is not a member, but the database still has it: it would "
-                                    "return with 3.6.",
-                                    name),
-                        std::string(kFix), kSource});
+      issues.push_back(
+          {Effect::kBlocks,
+           fmt::format(
+               "{} is not a member, but is still in the database: it would reappear in 3.6.", name),
+           std::string(kFix), kSource});
     } else if (stored.learner && !member->learner) {
       issues.push_back(
           {Effect::kBlocks,
-           fmt::format("{} is a voter, but a learner in the database: it would lose its vote with "
-                       "3.6.",
-                       name),
+           fmt::format(
+               "{} is a voter, but a learner in the database: it would lose its vote in 3.6.",
+               name),
            std::string(kFix), kSource});
     }
   }
@@ -271,19 +273,19 @@ void check_flags(const UpgradeFacts& facts, UpgradeIssues& issues) {
   for (const auto& [flag, use] : removed_flags) {
     issues.push_back(
         {Effect::kBlocks,
-         fmt::format("{} start{} with --{}, which {}.{} does not have: it would not start.",
-                     model::join_names(use.members), use.members.size() == 1 ? "s" : "", flag,
-                     facts.target.major, facts.target.minor),
-         use.instead.empty() ? std::string("Delete the flag before the upgrade.")
+         fmt::format(
+             "{} start{} with --{}, which {}.{} does not support: etcd would fail to start.",
+             model::join_names(use.members), use.members.size() == 1 ? "s" : "", flag,
+             facts.target.major, facts.target.minor),
+         use.instead.empty() ? std::string("Remove the flag before the upgrade.")
                              : fmt::format("Before the upgrade, {}.", use.instead),
          upgrade_guide(facts.target.minor)});
   }
   issues.push_back(
       {Effect::kNote,
-       unknown.empty()
-           ? std::string("Settings in environment variables and configuration files cannot be seen "
-                         "from outside.")
-           : fmt::format("The flags of {} cannot be seen.", model::join_names(unknown)),
+       unknown.empty() ? std::string("Settings in environment variables and configuration files "
+                                     "cannot be checked remotely.")
+                       : fmt::format("The flags of {} cannot be read.", model::join_names(unknown)),
        "Compare them with the removed flags in the upgrade guide.",
        upgrade_guide(facts.target.minor)});
 }
@@ -298,15 +300,15 @@ void check_v2_data(const UpgradeFacts& facts, UpgradeIssues& issues) {
   }
   if (keys > 0) {
     issues.push_back({Effect::kBlocks,
-                      fmt::format("The cluster has v2 data ({} keys at the top level), with which "
-                                  "3.6 does not start.",
+                      fmt::format("The cluster has v2 data ({} keys at the top level), which "
+                                  "prevents 3.6 from starting.",
                                   keys),
                       "Migrate or delete it, and check with `etcdutl check v2store`.",
                       upgrade_guide(6)});
   } else if (!is_served) {
-    issues.push_back({Effect::kNote, "Old v2 data cannot be seen while the v2 API is off.",
-                      "If it was ever on (--enable-v2), run `etcdutl check v2store --data-dir=DIR` "
-                      "of 3.5.32 or newer on a member.",
+    issues.push_back({Effect::kNote, "Old v2 data cannot be detected while the v2 API is disabled.",
+                      "If it was ever enabled (--enable-v2), run `etcdutl check v2store "
+                      "--data-dir=DIR` from etcd 3.5.32 or newer on a member.",
                       upgrade_guide(6)});
   }
 }
@@ -315,20 +317,21 @@ void check_authentication(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const auto members = members_by_release(facts.view);
   const bool from_3_4 = !members.empty() && members.begin()->first.minor == 4;
   if (!from_3_4 || !facts.uses_authentication) return;
-  issues.push_back({Effect::kBlocks,
-                    "With authentication, members of 3.4 and 3.5 cannot work in one cluster.",
-                    "Stop all members and start them with 3.5, or disable authentication during "
-                    "the upgrade.",
-                    upgrade_guide(5)});
+  issues.push_back(
+      {Effect::kBlocks,
+       "With authentication enabled, 3.4 and 3.5 members cannot run in the same cluster.",
+       "Stop all members and start them with 3.5, or disable authentication during "
+       "the upgrade.",
+       upgrade_guide(5)});
 }
 
 void check_backup(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const auto now = facts.view.observation.at.wall;
   constexpr std::string_view kFix =
-      "etcd-monitor ctl snapshot save FILE, then add --snapshot=FILE: a downgrade brings back no "
-      "data.";
+      "etcd-monitor ctl snapshot save FILE, then add --snapshot=FILE: a downgrade does not recover "
+      "lost data.";
   if (!facts.last_backup) {
-    issues.push_back({Effect::kEndangers, "No backup is known.", std::string(kFix),
+    issues.push_back({Effect::kEndangers, "There is no known backup.", std::string(kFix),
                       upgrade_guide(facts.target.minor)});
   } else if (now - *facts.last_backup > kOldBackup) {
     issues.push_back(
@@ -342,8 +345,8 @@ void describe_downgrade(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const int minor = facts.target.minor;
   if (!enters_minor(facts, minor)) return;
   issues.push_back({Effect::kNote,
-                    fmt::format("After the upgrade, the cluster can go back to 3.{}{}.", minor - 1,
-                                minor == 5 ? " if authentication is off" : ""),
+                    fmt::format("After the upgrade, the cluster can be downgraded to 3.{}{}.",
+                                minor - 1, minor == 5 ? " if authentication is disabled" : ""),
                     downgrade_steps(minor), downgrade_guide(minor)});
 }
 
@@ -356,7 +359,7 @@ void check_endpoints(const UpgradeFacts& facts, UpgradeIssues& issues) {
       issues.push_back({Effect::kEndangers,
                         fmt::format("{} is the peer URL of {}, where 3.6 does not serve clients.",
                                     endpoint.url, member.name),
-                        "Use its client URL, also in all other clients.",
+                        "Use its client URL, both here and in all other clients.",
                         "etcd.io: Announcing etcd v3.6.0"});
     }
   }

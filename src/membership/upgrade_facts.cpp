@@ -23,16 +23,16 @@ constexpr int kFirst = 5;
 constexpr std::array kNeededReleases{
     NeededRelease{6,
                   {3, 5, 32},
-                  "older ones have faults that can break the upgrade, such as removed members that "
-                  "come back, or v2 data in the WAL that is not detected",
+                  "older releases have bugs that can break the upgrade, such as removed members "
+                  "that reappear, or v2 data in the WAL that is not detected",
                   "etcd.io: Upgrade etcd from v3.5 to v3.6"},
     NeededRelease{7,
                   {3, 6, 11},
-                  "older ones may not work together with 3.7 in one cluster",
+                  "older releases may not work with 3.7 in the same cluster",
                   "etcd.io: Upgrade etcd from v3.6 to v3.7"},
 };
 
-constexpr std::string_view kMigrateV2 = "migrate or delete the v2 data, then delete the flag";
+constexpr std::string_view kMigrateV2 = "migrate or delete the v2 data, then remove the flag";
 constexpr std::string_view kNewName = "use the name without `experimental-`, or --feature-gates";
 
 // From etcd's sources of each branch; those of 3.5 were tried.
@@ -49,8 +49,8 @@ constexpr std::array kRemovedFlags{
     RemovedFlag{"proxy", 6, ""},
     RemovedFlag{"proxy-*", 6, ""},
     RemovedFlag{"experimental-*", 7, kNewName},
-    RemovedFlag{"discovery", 7, "delete it: only a new cluster uses it"},
-    RemovedFlag{"discovery-proxy", 7, "delete it: only a new cluster uses it"},
+    RemovedFlag{"discovery", 7, "remove it: only a new cluster uses it"},
+    RemovedFlag{"discovery-proxy", 7, "remove it: only a new cluster uses it"},
 };
 
 bool matches(std::string_view pattern, std::string_view flag) {
@@ -85,11 +85,11 @@ std::string_view upgrade_guide(int to_minor) {
 
 std::string downgrade_steps(int from_minor) {
   if (from_minor <= kFirst) {
-    return "Replace one member after the other by 3.4.32 or newer, started with "
+    return "Switch the members one at a time to 3.4.32 or newer, started with "
            "--next-cluster-version-compatible.";
   }
   return fmt::format(
-      "etcd-monitor ctl downgrade enable 3.{}, then replace one member after the other.",
+      "etcd-monitor ctl downgrade enable 3.{}, then downgrade the members one at a time.",
       from_minor - 1);
 }
 

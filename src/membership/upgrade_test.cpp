@@ -91,13 +91,14 @@ INSTANTIATE_TEST_SUITE_P(
         UpgradeCase{"OneOldPatchRelease",
                     [](Cluster& c) { c.view.observation.members[1].status->version = "3.5.31"; },
                     "blocks: m2 runs 3.5.31, and 3.6 needs 3.5.32"},
-        UpgradeCase{"TwoMinorVersions",
-                    [](Cluster& c) {
-                      c.view = running("3.4.45");
-                      c.target = "3.6";
-                    },
-                    "blocks: etcd upgrades one minor version at a time, and the cluster runs "
-                    "3.4.45."},
+        UpgradeCase{
+            "TwoMinorVersions",
+            [](Cluster& c) {
+              c.view = running("3.4.45");
+              c.target = "3.6";
+            },
+            "blocks: etcd can only be upgraded one minor version at a time, and the cluster runs "
+            "3.4.45."},
         UpgradeCase{"OldPatchReleaseOf3_6",
                     [](Cluster& c) {
                       c.view = running("3.6.10");
@@ -106,7 +107,7 @@ INSTANTIATE_TEST_SUITE_P(
                     "3.7 needs 3.6.11 or newer"},
         UpgradeCase{"UnfinishedUpgrade",
                     [](Cluster& c) { c.view.observation.members[0].status->version = "3.6.14"; },
-                    "blocks: An upgrade is not finished: m2 and m3 still run 3.5.33."},
+                    "blocks: An earlier upgrade is incomplete: m2 and m3 still run 3.5.33."},
         UpgradeCase{"UnhealthyMember",
                     [](Cluster& c) {
                       model::Verdict verdict;
@@ -121,13 +122,13 @@ INSTANTIATE_TEST_SUITE_P(
                       c.view.assessment.quorum.available = 2;
                       c.view.assessment.quorum.failures_tolerated = 0;
                     },
-                    "endangers: No member may fail (2 of 3 voters are up)"},
+                    "endangers: The cluster has no redundancy (2 of 3 voters are up)"},
         UpgradeCase{"Learner",
                     [](Cluster& c) { c.view.observation.membership.members[2].learner = true; },
                     "blocks: m3 is a learner."},
         UpgradeCase{"RemovedMemberInTheDatabase",
                     [](Cluster& c) { c.stored->push_back({.id = MemberId{0xdead}, .name = "m9"}); },
-                    "blocks: m9 (dead) is not a member, but the database still has it"},
+                    "blocks: m9 (dead) is not a member, but is still in the database"},
         UpgradeCase{"VoterThatIsALearnerInTheDatabase",
                     [](Cluster& c) {
                       c.stored->push_back({.id = MemberId{0xa2}, .name = "m2", .learner = true});
@@ -142,27 +143,27 @@ INSTANTIATE_TEST_SUITE_P(
                       c.settings = {{.member = "m1", .flags = {{"name", "enable-v2"}}},
                                     {.member = "m3", .flags = {{"enable-v2"}}}};
                     },
-                    "blocks: m1 and m3 start with --enable-v2, which 3.6 does not have"},
+                    "blocks: m1 and m3 start with --enable-v2, which 3.6 does not support"},
         UpgradeCase{"V2DeprecationNotYet",
                     [](Cluster& c) {
                       c.settings = {{.member = "m1", .flags = {{"v2-deprecation=not-yet"}}},
                                     {.member = "m3", .flags = {{"v2-deprecation=write-only"}}}};
                     },
-                    "blocks: m1 starts with --v2-deprecation=not-yet, which 3.6 does not have"},
+                    "blocks: m1 starts with --v2-deprecation=not-yet, which 3.6 does not support"},
         UpgradeCase{"ExperimentalFlagsOf3_7",
                     [](Cluster& c) {
                       c.view = running("3.6.14");
                       c.target = "3.7.1";
                       c.settings = {{.member = "m1", .flags = {{"experimental-memory-mlock"}}}};
                     },
-                    "m1 starts with --experimental-memory-mlock, which 3.7 does not have"},
+                    "m1 starts with --experimental-memory-mlock, which 3.7 does not support"},
         UpgradeCase{"DiscoveryOf3_7",
                     [](Cluster& c) {
                       c.view = running("3.6.14");
                       c.target = "3.7.1";
                       c.settings = {{.member = "m1", .flags = {{"discovery=https://a/b"}}}};
                     },
-                    "blocks: m1 starts with --discovery, which 3.7 does not have"},
+                    "blocks: m1 starts with --discovery, which 3.7 does not support"},
         UpgradeCase{"OldLogger",
                     [](Cluster& c) {
                       c.view = running("3.4.45");
@@ -186,7 +187,7 @@ INSTANTIATE_TEST_SUITE_P(
                                                 "next-cluster-version-compatible"}}}};
                     },
                     "blocks: m1 starts with --experimental-backend-bbolt-freelist-type, which 3.5 "
-                    "does not have: it would not start.\nblocks: m1 starts with "
+                    "does not support: etcd would fail to start.\nblocks: m1 starts with "
                     "--next-cluster-version-compatible, which 3.5"},
         UpgradeCase{"LearnerOf3_6",
                     [](Cluster& c) {
@@ -201,7 +202,7 @@ INSTANTIATE_TEST_SUITE_P(
                       c.target = "3.5.33";
                       c.uses_authentication = true;
                     },
-                    "blocks: With authentication, members of 3.4 and 3.5 cannot work"},
+                    "blocks: With authentication enabled, 3.4 and 3.5 members cannot run"},
         UpgradeCase{"NoBackup", [](Cluster& c) { c.last_backup.reset(); },
                     "endangers: No backup is known."},
         UpgradeCase{"OldBackup", [](Cluster& c) { c.last_backup = kToday - 72h; },
@@ -213,13 +214,13 @@ INSTANTIATE_TEST_SUITE_P(
                     },
                     "endangers: http://a:2380 is the peer URL of m1"},
         UpgradeCase{"FaultsOfTheTarget", [](Cluster& c) { c.target = "3.6.3"; },
-                    "endangers: etcd 3.6.3 has known faults: defragmenting while a snapshot"},
+                    "endangers: etcd 3.6.3 has known bugs: defragmenting while a snapshot"},
         UpgradeCase{"SecurityHolesOfTheTargetWithAuthentication",
                     [](Cluster& c) {
                       c.target = "3.6.13";
                       c.uses_authentication = true;
                     },
-                    "endangers: etcd 3.6.13 has known faults: a permission on one key"},
+                    "endangers: etcd 3.6.13 has known bugs: a permission on one key"},
         UpgradeCase{"SecurityHolesThatNeedAuthentication", [](Cluster& c) { c.target = "3.6.13"; },
                     ""},
         UpgradeCase{"WithinAMinorVersion",
@@ -233,19 +234,19 @@ INSTANTIATE_TEST_SUITE_P(
                       c.view = running("3.4.3");
                       c.target = "3.4.4";
                     },
-                    "endangers: etcd 3.4.4 has known faults"},
+                    "endangers: etcd 3.4.4 has known bugs"},
         UpgradeCase{"Downgrade",
                     [](Cluster& c) {
                       c.view = running("3.5.16");
                       c.target = "3.5.10";
                     },
-                    "blocks: m1, m2 and m3 run 3.5.16 already: 3.5.10 would be a downgrade."},
+                    "blocks: m1, m2 and m3 already run 3.5.16: 3.5.10 would be a downgrade."},
         UpgradeCase{"FaultsOfTheRunningRelease",
                     [](Cluster& c) {
                       c.view = running("3.6.4");
                       c.target = "3.7.1";
                     },
-                    "endangers: etcd 3.6.4 has known faults: defragmenting while"}),
+                    "endangers: etcd 3.6.4 has known bugs: defragmenting while"}),
     testing::PrintToStringParamName());
 
 TEST(UpgradeAdvice, SaysHowToGoBack) {

@@ -74,8 +74,8 @@ Result<std::set<MemberId>> find_members(const std::vector<Candidate>& members,
 }
 
 std::string describe_margin(int failures_tolerated) {
-  if (failures_tolerated == 0) return "It stops if one more member fails.";
-  return fmt::format("{} more member{} may fail.", failures_tolerated,
+  if (failures_tolerated == 0) return "Losing one more member stops the cluster.";
+  return fmt::format("It tolerates the loss of {} more member{}.", failures_tolerated,
                      failures_tolerated == 1 ? "" : "s");
 }
 
@@ -86,21 +86,22 @@ std::string describe(const std::string& cluster, const Outlook& outlook,
   if (!outlook.can_lead.empty()) {
     auto text = outlook.writes
                     ? fmt::format("{}, {} accepts reads and writes.", when, cluster)
-                    : fmt::format("{}, {} accepts reads, but no writes: its database is full.",
+                    : fmt::format("{}, {} accepts reads but not writes: its database is full.",
                                   when, cluster);
     if (outlook.needs_election)
-      text += " Requests wait for about a second, until a new leader is elected.";
+      text += " Requests stall for about a second, until a new leader is elected.";
     return text + " " + describe_margin(outlook.failures_tolerated);
   }
   auto text = fmt::format(
-      "{}, {} accepts no writes: {} of {} voting members {} up, and {} {}.", when, cluster,
+      "{}, {} cannot accept writes: {} of {} voting members {} up, and {} {}.", when, cluster,
       outlook.available, outlook.voters, outlook.available == 1 ? "is" : "are", outlook.quorum_size,
-      outlook.available < outlook.quorum_size ? "are needed" : "of them must reach each other");
+      outlook.available < outlook.quorum_size ? "are needed"
+                                              : "of them must be able to reach each other");
   if (!up.empty())
-    text += fmt::format(" Serializable reads from {} still work, but may return outdated data.",
+    text += fmt::format(" Serializable reads from {} still work, but may return stale data.",
                         model::join_names(up));
   if (outlook.available < outlook.quorum_size)
-    text += fmt::format(" It works again when {} of the others {} up.",
+    text += fmt::format(" The cluster recovers when {} of the other members {} back up.",
                         outlook.quorum_size - outlook.available,
                         outlook.quorum_size - outlook.available == 1 ? "is" : "are");
   return text;

@@ -73,15 +73,16 @@ INSTANTIATE_TEST_SUITE_P(
                    3,
                    {"m1", "m2", "m3"},
                    1,
-                   "Now, shop accepts reads and writes. 1 more member may fail."},
-        WhatIfCase{"AFollower",
-                   3,
-                   nothing,
-                   {"m2"},
-                   2,
-                   {"m1", "m3"},
-                   0,
-                   "Without m2, shop accepts reads and writes. It stops if one more member fails."},
+                   "Now, shop accepts reads and writes. It tolerates the loss of 1 more member."},
+        WhatIfCase{
+            "AFollower",
+            3,
+            nothing,
+            {"m2"},
+            2,
+            {"m1", "m3"},
+            0,
+            "Without m2, shop accepts reads and writes. Losing one more member stops the cluster."},
         WhatIfCase{"TheLeaderById",
                    3,
                    nothing,
@@ -90,24 +91,26 @@ INSTANTIATE_TEST_SUITE_P(
                    {"m2", "m3"},
                    0,
                    "until a new leader is elected"},
-        WhatIfCase{"TwoOfThree",
-                   3,
-                   nothing,
-                   {"m2", "m3"},
-                   1,
-                   {},
-                   0,
-                   "Without m2 and m3, shop accepts no writes: 1 of 3 voting members is up, and 2 "
-                   "are needed. Serializable reads from m1 still work, but may return outdated "
-                   "data. It works again when 1 of the others is up."},
-        WhatIfCase{"All",
-                   3,
-                   nothing,
-                   {"m1", "m2", "m3"},
-                   0,
-                   {},
-                   0,
-                   "0 of 3 voting members are up, and 2 are needed. It works again when 2 of"},
+        WhatIfCase{
+            "TwoOfThree",
+            3,
+            nothing,
+            {"m2", "m3"},
+            1,
+            {},
+            0,
+            "Without m2 and m3, shop cannot accept writes: 1 of 3 voting members is up, and 2 "
+            "are needed. Serializable reads from m1 still work, but may return stale data. The "
+            "cluster recovers when 1 of the other members is back up."},
+        WhatIfCase{
+            "All",
+            3,
+            nothing,
+            {"m1", "m2", "m3"},
+            0,
+            {},
+            0,
+            "0 of 3 voting members are up, and 2 are needed. The cluster recovers when 2 of"},
         WhatIfCase{"TwoOfFive", 5, nothing, {"m1", "m2"}, 3, {"m3", "m4", "m5"}, 0, "It stops"},
         WhatIfCase{"OneOfFour", 4, nothing, {"m4"}, 3, {"m1", "m2", "m3"}, 0, "It stops"},
         WhatIfCase{"OneWhileAnotherIsDown",
@@ -117,7 +120,7 @@ INSTANTIATE_TEST_SUITE_P(
                    1,
                    {},
                    0,
-                   "accepts no writes"},
+                   "cannot accept writes"},
         WhatIfCase{"TheOneThatIsDown",
                    3,
                    [](model::ClusterView& view) { take_down(view, 2); },
@@ -134,7 +137,7 @@ INSTANTIATE_TEST_SUITE_P(
             3,
             {"m1", "m2", "m3"},
             1,
-            "1 more member may fail"},
+            "It tolerates the loss of 1 more member"},
         WhatIfCase{"OnlyPeersReachIt",
                    3,
                    [](model::ClusterView& view) {
@@ -153,7 +156,7 @@ INSTANTIATE_TEST_SUITE_P(
                    2,
                    {},
                    0,
-                   "2 of 3 voting members are up, and 2 of them must reach"},
+                   "2 of 3 voting members are up, and 2 of them must be able to reach"},
         WhatIfCase{"APartitionWithoutFailures",
                    3,
                    [](model::ClusterView& view) { cut(view, 0, 1); },
@@ -184,7 +187,7 @@ INSTANTIATE_TEST_SUITE_P(
                    3,
                    {},
                    0,
-                   "accepts no writes"}),
+                   "cannot accept writes"}),
     testing::PrintToStringParamName());
 
 TEST(WhatIfMembers, ListsWhatIsDownAlready) {
@@ -205,7 +208,7 @@ TEST(WhatIfMembers, AFullDatabaseTakesNoWrites) {
   ASSERT_TRUE(outlook);
   EXPECT_FALSE(outlook->writes);
   EXPECT_TRUE(outlook->linearizable_reads);
-  EXPECT_THAT(outlook->summary, HasSubstr("accepts reads, but no writes: its database is full"));
+  EXPECT_THAT(outlook->summary, HasSubstr("accepts reads but not writes: its database is full"));
 }
 
 TEST(WhatIfMembers, NamesTheMembersIfOneIsUnknown) {
