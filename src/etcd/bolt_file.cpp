@@ -93,7 +93,7 @@ class TreeWalk {
 
   Result<void> buckets(std::uint64_t root, const Visit& on_bucket) {
     return tree(root, 0, [&on_bucket](const Element& element) -> Result<void> {
-      if (!element.is_bucket) return damaged("a key outside of all buckets");
+      if (!element.is_bucket) return damaged("a key is not in any bucket");
       return on_bucket(element);
     });
   }
@@ -102,9 +102,9 @@ class TreeWalk {
   // NOLINTNEXTLINE(misc-no-recursion)
   Result<void> keys(const Element& bucket, const Visit& on_key) {
     const auto value = bucket.value;
-    if (value.size() < kBucketHeader) return damaged("a bucket without its header");
+    if (value.size() < kBucketHeader) return damaged("a bucket has no header");
     const Visit visit = [&on_key](const Element& element) -> Result<void> {
-      if (element.is_bucket) return damaged("a bucket in a bucket");
+      if (element.is_bucket) return damaged("unexpected nested bucket");
       return on_key(element);
     };
     const auto outer = std::exchange(last_, {});
@@ -114,7 +114,7 @@ class TreeWalk {
     if (root != 0) {
       done = tree(root, 0, visit);
     } else if (value.size() < kBucketHeader + kPageHeader) {
-      done = damaged("a bucket without its page");
+      done = damaged("a bucket has no page");
     } else {
       const auto bytes = value.substr(kBucketHeader);
       done = elements(Page{.flags = number_at<std::uint16_t>(bytes, 8),
@@ -144,10 +144,10 @@ class TreeWalk {
           fmt::format("page {} says it is page {}", id, number_at<std::uint64_t>(rest, 0)));
     }
     if (id + length > seen_.size() || length * page_size_ > rest.size()) {
-      return damaged(fmt::format("page {} is longer than the file", id));
+      return damaged(fmt::format("page {} extends past the end of the file", id));
     }
     for (std::uint64_t i = id; i < id + length; ++i) {
-      if (seen_[i]) return damaged(fmt::format("page {} is reached twice", i));
+      if (seen_[i]) return damaged(fmt::format("page {} is referenced twice", i));
       seen_[i] = true;
     }
     page.bytes = rest.substr(0, length * page_size_);
@@ -174,7 +174,8 @@ class TreeWalk {
       element.child = number_at<std::uint64_t>(page.bytes, at + 8);
     }
     if (at + offset + key_size + value_size > page.bytes.size()) {
-      return damaged(fmt::format("element {} of page {} leaves the page", index, page.id));
+      return damaged(
+          fmt::format("element {} of page {} extends past the end of the page", index, page.id));
     }
     element.key = page.bytes.substr(at + offset, key_size);
     element.value = page.bytes.substr(at + offset + key_size, value_size);

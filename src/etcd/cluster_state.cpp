@@ -147,8 +147,9 @@ bool ClusterState::has_alarm(model::AlarmType type) const {
 std::string quorum_summary(std::size_t voters, std::size_t up) {
   const auto quorum = quorum_of(voters);
   const std::string tolerance = up < quorum    ? "the cluster stops"
-                                : up == quorum ? "no room for a failure"
-                                               : fmt::format("{} more may fail", up - quorum);
+                                : up == quorum ? "no redundancy"
+                                               : fmt::format("tolerates {} failure{}", up - quorum,
+                                                             up - quorum == 1 ? "" : "s");
   return fmt::format("{} of {} voters up, quorum is {}: {}", up, voters, quorum, tolerance);
 }
 

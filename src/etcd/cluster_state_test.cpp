@@ -28,10 +28,10 @@ MemberState learner(std::uint64_t id) {
 }
 
 TEST(QuorumSummary, CountsTheFailuresThatAreTolerated) {
-  EXPECT_EQ(quorum_summary(3, 3), "3 of 3 voters up, quorum is 2: 1 more may fail");
-  EXPECT_EQ(quorum_summary(3, 2), "2 of 3 voters up, quorum is 2: no room for a failure");
+  EXPECT_EQ(quorum_summary(3, 3), "3 of 3 voters up, quorum is 2: tolerates 1 failure");
+  EXPECT_EQ(quorum_summary(3, 2), "2 of 3 voters up, quorum is 2: no redundancy");
   EXPECT_EQ(quorum_summary(4, 2), "2 of 4 voters up, quorum is 3: the cluster stops");
-  EXPECT_EQ(quorum_summary(1, 1), "1 of 1 voters up, quorum is 1: no room for a failure");
+  EXPECT_EQ(quorum_summary(1, 1), "1 of 1 voters up, quorum is 1: no redundancy");
 }
 
 TEST(ClusterState, TakesMissingAttributesFromTheListOfAnotherMember) {
@@ -76,7 +76,7 @@ TEST(DefragmentOrder, PutsTheLeaderLastAndSkipsUnsuitableMembers) {
   const auto order = defragment_order(state, skipped);
   EXPECT_THAT(order, ElementsAre(MemberId{2}, MemberId{3}, MemberId{1}));
   EXPECT_THAT(skipped, ElementsAre(HasSubstr("receiving a snapshot"), HasSubstr("learner"),
-                                   HasSubstr("does not respond")));
+                                   HasSubstr("is not responding")));
 }
 
 TEST(QuorumDanger, CountsTheMemberThatIsDefragmentedAsDown) {
@@ -87,13 +87,15 @@ TEST(QuorumDanger, CountsTheMemberThatIsDefragmentedAsDown) {
   };
   const Case cases[] = {
       {"OneVoter", {{voter(1)}}, ""},
-      {"TwoVoters", {{voter(1), voter(2)}}, "2 voters have no quorum"},
+      {"TwoVoters", {{voter(1), voter(2)}}, "2 voters loses quorum"},
       {"ThreeVoters", {{voter(1), voter(2), voter(3)}}, ""},
-      {"OneOfThreeIsDown", {{voter(1), voter(2), voter(3, false)}}, "1 of 3 voters do not answer"},
+      {"OneOfThreeIsDown",
+       {{voter(1), voter(2), voter(3, false)}},
+       "1 of 3 voters are not responding"},
       {"OneOfFiveIsDown",
        {{voter(1), voter(2), voter(3), voter(4), voter(5, false)}},
-       "1 of 5 voters do not answer"},
-      {"ALearnerDoesNotCount", {{voter(1), voter(2), learner(3)}}, "2 voters have no quorum"},
+       "1 of 5 voters are not responding"},
+      {"ALearnerDoesNotCount", {{voter(1), voter(2), learner(3)}}, "2 voters loses quorum"},
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.name);
@@ -120,7 +122,8 @@ TEST(FindFullMember, LeavesRoomForTheLargestWrite) {
   EXPECT_THAT(find_full_member(state), IsEmpty()) << "the quotas are unknown";
   state.members[0].db_size_quota = 200 * kMiB;
   state.members[1].db_size_quota = 100 * kMiB;
-  EXPECT_THAT(find_full_member(state), HasSubstr("m2 (2) has 103809024 of at most 104857600"));
+  EXPECT_THAT(find_full_member(state),
+              HasSubstr("m2 (2) uses 103809024 of its quota of 104857600"));
   state.members[1].db_size = 98 * kMiB;
   EXPECT_THAT(find_full_member(state), IsEmpty());
 }

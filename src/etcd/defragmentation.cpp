@@ -67,7 +67,7 @@ std::vector<MemberId> defragment_order(const ClusterState& state,
     if (member.learner) {
       skipped.push_back(fmt::format("{} is skipped: it is a learner.", member.title()));
     } else if (!member.up) {
-      skipped.push_back(fmt::format("{} is skipped: it does not respond.", member.title()));
+      skipped.push_back(fmt::format("{} is skipped: it is not responding.", member.title()));
     } else if (newest - member.applied_index > kFarBehind) {
       skipped.push_back(
           fmt::format("{} is skipped: it is {} entries behind and may be receiving a snapshot.",
@@ -83,9 +83,10 @@ std::vector<MemberId> defragment_order(const ClusterState& state,
 std::string quorum_danger(const ClusterState& state) {
   const auto voters = state.voters();
   const auto up = state.voters_up();
-  if (up < voters) return fmt::format("{} of {} voters do not answer", voters - up, voters);
+  if (up < voters) return fmt::format("{} of {} voters are not responding", voters - up, voters);
   if (voters > 1 && up - 1 < quorum_of(voters))
-    return fmt::format("{} voters have no quorum while one of them is defragmented", voters);
+    return fmt::format(
+        "a cluster of {} voters loses quorum while one of them is being defragmented", voters);
   return {};
 }
 
@@ -128,7 +129,7 @@ std::string find_full_member(const ClusterState& state) {
   for (const auto& member : state.members) {
     const auto quota = member.db_size_quota;
     if (member.up && quota > 0 && member.db_size + kLargestWrite >= quota)
-      return fmt::format("the database of {} has {} of at most {} bytes", member.title(),
+      return fmt::format("the database of {} uses {} of its quota of {} bytes", member.title(),
                          member.db_size, quota);
   }
   return {};

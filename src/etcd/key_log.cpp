@@ -52,7 +52,7 @@ Result<KeyLog> KeyLog::read(std::string_view bytes) {
   if (done) done = visit_key_bucket(file, count);
   if (done) return log;
   if (done.error().code != ErrorCode::kNotFound) return done.error();
-  return Error{ErrorCode::kInvalidArgument, "not a database of etcd: " + done.error().message};
+  return Error{ErrorCode::kInvalidArgument, "not an etcd database: " + done.error().message};
 }
 
 Result<std::int64_t> KeyLog::readable_revision(std::int64_t revision) const {

@@ -186,7 +186,7 @@ Task<Error> LeaseKeepAlive::send_renewals(std::shared_ptr<rpc::MessageStream> st
       if (lease.renew_at > now()) continue;
       // Waiting longer for a broken connection could outlast the lease.
       if (std::exchange(lease.awaits_response, true))
-        co_return Error{ErrorCode::kUnavailable, "a renewal was not answered", Cause::kTimeout};
+        co_return Error{ErrorCode::kUnavailable, "no response to a lease renewal", Cause::kTimeout};
       lease.renew_at =
           now() + std::max<std::chrono::milliseconds>(std::chrono::milliseconds(500),
                                                       std::chrono::milliseconds(lease.ttl) / 3);

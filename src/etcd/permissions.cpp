@@ -110,7 +110,8 @@ std::string remedy_for(std::string_view rpc, std::string_view user) {
   const auto* requirement = std::ranges::find(kRootRequirements, rpc, &RootRequirement::rpc);
   if (requirement == std::ranges::end(kRootRequirements)) return out;
   return out += fmt::format(
-             "etcd {} require the root role for this; from {} on every user may call it: upgrade "
+             "etcd {} require the root role for this; starting with {}, any user can call it: "
+             "upgrade "
              "etcd, or etcdctl user grant-role {} root",
              requirement->required_by, requirement->dropped_in, name);
 }
@@ -121,10 +122,10 @@ Task<std::vector<Permission>> check_permissions(Client& client, LoginToCheck log
   const auto status = co_await client.status(deadline);
   report.add("Maintenance.Status", "pulse: reachability, leader, raft state, size", status);
   const auto members = co_await client.member_list(Consistency::kSerializable, deadline);
-  report.add("Cluster.MemberList", "membership and quorum arithmetic", members);
+  report.add("Cluster.MemberList", "membership and quorum calculation", members);
   if (status && is_alarm_list_unsafe(status->version)) {
     report.add_skipped(kAlarm, kAlarmUse,
-                       fmt::format("not called: after it, etcd {} may replay entries at a restart",
+                       fmt::format("not called: it can make etcd {} replay entries after a restart",
                                    status->version));
   } else {
     const auto alarms = co_await client.alarm_list(deadline);

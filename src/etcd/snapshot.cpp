@@ -150,7 +150,7 @@ Result<void> check_snapshot(const std::string& path) {
   // The file is not read again soon, and would evict other files from the page cache.
   ::posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED);
   if (checksum.matches()) return {};
-  return Error{ErrorCode::kDataLoss, fmt::format("{} does not end with its own checksum", path),
+  return Error{ErrorCode::kDataLoss, fmt::format("{} does not end with a matching checksum", path),
                Cause::kLocal};
 }
 

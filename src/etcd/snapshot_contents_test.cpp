@@ -280,7 +280,7 @@ TEST(KeyLog, NoticesAGapAfterTheCompaction) {
 
 TEST(KeyLog, RefusesOtherDatabasesAndUnreadableEntries) {
   EXPECT_THAT(KeyLog::read(file_of({leaf(3, {})})).error().message,
-              StartsWith("not a database of etcd"));
+              StartsWith("not an etcd database"));
   EXPECT_EQ(KeyLog::read(with_entries({{revision(2), pair("a") + "\x2a\x7f"}})).error().message,
             "damaged: unreadable entry at revision 2");
 }
@@ -314,18 +314,18 @@ INSTANTIATE_TEST_SUITE_P(
         Damage{"ChildBeyond", [](std::string& b) { put(b, 4 * kPage + 24, std::uint64_t{99}); },
                "there is no page 99"},
         Damage{"Circle", [](std::string& b) { put(b, 4 * kPage + 24, std::uint64_t{4}); },
-               "page 4 is reached twice"},
+               "page 4 is referenced twice"},
         Damage{"WrongId", [](std::string& b) { put(b, 5 * kPage, std::uint64_t{9}); },
                "page 5 says it is page 9"},
         Damage{"WrongKind", [](std::string& b) { put(b, 5 * kPage + 8, std::uint16_t{16}); },
                "page 5 is neither branch nor leaf"},
         Damage{"TooLong", [](std::string& b) { put(b, 5 * kPage + 12, std::uint32_t{1U << 31U}); },
-               "page 5 is longer than the file"},
+               "page 5 extends past the end of the file"},
         Damage{"ManyElements", [](std::string& b) { put(b, 5 * kPage + 10, std::uint16_t{65535}); },
                "page 5"},
         Damage{"ElementOutside",
                [](std::string& b) { put(b, 5 * kPage + 20, std::uint32_t{5000}); },
-               "element 0 of page 5 leaves the page"},
+               "element 0 of page 5 extends past the end of the page"},
         Damage{"Disorder", [](std::string& b) { b[5 * kPage + 16 + 32 + 7] = 9; },
                "keys of page 5 are out of order"}),
     testing::PrintToStringParamName());

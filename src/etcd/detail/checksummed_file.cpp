@@ -136,10 +136,10 @@ Result<void> ChecksummedFile::finish() {
   const auto folder = std::filesystem::path(path_).parent_path();
   const int descriptor =
       ::open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (descriptor < 0) return system_error("syncing the folder of");
+  if (descriptor < 0) return system_error("syncing the directory of");
   const bool synced = ::fsync(descriptor) == 0 || errno == EINVAL;
   ::close(descriptor);
-  if (!synced) return system_error("syncing the folder of");
+  if (!synced) return system_error("syncing the directory of");
   return {};
 }
 
