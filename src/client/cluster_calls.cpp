@@ -137,7 +137,7 @@ Task<Result<void>> perform(ClientRuntime& runtime, Defragment request, Deadline 
   if (request.endpoint.empty() && runtime.endpoints().size() > 1) {
     co_return Error{ErrorCode::kInvalidArgument,
                     "Defragment needs the endpoint of one member, because the member does not "
-                    "respond meanwhile"};
+                    "respond during defragmentation"};
   }
   const auto connection = one_or_any(runtime, request.endpoint);
   if (!connection) co_return connection.error();

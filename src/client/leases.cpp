@@ -79,7 +79,7 @@ Task<etcdmon::Result<etcd::HeldLock>> lock_until_lost(ClientRuntime& runtime, Re
       etcd::acquire_lock(runtime.cluster(), std::move(options), deadline) || lease->session.lost();
   auto ended = co_await std::move(either);
   if (ended.index() == 0) co_return std::get<0>(std::move(ended));
-  co_return etcdmon::Error{etcdmon::ErrorCode::kNotFound, "the lease of the lock has ended"};
+  co_return etcdmon::Error{etcdmon::ErrorCode::kNotFound, "the lock's lease has ended"};
 }
 
 // Why the lock was not acquired in time.

@@ -170,7 +170,7 @@ std::int64_t WatchState::revision() {
 }
 
 Error WatchState::not_in_time() const {
-  if (watch_.is_connected()) return {ErrorCode::kTimeout, "no change in time"};
+  if (watch_.is_connected()) return {ErrorCode::kTimeout, "no change before the timeout"};
   return {ErrorCode::kUnavailable,
           "the watch is not connected" + (interruption_.empty() ? "" : ": " + interruption_)};
 }
