@@ -111,7 +111,7 @@ Task<Result<net::HttpReply>> BucketClient::send(Request request) {
       .max_attempts = request.attempts};
   async::Random random{std::random_device{}()};
   for (int number = 1;; ++number) {
-    if (trouble_.empty()) trouble_ = net::redacted_url(Secret(address_.url)) + " has not answered";
+    if (trouble_.empty()) trouble_ = net::redacted_url(Secret(address_.url)) + " has not responded";
     auto reply = co_await attempt(request);
     if (reply && reply->status < 300) {
       trouble_.clear();

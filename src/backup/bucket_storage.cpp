@@ -93,7 +93,8 @@ Task<Result<std::map<std::string, std::uint64_t>>> BucketStorage::list_objects(s
     auto objects = detail::parse_object_list(page->body);
     if (!objects) co_return with_context(std::move(objects).error(), location());
     if (!token.empty() && objects->next_token == token)
-      co_return Error{ErrorCode::kUnavailable, location() + " repeats a page of its object list"};
+      co_return Error{ErrorCode::kUnavailable,
+                      location() + " returned the same page of its object list twice"};
     sizes.merge(objects->sizes);
     token = std::move(objects->next_token);
   } while (!token.empty());
@@ -107,7 +108,7 @@ Task<Result<BackupRecord>> BucketStorage::read_record(std::string key) {
   auto record = parse_record(text->body);
   // fetch() writes to a file of this name.
   if (record && (record_key_of(*record) != key || record->name.find('/') != std::string::npos))
-    co_return Error{ErrorCode::kInvalidArgument, key + " is the record of another object"};
+    co_return Error{ErrorCode::kInvalidArgument, key + " is the record of a different object"};
   co_return record;
 }
 
@@ -263,7 +264,7 @@ Task<Result<void>> BucketStorage::remove(BackupRecord record) {
   const auto found = sizes->find(key);
   if (found != sizes->end() && found->second != record.file_bytes()) {
     co_return Error{ErrorCode::kFailedPrecondition,
-                    key + " was changed by another program; delete it yourself"};
+                    key + " was changed by another program; delete it manually"};
   }
   for (const auto& name : {key, record_key_of(record)}) {
     Request request{.method = "DELETE", .key = name};

@@ -87,7 +87,7 @@ class GzipStream {
   bool lacks_memory() const { return status_ == Z_MEM_ERROR; }
   std::string fault() const {
     if (status_ == Z_BUF_ERROR) return "it is truncated";
-    if (status_ == Z_STREAM_END) return "other data follows its end";
+    if (status_ == Z_STREAM_END) return "it has trailing data";
     return stream_.msg != nullptr ? stream_.msg : zError(status_);
   }
 

@@ -67,7 +67,7 @@ TEST_F(CompressedFile, ThatIsDamagedLeavesNoSnapshot) {
     std::string stored;
     const char* fault;
   } table[] = {{good.substr(0, good.size() - 1), "it is truncated"},
-               {good + "more", "other data follows its end"},
+               {good + "more", "it has trailing data"},
                {wrong_checksum, "incorrect data check"},
                {"no gzip file", "incorrect header check"},
                {longer, "it has more than 5000 bytes"},

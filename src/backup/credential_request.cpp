@@ -47,7 +47,7 @@ Task<Result<std::string>> text_of(net::HttpClient& client, net::HttpRequest requ
   if (!reply) co_return with_context(std::move(reply).error(), "requesting credentials");
   if (reply->status < 300) co_return std::move(reply->body);
   const auto message = element_of(reply->body, "Message");
-  const auto text = fmt::format("{} issued no credentials: HTTP {}{}{}", from, reply->status,
+  const auto text = fmt::format("{} did not issue credentials: HTTP {}{}{}", from, reply->status,
                                 message.empty() ? "" : ": ", message);
   if (reply->status < 500 && reply->status != 429) co_return refused(text);
   co_return Error{ErrorCode::kUnavailable, text};
@@ -119,7 +119,8 @@ Result<Credentials> parse_json_credentials(std::string_view text) {
                           .expires = time_in(value("Expiration"))};
   if (!credentials.access_key.empty() && !credentials.secret_key.empty()) return credentials;
   const auto reason = value("Message").empty() ? value("Code") : value("Message");
-  return refused("the answer has no credentials" + (reason.empty() ? reason : ": " + reason));
+  return refused("the response contains no credentials" +
+                 (reason.empty() ? reason : ": " + reason));
 }
 
 Result<Credentials> parse_role_credentials(std::string_view xml) {
@@ -128,7 +129,7 @@ Result<Credentials> parse_role_credentials(std::string_view xml) {
                           .session_token = Secret(element_of(xml, "SessionToken")),
                           .expires = time_in(element_of(xml, "Expiration"))};
   if (!credentials.access_key.empty() && !credentials.secret_key.empty()) return credentials;
-  return refused("the answer to AssumeRoleWithWebIdentity has no credentials");
+  return refused("the response to AssumeRoleWithWebIdentity contains no credentials");
 }
 
 Task<Result<Credentials>> request_credentials(net::HttpClient& client, CredentialService service) {

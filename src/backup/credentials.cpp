@@ -171,7 +171,7 @@ Result<CredentialSource> find_credentials(const BucketSettings& settings,
   if (container) return *std::move(container);
   return Error{ErrorCode::kNotFound,
                "no credentials for the bucket: set `backup.s3.access_key` and `secret_key`, or the "
-               "variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+               "environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
                Cause::kLocal};
 }
 

@@ -19,8 +19,8 @@ struct DatabaseFile {
 };
 
 inline constexpr std::string_view kAboutMemberDatabase =
-    "This is a member's database file, not a snapshot: it has no checksum, and may lack the last "
-    "writes.";
+    "This is a member's database file, not a snapshot: it has no checksum, and may be missing the "
+    "latest writes.";
 
 enum class Accept : std::uint8_t { kSnapshot, kAnyDatabase };
 

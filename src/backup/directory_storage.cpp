@@ -116,7 +116,7 @@ Result<std::vector<BackupRecord>> DirectoryStorage::read_records() const {
   // A monitor that can write here continues to make backups.
   if (records.empty() && is_denied && ::access(directory_.c_str(), W_OK) != 0) {
     return Error{ErrorCode::kPermissionDenied,
-                 fmt::format("this user cannot read the records of the backups in {}: run the "
+                 fmt::format("this user cannot read the backup records in {}: run the "
                              "command as their owner, or as root",
                              directory_.string()),
                  Cause::kLocal};
@@ -160,7 +160,7 @@ Task<Result<void>> DirectoryStorage::remove(BackupRecord record) {
   const auto path = snapshot_path(record);
   if (const auto size = fs::file_size(path, failure); !failure && size != record.file_bytes()) {
     co_return Error{ErrorCode::kFailedPrecondition,
-                    path.string() + " was changed by another program; delete it yourself",
+                    path.string() + " was changed by another program; delete it manually",
                     Cause::kLocal};
   }
   fs::remove(path, failure);

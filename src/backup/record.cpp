@@ -257,8 +257,8 @@ Result<BackupRecord> parse_record(std::string_view text) {
   try {
     return record_of(json::parse(text));
   } catch (const std::exception& error) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("not a record of a backup: {}", error.what()), Cause::kLocal};
+    return Error{ErrorCode::kInvalidArgument, fmt::format("not a backup record: {}", error.what()),
+                 Cause::kLocal};
   }
 }
 

@@ -21,7 +21,7 @@ Records::const_iterator newest_for_restore(const Records& backups) {
 Error damaged_backup(const Records& backups, const BackupRecord& backup) {
   const auto better = newest_for_restore(backups);
   const auto hint = better == backups.end()
-                        ? std::string("No other backup is good")
+                        ? std::string("There is no other good backup")
                         : fmt::format("The newest good backup is {}", better->name);
   return {ErrorCode::kDataLoss,
           fmt::format("{} is damaged: {}. {}", backup.name, backup.verification.why, hint)};
@@ -40,13 +40,15 @@ Result<std::string> compare_with_earlier(const Records& backups, const BackupRec
     if (lacks_data_of(chosen, before)) {
       return Error{
           ErrorCode::kFailedPrecondition,
-          fmt::format("the cluster seems to have lost data: {}. The last backup before that is "
-                      "{}, and the newest is {}. Name the one to restore: `backup restore-plan {}`",
-                      loss.what, contents_of(before), contents_of(chosen), before.name)};
+          fmt::format(
+              "the cluster seems to have lost data: {}. The last backup before that is "
+              "{}, and the newest is {}. Specify the one to restore: `backup restore-plan {}`",
+              loss.what, contents_of(before), contents_of(chosen), before.name)};
     }
     if (note.empty())
-      note = fmt::format("After the backup {}, {}. To restore that earlier state, name its backup.",
-                         contents_of(before), loss.what);
+      note = fmt::format(
+          "After the backup {}, {}. To restore that earlier state, specify that backup.",
+          contents_of(before), loss.what);
   }
   return note;
 }

@@ -25,7 +25,7 @@ TEST(RestoreChoice, IsTheNewestThatCanBeRestored) {
       {{State::kPending, State::kRestored}, "1h.db", "1h.db", ""},
       {{State::kFailed, State::kRestored}, "1h.db", "", "The newest good backup is 2h.db"},
       {{State::kFailed, State::kFailed}, "", "", "1h.db is damaged"},
-      {{State::kFailed, State::kFailed}, "2h.db", "", "No other backup is good"},
+      {{State::kFailed, State::kFailed}, "2h.db", "", "There is no other good backup"},
       {{State::kRestored}, "9h.db", "", "there is no backup 9h.db"},
       {{}, "", "", "there is no backup"},
   };

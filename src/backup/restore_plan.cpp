@@ -85,7 +85,7 @@ Result<const Distribution*> choose_distribution(const BackupRecord& backup,
   if (wanted.empty() && !backup.has_kubernetes_keys) {
     wanted = "systemd";
     notes.emplace_back(
-        "How etcd is run is unknown. If it is not a systemd service, set --distribution.");
+        "It is not known how etcd is run. If it is not a systemd service, set --distribution.");
   }
   if (const auto* const found = find_distribution(wanted)) return found;
   if (!wanted.empty())
@@ -93,11 +93,11 @@ Result<const Distribution*> choose_distribution(const BackupRecord& backup,
   return Error{
       ErrorCode::kFailedPrecondition,
       is_main_etcd(backup) == false
-          ? fmt::format("{} is from a separate etcd of Kubernetes, for example for events, whose "
-                        "hosts may also run the main one. Set clusters[].data_dir, and say how it "
-                        "is run: --distribution=systemd or --distribution=kops",
+          ? fmt::format("{} is from a separate Kubernetes etcd, for example for events, whose "
+                        "hosts may also run the main one. Set clusters[].data_dir, and specify how "
+                        "it is run: --distribution=systemd or --distribution=kops",
                         backup.name)
-          : fmt::format("{} is from Kubernetes, but does not show how that was installed. Set "
+          : fmt::format("{} is from Kubernetes, but does not show which distribution. Set "
                         "--distribution",
                         backup.name)};
 }
@@ -124,7 +124,7 @@ std::string private_download(const std::string& command) {
 PlanStep delete_download_step(const std::string& snapshot) {
   return {.phase = Phase::kCleanUp,
           .title = "Delete the copy of the backup on this machine",
-          .why = "It contains all data of the cluster, and is not encrypted.",
+          .why = "It contains all of the cluster's data and is not encrypted.",
           .commands = {{.lines = {"rm -f " + shell_word(snapshot)}}}};
 }
 
@@ -135,15 +135,16 @@ void compare_releases(const std::string& of_backup, const std::string& of_hosts,
   const auto now = model::parse_release(of_hosts);
   if (!old || !now || now->minor == old->minor || now->minor == old->minor + 1) return;
   notes.push_back(
-      fmt::format("etcd {0} made the backup, and the members run etcd {1}, which may not read it. "
+      fmt::format("The backup is from etcd {0}, but the members run etcd {1}, which may not be "
+                  "able to read it. "
                   "Install etcd {0} on them first.",
                   model::minor_release(of_backup), model::minor_release(of_hosts)));
 }
 
 Error needs_snapshot(const Distribution& distribution) {
   return {ErrorCode::kFailedPrecondition,
-          fmt::format("the procedure of {} needs a snapshot, not a member's database file. Start "
-                      "that member, and run `etcd-monitor backup now`, which needs no quorum",
+          fmt::format("the {} procedure needs a snapshot, not a member's database file. Start "
+                      "that member, and run `etcd-monitor backup now`, which works without quorum",
                       distribution.name)};
 }
 
@@ -158,7 +159,7 @@ Result<void> add_members(const std::vector<model::MemberEntry>& members, PlanFac
   }
   if (!facts.voters.empty()) return {};
   return Error{ErrorCode::kInvalidArgument,
-               "no voting member with a name and a peer URL is known; name the members with "
+               "no voting member with a name and a peer URL is known; specify the members with "
                "--initial-cluster=NAME=PEER_URL,..."};
 }
 
@@ -254,7 +255,7 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
   if (facts.etcd_version.empty()) {
     facts.etcd_version = assumed_release(backup.cluster_version);
     plan.notes.push_back(fmt::format(
-        "The exact release of etcd is not known. The commands are for {}.", facts.etcd_version));
+        "The exact etcd release is not known. The commands are for {}.", facts.etcd_version));
   }
   if (!distribution->lacks.empty()) plan.notes.emplace_back(distribution->lacks);
   if (!facts.has_checksum && !distribution->takes_database) return needs_snapshot(*distribution);

@@ -51,7 +51,7 @@ TEST(RestorePlan, SaysIfItOnlyAssumesSystemd) {
   auto backup = three_members("3.5.16");
   const auto assumed = plan_of(backup);
   EXPECT_EQ(assumed.distribution, "systemd");
-  EXPECT_THAT(assumed.notes, ElementsAre(HasSubstr("How etcd is run is unknown")));
+  EXPECT_THAT(assumed.notes, ElementsAre(HasSubstr("It is not known how etcd is run")));
   backup.members[0].peer_urls = {"http://etcd-0.etcd.shop.svc:2380"};
   EXPECT_EQ(plan_of(backup).distribution, "statefulset");
 }
@@ -291,22 +291,22 @@ TEST(RestorePlan, NeverReplacesTheMainEtcdWithAnotherOne) {
     int peer_port;
     bool is_refused;
     std::string text;  // in the error, or in the commands
-  } table[] = {{"", false, 2380, true, "from a separate etcd of Kubernetes"},
-               {"kubeadm", false, 2382, true, "replaces the main etcd"},
+  } table[] = {{"", false, 2380, true, "from a separate Kubernetes etcd"},
+               {"kubeadm", false, 2382, true, "replaces the main Kubernetes etcd"},
                {"kubeadm", std::nullopt, 2380, true, "pass the path of the file"},
-               {"k3s", false, 2380, true, "replaces the main etcd"},
-               {"rke2", false, 2380, true, "replaces the main etcd"},
-               {"talos", false, 2380, true, "replaces the main etcd"},
-               {"openshift", false, 2380, true, "replaces the main etcd"},
+               {"k3s", false, 2380, true, "replaces the main Kubernetes etcd"},
+               {"rke2", false, 2380, true, "replaces the main Kubernetes etcd"},
+               {"talos", false, 2380, true, "replaces the main Kubernetes etcd"},
+               {"openshift", false, 2380, true, "replaces the main Kubernetes etcd"},
                {"systemd", false, 2382, false, R"(systemctl stop "${ETCD_SERVICE:?}")"},
                {"kops", true, 2380, false, "/backups/etcd/main"},
                {"kops", false, 2381, false, "/backups/etcd/events"},
                {"kops", false, 2382, false, "/backups/etcd/cilium"},
                {"kops", std::nullopt, 2383, false, "/backups/etcd/leases"},
-               {"kops", false, 2380, true, "has no namespaces"},
-               {"kops", true, 2381, true, "has the namespaces"},
+               {"kops", false, 2380, true, "has no Kubernetes namespaces"},
+               {"kops", true, 2381, true, "has the Kubernetes namespaces"},
                {"kops", std::nullopt, 2380, true, "pass the path of the file"},
-               {"kops", true, 12380, true, "cannot tell which cluster"}};
+               {"kops", true, 12380, true, "cannot tell which kOps etcd cluster"}};
   for (const auto& [distribution, has_namespaces, peer_port, is_refused, text] : table) {
     auto backup = three_members("3.6.1");
     backup.has_kubernetes_keys = true;

@@ -122,14 +122,14 @@ class ScriptWriter {
            functions("restore", steps) + "\nif [ ! -e \"$here/.verified\" ]; then\n" +
            main_part(steps, options_.summary, ".switching", ".verified") +
            fmt::format(
-               "fi\nclean_up\nsay '' {} \"If the members had data before, $here/rollback.sh "
-               "returns to it.\"\n",
+               "fi\nclean_up\nsay '' {} \"If the members had data before, $here/rollback.sh brings "
+               "it back.\"\n",
                text_word(options_.cluster + " is restored and verified."));
   }
 
   std::string rollback(const std::vector<PlanStep>& steps) {
-    const auto summary =
-        fmt::format("{} returns to its data from before the restore.", options_.cluster);
+    const auto summary = fmt::format("{} will be rolled back to its data from before the restore.",
+                                     options_.cluster);
     return start("") + functions("rollback", steps) +
            "\nif [ ! -e \"$here/.switching\" ]; then\n"
            "  say 'restore.sh has not stopped any member, so only its files are deleted.'\n"
@@ -138,7 +138,8 @@ class ScriptWriter {
            "elif [ ! -e \"$here/.rolled-back\" ]; then\n" +
            main_part(steps, summary, ".rolling-back", ".rolled-back") +
            fmt::format("fi\nclean_up\nsay '' {}\n",
-                       text_word(options_.cluster + " has its data from before the restore."));
+                       text_word(options_.cluster +
+                                 " was rolled back to its data from before the restore."));
   }
 
   void add_host_scripts(std::vector<Script>& scripts) const {
@@ -175,7 +176,7 @@ class ScriptWriter {
   confirm {}
   : >"$here/{}"
   silence=$(silence_for 15m)
-  [ -n "$silence" ] || say 'No monitor has accepted a silence, so the switch may cause alerts.'
+  [ -n "$silence" ] || say 'Could not create a silence on any monitor, so the switch may trigger alerts.'
   switch
   verify
   : >"$here/{}"
@@ -249,12 +250,13 @@ Result<void> check_hosts(const PlanStep& step) {
     // ssh would take it for an option.
     const bool is_invalid = commands.host.starts_with('-');
     if (!is_invalid && hosts.insert(commands.host).second) continue;
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("\"{}\" {}. Name the members and their hosts with --initial-cluster",
-                             printable_line(commands.host),
-                             is_invalid ? "is not a host name"
-                                        : "is the host of several members, but the scripts have "
-                                          "one data directory for each host")};
+    return Error{
+        ErrorCode::kInvalidArgument,
+        fmt::format("\"{}\" {}. Specify the members and their hosts with --initial-cluster",
+                    printable_line(commands.host),
+                    is_invalid ? "is not a host name"
+                               : "is the host of several members, but the scripts have "
+                                 "only one data directory per host")};
   }
   return {};
 }
@@ -264,7 +266,7 @@ Result<void> check_hosts(const PlanStep& step) {
 Result<std::vector<Script>> restore_scripts(const RestorePlan& plan, const ScriptOptions& options) {
   if (plan.rollback.empty()) {
     return Error{ErrorCode::kFailedPrecondition,
-                 fmt::format("the procedure of {} has manual steps and no rollback, so it cannot "
+                 fmt::format("the {} procedure has manual steps and no rollback, so it cannot "
                              "run as a script. Print the plan without --scripts",
                              plan.distribution)};
   }

@@ -154,8 +154,8 @@ std::string clock_notice(const std::vector<BackupRecord>& backups, WallTime now)
       backups, [now](const auto& backup) { return is_from_future(backup.taken_at, now); });
   if (future == backups.end()) return {};
   return fmt::format(
-      "{} was made at {}, which is in the future: a clock was wrong then, or that of this machine "
-      "is wrong now",
+      "{} was made at {}, which is in the future: either a clock was wrong then, or this machine's "
+      "clock is wrong now",
       future->name, to_rfc3339(future->taken_at));
 }
 

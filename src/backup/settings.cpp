@@ -23,10 +23,11 @@ config::ValueError path_error(const std::string& text) {
 
 config::ValueError recipient_error(const std::string& key) {
   if (key.starts_with("AGE-SECRET-KEY-"))
-    return "a secret key; use the public key, which begins with age1";
+    return "this is a secret key; use the public key, which begins with age1";
   if (key.starts_with("age1") || key.starts_with("ssh-ed25519 ") || key.starts_with("ssh-rsa "))
     return std::nullopt;
-  return fmt::format("\"{}\" is no public key: it begins with age1, ssh-ed25519 or ssh-rsa", key);
+  return fmt::format("\"{}\" is not a public key: it must begin with age1, ssh-ed25519 or ssh-rsa",
+                     key);
 }
 
 std::vector<config::ValidationError> retention_errors(const BackupSettings& settings) {
@@ -60,12 +61,13 @@ const Schema& VerifySettings::schema() {
              "Restore each new backup into a temporary directory, start etcd with it on loopback, "
              "and compare revision, keys and hash."),
        field("repeat_interval", &T::repeat_interval,
-             "Time between two verifications of older backups, one at a time: the one whose last "
-             "verification is the longest ago. 0: only new backups are verified.")
+             "Interval at which older backups are verified again, one at a time, starting with the "
+             "least recently verified. 0: only new backups are verified.")
            .off_or_min(1h)
            .max(365 * 24h),
        field("etcd_dir", &T::etcd_dir,
-             "Directories with `etcd`, `etcdctl` and `etcdutl` of the clusters' minor versions. "
+             "Directories that contain `etcd`, `etcdctl` and `etcdutl` for the clusters' minor "
+             "versions. "
              "Directories in PATH are searched too.")
            .flag_named("backup-etcd-dir")});
   return kSchema;
@@ -78,24 +80,26 @@ const Schema& BucketSettings::schema() {
       {field("bucket", &T::bucket, "Name of the bucket. Empty: `directory` is used.")
            .rule(path_error),
        field("endpoint", &T::endpoint,
-             "URL of the service, without the bucket. Empty: that of AWS in the region."),
+             "URL of the service, without the bucket. Empty: the AWS endpoint for the region."),
        field("region", &T::region,
-             "Region, for the signature of requests. Empty: the one in the endpoint, else "
+             "Region used to sign requests. Empty: the region in the endpoint, otherwise "
              "us-east-1."),
        field("addressing_style", &T::addressing_style,
-             "Where the bucket is in URLs. path: https://endpoint/bucket; virtual: "
-             "https://bucket.endpoint; auto: virtual for AWS, else path."),
-       field("prefix", &T::prefix, "Begin of all names in the bucket: \"etcd/\".").rule(path_error),
+             "How the bucket is addressed in URLs. path: https://endpoint/bucket; virtual: "
+             "https://bucket.endpoint; auto: virtual for AWS, otherwise path."),
+       field("prefix", &T::prefix, "Prefix of all object names in the bucket, such as \"etcd/\".")
+           .rule(path_error),
        field("access_key", &T::access_key,
-             "Access key id. Empty: the credentials are found as by AWS's programs: in AWS_… "
-             "variables, a web identity, the shared credentials file, or from the container."),
-       field("secret_key", &T::secret_key, "Its secret.").env_named("BACKUP_S3_SECRET_KEY"),
-       field("session_token", &T::session_token, "Token of temporary credentials.")
+             "Access key id. Empty: credentials are looked up as the AWS tools do: from AWS_… "
+             "variables, a web identity, the shared credentials file, or the container."),
+       field("secret_key", &T::secret_key, "Secret access key.").env_named("BACKUP_S3_SECRET_KEY"),
+       field("session_token", &T::session_token, "Session token for temporary credentials.")
            .env_named("BACKUP_S3_SESSION_TOKEN"),
-       field("profile", &T::profile,
-             "Profile in the shared credentials file. Empty: that of AWS_PROFILE, else default."),
+       field(
+           "profile", &T::profile,
+           "Profile in the shared credentials file. Empty: AWS_PROFILE if set, otherwise default."),
        field("instance_credentials", &T::instance_credentials,
-             "Use the credentials of the EC2 instance, from its metadata service, and no others. "
+             "Use only the EC2 instance's credentials, from its metadata service. "
              "They are never requested without this option.")});
   return kSchema;
 }
@@ -106,16 +110,16 @@ const Schema& EncryptionSettings::schema() {
       "Backup",
       {field("enabled", &T::enabled,
              "Encrypt backups with the program `age` before they are stored. They are verified "
-             "before; the monitor cannot read them later."),
+             "first, because the monitor cannot decrypt them later."),
        field("recipients", &T::recipients,
-             "Public keys of age, or of SSH. The secret key of any of them decrypts a backup.")
+             "age or SSH public keys. Any one of the matching secret keys can decrypt a backup.")
            .rule(recipient_error)});
   return kSchema;
 }
 
 std::vector<config::ValidationError> EncryptionSettings::check() const {
   if (enabled && recipients.empty())
-    return {{"recipients", "is needed: a public key, which `age-keygen` prints"}};
+    return {{"recipients", "is required: a public key, as printed by `age-keygen`"}};
   if (!enabled && !recipients.empty())
     return {{"enabled", "is false, but there are `recipients`: set it to true, or remove them"}};
   return {};
@@ -125,42 +129,44 @@ const Schema& BackupSettings::schema() {
   using T = BackupSettings;
   static const auto kSchema = Schema::of<T>(
       "Backup",
-      {field(
-           "directory", &T::directory,
-           "Directory for backups, with a subdirectory for each cluster. Empty: the monitor makes "
-           "none.")
+      {field("directory", &T::directory,
+             "Directory for backups, with a subdirectory for each cluster. Empty: no backups are "
+             "taken, unless `s3.bucket` is set.")
            .flag_named("backup-directory"),
        field("s3", &T::s3, "A bucket for backups, instead of `directory`."),
        field("scratch_directory", &T::scratch_directory,
-             "Local directory for restored backups, and with `s3` for unfinished ones. Needs twice "
-             "the size of the largest database and 200 MB. Empty: `directory`, else the system's "
-             "directory for temporary files."),
+             "Local directory for test restores, and for plaintext snapshots before they are "
+             "uploaded or encrypted. Needs twice the size of the largest database plus 200 MB. "
+             "Empty: the system's temporary directory, or `storage.directory` if that is not "
+             "writable; unencrypted local backups are verified in `directory`."),
        field("interval", &T::interval,
-             "Time between two backups of each cluster; 0: only `etcd-monitor backup now` makes "
+             "Interval between backups of each cluster; 0: only `etcd-monitor backup now` takes "
              "backups.")
            .off_or_min(1min)
            .max(30 * 24h),
        field("keep_count", &T::keep_count,
-             "Number of backups to keep of each cluster; 0: no limit. The newest good one is never "
+             "Number of backups to keep per cluster; 0: no limit. The newest good one is never "
              "deleted.")
            .max(100'000),
-       field("keep_for", &T::keep_for,
-             "Older backups are deleted, except the newest good one; 0: no limit. The longest time "
-             "without a backup does not count, so that a jump of the clock deletes none.")
+       field(
+           "keep_for", &T::keep_for,
+           "Backups older than this are deleted, except the newest good one; 0: no limit. The "
+           "longest gap between backups is not counted, so that a clock jump does not delete any.")
            .off_or_min(1h)
            .max(10 * 365 * 24h),
        field("keep_daily", &T::keep_daily,
-             "Number of days of which the first backup is kept, as part of `keep_count`. Not set: "
+             "Number of days for which the first backup is kept, as part of `keep_count`. Not set: "
              "14 if `keep_count` leaves room for 10 more recent backups, otherwise 0.")
            .max(3'650),
-       field("keep_weekly", &T::keep_weekly,
-             "Number of weeks of which the first backup is kept, as part of `keep_count`. Not set: "
-             "4 if `keep_count` leaves room for 10 more recent backups, otherwise 0.")
+       field(
+           "keep_weekly", &T::keep_weekly,
+           "Number of weeks for which the first backup is kept, as part of `keep_count`. Not set: "
+           "4 if `keep_count` leaves room for 10 more recent backups, otherwise 0.")
            .max(520),
        field("compression", &T::compression,
              "gzip: store backups as NAME.db.gz. Releases before 0.4 ignore such backups."),
        field("timeout", &T::timeout,
-             "A backup or its verification that takes longer is stopped and tried again later.")
+             "A backup or verification that takes longer than this is stopped and retried later.")
            .min(10s)
            .max(24h),
        field("verify", &T::verify, "Verification of backups by restoring them."),
@@ -186,11 +192,12 @@ std::vector<config::ValidationError> BackupSettings::check() const {
   if (s3.bucket.empty()) return errors;
   if (!directory.empty()) errors.push_back({"s3.bucket", "set either `directory` or `s3.bucket`"});
   if (s3.access_key.empty() && !s3.secret_key.empty())
-    errors.push_back({"s3.access_key", "is needed with `secret_key`"});
+    errors.push_back({"s3.access_key", "is required with `secret_key`"});
   if (!s3.access_key.empty() && s3.secret_key.empty())
-    errors.push_back({"s3.secret_key", "is needed with `access_key`"});
+    errors.push_back({"s3.secret_key", "is required with `access_key`"});
   if (s3.instance_credentials && (!s3.access_key.empty() || !s3.profile.empty()))
-    errors.push_back({"s3.instance_credentials", "excludes `access_key` and `profile`"});
+    errors.push_back(
+        {"s3.instance_credentials", "cannot be combined with `access_key` or `profile`"});
   return errors;
 }
 

@@ -120,7 +120,7 @@ bool is_compressed(const File& file) {
 }
 
 std::string no_snapshot(const fs::path& directory, const Listing& listing) {
-  return fmt::format("{} holds no snapshot{}", directory.string(),
+  return fmt::format("{} contains no snapshot{}", directory.string(),
                      std::ranges::any_of(listing.files, &is_compressed)
                          ? "; compressed ones cannot be verified: report them to the API"
                          : "");

@@ -42,7 +42,8 @@ bool is_corrupt(const model::Observation& seen, MemberId member) {
 std::string obstacle(const model::Observation& seen, const Candidate& candidate) {
   if (is_corrupt(seen, candidate.assessment->id)) return "has a CORRUPT alarm";
   if (!model::is_alive(candidate.assessment->reach) || !candidate.facts->status) {
-    return candidate.assessment->reason.empty() ? "does not answer" : candidate.assessment->reason;
+    return candidate.assessment->reason.empty() ? "is not responding"
+                                                : candidate.assessment->reason;
   }
   // Before a member has answered, it is not known to be a voter.
   if (!candidate.assessment->voter) return "is a learner";

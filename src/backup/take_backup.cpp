@@ -44,8 +44,8 @@ Task<Result<BackupRecord>> take_backup(etcd::ClusterConnection& connection,
     co_return with_context(std::move(record).error(), "the received snapshot is damaged");
   if (record->revision < source.revision) {
     co_return Error{ErrorCode::kDataLoss,
-                    fmt::format("{} had revision {}, but its snapshot only {}", source.name,
-                                source.revision, record->revision)};
+                    fmt::format("{} was at revision {}, but its snapshot is only at revision {}",
+                                source.name, source.revision, record->revision)};
   }
   record->cluster = options.cluster;
   record->name = backup_name(options.cluster, started.wall, record->revision);

@@ -69,7 +69,7 @@ std::string element_of(std::string_view xml, std::string_view name) {
 
 Result<ObjectList> parse_object_list(std::string_view xml) {
   const Error invalid{ErrorCode::kUnavailable,
-                      "the answer is not a complete list of objects; check `backup.s3.endpoint`"};
+                      "the response is not a complete list of objects; check `backup.s3.endpoint`"};
   if (xml.find("</ListBucketResult>") == std::string_view::npos) return invalid;
   ObjectList list{.next_token = element_of(xml, "NextContinuationToken")};
   if (list.next_token.empty() && element_of(xml, "IsTruncated") == "true") return invalid;

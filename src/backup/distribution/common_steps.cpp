@@ -90,14 +90,14 @@ Result<void> require_main_etcd(const PlanFacts& facts, std::string_view distribu
   const auto why =
       facts.is_main_etcd
           ? std::string(
-                "has no namespaces of Kubernetes. If it is from a separate etcd, for example for "
+                "has no Kubernetes namespaces. If it is from a separate etcd, for example for "
                 "events, use --distribution=systemd")
           : fmt::format(
                 "may be from a separate etcd, for example for events: its record does not "
                 "say. Fetch it, and pass the path of the file instead of its name: {}",
                 facts.download);
   return Error{ErrorCode::kFailedPrecondition,
-               fmt::format("the procedure of {} replaces the main etcd of Kubernetes, but {} {}",
+               fmt::format("the {} procedure replaces the main Kubernetes etcd, but {} {}",
                            distribution, facts.backup, why)};
 }
 
@@ -129,7 +129,7 @@ std::string about_revision(const PlanFacts& facts, const std::string& program) {
   }
   if (facts.bump >= facts.safe_bump) {
     return "--bump-revision raises the revision above any that a client has seen, so that clients "
-           "with caches read everything again. To restore again later, print a new plan.";
+           "with caches reload all data. To restore again later, print a new plan.";
   }
   const auto known = facts.last_revision > revision
                          ? fmt::format(", but clients may have seen {}", facts.last_revision)
@@ -193,7 +193,7 @@ PlanStep check_step(const PlanFacts& facts, const Expected& expected, const std:
                 .commands = {{.lines = {std::move(command)}}}};
   if (!why.empty()) step.why += " " + why;
   if (!facts.learners.empty()) {
-    step.why += fmt::format(" {} {}: add {} again as new members.", fmt::join(facts.learners, ", "),
+    step.why += fmt::format(" {} {}: add {} to the cluster again.", fmt::join(facts.learners, ", "),
                             facts.learners.size() == 1 ? "was a learner" : "were learners",
                             facts.learners.size() == 1 ? "it" : "them");
   }
@@ -203,7 +203,7 @@ PlanStep check_step(const PlanFacts& facts, const Expected& expected, const std:
 PlanStep delete_copies_step(const PlanFacts& facts, std::span<const model::MemberEntry> members) {
   return {.phase = Phase::kCleanUp,
           .title = "Delete the copies of the backup",
-          .why = "They contain all data of the cluster.",
+          .why = "They contain all of the cluster's data.",
           .commands = on_each(members, [&facts](const model::MemberEntry&) {
             return std::vector{fmt::format("rm -f {}", shell_word(copy_of(facts)))};
           })};

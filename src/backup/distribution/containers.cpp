@@ -25,7 +25,7 @@ class ContainerPlan {
   std::vector<PlanStep> steps() const {
     return {prepare(),
             while_stopped({.title = "Stop all members, and switch them to the new data",
-                           .why = "Stop the clients of the cluster first. " + data_.about_switch()},
+                           .why = "Stop the cluster's clients first. " + data_.about_switch()},
                           data_.require_prepared(), data_.switch_data(), data_.is_switched()),
             start(data_.require_switched()), check_step(facts_, expected_after_prepare(facts_)),
             clean_up()};
@@ -51,8 +51,8 @@ class ContainerPlan {
     const std::string program = is_before(facts_.etcd_version, 5) ? "etcdctl" : "etcdutl";
     PlanStep step{.title = "Prepare the new data in the volume of every member",
                   .why =
-                      "etcd may keep running: its data is not changed yet. A container of the "
-                      "image busybox writes to each volume. " +
+                      "etcd can keep running: this step does not change its data. A busybox "
+                      "container writes to each volume. " +
                       about_revision(facts_, program)};
     if (!facts_.download.empty()) step.commands.push_back({.lines = {facts_.download}});
     for (std::size_t i = 0; i < members_.size(); ++i) {
@@ -116,7 +116,7 @@ class ContainerPlan {
 
   PlanStep clean_up() const {
     PlanStep step{.phase = Phase::kCleanUp,
-                  .title = "Remove the containers that have written to the volumes",
+                  .title = "Remove the containers that wrote to the volumes",
                   .commands = {{.lines = {"rm -rf " + local_data()}}}};
     const auto remove = fmt::format("rm -rf {} {}", data_.unfinished(), data_.prepared());
     for (const auto& member : members_) {
@@ -149,7 +149,7 @@ class ContainerPlan {
     Lines all;
     for (const auto& member : members_)
       all.push_back(
-          require(without_input(member, lines), "The error is from " + member.name + "."));
+          require(without_input(member, lines), "The error occurred on " + member.name + "."));
     return all;
   }
 

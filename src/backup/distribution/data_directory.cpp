@@ -38,7 +38,7 @@ std::string DataDirectory::require_space(std::uint64_t snapshot_bytes) const {
 }
 
 std::string DataDirectory::require_prepared() const {
-  return require(is_prepared(), "The new data is not prepared for this member.");
+  return require(is_prepared(), "The new data has not been prepared for this member.");
 }
 
 std::string DataDirectory::require_switched() const {
@@ -73,7 +73,8 @@ std::string DataDirectory::about_switch() const {
 }
 
 std::string DataDirectory::about_rollback() const {
-  return fmt::format("All changes since the restore are lost. They stay in {}.", discarded_data());
+  return fmt::format("All changes since the restore are discarded. A copy remains in {}.",
+                     discarded_data());
 }
 
 }  // namespace etcdmon::backup

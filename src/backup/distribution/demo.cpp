@@ -50,8 +50,8 @@ PlanStep prepare_demo_step(const PlanFacts& facts) {
                                    data.unfinished(), data.prepared())};
   });
   if (!facts.download.empty()) lines.insert(lines.begin(), facts.download);
-  return {.title = "Prepare the new data of every member",
-          .why = "The members keep running: their data is not changed yet.",
+  return {.title = "Prepare the new data for every member",
+          .why = "The members keep running: this step does not change their data.",
           .commands = {{.lines = std::move(lines)}}};
 }
 

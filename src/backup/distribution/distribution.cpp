@@ -15,17 +15,18 @@ constexpr std::array kDistributions{
         .documentation = "https://docs.redhat.com/en/documentation/openshift_container_platform/"
                          "4.22/html/backup_and_restore/control-plane-backup-and-restore",
         .is_rehearsed = false,
-        .lacks = "OpenShift also needs static_kuberesources_*.tar.gz of the same time, which "
-                 "/usr/local/bin/cluster-backup.sh saves on a control-plane node, and must run the "
-                 "same release as then. The steps are for OpenShift 4.18 or newer.",
+        .lacks =
+            "OpenShift also needs static_kuberesources_*.tar.gz from the same point in time, which "
+            "/usr/local/bin/cluster-backup.sh saves on a control-plane node, and must run the same "
+            "release as when the backup was taken. The steps are for OpenShift 4.18 or newer.",
         .takes_database = false,
         .steps = &openshift_steps},
     Distribution{.name = "rke2",
                  .documentation = "https://docs.rke2.io/datastore/backup_restore",
                  .is_rehearsed = false,
                  .lacks = "A new machine also needs the token of the old cluster, "
-                          "/var/lib/rancher/rke2/server/token. Rancher's own list of snapshots, "
-                          "with their metadata, does not have this backup.",
+                          "/var/lib/rancher/rke2/server/token. This backup does not appear in "
+                          "Rancher's own list of snapshots and their metadata.",
                  .takes_database = false,
                  .steps = &rke2_steps},
     Distribution{.name = "k3s",
@@ -46,22 +47,23 @@ constexpr std::array kDistributions{
         .documentation = "https://kops.sigs.k8s.io/operations/etcd_backup_restore_encryption/",
         .is_rehearsed = false,
         .lacks = "kOps runs several clusters, at least `main` and `events`. Restore all of them to "
-                 "the same time.",
+                 "the same point in time.",
         .takes_database = false,
         .steps = &kops_steps},
     Distribution{.name = "kubeadm",
                  .documentation = "https://kubernetes.io/docs/tasks/administer-cluster/"
                                   "configure-upgrade-etcd/#restoring-an-etcd-cluster",
                  .is_rehearsed = true,
-                 .lacks = "A new machine also needs /etc/kubernetes of the old one, with the "
+                 .lacks = "A new machine also needs /etc/kubernetes from the old one, with the "
                           "certificates and manifests.",
                  .steps = &kubeadm_steps,
                  .rollback = &kubeadm_rollback},
     Distribution{.name = "docker",
                  .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
                  .is_rehearsed = false,
-                 .lacks = "Run the commands in the folder of the Compose file. The services must "
-                          "have the host names of the members.",
+                 .lacks =
+                     "Run the commands in the directory of the Compose file. The services must "
+                     "have the host names of the members.",
                  .steps = &container_steps,
                  .rollback = &container_rollback},
     Distribution{.name = "statefulset",

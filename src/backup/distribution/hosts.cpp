@@ -78,7 +78,7 @@ class HostPlan {
            fmt::format("mv {} {}", data_.unfinished(), data_.prepared())});
     };
     return {.title = "Prepare the new data on every member",
-            .why = "etcd may keep running: its data is not changed yet. " +
+            .why = "etcd can keep running: this step does not change its data. " +
                    about_revision(facts_, program) + procedure_.about_checks,
             .commands = on_all(LinesOfMember(lines), data_.is_prepared())};
   }

@@ -30,15 +30,15 @@ Result<std::string_view> kops_cluster(const PlanFacts& facts) {
   if (found == kKopsClusters.end() ||
       std::ranges::count(facts.voters, port, port_of) != std::ssize(facts.voters)) {
     return Error{ErrorCode::kFailedPrecondition,
-                 "cannot tell which cluster of kOps this is. Name its members with "
-                 "--initial-cluster, with the peer port 2380 for main, 2381 for events, 2382 for "
+                 "cannot tell which kOps etcd cluster this is. Specify its members with "
+                 "--initial-cluster, using peer port 2380 for main, 2381 for events, 2382 for "
                  "cilium or 2383 for leases"};
   }
   const bool is_main = found == kKopsClusters.begin();
   if (facts.is_main_etcd == !is_main) {
     return Error{ErrorCode::kFailedPrecondition,
-                 fmt::format("the peer port {} is that of kOps' cluster `{}`, but {} has {} "
-                             "namespaces of Kubernetes. Name the right members with "
+                 fmt::format("peer port {} belongs to the kOps cluster `{}`, but {} has {} "
+                             "Kubernetes namespaces. Specify the correct members with "
                              "--initial-cluster",
                              port, found->name, facts.backup, is_main ? "no" : "the")};
   }
@@ -75,7 +75,7 @@ PlanSteps kops_steps(const PlanFacts& facts) {
               "cp` if the store is not S3.",
        .commands = {std::move(here)}},
       {.title = "Restart etcd-manager on every control-plane node",
-       .why = "The last one that starts restores the backup, and /var/log/etcd.log shows it. If "
+       .why = "The last one to start restores the backup and logs this in /var/log/etcd.log. If "
               "you stop here, withdraw the request with `etcd-manager-ctl delete-command`: "
               "otherwise the next restart carries it out.",
        .commands = on_each(facts.voters,

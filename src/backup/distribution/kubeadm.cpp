@@ -30,12 +30,12 @@ std::vector<std::string> stop_static_pods(const model::MemberEntry& member) {
   const auto have_ended = wait_until(fmt::format("! pgrep -f {} >/dev/null", pattern), 15);
   return {require("[ -e /etc/kubernetes/manifests/etcd.yaml ] || [ -e "
                   "/etc/kubernetes/stopped/etcd.yaml ]",
-                  "This host has no static pod of etcd."),
+                  "This host has no etcd static pod."),
           "mkdir -p /etc/kubernetes/stopped",
           std::string(kMoveManifests),
           fmt::format("pkill -f {} || true", pattern),
           fmt::format("{} || pkill -KILL -f {} || true", have_ended, pattern),
-          require(have_ended, "The pods of the control plane are still running.")};
+          require(have_ended, "The control-plane pods are still running.")};
 }
 
 // From the running container, else from its image, which ctr can mount without a registry or an API

@@ -24,8 +24,8 @@ PlanStep wait_for_operator(const PlanFacts& facts) {
   }
   return {.title = "Wait for the control plane",
           .why =
-              "Begin when the API server answers. It may take 15 minutes. If etcd does not return "
-              "on the other nodes, see \"Troubleshooting\" in the documentation.",
+              "Start this step when the API server responds. It can take 15 minutes. If etcd does "
+              "not come back on the other nodes, see \"Troubleshooting\" in the documentation.",
           .commands = {std::move(here)}};
 }
 
@@ -58,7 +58,7 @@ PlanSteps openshift_steps(const PlanFacts& facts) {
   if (facts.voters.size() > 1) {
     steps.push_back({.title = "Stop etcd on every control-plane node",
                      .why = "Continue only when the previous step has succeeded. Connect to all "
-                            "nodes by ssh first: the API server stops too.",
+                            "nodes over SSH first: the API server stops too.",
                      .commands = on_each(facts.voters, [](const model::MemberEntry&) {
                        return std::vector<std::string>{"sudo -E /usr/local/bin/disable-etcd.sh"};
                      })});
@@ -67,14 +67,14 @@ PlanSteps openshift_steps(const PlanFacts& facts) {
   restore.emplace_back("sudo -E /usr/local/bin/cluster-restore.sh /var/tmp/restore");
   steps.push_back(
       {.title = "Restore " + name,
-       .why = "The script also raises the revision, so that controllers read everything again.",
+       .why = "The script also raises the revision, so that controllers reload all data.",
        .commands = on_first(std::move(restore))});
   steps.push_back(wait_for_operator(facts));
   steps.push_back(check_step(facts, {.revision = facts.revision},
                              "The script has compacted the history, so the check can only print "
-                             "both numbers of keys, and ends with code 2."));
+                             "both key counts, and exits with code 2."));
   steps.push_back({.title = "Delete the copy of the backup",
-                   .why = "It contains all data of the cluster.",
+                   .why = "It contains all of the cluster's data.",
                    .commands = on_first({"rm -r /var/tmp/restore"})});
   return steps;
 }

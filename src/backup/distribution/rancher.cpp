@@ -32,7 +32,7 @@ std::string has_server_in_files(const RancherNames& names) {
 std::string require_no_server(const RancherNames& names) {
   return require("! " + has_server_in_files(names),
                  fmt::format("Comment out `server:` in /etc/rancher/{}/config.yaml and "
-                             "config.yaml.d until the restore has ended.",
+                             "config.yaml.d until the restore has finished.",
                              names.program));
 }
 
@@ -72,7 +72,7 @@ PlanSteps rancher_steps(const PlanFacts& facts, const RancherNames& names) {
       copy_step(facts, first),
       {.title = "Check every server",
        .why = fmt::format("{0} must not have `server:` in its configuration during the reset. All "
-                          "other servers need it, with an address that leads to {0}.",
+                          "other servers need it, with an address that points to {0}.",
                           first.front().name),
        .commands = on_each(facts.voters, checks)},
       {.title = fmt::format("Stop {} on every server", names.program),
@@ -90,7 +90,7 @@ PlanSteps rancher_steps(const PlanFacts& facts, const RancherNames& names) {
                          start}))}};
   if (!others.empty()) {
     steps.push_back(
-        {.title = "Let the other servers join it, one after the other",
+        {.title = "Let the other servers join it, one at a time",
          .why = "Continue only when the previous step has succeeded. They copy the data from the "
                 "first server.",
          .commands = on_each(

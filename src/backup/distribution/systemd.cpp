@@ -14,7 +14,7 @@ std::vector<std::string> checks_of_separate_etcd(const PlanFacts& facts) {
                   "Set ETCD_SERVICE to the systemd service of this member, such as etcd-events."),
           require(fmt::format("! grep -qsaF /namespaces/kube-system {}",
                               shell_word(facts.data_dir + "/member/snap/db")),
-                  fmt::format("{} belongs to the main etcd of Kubernetes. Set clusters[].data_dir, "
+                  fmt::format("{} belongs to the main Kubernetes etcd. Set clusters[].data_dir, "
                               "and print the plan again.",
                               facts.data_dir))};
 }
@@ -25,7 +25,7 @@ HostProcedure systemd_procedure(const PlanFacts& facts) {
   HostProcedure procedure{
       .program = is_before(facts.etcd_version, 5) ? "etcdctl" : "etcdutl",
       .stop_title = "Stop etcd on every member",
-      .about_stop = "Stop the clients of the cluster first.",
+      .about_stop = "Stop the cluster's clients first.",
       .stop =
           [service](const model::MemberEntry&) { return std::vector{"systemctl stop " + service}; },
       .start_title = "Start etcd on every member",
@@ -33,7 +33,7 @@ HostProcedure systemd_procedure(const PlanFacts& facts) {
   if (is_separate) {
     procedure.checks = checks_of_separate_etcd(facts);
     procedure.about_checks =
-        " The backup is not of the main etcd of Kubernetes, so set ETCD_SERVICE to the service of "
+        " The backup is not from the main Kubernetes etcd, so set ETCD_SERVICE to the service of "
         "this cluster first.";
   }
   procedure.checks.push_back(require_program(procedure.program, "etcd " + facts.etcd_version));
@@ -45,7 +45,7 @@ HostProcedure systemd_procedure(const PlanFacts& facts) {
   if (facts.is_kubernetes) {
     procedure.about_stop +=
         " The clients are the API servers: on every control-plane node, move kube-apiserver.yaml "
-        "from /etc/kubernetes/manifests to another directory, and back at the end.";
+        "from /etc/kubernetes/manifests to another directory, and move it back at the end.";
   }
   return procedure;
 }

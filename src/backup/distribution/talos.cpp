@@ -21,20 +21,21 @@ PlanSteps talos_steps(const PlanFacts& facts) {
   std::vector<PlanStep> steps;
   if (!facts.download.empty())
     steps.push_back({.title = "Download the backup", .commands = {{.lines = {facts.download}}}});
-  steps.push_back({.title = "See that the type of every control-plane node is controlplane",
-                   .why = "A node of the type init cannot be restored. Change it first: `talosctl "
+  steps.push_back({.title = "Check that the type of every control-plane node is controlplane",
+                   .why = "A node of type init cannot be restored. Change it first: `talosctl "
                           "edit mc --mode=staged`, then `talosctl reboot`.",
                    .commands = {{.lines = {fmt::format("talosctl -n {} get machinetype",
                                                        fmt::join(hosts, ","))}}}});
-  steps.push_back({.title = "Delete the data of every control-plane node",
-                   .why = "This wipes the partition EPHEMERAL, also with the data of pods on these "
-                          "nodes, and the partition ETCD if there is one. Then it reboots them.",
-                   .commands = {std::move(wipe)}});
-  steps.push_back({.title = "Wait until etcd is in the state Preparing on every node",
+  steps.push_back(
+      {.title = "Delete the data of every control-plane node",
+       .why = "This wipes the EPHEMERAL partition, including the data of pods on these nodes, and "
+              "the ETCD partition if there is one. Then it reboots the nodes.",
+       .commands = {std::move(wipe)}});
+  steps.push_back({.title = "Wait until etcd is in the Preparing state on every node",
                    .commands = {{.lines = {fmt::format("talosctl -n {} service etcd",
                                                        fmt::join(hosts, ","))}}}});
   steps.push_back({.title = "Restore " + facts.voters.front().name,
-                   .why = "The other nodes join it by themselves.",
+                   .why = "The other nodes join it automatically.",
                    .commands = {{.lines = {fmt::format(
                                      "talosctl -n {} bootstrap --recover-from={}{}",
                                      shell_word(hosts.front()), shell_word(facts.snapshot),
