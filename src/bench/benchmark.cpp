@@ -89,8 +89,8 @@ void clean_up(ClusterClient& cluster, const std::string& prefix,
   result.keys_removed = result.keys_removed.value_or(0) + *deleted;
   if (!keep_claim) return;
   messages.warnings.push_back(
-      fmt::format("{} does not respond, and may still carry out writes of this run: {} stays "
-                  "claimed, and --clear-prefix deletes the late keys before the next run",
+      fmt::format("{} is not responding and may still apply writes from this run: {} stays "
+                  "claimed, and --clear-prefix deletes any such keys before the next run",
                   fmt::join(hanging, ", "), prefix));
 }
 
@@ -114,8 +114,8 @@ Result<void> finish(const BenchmarkPlan& plan, const BenchmarkHooks& hooks, RunR
     if (!spec.clean_up) return {};
     result.keys_removed.reset();
     messages.warnings.push_back(
-        fmt::format("no member responds, so the keys under {} were not deleted; {}", spec.prefix,
-                    how_to_delete(spec.prefix)));
+        fmt::format("no member is responding, so the keys under {} were not deleted; {}",
+                    spec.prefix, how_to_delete(spec.prefix)));
     return {};
   }
   spec.endpoints = std::move(endpoints.responding);

@@ -61,7 +61,7 @@ struct SchemaOf<bench::WorkloadOptions> {
     using T = bench::WorkloadOptions;
     static const auto kSchema = Schema::of<T>(
         "Workload",
-        {field("reads", &T::reads, "mixed, txn-mixed: share of operations that read.")
+        {field("reads", &T::reads, "mixed, txn-mixed: fraction of operations that are reads.")
              .min(0)
              .max(1)
              .flag_named("reads"),
@@ -102,7 +102,7 @@ struct SchemaOf<bench::Search> {
   static const Schema& schema() {
     using T = bench::Search;
     static const auto kSchema = Schema::of<T>(
-        "Search", {field("from", &T::from, "First rate, in operations a second.")
+        "Search", {field("from", &T::from, "Initial rate, in operations per second.")
                        .min(1)
                        .flag_named("search-from"),
                    field("step", &T::step, "How long each rate is measured.")
@@ -113,7 +113,7 @@ struct SchemaOf<bench::Search> {
                        .flag_named("search-p99"),
                    field("precision", &T::precision,
                          "Stop when the highest sustained rate and the lowest failed rate differ "
-                         "by less than this share.")
+                         "by less than this fraction.")
                        .min(0.01)
                        .max(0.5)
                        .flag_named("search-precision"),
@@ -168,9 +168,9 @@ const Schema& LoadOptions::schema() {
            .min(1)
            .flag_named("threads"),
        field("rate", &T::rate,
-             "Operations a second (open loop): each operation has a due time, and its latency "
-             "counts from then. 0: closed loop: each client sends its next operation after the "
-             "last response.")
+             "Operations per second (open loop): each operation is scheduled, and its latency is "
+             "measured from the scheduled time. 0: closed loop: each client sends its next "
+             "operation after the previous response.")
            .min(0)
            .flag_named("rate"),
        field("arrivals", &T::arrivals,
@@ -181,7 +181,7 @@ const Schema& LoadOptions::schema() {
            .min(0)
            .flag_named("ramp-to"),
        field("patience", &T::patience,
-             "Open loop: drop and count operations that find no free client for this time.")
+             "Open loop: drop and count operations that wait this long for a free client.")
            .min(1ms)
            .flag_named("patience")});
   return kSchema;
@@ -194,10 +194,11 @@ const Schema& LengthOptions::schema() {
       {field("ops", &T::ops,
              "Operations to measure; 0: no limit. Default without --duration: --benchmark-ops.")
            .flag_named("ops"),
-       field("duration", &T::duration,
-             "Time to measure; 0: no limit. With --ops, the first limit ends the run.")
+       field(
+           "duration", &T::duration,
+           "Time to measure; 0: no limit. With --ops, the run ends at whichever limit comes first.")
            .flag_named("duration"),
-       field("warm_up", &T::warm_up, "Time with the same load before the measurement.")
+       field("warm_up", &T::warm_up, "How long to apply the same load before measuring.")
            .flag_named("warm-up"),
        field("timeout", &T::timeout,
              "Timeout of an operation, which then fails with DeadlineExceeded.")
@@ -220,21 +221,18 @@ const Schema& DataOptions::schema() {
   using T = DataOptions;
   static const auto kSchema = Schema::of<T>(
       "Keys and values",
-      {field("key_space", &T::key_space, "Number of different keys.")
-           .min(1)
-           .flag_named("key-space"),
-       field("key_size", &T::key_size, "Bytes of a key after the prefix.")
+      {field("key_space", &T::key_space, "Number of distinct keys.").min(1).flag_named("key-space"),
+       field("key_size", &T::key_size, "Key size in bytes, excluding the prefix.")
            .min(8)
            .flag_named("key-size"),
        field("key_order", &T::key_order, "Order of the keys. Unset: depends on the workload.")
            .flag_named("key-order"),
        field("skew", &T::skew, "zipfian: exponent, between 0 and 1.").flag_named("skew"),
        field("value_size", &T::value_size,
-             "Bytes of a value: 256, 128-4096 (uniform) or lognormal:1KiB-64KiB (median and "
+             "Value size in bytes: 256, 128-4096 (uniform) or lognormal:1KiB-64KiB (median and "
              "maximum). Values are random, so they cannot be compressed.")
            .flag_named("value-size"),
-       field("seed", &T::seed,
-             "Seed of the random numbers: the same seed produces the same requests.")
+       field("seed", &T::seed, "Random seed: the same seed produces the same requests.")
            .flag_named("seed"),
        field("prefix", &T::prefix,
              "Prefix of all keys. It must not contain other keys, because all are deleted "
@@ -251,16 +249,16 @@ const Schema& SafetyOptions::schema() {
   using T = SafetyOptions;
   static const auto kSchema = Schema::of<T>(
       "Safety",
-      {field("force", &T::force, "Run although the cluster is unhealthy, near its quota or busy.")
+      {field("force", &T::force, "Run even if the cluster is unhealthy, near its quota or busy.")
            .flag_named("force"),
        field("test_cluster", &T::test_cluster,
-             "The cluster is not in use: ignore its other traffic, and do not abort at a leader "
+             "The cluster is not in use: ignore its other traffic, and do not abort on a leader "
              "change.")
            .flag_named("test-cluster"),
-       field(
-           "busy_above", &T::busy_above,
-           "Refuse a cluster that serves more other requests a second than this, unless --force is "
-           "given.")
+       field("busy_above", &T::busy_above,
+             "Refuse to run if other traffic exceeds this many requests per second, unless --force "
+             "is "
+             "given.")
            .min(0)
            .flag_named("busy-above"),
        field("abort_p99", &T::abort_p99,
@@ -288,7 +286,7 @@ const Schema& Options::schema() {
       {field("load", &T::load, "Amount of load."),
        field("length", &T::length, "Length of the run."),
        field("search", &T::search, "Search for the highest rate."),
-       field("shape", &T::workload_options, "Options of single workloads."),
+       field("shape", &T::workload_options, "Workload-specific options."),
        field("target", &T::target, "Members that receive the load.").flag_named("target"),
        field("settle", &T::settle,
              "Before reads are measured, wait until etcd 3.4 has released its buffer of recent "

@@ -12,7 +12,7 @@ std::string client_limit_reason(const ClientStats& client, std::uint64_t excess)
   if (client.busy > kMaxBusy) {
     return fmt::format(
         "the load generator was busy {:.0f} % of the time: with more --threads or from another "
-        "machine, the cluster may do more",
+        "machine, the cluster may reach a higher rate",
         client.busy * 100);
   }
   if (client.lateness_p99 > std::max(kMaxLateness, excess)) {

@@ -98,7 +98,7 @@ class Run {
     if (!selected.empty()) return selected;
     return Error{
         ErrorCode::kFailedPrecondition,
-        fmt::format("none of the {} endpoints that respond is {}: give the endpoints of all "
+        fmt::format("none of the {} responding endpoints is {}: specify the endpoints of all "
                     "members",
                     members_.size(),
                     spec_.target == LoadTarget::kLeader ? "the leader" : "a follower")};
@@ -184,7 +184,7 @@ class Run {
     if (!result_.abort_reason.empty()) result_.end = RunResult::End::kAborted;
     if (load_->is_disconnected()) {
       result_.end = RunResult::End::kAborted;
-      result_.abort_reason = "no endpoint could be reached any more";
+      result_.abort_reason = "all endpoints became unreachable";
     }
   }
 
@@ -311,7 +311,7 @@ class Run {
     if (!spec_.clean_up || !(wrote_keys_ || has_leases)) return;
     // After a stop the user is waiting, and each member that hangs would cost a whole timeout.
     if (is_stopped() && !cluster_->any_responds(kReachabilityTimeout)) {
-      result_.notes.push_back("nothing was deleted: no member responds");
+      result_.notes.push_back("nothing was deleted: no member is responding");
       return;
     }
     report({.phase = Progress::Phase::kCleaning});

@@ -33,22 +33,21 @@ const Schema& BenchmarkSettings::schema() {
            .rule([](const std::string& name) -> config::ValueError { return workload_error(name); })
            .applies_live()
            .flag_named("benchmark-type"),
-       field("ops", &T::ops, "Operations to measure where neither --ops nor --duration is set.")
+       field("ops", &T::ops, "Operations to measure when neither --ops nor --duration is set.")
            .min(1)
            .applies_live()
            .flag_named("benchmark-ops"),
        field("slo", &T::targets,
              "Service level objectives that each benchmark is checked against."),
-       interval_field<T>(
-           "Time between scheduled benchmarks of each cluster, which show whether it became "
-           "slower; 0: no scheduled benchmarks."),
+       interval_field<T>("Interval between scheduled benchmarks of each cluster, which show "
+                         "whether it has become slower; 0: no scheduled benchmarks."),
        // A comparison needs at least 20 whole seconds.
-       field("duration", &T::duration, "How long a scheduled benchmark measures.")
+       field("duration", &T::duration, "Measurement duration of a scheduled benchmark.")
            .min(30s)
            .max(1h)
            .applies_live(),
        field("rate", &T::rate,
-             "Operations a second of a scheduled benchmark; 0: as many as 10 clients can do.")
+             "Operations per second in a scheduled benchmark; 0: as many as 10 clients can send.")
            .min(0)
            .max(1e6)
            .applies_live()});

@@ -40,23 +40,25 @@ class SpecErrors {
 
 void check_load(const RunSpec& spec, SpecErrors& errors) {
   const auto& load = spec.load;
-  errors.require(load.clients > 0 && load.clients <= 100'000, "clients must be 1 to 100000");
+  errors.require(load.clients > 0 && load.clients <= 100'000,
+                 "clients must be between 1 and 100000");
   errors.require(load.connections > 0 && load.connections <= 50'000,
-                 "connections must be 1 to 50000");
+                 "connections must be between 1 and 50000");
   errors.require(load.connections <= load.clients,
                  fmt::format("{} connections for {} clients: each connection needs a client",
                              load.connections, load.clients));
-  errors.require(load.threads > 0 && load.threads <= 64, "threads must be 1 to 64");
+  errors.require(load.threads > 0 && load.threads <= 64, "threads must be between 1 and 64");
   errors.require(load.threads <= load.connections,
                  fmt::format("{} threads for {} connections: each thread needs a connection",
                              load.threads, load.connections));
   errors.require(std::isfinite(load.rate) && load.rate >= 0 && load.rate <= 1e7,
-                 "rate must be 0 (closed loop) to 10000000 operations a second");
-  errors.require(std::isfinite(load.ramp_to) && load.ramp_to >= 0 && load.ramp_to <= 1e7,
-                 "the rate at the end of the ramp must be 0 to 10000000 operations a second");
+                 "rate must be between 0 (closed loop) and 10000000 operations per second");
+  errors.require(
+      std::isfinite(load.ramp_to) && load.ramp_to >= 0 && load.ramp_to <= 1e7,
+      "the rate at the end of the ramp must be between 0 and 10000000 operations per second");
   errors.require(load.ramp_to == 0 || (load.rate > 0 && spec.duration.count() > 0),
                  "a ramp needs a rate and a duration");
-  errors.require(load.patience.count() > 0, "patience must be more than 0");
+  errors.require(load.patience.count() > 0, "patience must be greater than 0");
 }
 
 void check_search(const RunSpec& spec, SpecErrors& errors) {
@@ -65,23 +67,23 @@ void check_search(const RunSpec& spec, SpecErrors& errors) {
   errors.require(std::isfinite(search.from) && search.from >= 1 && search.from <= search.max,
                  "the search must start at a rate between 1 and its maximum");
   errors.require(std::isfinite(search.max) && search.max <= 1e7,
-                 "the maximum rate of the search is 10000000 operations a second");
+                 "the maximum rate of the search is 10000000 operations per second");
   errors.require(search.step >= Milliseconds(1'000), "a step of the search must take at least 1s");
   errors.require(search.p99.count() > 0, "the P99 of the search must be above 0");
   errors.require(search.precision >= 0.01 && search.precision <= 0.5,
-                 "the precision of the search must be 0.01 to 0.5");
+                 "the precision of the search must be between 0.01 and 0.5");
   errors.require(spec.load.ramp_to == 0, "a run cannot be a ramp and a search at the same time");
-  errors.require(spec.workload != "scale", "the workload scale cannot search for a rate");
+  errors.require(spec.workload != "scale", "the scale workload cannot search for a rate");
 }
 
 void check_data(const RunSpec& spec, SpecErrors& errors) {
   errors.require(spec.keys.space > 0 && spec.keys.space <= 1'000'000'000,
-                 "the key space must be 1 to 1000000000 keys");
+                 "the key space must be between 1 and 1000000000 keys");
   errors.require(spec.keys.size >= 8 && spec.keys.size <= 8'192,
                  "keys must have 8 to 8192 bytes after the prefix");
   errors.require(spec.keys.skew > 0 && spec.keys.skew < 1, "skew must be between 0 and 1");
   errors.require(spec.values.min <= spec.values.max && spec.values.max <= kMaxValueSize,
-                 "the maximum value size must not be below the minimum, and at most 64MiB");
+                 "the maximum value size must be between the minimum and 64MiB");
   errors.require(spec.values.kind != SizeDistribution::Kind::kLogNormal || spec.values.min > 0,
                  "a lognormal value size needs a median of at least 1");
   errors.require(!spec.prefix.empty(),
@@ -91,24 +93,25 @@ void check_data(const RunSpec& spec, SpecErrors& errors) {
 void check_shape(const RunSpec& spec, SpecErrors& errors) {
   const auto& workload_options = spec.workload_options;
   errors.require(workload_options.reads >= 0 && workload_options.reads <= 1,
-                 "reads must be 0 to 1");
+                 "reads must be between 0 and 1");
   errors.require(!(workload_options.count_only && workload_options.keys_only),
-                 "count-only and keys-only exclude each other");
+                 "count-only and keys-only are mutually exclusive");
   errors.require(workload_options.txn_ops > 0 && workload_options.txn_ops <= 128,
-                 "a transaction has 1 to 128 operations (etcd's --max-txn-ops)");
+                 "a transaction must have 1 to 128 operations (etcd's --max-txn-ops)");
   errors.require(workload_options.watchers > 0 && workload_options.watchers <= 1'000'000,
-                 "watchers must be 1 to 1000000");
+                 "watchers must be between 1 and 1000000");
   errors.require(workload_options.events > 0 && workload_options.events <= 100'000,
-                 "events must be 1 to 100000");
+                 "events must be between 1 and 100000");
   errors.require(workload_options.lease_ttl.count() >= 1, "the lease TTL must be at least 1s");
   errors.require(workload_options.steps > 0 && workload_options.steps <= 1'000,
-                 "steps must be 1 to 1000");
-  errors.require(spec.workload != "scale" || spec.ops > 0, "scale needs the number of keys as ops");
+                 "steps must be between 1 and 1000");
+  errors.require(spec.workload != "scale" || spec.ops > 0,
+                 "the scale workload needs ops, the number of keys to write");
   if (spec.workload != "delete") return;
-  errors.require(
-      !spec.search && spec.warm_up.count() == 0 && spec.ops <= spec.keys.space,
-      "delete deletes each key once: it does not support a search or a warm-up, and needs at "
-      "least as many keys as operations");
+  errors.require(!spec.search && spec.warm_up.count() == 0 && spec.ops <= spec.keys.space,
+                 "the delete workload deletes each key once: it does not support a search or a "
+                 "warm-up, and needs at "
+                 "least as many keys as operations");
 }
 
 }  // namespace
@@ -116,7 +119,7 @@ void check_shape(const RunSpec& spec, SpecErrors& errors) {
 std::vector<std::string> validation_errors(const RunSpec& spec) {
   SpecErrors errors;
   if (auto error = workload_error(spec.workload)) errors.add(*std::move(error));
-  errors.require(!spec.endpoints.empty(), "no endpoint is given");
+  errors.require(!spec.endpoints.empty(), "no endpoint was given");
   const bool wants_tls = std::ranges::any_of(spec.endpoints, &net::Endpoint::tls);
   errors.require(!wants_tls || spec.tls.has_value(), "an https endpoint needs TLS options");
   errors.require(spec.user.empty() || !spec.password.empty(), "a user needs a password");
@@ -139,9 +142,8 @@ std::optional<std::string> size_warning(const RunSpec& spec) {
   const auto request = keys * (spec.prefix.size() + spec.keys.size + spec.values.max);
   if (request <= kMaxRequestSize) return std::nullopt;
   return fmt::format(
-      "the largest requests have {} bytes, and etcd refuses more than {} unless "
-      "--max-request-bytes "
-      "of every member is higher",
+      "the largest requests are {} bytes, but etcd rejects more than {} unless "
+      "--max-request-bytes is raised on every member",
       request, kMaxRequestSize);
 }
 
@@ -179,7 +181,7 @@ Result<SizeDistribution> parse_size_distribution(std::string_view text) {
   ETCDMON_TRY(sizes.max, parse_size(rest.substr(dash + 1)));
   if (sizes.min > sizes.max) {
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("{:?}: the larger size must be the second one", text)};
+                 fmt::format("{:?}: the larger size must come second", text)};
   }
   return sizes;
 }

@@ -14,11 +14,13 @@ namespace {
 constexpr std::int64_t kKeysPerRequest = 4'000;
 
 Error holds_foreign_keys(const std::string& prefix, const etcd::RangeReply& keys) {
-  return Error{ErrorCode::kFailedPrecondition,
-               fmt::format("{} contains keys that no benchmark wrote ({}, the first is {}), and a "
-                           "benchmark deletes all keys under its prefix: choose another one with "
-                           "--prefix",
-                           prefix, keys.count, keys.kvs.front().key)};
+  return Error{
+      ErrorCode::kFailedPrecondition,
+      fmt::format(
+          "{} contains keys that were not written by a benchmark ({}, the first is {}), and a "
+          "benchmark deletes all keys under its prefix: choose another one with "
+          "--prefix",
+          prefix, keys.count, keys.kvs.front().key)};
 }
 
 Error is_claimed(const std::string& prefix, const std::string& owner) {

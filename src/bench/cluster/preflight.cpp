@@ -27,7 +27,7 @@ std::string verdict_text(const model::Verdict& verdict) {
 std::string why_no_quorum(const model::ClusterView& view) {
   const auto& verdicts = view.assessment.verdicts;
   if (!verdicts.empty()) return verdict_text(verdicts.front());
-  std::string why = "no member responds";
+  std::string why = "no member is responding";
   for (const auto& endpoint : view.observation.endpoints) {
     if (endpoint.last_error)
       why = fmt::format("{}: {}", endpoint.url, endpoint.last_error->message);
@@ -93,8 +93,7 @@ void check_quota(const model::ClusterView& view, const RunSpec& spec, PreflightR
   const auto size = view.metrics.db_size;
   const auto quota = view.metrics.db_quota;
   if (!size || !quota || *quota == 0) {
-    result.unknowns.emplace_back(
-        "the quota is not known: /metrics of the members could not be read");
+    result.unknowns.emplace_back("the quota is not known: the members' /metrics could not be read");
     return;
   }
   const auto used = static_cast<double>(*size);
@@ -105,7 +104,7 @@ void check_quota(const model::ClusterView& view, const RunSpec& spec, PreflightR
                                              human_bytes(*size), human_bytes(*quota))});
   } else if (used + growth > limit) {
     result.objections.push_back({fmt::format(
-        "the run writes about {}, and the database already uses {} of its quota of "
+        "the run would write about {}, and the database already uses {} of its quota of "
         "{}: reduce the number of operations or the value size",
         human_bytes(static_cast<std::uint64_t>(growth)), human_bytes(*size), human_bytes(*quota))});
   }
@@ -117,11 +116,11 @@ void check_traffic(const model::ClusterView& view, const SafetyOptions& safety,
   const auto rate = view.metrics.request_rate;
   if (!rate) {
     result.unknowns.emplace_back(
-        "the cluster's other traffic is not known: /metrics of the members could not be read");
+        "the cluster's other traffic is not known: the members' /metrics could not be read");
   } else if (*rate > safety.busy_above) {
     result.objections.push_back(
-        {fmt::format("the cluster serves {:.0f} other requests a second (--busy-above={:g})", *rate,
-                     safety.busy_above)});
+        {fmt::format("the cluster is serving {:.0f} other requests per second (--busy-above={:g})",
+                     *rate, safety.busy_above)});
   }
 }
 

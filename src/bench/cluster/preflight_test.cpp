@@ -42,8 +42,9 @@ TEST(Preflight, ObjectionsAndWhetherTheyCanBeForced) {
   } cases[] = {
       {"no quorum", [](auto& view, auto&, auto&) { view.assessment.quorum.has_quorum = false; },
        "no quorum", false},
-      {"no member responds", [](auto& view, auto&, auto&) { view.assessment.quorum.available = 0; },
-       "no member responds", false},
+      {"no member is responding",
+       [](auto& view, auto&, auto&) { view.assessment.quorum.available = 0; },
+       "no member is responding", false},
       {"too few members respond, and has_quorum is not known yet",
        [](auto& view, auto&, auto&) {
          view.assessment.quorum.available = 1;
@@ -64,24 +65,24 @@ TEST(Preflight, ObjectionsAndWhetherTheyCanBeForced) {
       {"near the quota", [](auto& view, auto&, auto&) { view.metrics.db_size = 1'900 * kMiB; },
        "of its quota of 2.1 GB", true},
       {"near the quota after the run", [](auto&, auto&, auto& spec) { spec.ops = 10'000'000; },
-       "the run writes about", true},
+       "the run would write about", true},
       {"near the quota after an hour of load",
        [](auto&, auto&, auto& spec) {
          spec.ops = 0;
          spec.load.rate = 2'000;
          spec.duration = std::chrono::hours(1);
        },
-       "the run writes about", true},
+       "the run would write about", true},
       {"near the quota after a search, which ignores --ops",
        [](auto& view, auto&, auto& spec) {
          view.metrics.db_size = 1'400 * kMiB;
          spec.search.emplace();
        },
-       "the run writes about", true},
+       "the run would write about", true},
       {"busy", [](auto& view, auto&, auto&) { view.metrics.request_rate = 501; },
-       "serves 501 other requests a second", true},
+       "is serving 501 other requests per second", true},
       {"above a lower limit of traffic", [](auto&, auto& safety, auto&) { safety.busy_above = 10; },
-       "requests a second", true},
+       "requests per second", true},
   };
   for (const auto& each : cases) {
     auto view = idle_cluster();

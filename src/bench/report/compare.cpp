@@ -29,7 +29,7 @@ std::vector<std::string> differences(const ComparedRun& one, const ComparedRun& 
     const auto same =
         std::ranges::find(other.settings, name, [](const auto& s) { return s.first; });
     const std::string is = same == other.settings.end() ? "" : same->second;
-    if (was != is) found.push_back(fmt::format("--{} was {}, is {}", name, was, is));
+    if (was != is) found.push_back(fmt::format("--{} was {}, now {}", name, was, is));
   }
   return found;
 }
@@ -111,8 +111,9 @@ void add_remarks(Comparison& comparison, std::span<const ComparedRun> before,
   for (const auto side : {before, after}) {
     for (const auto& run : side) {
       if (!run.limited.empty()) {
-        remarks.push_back(fmt::format("{}: the load generator was the limit, not the cluster ({})",
-                                      run.name, run.limited));
+        remarks.push_back(
+            fmt::format("{}: the load generator was the bottleneck, not the cluster ({})", run.name,
+                        run.limited));
       }
       if (run.rates.size() < kMinSamples) {
         remarks.push_back(fmt::format(
@@ -124,7 +125,8 @@ void add_remarks(Comparison& comparison, std::span<const ComparedRun> before,
   }
   if (before.size() == 1 || after.size() == 1) {
     remarks.emplace_back(
-        "with one run on a side, the interval does not include the noise between runs: compare "
+        "with only one run on a side, the interval does not include the noise between runs: "
+        "compare "
         "several runs");
   }
 }

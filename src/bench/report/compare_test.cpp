@@ -139,7 +139,7 @@ TEST(Compare, ReportsDifferentSettings) {
   after.settings = {{"clients", "100"}, {"value-size", "256B"}, {"duration", "90s"}};
   const auto comparison = compare({&before, 1}, {&after, 1}, 0.05);
   ASSERT_TRUE(comparison);
-  EXPECT_THAT(comparison->remarks, Contains("--clients was 10, is 100"));
+  EXPECT_THAT(comparison->remarks, Contains("--clients was 10, now 100"));
   EXPECT_THAT(comparison->remarks, Not(Contains(HasSubstr("duration"))));
 }
 

@@ -81,7 +81,7 @@ std::vector<Tick> events_of(const RunResult& result) {
 }
 
 Chart rate_timeline(const RunResult& result) {
-  Chart chart{.title = "Throughput over time", .unit = "operations a second"};
+  Chart chart{.title = "Throughput over time", .unit = "operations per second"};
   chart.x_unit = "s";
   chart.events = events_of(result);
   Line done{.name = "successful", .points = {}};
@@ -129,7 +129,7 @@ void append_facts(std::string& out, const RunResult& result) {
                  : std::string("-");
   };
   const std::array<std::pair<const char*, std::string>, 5> facts{
-      {{"operations a second", fmt::format("{:.2f}", result.throughput())},
+      {{"operations per second", fmt::format("{:.2f}", result.throughput())},
        {"P50", quantile(0.5)},
        {"P99", quantile(0.99)},
        {"P99.9", quantile(0.999)},
@@ -138,9 +138,9 @@ void append_facts(std::string& out, const RunResult& result) {
   for (const auto& [name, value] : facts) out += fmt::format("<div><b>{}</b>{}</div>", value, name);
   out += "</div>\n";
   if (!result.client.limited.empty()) {
-    out +=
-        fmt::format("<p class=\"warn\">The load generator was the limit, not the cluster: {}</p>\n",
-                    html_escaped(result.client.limited));
+    out += fmt::format(
+        "<p class=\"warn\">The load generator was the bottleneck, not the cluster: {}</p>\n",
+        html_escaped(result.client.limited));
   }
   if (const auto end = end_reason(result); !end.empty())
     out += fmt::format("<p class=\"warn\">{}</p>\n", html_escaped(end));
@@ -185,11 +185,11 @@ std::string html(const BenchmarkRecord& record) {
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
       "<title>etcd benchmark: {}</title>\n<style>{}</style></head><body>\n",
       html_escaped(result.workload), kStyle);
-  out += fmt::format("<h1>etcd benchmark: {}</h1>\n<p class=\"sub\">{}, {} measured, {}</p>\n",
-                     html_escaped(result.workload), to_rfc3339(result.began),
-                     short_duration(result.measured),
-                     record.open_loop ? "open loop: latency counts from when an operation was due"
-                                      : "closed loop");
+  out += fmt::format(
+      "<h1>etcd benchmark: {}</h1>\n<p class=\"sub\">{}, {} measured, {}</p>\n",
+      html_escaped(result.workload), to_rfc3339(result.began), short_duration(result.measured),
+      record.open_loop ? "open loop: latency is measured from when an operation was due"
+                       : "closed loop");
   append_facts(out, result);
   out += "<div class=\"wide\">\n";
   auto curve = latency_curve(result);

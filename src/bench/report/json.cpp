@@ -252,8 +252,7 @@ std::string json(const BenchmarkRecord& record) {
 Result<ComparedRun> parse_run(std::string_view text, std::string name) {
   const Error invalid_document{
       ErrorCode::kInvalidArgument,
-      fmt::format("{} is not a result of a benchmark; create one with `bench --save={}`", name,
-                  name)};
+      fmt::format("{} is not a benchmark result; create one with `bench --save={}`", name, name)};
   const auto document = Json::parse(text, nullptr, false);
   try {
     if (document.is_object() && value_or<std::string>(document, "format", {}) == kFormat)

@@ -29,15 +29,15 @@ PresetResult check_preset(const RunResult& result, const Preset& preset) {
                    result.end == RunResult::End::kFinished ? "" : ", " + end_reason(result)));
   const auto rules = check_rules(result, preset);
   rule(rules.throughput,
-       fmt::format("{:.0f} of {:.0f} writes a second (more than {:.0f})", result.throughput(),
+       fmt::format("{:.0f} of {:.0f} writes per second (more than {:.0f})", result.throughput(),
                    preset.rate, kMinRateShare * preset.rate));
   rule(rules.slowest, fmt::format("the slowest took {:.1f} ms (at most {:.0f})",
                                   ms(result.latency.max()), kMaxLatencyMs));
   rule(rules.deviation, fmt::format("standard deviation {:.1f} ms (at most {:.0f})",
                                     ms(result.latency.standard_deviation()), kMaxDeviationMs));
   if (!result.client.limited.empty() && !verdict.passed) {
-    verdict.reasons.push_back(fmt::format("the load generator was the limit, not the cluster: {}",
-                                          result.client.limited));
+    verdict.reasons.push_back(fmt::format(
+        "the load generator was the bottleneck, not the cluster: {}", result.client.limited));
   }
   return verdict;
 }

@@ -26,7 +26,7 @@ std::string end_reason(const RunResult& result) {
     case RunResult::End::kFinished:
       return {};
     case RunResult::End::kStopped:
-      return "stopped before its end";
+      return "stopped early";
     case RunResult::End::kAborted:
       return "aborted: " + result.abort_reason;
   }

@@ -67,12 +67,10 @@ Notes:
 TEST(TextReport, SaysIfTheLoadGeneratorWasTheLimit) {
   auto record = example_record();
   record.result.client.limited = "the load generator was busy 97 % of the time";
-  EXPECT_THAT(
-      text(record),
-      HasSubstr(
-          "Throughput:       39.20 ops/sec (the load generator was the limit, not the cluster: "
-          "the load generator was busy 97 % of the time)\n"));
-  EXPECT_THAT(html(record), HasSubstr("The load generator was the limit, not the cluster"));
+  EXPECT_THAT(text(record), HasSubstr("Throughput:       39.20 ops/sec (the load generator was the "
+                                      "bottleneck, not the cluster: "
+                                      "the load generator was busy 97 % of the time)\n"));
+  EXPECT_THAT(html(record), HasSubstr("The load generator was the bottleneck, not the cluster"));
 }
 
 TEST(TextReport, UnknownLatenciesAreNotZero) {
@@ -129,7 +127,7 @@ TEST(TextReport, ShowsASearch) {
                                   HasSubstr("Highest sustained rate: 1000 ops/sec\n")));
   record.result.client.limited = "the load generator was busy";
   EXPECT_THAT(text(record),
-              HasSubstr("1000 ops/sec (limit of the load generator, not of the cluster)\n"));
+              HasSubstr("1000 ops/sec (limited by the load generator, not by the cluster)\n"));
 }
 
 TEST(EtcdFormat, MatchesTheBenchmarkToolOfEtcd) {
@@ -195,7 +193,7 @@ TEST(JsonReport, RejectsOtherDocuments) {
         "{\"format\": \"etcd-monitor-benchmark/1\", \"type\": 7}"}) {
     const auto run = parse_run(wrong, "a.json");
     ASSERT_FALSE(run) << wrong;
-    EXPECT_THAT(run.error().message, HasSubstr("a.json is not a result of a benchmark"));
+    EXPECT_THAT(run.error().message, HasSubstr("a.json is not a benchmark result"));
   }
 }
 

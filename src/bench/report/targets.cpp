@@ -40,7 +40,7 @@ void decide(SloVerdict& verdict, bool reached, bool offered_too_little, const st
   } else if (offered_too_little) {
     verdict.why = "the offered rate is below the target";
   } else if (!client.empty()) {
-    verdict.why = fmt::format("the load generator was the limit: {}", client);
+    verdict.why = fmt::format("the load generator was the bottleneck: {}", client);
   } else {
     verdict.outcome = Outcome::kMissed;
   }
@@ -120,19 +120,21 @@ const Schema& SloTargets::schema() {
   using T = SloTargets;
   static const auto kSchema = Schema::of<T>(
       "Benchmark",
-      {field(
-           "read_rate", &T::read_rate,
-           "Minimum of successful reads a second. If set, a benchmark that misses it fails. Unset: "
-           "40000, only shown.")
+      {field("read_rate", &T::read_rate,
+             "Minimum rate of successful reads per second. If set, a benchmark that misses it "
+             "fails. Unset: "
+             "40000, reported but not enforced.")
            .min(1)
            .applies_live()
            .flag_named("slo-read-rate"),
-       field("write_rate", &T::write_rate,
-             "Minimum of successful writes a second. Unset: 20000, only shown.")
+       field(
+           "write_rate", &T::write_rate,
+           "Minimum rate of successful writes per second. Unset: 20000, reported but not enforced.")
            .min(1)
            .applies_live()
            .flag_named("slo-write-rate"),
-       field("p99", &T::p99, "Upper limit of the P99 latency. Unset: 100ms, only shown.")
+       field("p99", &T::p99,
+             "Upper limit of the P99 latency. Unset: 100ms, reported but not enforced.")
            .min(std::chrono::milliseconds(1))
            .applies_live()
            .flag_named("slo-p99")});

@@ -26,7 +26,7 @@ void append_block(std::string& out, const RunResult& result) {
   out += fmt::format("Failed:           {}\n", result.failed);
   out += fmt::format("Throughput:       {:.2f} ops/sec", result.throughput());
   if (!result.client.limited.empty())
-    out += fmt::format(" (the load generator was the limit, not the cluster: {})",
+    out += fmt::format(" (the load generator was the bottleneck, not the cluster: {})",
                        result.client.limited);
   out += "\n\nLatency:\n";
   const auto& latency = result.latency;
@@ -114,8 +114,8 @@ void append_search(std::string& out, const RunResult& result) {
   }
   out += result.best_rate ? fmt::format("Highest sustained rate: {:.0f} ops/sec", *result.best_rate)
                           : "No rate was sustained";
-  out +=
-      result.client.limited.empty() ? "\n" : " (limit of the load generator, not of the cluster)\n";
+  out += result.client.limited.empty() ? "\n"
+                                       : " (limited by the load generator, not by the cluster)\n";
 }
 
 void append_growth(std::string& out, const RunResult& result) {

@@ -20,7 +20,7 @@ std::uint32_t watcher_count(const RunSpec& spec) {
 const std::vector<WorkloadType>& types() {
   static const std::vector<WorkloadType> kAll = {
       {.entry = {"write", "puts, sequential keys", true}, .make = make_write},
-      {.entry = {"read", "ranges of one key, random keys", false},
+      {.entry = {"read", "single-key reads, random keys", false},
        .make = make_read,
        .puts_to_prepare = key_space_size,
        .make_preparation = make_key_preparation},
@@ -44,7 +44,7 @@ const std::vector<WorkloadType>& types() {
       {.entry = {"watch-latency", "from put to event at every watcher", true},
        .make = make_watch_latency,
        .watchers = watcher_count},
-      {.entry = {"watch-get", "reading past events by watches, which etcd serves every 100 ms",
+      {.entry = {"watch-get", "watches that read past events, which etcd serves every 100 ms",
                  false},
        .make = make_watch_get,
        .puts_to_prepare = past_event_count,
@@ -54,8 +54,8 @@ const std::vector<WorkloadType>& types() {
       {.entry = {"lock", "software transactions: read a key, then write it if it is unchanged",
                  true},
        .make = make_lock},
-      {.entry = {"kubernetes",
-                 "requests of API servers: conditional updates, pages, watches, leases", true},
+      {.entry = {"kubernetes", "API server traffic: conditional updates, pages, watches, leases",
+                 true},
        .make = make_kubernetes,
        .puts_to_prepare = key_space_size,
        .make_preparation = make_key_preparation,

@@ -57,7 +57,7 @@ class GetRequests {
 
 /// The error of an operation that does not find a key that was written before the measurement.
 inline constexpr std::string_view kPreparedKeyMissing =
-    "a key that was written before the measurement is missing: does another program delete keys "
+    "a key that was written before the measurement is missing: is another program deleting keys "
     "under the prefix?";
 
 }  // namespace etcdmon::bench

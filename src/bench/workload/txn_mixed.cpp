@@ -50,7 +50,7 @@ class TxnMixed final : public Workload {
     }
     return responses > 0
                ? NextStep::done()
-               : NextStep::failed(ErrorCode::kInternal, "the response of a transaction is empty");
+               : NextStep::failed(ErrorCode::kInternal, "the response to a transaction is empty");
   }
 
  private:
