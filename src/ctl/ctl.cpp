@@ -44,8 +44,8 @@ Result<void> open_file_flag(Request& request) {
   ETCDMON_TRY(request.file, open_database(request.flags.text("file")));
   if (!request.file->has_checksum) {
     fmt::print(stderr,
-               "Warning: {} is the database of a member, not a snapshot. It may lack the last "
-               "writes, and has no checksum that would reveal damaged values.\n",
+               "Warning: {} is a member's database file, not a snapshot. It may be missing the "
+               "latest writes, and has no checksum that would reveal damaged values.\n",
                request.file->name);
   }
   return {};

@@ -95,12 +95,12 @@ std::string_view limit_to_raise(std::string_view error) {
     return error.find(text) != std::string_view::npos;
   };
   if (says("trying to send message larger than max"))
-    return "Raise --max-request-bytes of this command (default: 2 MiB) and of every etcd member "
+    return "Raise --max-request-bytes for this command (default: 2 MiB) and on every etcd member "
            "(default: 1.5 MiB).";
   if (says("request is too large"))
-    return "Raise --max-request-bytes of every etcd member (default: 1.5 MiB).";
+    return "Raise --max-request-bytes on every etcd member (default: 1.5 MiB).";
   if (says("too many operations in txn request"))
-    return "Use smaller transactions (make-mirror: --max-txn-ops), or raise --max-txn-ops of every "
+    return "Use smaller transactions (make-mirror: --max-txn-ops), or raise --max-txn-ops on every "
            "etcd member (default: 128).";
   return {};
 }

@@ -28,11 +28,13 @@ std::string describe_present(const ClusterState& state) {
   const auto voters = state.voters();
   const auto up = state.voters_up();
   if (up >= quorum_of(voters)) {
-    return fmt::format("Now: {}.{}", quorum_summary(voters, up),
-                       up < voters ? " Only voters that answer this machine are counted." : "");
+    return fmt::format(
+        "Now: {}.{}", quorum_summary(voters, up),
+        up < voters ? " Only voters that are reachable from this machine are counted." : "");
   }
   return fmt::format(
-      "Now: {} of {} voters answer this machine. The state of the others is unknown.", up, voters);
+      "Now: {} of {} voters are reachable from this machine. The state of the others is unknown.",
+      up, voters);
 }
 
 std::string megabytes(std::int64_t bytes) {
@@ -45,7 +47,7 @@ ChangePlan plan_to_remove(const ClusterState& state, MemberId id) {
   const auto* member = state.find(id);
   if (member == nullptr) {
     return {.lines = {fmt::format("{} is not a member of this cluster.", to_hex(id))},
-            .question = fmt::format("Remove {} all the same?", to_hex(id))};
+            .question = fmt::format("Remove {} anyway?", to_hex(id))};
   }
   ChangePlan plan{.question = fmt::format("Remove {}?", member->title())};
   const auto voters = state.voters();
@@ -63,11 +65,11 @@ ChangePlan plan_to_remove(const ClusterState& state, MemberId id) {
   if (voters_after == 0) {
     plan.danger = "it is the only voter";
   } else if (up_after < quorum_of(voters_after)) {
-    plan.danger = fmt::format("removing {} would lose the quorum: {} of {} voters would be up",
+    plan.danger = fmt::format("removing {} would lose quorum: {} of {} voters would be up",
                               member->title(), up_after, voters_after);
   } else if (member->up && up < voters) {
     plan.lines.emplace_back(
-        "Another voter does not answer: if it is down, remove or repair that one first.");
+        "Another voter is not responding: if it is down, remove or repair that one first.");
   }
   return plan;
 }
@@ -87,13 +89,13 @@ ChangePlan plan_to_add(const ClusterState& state, const std::string& name, bool 
                                    quorum_summary(voters + 1, up)));
   if (up < voters)
     plan.lines.emplace_back(
-        "A voter does not answer: to replace it, remove it before adding another.");
+        "A voter is not responding: to replace it, remove it before adding another.");
   if (up < quorum_of(voters + 1)) {
     plan.danger = fmt::format(
-        "adding a voter would lose the quorum until it has started: {} of {} voters would be up",
-        up, voters + 1);
+        "adding a voter would lose quorum until it has started: {} of {} voters would be up", up,
+        voters + 1);
   } else {
-    plan.lines.emplace_back("With --learner it catches up before it gets a vote.");
+    plan.lines.emplace_back("With --learner, the member catches up before it becomes a voter.");
   }
   return plan;
 }
@@ -106,13 +108,14 @@ ChangePlan plan_to_defragment(const ClusterState& state, const std::vector<Membe
     const auto* member = state.find(id);
     if (member == nullptr) continue;
     plan.lines.push_back(
-        fmt::format("{}{}: {}, in use {}; it does not respond while it is defragmented.",
+        fmt::format("{}{}: {}, in use {}; it will not respond while it is being defragmented.",
                     member->title(), member->leader ? ", the leader" : "",
                     megabytes(member->db_size), megabytes(member->db_size_in_use)));
   }
-  plan.lines.push_back(fmt::format(
-      "Each disk needs {} of free space. etcd does not report it: check it with df first.",
-      megabytes(etcd::room_to_defragment(state))));
+  plan.lines.push_back(
+      fmt::format("Each disk needs {} of free space. etcd does not report free disk space: check "
+                  "with df first.",
+                  megabytes(etcd::room_to_defragment(state))));
   plan.danger = etcd::quorum_danger(state);
   return plan;
 }

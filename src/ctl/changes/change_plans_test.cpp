@@ -42,17 +42,17 @@ struct RemoveCase {
 TEST(PlanToRemove, IsDangerousIfTheQuorumWouldBeLost) {
   const RemoveCase cases[] = {
       {"OneOfThree", {{voter(1), voter(2), voter(3)}}, 2, "", "2 of 2 voters up"},
-      {"TheFailedVoter", {{voter(1), voter(2), voter(3, false)}}, 3, "", "no room for a failure"},
+      {"TheFailedVoter", {{voter(1), voter(2), voter(3, false)}}, 3, "", "no redundancy"},
       {"AHealthyVoterWhileAnotherIsDown",
        {{voter(1), voter(2), voter(3, false)}},
        2,
-       "would lose the quorum: 1 of 2",
+       "would lose quorum: 1 of 2",
        "the cluster stops"},
       {"OneOfFiveWhileAnotherIsDown",
        {{voter(1), voter(2), voter(3), voter(4), voter(5, false)}},
        1,
        "",
-       "Another voter does not answer"},
+       "Another voter is not responding"},
       {"TheOnlyVoter", {{voter(1)}}, 1, "it is the only voter", "After removing"},
       {"ALearner", {{voter(1), voter(2), learner(3)}}, 3, "", "does not change"},
       {"TheLeader", {{voter(1), voter(2, true, true), voter(3)}}, 2, "", "the leader"},
@@ -105,9 +105,9 @@ TEST(PlanToDefragment, IsDangerousWhileAVoterIsDown) {
   EXPECT_THAT(plan_to_defragment(all_up, {MemberId{1}}).danger, IsEmpty());
   const ClusterState one_down{{voter(1), voter(2), voter(3, false)}};
   EXPECT_THAT(plan_to_defragment(one_down, {MemberId{1}}).danger,
-              HasSubstr("1 of 3 voters do not answer"));
+              HasSubstr("1 of 3 voters are not responding"));
   const ClusterState two{{voter(1), voter(2)}};
-  EXPECT_THAT(plan_to_defragment(two, {MemberId{1}}).danger, HasSubstr("no quorum while one"));
+  EXPECT_THAT(plan_to_defragment(two, {MemberId{1}}).danger, HasSubstr("loses quorum while one"));
   // A cluster of one member stops in any case.
   const ClusterState single{{voter(1)}};
   EXPECT_THAT(plan_to_defragment(single, {MemberId{1}}).danger, IsEmpty());

@@ -9,7 +9,7 @@ namespace etcdmon::ctl {
 
 Exit refuse_danger(const ChangePlan& plan) {
   return Exit{ExitCode::kError,
-              fmt::format("refused: {}; use --yes to do it all the same", plan.danger)};
+              fmt::format("refused: {}; use --yes to proceed anyway", plan.danger)};
 }
 
 Task<std::optional<Exit>> confirm_change(CommandContext& context, const FlagValues& flags,

@@ -22,11 +22,11 @@ constexpr std::size_t kMaxRootDepth = 4;
 constexpr std::string_view kNoEnd{"\0", 1};
 
 std::string number_of_keys(const DeletionScope& scope) {
-  if (!scope.keys) return "It is unknown how many keys this deletes.";
+  if (!scope.keys) return "This deletes an unknown number of keys.";
   if (scope.all_keys == scope.keys)
-    return fmt::format("This deletes every key of the cluster: {} keys.", *scope.keys);
+    return fmt::format("This deletes every key in the cluster: {} keys.", *scope.keys);
   if (scope.all_keys)
-    return fmt::format("This deletes {} of the {} keys of the cluster.", *scope.keys,
+    return fmt::format("This deletes {} of the {} keys in the cluster.", *scope.keys,
                        *scope.all_keys);
   return fmt::format("This deletes {} keys.", *scope.keys);
 }
@@ -48,7 +48,7 @@ ChangePlan plan_to_delete(const DeletionScope& scope) {
   ChangePlan plan{.lines = {number_of_keys(scope)},
                   .question = "Delete them? Type y to delete them, or press Enter to cancel."};
   if (const auto& objects = scope.kubernetes) {
-    plan.lines.push_back(fmt::format("Among them are {} of the {} objects of Kubernetes below {}.",
+    plan.lines.push_back(fmt::format("Among them are {} of the {} Kubernetes objects under {}.",
                                      objects->deleted, objects->all, objects->root));
   }
   if (!scope.first_keys.empty()) {

@@ -20,9 +20,9 @@ struct DeletionCase {
 TEST(PlanToDelete, AsksBeforeNearlyAllKeysOrObjectsOfKubernetesGo) {
   const DeletionCase cases[] = {
       {"NoKeys", {.keys = 0}, false, "deletes 0 keys"},
-      {"EveryKey", {.keys = 70, .all_keys = 70}, true, "every key of the cluster: 70 keys"},
+      {"EveryKey", {.keys = 70, .all_keys = 70}, true, "every key in the cluster: 70 keys"},
       {"NineOfTen", {.keys = 90, .all_keys = 100}, true, "90 of the 100 keys"},
-      {"EveryKeyOfAFew", {.keys = 9, .all_keys = 9}, false, "every key of the cluster: 9 keys"},
+      {"EveryKeyOfAFew", {.keys = 9, .all_keys = 9}, false, "every key in the cluster: 9 keys"},
       {"LessThanNineOfTen", {.keys = 89, .all_keys = 100}, false, "89 of the 100 keys"},
       {"AnApplication",
        {.keys = 2, .all_keys = 100, .first_keys = {"/app/a", "/app/b"}},
@@ -31,8 +31,8 @@ TEST(PlanToDelete, AsksBeforeNearlyAllKeysOrObjectsOfKubernetesGo) {
       {"AllOfOneKubernetesOfTwo",
        {.keys = 40, .all_keys = 100, .kubernetes = KubernetesObjects{"/k8s-a/", 40, 40}},
        true,
-       "40 of the 40 objects of Kubernetes below /k8s-a/"},
-      {"AnUnknownNumber", {.error = "permission denied"}, true, "unknown how many keys"},
+       "40 of the 40 Kubernetes objects under /k8s-a/"},
+      {"AnUnknownNumber", {.error = "permission denied"}, true, "an unknown number of keys"},
       {"FewKeysOfAClusterOfUnknownSize",
        {.keys = 99, .error = "permission denied"},
        false,

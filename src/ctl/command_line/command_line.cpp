@@ -141,7 +141,7 @@ std::string command_help(const CommandSpec& command) {
     out += "\nFlags:\n";
     append_flags(out, command.flags);
   }
-  out += fmt::format("\nFlags of all commands: {} options\n", kProgram);
+  out += fmt::format("\nGlobal flags: {} options\n", kProgram);
   return out;
 }
 
@@ -161,18 +161,16 @@ std::string group_help(std::string_view group) {
     if (!is_below(command, group)) continue;
     out += fmt::format("  {:<{}}  {}\n", command.path, widest, command.summary);
   }
-  out +=
-      fmt::format("\nHelp for a command: {} help {}\nFlags of all commands: {} options\n", kProgram,
-                  group.empty() ? "get" : joined(group, choices(group).front()), kProgram);
+  out += fmt::format("\nHelp for a command: {} help {}\nGlobal flags: {} options\n", kProgram,
+                     group.empty() ? "get" : joined(group, choices(group).front()), kProgram);
   return out;
 }
 
 std::string help_of(const CommandSpec& command) {
   if (command.path != "options") return command_help(command);
   std::string out =
-      "Flags of all commands. Each can also be set by a variable such as ETCDCTL_ENDPOINTS, which "
-      "a\n"
-      "flag overrides.\n\n";
+      "Global flags. Each can also be set by an environment variable such as "
+      "ETCDCTL_ENDPOINTS;\nthe flag takes precedence.\n\n";
   append_flags(out, global_flags());
   return out;
 }

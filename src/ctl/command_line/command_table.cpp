@@ -25,25 +25,24 @@ constexpr Flag kDryRun = toggle("dry-run", "print what would be changed, and cha
 constexpr Flag kCluster = toggle("cluster", "all members of the cluster, not only --endpoints");
 // For commands that select keys.
 constexpr Flag kPrefix = toggle("prefix", "all keys with this prefix");
-constexpr Flag kFromKey = toggle("from-key", "all keys from this one on");
+constexpr Flag kFromKey = toggle("from-key", "all keys starting from this one");
 // For commands that accept the names of Kubernetes objects instead of keys.
 constexpr Flag kAllNamespaces = {"all-namespaces", kSwitch, "false",
-                                 "Kubernetes objects of all namespaces, or without one: nodes -A",
-                                 'A'};
+                                 "Kubernetes objects in all namespaces or in none: nodes -A", 'A'};
 constexpr Flag kNamespace = {"namespace", kText, "",
-                             "Kubernetes objects of this namespace: pods -n default", 'n'};
+                             "Kubernetes objects in this namespace: pods -n default", 'n'};
 // For commands that can read a file.
 constexpr Flag kFileFlag =
-    text("file", "", "read this snapshot, backup of the monitor, or member/snap/db");
+    text("file", "", "read from this snapshot, monitor backup, or member/snap/db");
 
 constexpr std::array kGlobal = {
     text("auth-jwt-token", "", "authenticate with this token instead of --user"),
     text("cacert", "", "certificate authority (CA) file to verify the servers"),
     text("cert", "", "client certificate file"),
-    Flag{"command-timeout", kDuration, "5s", "timeout of a request; 0: no limit"},
+    Flag{"command-timeout", kDuration, "5s", "request timeout; 0: no limit"},
     text("compat", "3.6", "version of etcdctl whose output to match: 3.4, 3.5, 3.6, 3.7"),
     toggle("debug", "log each request to standard error"),
-    Flag{"dial-timeout", kDuration, "2s", "timeout of a connection attempt"},
+    Flag{"dial-timeout", kDuration, "2s", "timeout for each connection attempt"},
     Flag{"discovery-srv", kText, "", "domain whose SRV records list the endpoints", 'd'},
     text("discovery-srv-name", "", "service name of these SRV records"),
     Flag{"endpoints", kList, "127.0.0.1:2379", "endpoints to connect to, comma-separated"},
@@ -53,11 +52,11 @@ constexpr std::array kGlobal = {
     Flag{"insecure-transport", kSwitch, "true", "connect without TLS unless an endpoint is https"},
     Flag{"keepalive-time", kDuration, "2s",
          "idle time before a connection is probed; at least 10s"},
-    Flag{"keepalive-timeout", kDuration, "6s", "timeout of such a probe"},
+    Flag{"keepalive-timeout", kDuration, "6s", "timeout for a keepalive probe"},
     text("key", "", "private key file of the client certificate"),
     number("max-recv-bytes", "0", "maximum size of a response; 0: no limit"),
     number("max-request-bytes", "0", "maximum size of a request; 0: 2 MiB"),
-    text("password", "", "password of --user"),
+    text("password", "", "password for --user"),
     toggle("show-secrets", "print the values of Kubernetes Secrets on a terminal too"),
     text("tls-server-name", "", "name to verify in the servers' certificates, instead of the host"),
     text("user", "", "name[:password]; asks for a missing password"),
@@ -68,16 +67,17 @@ constexpr Flag kCompactAfter = toggle("auto-compact", "compact afterwards");
 constexpr Flag kDefragAfter = toggle("auto-defrag", "defragment afterwards");
 constexpr std::array kCheckDatascale = {
     kCompactAfter, kDefragAfter, text("load", "s", "s, m, l or xl: 10000 to 3000000 keys of 1 KiB"),
-    text("prefix", "/etcdctl-check-datascale/", "prefix of the test keys; must have no keys yet")};
+    text("prefix", "/etcdctl-check-datascale/",
+         "prefix for the test keys; must not contain keys yet")};
 constexpr std::array kCheckPerf = {
     kCompactAfter, kDefragAfter, text("load", "s", "s, m, l or xl: 150 to 15000 writes per second"),
-    text("prefix", "/etcdctl-check-perf/", "prefix of the test keys; must have no keys yet")};
+    text("prefix", "/etcdctl-check-perf/", "prefix for the test keys; must not contain keys yet")};
 constexpr std::array kCompaction = {
     kDryRun, toggle("physical", "wait until the old revisions are removed from the database"),
     kYes};
 constexpr std::array kDecode = {
     kAllNamespaces,
-    text("consistency", "l", "l: linearizable; s: serializable, without the quorum"),
+    text("consistency", "l", "l: linearizable; s: serializable, without quorum"),
     kFileFlag,
     kFromKey,
     number("limit", "0", "maximum number of keys; 0: all"),
@@ -93,7 +93,7 @@ constexpr std::array kDel = {kAllNamespaces,
                              kNamespace,
                              kPrefix,
                              toggle("prev-kv", "print the deleted keys and values"),
-                             toggle("range", "delete a range without the delay of two seconds"),
+                             toggle("range", "delete a range without the two-second delay"),
                              kYes};
 constexpr std::array kDiff = {
     kCluster,
@@ -101,7 +101,7 @@ constexpr std::array kDiff = {
     text("dest-cert", "", "client certificate file for the other cluster"),
     Flag{"dest-insecure-transport", kSwitch, "true", "connect to the other cluster without TLS"},
     text("dest-key", "", "private key file of that certificate"),
-    text("dest-password", "", "password of --dest-user"),
+    text("dest-password", "", "password for --dest-user"),
     text("dest-prefix", "", "prefix in the other cluster, if it differs from --prefix"),
     text("dest-user", "", "name[:password] in the other cluster"),
     kFileFlag,
@@ -110,7 +110,7 @@ constexpr std::array kDiff = {
     number("rev", "0", "revision to read in --file; 0: the latest")};
 constexpr std::array kDu = {
     kAllNamespaces,
-    number("depth", "2", "number of path segments to distinguish below the prefix"),
+    number("depth", "2", "number of path segments below the prefix to group by"),
     kFileFlag,
     kNamespace,
     number("rate", "20000", "maximum number of keys to read per second; 0: no limit"),
@@ -123,25 +123,25 @@ constexpr std::array kHashKv = {kCluster,
                                 number("rev", "0", "hash up to this revision; 0: the latest")};
 constexpr std::array kGet = {
     kAllNamespaces,
-    text("consistency", "l", "l: linearizable; s: serializable, without the quorum"),
+    text("consistency", "l", "l: linearizable; s: serializable, without quorum"),
     toggle("count-only", "print only the number of keys (with -w fields)"),
     kFileFlag,
     kFromKey,
-    toggle("keys-only", "print no values"),
+    toggle("keys-only", "do not print values"),
     number("limit", "0", "maximum number of keys; 0: all"),
-    number("max-create-rev", "0", "only keys created at this revision or before"),
-    number("max-mod-rev", "0", "only keys last changed at this revision or before"),
-    number("min-create-rev", "0", "only keys created at this revision or later"),
-    number("min-mod-rev", "0", "only keys last changed at this revision or later"),
+    number("max-create-rev", "0", "only keys created at or before this revision"),
+    number("max-mod-rev", "0", "only keys last changed at or before this revision"),
+    number("min-create-rev", "0", "only keys created at or after this revision"),
+    number("min-mod-rev", "0", "only keys last changed at or after this revision"),
     kNamespace,
     text("order", "", "ASCEND or DESCEND"),
     kPrefix,
     toggle("print-value-only", "print only values (with -w simple)"),
     number("rev", "0", "revision to read; 0: the latest"),
     text("sort-by", "", "CREATE, KEY, MODIFY, VALUE or VERSION"),
-    toggle("stream", "accepted for etcdctl's sake: keys are always printed as they arrive")};
+    toggle("stream", "for etcdctl compatibility: keys are always printed as they arrive")};
 constexpr std::array kHistoryFlags = {kAllNamespaces, kFileFlag, kNamespace};
-constexpr std::array kKeepAlive = {toggle("once", "renew it once, not until interrupted")};
+constexpr std::array kKeepAlive = {toggle("once", "renew the lease once and exit")};
 constexpr std::array kTimeToLive = {toggle("keys", "print the attached keys too")};
 constexpr std::array kLock = {
     number("ttl", "10", "seconds until the lock expires if this program is killed")};
@@ -150,7 +150,7 @@ constexpr std::array kMirror = {
     text("dest-cert", "", "client certificate file for the destination"),
     Flag{"dest-insecure-transport", kSwitch, "true", "connect to the destination without TLS"},
     text("dest-key", "", "private key file of that certificate"),
-    text("dest-password", "", "password of --dest-user"),
+    text("dest-password", "", "password for --dest-user"),
     text("dest-prefix", "", "replace --prefix with this prefix in the destination"),
     text("dest-user", "", "name[:password] at the destination"),
     Flag{"max-txn-ops", kCount, "128", "maximum number of operations in a transaction"},
@@ -161,7 +161,7 @@ constexpr std::array kMemberAdd = {
     kDryRun, toggle("learner", "add the member as a learner, which does not vote"),
     text("peer-urls", "", "peer URLs of the member, comma-separated"), kYes};
 constexpr std::array kMemberList = {
-    text("consistency", "l", "l: linearizable; s: the list that this member knows")};
+    text("consistency", "l", "l: linearizable; s: this member's local list")};
 constexpr std::array kMemberUpdate = {text("peer-urls", "", "new peer URLs, comma-separated")};
 constexpr std::array kConfirmed = {kDryRun, kYes};
 constexpr std::array kPut = {kAllNamespaces,
@@ -173,17 +173,17 @@ constexpr std::array kPut = {kAllNamespaces,
 constexpr std::array kPermission = {kFromKey, kPrefix};
 constexpr std::array kRestore = {
     number("bump-revision", "0", "increase the revision by this number"),
-    text("data-dir", "", "data folder to create; default: NAME.etcd"),
+    text("data-dir", "", "data directory to create; default: NAME.etcd"),
     text("initial-advertise-peer-urls", "http://localhost:2380", "peer URLs of this member"),
     text("initial-cluster", "", "all members: name=url,name=url"),
     text("initial-cluster-token", "etcd-cluster", "token that distinguishes clusters"),
     number("initial-memory-map-size", "0", "initial size of the database's memory map; 0: default"),
     toggle("mark-compacted", "mark the revisions before the new one as compacted"),
     text("name", "default", "name of this member"),
-    toggle("skip-hash-check", "accept a file without a checksum (copied from a data folder)"),
-    text("wal-dir", "", "folder of the write-ahead log; default: inside --data-dir")};
+    toggle("skip-hash-check", "accept a file without a checksum (copied from a data directory)"),
+    text("wal-dir", "", "write-ahead log directory; default: inside --data-dir")};
 constexpr std::array kTopKeys = {
-    kAllNamespaces, number("depth", "2", "number of path segments to distinguish below the prefix"),
+    kAllNamespaces, number("depth", "2", "number of path segments below the prefix to group by"),
     Flag{"duration", kDuration, "10s", "how long to watch; at most 10m"}, kNamespace,
     number("top", "20", "number of rows to print; 0: all")};
 constexpr std::array kTxn = {Flag{"interactive", kSwitch, "false", "prompt for each part", 'i'}};
@@ -193,13 +193,13 @@ constexpr std::array kUndelete = {
     kFileFlag,
     kNamespace,
     toggle("prefix", "the argument is a prefix, even if it is also a key"),
-    number("rev", "0", "take the keys that existed at this revision"),
-    text("snapshot-dir", "", "folder for the snapshot; default: ~/.local/state/etcd-monitor"),
+    number("rev", "0", "select the keys that existed at this revision"),
+    text("snapshot-dir", "", "snapshot directory; default: ~/.local/state/etcd-monitor"),
     kYes};
 constexpr std::array kUserAdd = {
     Flag{"interactive", kSwitch, "true",
          "ask for the password; false: read it from standard input"},
-    text("new-user-password", "", "password; visible in the list of processes"),
+    text("new-user-password", "", "password; visible in the process list"),
     toggle("no-password", "create a user that can only log in with a certificate")};
 constexpr std::array kUserGet = {toggle("detail", "print the permissions of its roles too")};
 constexpr std::array kUserPasswd = {Flag{
@@ -210,11 +210,11 @@ constexpr std::array kWatch = {
     kNamespace,
     kPrefix,
     toggle("prev-kv", "print the key and value before the change too"),
-    toggle("progress-notify", "print the revision from time to time when there are no changes"),
+    toggle("progress-notify", "print the revision periodically when there are no changes"),
     number("rev", "0", "start at this revision; 0: only new changes")};
 
 constexpr std::string_view kCheckDatascaleDetails =
-    "Writes the keys of the load, prints how much memory the first endpoint's process used for\n"
+    "Writes the test keys, prints how much memory the first endpoint's process used for\n"
     "them, and deletes them. Ctrl-C deletes them too.";
 constexpr std::string_view kCheckPerfDetails =
     "Writes for a minute. Passes if 90 % of the rate is reached, no write takes more than 500 ms,\n"
@@ -228,21 +228,21 @@ constexpr std::string_view kDecodeDetails =
     "  decode --prefix /registry/pods/default/ -w json | jq -r .object.spec.nodeName";
 constexpr std::string_view kDelDetails =
     "With range_end: all keys from <key> up to, but not including, range_end. On a terminal, asks\n"
-    "before nearly all keys of the cluster, or nearly all objects of Kubernetes, are deleted.\n\n"
+    "before nearly all keys of the cluster, or nearly all Kubernetes objects, are deleted.\n\n"
     "  del foo\n  del --prefix /app/ --dry-run";
 constexpr std::string_view kDiffDetails =
     "Compares two clusters by their keys and values. Compares the members of one cluster by the\n"
     "hash of their data at one revision and, if the hashes differ, by their keys. Reads in pages\n"
-    "and without the quorum. Prints no values: - exists only in the first, + only in the second,\n"
+    "and without quorum. Does not print values: - exists only in the first, + only in the second,\n"
     "~ is different. Exit code 0: no difference; 1: different; 2: the comparison failed.\n"
     "With --file, the file is the first and the cluster the second: a restore would lose + and "
     "~.\n\n"
     "  diff --file backup.db\n"
     "  diff --cluster\n  diff --prefix /registry/ https://standby:2379 --dest-cacert ca.pem";
 constexpr std::string_view kDuDetails =
-    "Reads every key with the prefix once, in pages, without the quorum, and from a follower if\n"
+    "Reads every key with the prefix once, in pages, without quorum, and from a follower if\n"
     "--endpoints has one. Counts the keys that exist and, with --file, old revisions too.\n"
-    "Without --depth, keys of Kubernetes are grouped by resource. `etcd-monitor history prefixes`\n"
+    "Without --depth, Kubernetes keys are grouped by resource. `etcd-monitor history prefixes`\n"
     "prints what has grown.\n\n"
     "  du --file backup.db\n"
     "  du\n  du pods\n  du pods -n default\n  du widgets.example.com\n  du /app/ --depth 1";
@@ -257,22 +257,22 @@ constexpr std::string_view kHistoryDetails =
     "Exit code 1: the key has no stored versions.\n\n"
     "  history /app/config\n  history deployment/web -n shop --file backup.db";
 constexpr std::string_view kUndeleteDetails =
-    "Prints what it will write and what it cannot bring back, and asks. Never overwrites a key.\n"
+    "Prints what it can and cannot restore, and asks for confirmation. Never overwrites a key.\n"
     "Without --file, saves a snapshot and takes the last value of each deleted key in its "
     "history.\n"
-    "With --file, takes the keys that exist in the file. Leaves out keys with a lease, and pods\n"
+    "With --file, takes the keys that exist in the file. Skips keys with a lease, and pods\n"
     "with an owner. After an interruption, run it again. Exit code 1: no keys were found, or some\n"
     "could not be restored.\n\n"
     "  undelete /app/ --dry-run\n  undelete namespace/shop\n"
     "  undelete deployment/web -n shop --file backup.db";
 constexpr std::string_view kPutDetails =
     "Without <value>, reads it from standard input. Write -- before a value that begins with a\n"
-    "dash. Does not write the text that a terminal shows instead of a Kubernetes Secret.\n\n"
+    "dash. Refuses to write the placeholder that a terminal shows for a Kubernetes Secret.\n\n"
     "  put foo bar\n  put --lease 1234abcd foo bar\n  put foo < file\n  put foo -- -bar";
 constexpr std::string_view kTopKeysDetails =
     "Watches and counts all changes below the prefix. One member, a follower if --endpoints has\n"
     "one, sends each change with its value to this program; the amount is printed at the end.\n"
-    "Names the keys that changed repeatedly and, for Kubernetes objects, the component that wrote\n"
+    "Lists the keys that changed repeatedly and, for Kubernetes objects, the component that wrote\n"
     "them. Ctrl-C prints the changes counted so far.\n\n"
     "  top-keys\n  top-keys leases -n kube-system\n  top-keys widgets.example.com --duration 1m";
 constexpr std::string_view kTxnDetails =
@@ -288,7 +288,7 @@ constexpr std::string_view kWatchDetails =
     "  watch foo\n  watch --prefix /registry/leases/ --rev 100\n  watch foo -- sh -c 'echo "
     "$ETCD_WATCH_KEY'";
 constexpr std::string_view kRestoreDetails =
-    "Creates the data folder of a member of a new cluster. Restore every member from the same\n"
+    "Creates the data directory of a member of a new cluster. Restore every member from the same\n"
     "file, each with its own --name and --initial-advertise-peer-urls.";
 
 constexpr std::array kCommandSpecs = {
@@ -329,7 +329,7 @@ constexpr std::array kCommandSpecs = {
     CommandSpec{"lease list", "", "list leases"},
     CommandSpec{"lease revoke", "<lease>", "revoke a lease and delete its keys"},
     CommandSpec{
-        "lease timetolive", "<lease>", "print the remaining time of a lease", {}, kTimeToLive},
+        "lease timetolive", "<lease>", "print the remaining TTL of a lease", {}, kTimeToLive},
     CommandSpec{"lock",
                 "<name> [command …]",
                 "hold a lock until interrupted, or while a command runs",
@@ -342,8 +342,8 @@ constexpr std::array kCommandSpecs = {
     CommandSpec{"member promote", "<id>", "promote a learner to a voter"},
     CommandSpec{"member remove", "<id>", "remove a member", {}, kConfirmed},
     CommandSpec{"member update", "<id>", "change the peer URLs of a member", {}, kMemberUpdate},
-    CommandSpec{"move-leader", "<id>", "transfer the leadership to another member"},
-    CommandSpec{"options", "", "print the flags of all commands"},
+    CommandSpec{"move-leader", "<id>", "transfer leadership to another member"},
+    CommandSpec{"options", "", "print the global flags"},
     CommandSpec{"put", "<key> [value]", "write a key", kPutDetails, kPut},
     CommandSpec{"role add", "<role>", "add a role"},
     CommandSpec{"role delete", "<role>", "delete a role"},
@@ -360,14 +360,14 @@ constexpr std::array kCommandSpecs = {
                 {},
                 kPermission},
     CommandSpec{"shell", "", "run commands at a prompt, with history and completion"},
-    CommandSpec{"snapshot restore", "<file>", "create a data folder from a snapshot",
+    CommandSpec{"snapshot restore", "<file>", "create a data directory from a snapshot",
                 kRestoreDetails, kRestore},
     CommandSpec{"snapshot save", "<file>", "save the database of one member"},
-    CommandSpec{"snapshot status", "<file>", "print the content summary of a snapshot"},
+    CommandSpec{"snapshot status", "<file>", "print a summary of a snapshot"},
     CommandSpec{"top-keys", "[prefix or resource]", "print which keys are written most often",
                 kTopKeysDetails, kTopKeys},
     CommandSpec{"txn", "", "run several requests in one transaction", kTxnDetails, kTxn},
-    CommandSpec{"undelete", "<key, prefix or namespace/NAME>", "bring deleted keys back",
+    CommandSpec{"undelete", "<key, prefix or namespace/NAME>", "restore deleted keys",
                 kUndeleteDetails, kUndelete},
     CommandSpec{"user add", "<name[:password]>", "add a user", {}, kUserAdd},
     CommandSpec{"user delete", "<name>", "delete a user"},

@@ -41,15 +41,16 @@ Task<ChangePlan> plan_to_disarm(CommandContext& context, const wire::AlarmRespon
   for (const auto& alarm : alarms.alarms()) {
     const bool corrupt = alarm.alarm() == wire::CORRUPT;
     full = full || alarm.alarm() == wire::NOSPACE;
-    plan.lines.push_back(fmt::format("Disarms {} of member {}.",
+    plan.lines.push_back(fmt::format("Disarms {} on member {}.",
                                      corrupt                          ? "CORRUPT"
                                      : alarm.alarm() == wire::NOSPACE ? "NOSPACE"
                                                                       : "an unknown alarm",
                                      to_hex(alarm.member_id())));
     if (corrupt)
       plan.danger = fmt::format(
-          "member {} has other data than the rest of the cluster, and disarming does not repair "
-          "it: remove the member, delete its data folder and add it again",
+          "member {} has different data from the rest of the cluster, and disarming does not "
+          "repair "
+          "it: remove the member, delete its data directory and add it again",
           to_hex(alarm.member_id()));
   }
   if (!full) co_return plan;

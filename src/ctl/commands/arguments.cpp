@@ -55,7 +55,7 @@ Parsed<ReportOptions> parse_report(const Request& request) {
   const auto depth = request.flags.number("depth");
   const auto top = request.flags.number("top");
   if (depth < 0 || depth > kMaxDepth)
-    return misuse(fmt::format("--depth must be from 0 to {}", kMaxDepth));
+    return misuse(fmt::format("--depth must be between 0 and {}", kMaxDepth));
   if (top < 0) return misuse("--top must be 0 or more");
   return ReportOptions{
       .grouping = {.prefix = request.arguments.empty() ? "" : request.arguments.front(),

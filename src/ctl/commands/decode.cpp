@@ -75,7 +75,7 @@ class Decoder {
           return !is_too_deep;
         });
     if (is_too_deep)
-      return skip(kv, fmt::format("it has more than {} levels: use -w json", kMaxDepth));
+      return skip(kv, fmt::format("it has more than {} levels of nesting: use -w json", kMaxDepth));
     if (format_ == "simple") return printer_.line(object.dump(2));
     auto yaml = config::to_yaml(to_node(object));
     yaml.pop_back();

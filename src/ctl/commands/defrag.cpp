@@ -109,8 +109,8 @@ Task<Exit> defragment(CommandContext& context, const FlagValues& flags, std::vec
 
 ChangePlan plan_without_state(const Error& error) {
   return {.lines = {fmt::format("Cannot read the state of the cluster: {}.", error.message)},
-          .question = "Defragment all the same?",
-          .danger = "the cluster may lose its quorum while a member is defragmented"};
+          .question = "Defragment anyway?",
+          .danger = "the cluster may lose quorum while a member is being defragmented"};
 }
 
 }  // namespace

@@ -219,7 +219,7 @@ Task<> read_hashes(CommandContext& context, std::vector<HashedMember>& members,
     etcd::Maintenance maintenance(*member.endpoint.connection);
     member.hash = co_await maintenance.hash_kv(revision, context.deadline());
     if (!member.hash)
-      Terminal::note(fmt::format("{} returns no hash ({}): comparing its keys instead",
+      Terminal::note(fmt::format("{} did not return a hash ({}): comparing its keys instead",
                                  member.endpoint.name, member.hash.error().message));
   }
 }
@@ -255,7 +255,7 @@ Task<Exit> diff_members(CommandContext& context, const FlagValues& flags, Format
     if (!counts) co_return diff_failed(counts.error());
     note_counts(first, second, *counts);
     if (counts->different == 0 && comparable)
-      Terminal::note("Their hashes differ all the same: older revisions are different.");
+      Terminal::note("Their hashes still differ, so the difference is in older revisions.");
     different = different || counts->different > 0 || comparable;
   }
   co_return Exit{different ? kDifferent : ExitCode::kOk};

@@ -74,9 +74,10 @@ Task<Exit> run_locked(CommandContext& context, const etcd::HeldLock& lock,
   const auto status = co_await wait_for_command(context, *child, shares_terminal);
   if (!status) {
     const auto stopped = co_await child->stop(kGrace, SIGTERM);
-    co_return Exit{ExitCode::kError,
-                   fmt::format("the lock was lost while the command ran; it was stopped ({})",
-                               async::to_string(stopped))};
+    co_return Exit{
+        ExitCode::kError,
+        fmt::format("the lock was lost while the command was running; the command was stopped ({})",
+                    async::to_string(stopped))};
   }
   if (status->ok()) co_return Exit{};
   co_return Exit{static_cast<ExitCode>(status->code),

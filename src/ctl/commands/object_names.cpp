@@ -62,7 +62,7 @@ std::optional<Exit> check_names(std::string_view command, const FlagValues& flag
   if (resource_prefixes(names.resource).empty())
     return bad_arguments(
         fmt::format("{} is not the name of a Kubernetes resource, such as pods or "
-                    "widgets.example.com. Omit -n and -A to name a key",
+                    "widgets.example.com. Omit -n and -A to specify a key",
                     go_quoted(names.resource)));
   if (names.name.empty() && needs_one_object(command))
     return bad_arguments(
@@ -143,7 +143,8 @@ Task<std::optional<Exit>> replace_object_names(CommandContext& context, std::str
   if (!objects) co_return failed(objects.error());
   if (objects->empty()) {
     auto text = fmt::format(
-        "Kubernetes has no objects of the resource {} here. Custom resources need their group: "
+        "There are no Kubernetes objects of the resource {} here. Custom resources need their "
+        "group: "
         "widgets.example.com",
         go_quoted(names.resource));
     if (is_named) co_return Exit{ExitCode::kError, std::move(text)};

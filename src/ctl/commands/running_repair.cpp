@@ -71,7 +71,7 @@ std::string find_running_repair_in(const std::string& answer, const etcd::Cluste
     if (repair.value("state", "") != "running" || !has_member(repair, state)) continue;
     const auto id = printable_line(repair.value("id", ""));
     return fmt::format(
-        "the monitor repairs this cluster (repair {}): wait for its end, or stop it with "
+        "the monitor is repairing this cluster (repair {}): wait for it to finish, or stop it with "
         "etcd-monitor repair reject {}",
         id, id);
   }
@@ -82,15 +82,16 @@ Task<std::string> find_running_repair(CommandContext& context, const etcd::Clust
   if (auto server = environment_value("ETCD_MONITOR_SERVER"); !server.empty()) {
     const auto answer = co_await ask_monitor(context, server);
     if (!answer)
-      Terminal::note(fmt::format("It is not known whether the monitor repairs the cluster: {}.",
-                                 answer.error().message));
+      Terminal::note(
+          fmt::format("It is not known whether the monitor is repairing the cluster: {}.",
+                      answer.error().message));
     auto repair = answer ? find_running_repair_in(*answer, state) : std::string();
     if (!repair.empty()) co_return repair;
   }
   const auto blocked = co_await etcd::find_blocked_member(context, state);
   if (blocked.empty()) co_return std::string();
   co_return fmt::format(
-      "{} does not answer reads, as during a defragmentation by a monitor or another operator",
+      "{} is not responding to reads; a monitor or another operator may be defragmenting it",
       blocked);
 }
 

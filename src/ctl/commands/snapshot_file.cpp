@@ -123,7 +123,7 @@ Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
   }
   if (sum == etcd::Checksum::kMissing && !flags.on("skip-hash-check")) {
     return failed({ErrorCode::kFailedPrecondition,
-                   fmt::format("{} has no checksum; if it was copied from a data folder, use "
+                   fmt::format("{} has no checksum; if it was copied from a data directory, use "
                                "--skip-hash-check",
                                request.arguments[0])});
   }

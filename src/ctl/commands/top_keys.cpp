@@ -71,10 +71,10 @@ Task<Exit> run_top_keys(CommandContext& context, const Request& request, Printer
   if (!options) co_return options.error();
   const auto duration = request.flags.duration("duration");
   if (duration <= std::chrono::nanoseconds::zero() || duration > kMaxDuration)
-    co_return bad_arguments("--duration must be more than 0 and at most 10m");
+    co_return bad_arguments("--duration must be greater than 0 and at most 10m");
 
   const auto member = co_await connect_to_follower(context);
-  Terminal::note(fmt::format("For {}, {} sends every change with its value to this program.",
+  Terminal::note(fmt::format("For {}, {} will send every change with its value to this program.",
                              format_duration(duration), member.name));
   const auto counter = std::make_shared<ChangeCounter>(*member.connection, options->grouping);
   const auto begun = steady_clock::now();

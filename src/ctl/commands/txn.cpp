@@ -75,7 +75,7 @@ Task<Parsed<wire::TxnRequest>> read_transaction(CommandContext& context, bool in
     if (reader.size() > kMaxOperations)
       co_return tl::unexpected(
           Exit{ExitCode::kInvalidInput,
-               fmt::format("the transaction has more than {} comparisons and requests, the limit",
+               fmt::format("the transaction exceeds the limit of {} comparisons and requests",
                            kMaxOperations)});
   }
   co_return to_transaction(reader);

@@ -93,7 +93,8 @@ Task<Result<UndeleteSource>> source_from_history(CommandContext& context, const 
   auto directory = flags.is_set("snapshot-dir") ? std::filesystem::path(flags.text("snapshot-dir"))
                                                 : state_folder();
   if (directory.empty())
-    co_return Error{ErrorCode::kNotFound, "there is no folder for a snapshot: set --snapshot-dir"};
+    co_return Error{ErrorCode::kNotFound,
+                    "there is no directory for the snapshot: set --snapshot-dir"};
   auto job = flags.text("namespace");
   for (const auto& word : request.arguments) (job += '\0') += word;
   auto snapshots = co_await HistorySnapshots::save(context, std::move(directory), std::move(job));
@@ -106,7 +107,7 @@ Task<Result<UndeleteSource>> source_from_history(CommandContext& context, const 
     if (!has_later || (selection && snapshots->is_half_written())) {
       if (has_later && selection)
         selection->notes.emplace_back(
-            "More keys were deleted since then: run the command again for them.");
+            "More keys have been deleted since then: run the command again to restore them.");
       source.file = earlier;
       source.title = fmt::format("the snapshot that an unfinished run saved {} ago",
                                  age_of_file(snapshots->path()));
@@ -130,7 +131,7 @@ Exit nothing_selected(const Request& request, const UndeleteSource& source) {
                           go_quoted(request.arguments[0]));
   if (const auto compacted = source.file->log.compact_revision(); compacted > 0)
     text +=
-        fmt::format(". It begins at revision {}: name an earlier backup with --file", compacted);
+        fmt::format(". It begins at revision {}: specify an earlier backup with --file", compacted);
   for (const auto& note : source.selection->notes) Terminal::note(note);
   return {ExitCode::kError, std::move(text)};
 }
@@ -176,8 +177,9 @@ UndeleteEnd report_undelete(const Request& request, UndeletePlan& plan, const Wr
   for (const auto key : written.existing)
     Terminal::note(fmt::format("{} was created in the meantime, and was kept.", go_quoted(key)));
   for (const auto key : written.too_large) {
-    plan.left_out.push_back({key, LeftOutKey::Kind::kBlocked,
-                             "The value exceeds --max-request-bytes of etcd or of this command"});
+    plan.left_out.push_back(
+        {key, LeftOutKey::Kind::kBlocked,
+         "The value exceeds the --max-request-bytes limit of etcd or of this command"});
     Terminal::note(fmt::format("{}: {}.", go_quoted(key), plan.left_out.back().reason));
   }
   if (request.flags.text("write-out") == "json") {
@@ -252,7 +254,7 @@ Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer
     snapshots.remove();
   } else {
     Terminal::note(fmt::format(
-        "The next run can use the snapshot {}, even if etcd compacts its history before that.",
+        "The next run can use the snapshot {}, even if etcd compacts its history in the meantime.",
         snapshots.path()));
   }
   co_return std::move(end.exit);

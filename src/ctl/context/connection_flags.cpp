@@ -149,7 +149,7 @@ Task<Result<ClusterTarget>> read_connection_flags(const FlagValues& flags, net::
     if (!endpoint) co_return std::move(endpoint).error();
     target.endpoints.push_back(*std::move(endpoint));
   }
-  if (target.endpoints.empty()) co_return invalid_flag("no endpoint is given; see --endpoints");
+  if (target.endpoints.empty()) co_return invalid_flag("no endpoint was given; see --endpoints");
   if (std::ranges::any_of(target.endpoints, &net::Endpoint::tls)) {
     auto tls = make_tls_context(flags);
     if (!tls) co_return std::move(tls).error();

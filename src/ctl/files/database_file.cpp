@@ -39,7 +39,7 @@ Result<void> check_database_path(const std::string& name) {
     return Error{ErrorCode::kInvalidArgument,
                  name +
                      " is not a regular file: --file needs a snapshot, or member/snap/db in "
-                     "the data folder of a member"};
+                     "a member's data directory"};
   }
   if (!is_locked_by_member(name)) return {};
   return Error{ErrorCode::kFailedPrecondition,

@@ -28,7 +28,8 @@ std::size_t encrypted_size(std::string_view object) {
 std::optional<Exit> refuse_placeholder(std::string_view key, std::string_view value) {
   if (!etcd::is_placeholder(value)) return std::nullopt;
   return bad_arguments(fmt::format(
-      "refused to write {} to {}: a terminal shows this text instead of a Kubernetes Secret. Save "
+      "refused to write {} to {}: this is the placeholder that a terminal shows for a Kubernetes "
+      "Secret. Save "
       "the Secret itself with `get KEY --print-value-only | head -c -1 >FILE`, or print it with "
       "--show-secrets",
       go_quoted(trim(value)), go_quoted(key)));

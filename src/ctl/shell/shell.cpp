@@ -187,7 +187,7 @@ bool run_line(const std::string& text, const Words& flags, const RunCommand& run
   if (code == kOutputClosed) return false;
   if (code == 0 || !reads_script) return true;
   fmt::print(stderr,
-             "Error: script aborted: the next lines may be input of the command that failed\n");
+             "Error: script aborted: the next lines may be input for the command that failed\n");
   return false;
 }
 

@@ -157,7 +157,7 @@ void Terminal::note(std::string_view line) {
 
 Error too_much_input(std::string_view what, std::size_t limit) {
   return Error{ErrorCode::kResourceExhausted,
-               fmt::format("{} is longer than {}, the limit", what, format_bytes(Bytes{limit})),
+               fmt::format("{} exceeds the limit of {}", what, format_bytes(Bytes{limit})),
                Cause::kLocal};
 }
 

@@ -104,7 +104,7 @@ Task<Result<void>> block_unknown_encryptions(CommandContext& context, UndeletePl
     }
     return fmt::format(
         "No other value of the resource is encrypted with {}, so the API server may no longer have "
-        "that key. If it still encrypts with it, create any object of the resource first",
+        "that key. If it still uses that key, create any object of the resource first",
         go_quoted(encryption));
   });
   co_return Result<void>{};

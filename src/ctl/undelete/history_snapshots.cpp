@@ -76,7 +76,7 @@ Task<Result<HistorySnapshots>> HistorySnapshots::save(CommandContext& context,
   snapshots.fresh_ = *std::move(fresh);
   if (snapshots.fresh_->log.revision() < read->header().revision()) {
     co_return Error{ErrorCode::kUnavailable,
-                    "the member that sent the snapshot lags behind: run the command again"};
+                    "the member that sent the snapshot is lagging behind: run the command again"};
   }
   if (!std::filesystem::exists(snapshots.path(), error)) co_return snapshots;
   auto earlier = open_database(snapshots.path());

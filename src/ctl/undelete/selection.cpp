@@ -87,8 +87,8 @@ Result<void> go_before_deletion(const etcd::KeyLog& log, const UndeleteTarget& t
   }
   if (deletion.began <= log.compact_revision()) {
     return Error{ErrorCode::kOutOfRange,
-                 fmt::format("the history from before the deletion of {} has been compacted: name "
-                             "an earlier backup with --file",
+                 fmt::format("the history from before the deletion of {} has been compacted: "
+                             "specify an earlier backup with --file",
                              target.word)};
   }
   selection.revision = deletion.began - 1;

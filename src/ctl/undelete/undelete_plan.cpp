@@ -80,7 +80,7 @@ void UndeletePlan::add(const Candidate& candidate) {
   };
   const auto& versions = candidate.versions;
   if (versions.empty())
-    return leave_out(Kind::kLost, "The value was compacted; name an earlier backup with --file");
+    return leave_out(Kind::kLost, "The value was compacted; specify an earlier backup with --file");
   if (versions.back().lease != 0)
     return leave_out(Kind::kIntended, "The key had a lease, and would never expire without it");
   auto version = versions.rbegin();
@@ -92,7 +92,7 @@ void UndeletePlan::add(const Candidate& candidate) {
   while (object && object->is_terminating) {
     if (++version == versions.rend()) {
       return leave_out(Kind::kLost,
-                       "The versions from before the deletion were compacted; name an earlier "
+                       "The versions from before the deletion were compacted; specify an earlier "
                        "backup with --file");
     }
     object = read_object(version->value);
@@ -121,7 +121,7 @@ void UndeletePlan::finish() {
 
   if (const auto orphans = std::ranges::count(levels, kUnknownOwnerLevel); orphans > 0) {
     notes.push_back(
-        fmt::format("Objects whose owner is not written with them: {}. If the owner no longer "
+        fmt::format("Objects that are restored without their owner: {}. If the owner no longer "
                     "exists, Kubernetes deletes them again.",
                     orphans));
   }
@@ -132,7 +132,7 @@ void UndeletePlan::finish() {
   }
   if (!has_kubernetes_objects()) return;
   notes.emplace_back(
-      "These stay lost: the data of volumes with the reclaim policy Delete, and anything outside "
+      "Not recoverable: the data in volumes with the reclaim policy Delete, and anything outside "
       "the cluster, such as load balancers.");
 }
 
