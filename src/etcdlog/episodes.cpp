@@ -171,13 +171,13 @@ std::vector<std::string> Episodes::notes() const {
   std::vector<std::string> notes;
   if (reached_most_episodes_)
     notes.push_back(
-        fmt::format("A message has more than {} episodes. The rest were added to the nearest one, "
-                    "so causes may "
-                    "be wrong. Pass a shorter part of the log.",
+        fmt::format("A message has more than {} episodes. The rest were merged into the nearest "
+                    "one, so the causes may be wrong. Pass a shorter part of the log.",
                     kMostEpisodes));
   if (writers_.size() > kMostMembers)
-    notes.push_back(fmt::format(
-        "The lines come from more than {} members. The rest are called \"others\".", kMostMembers));
+    notes.push_back(
+        fmt::format("The lines come from more than {} members. The rest are grouped as \"others\".",
+                    kMostMembers));
   return notes;
 }
 

@@ -156,7 +156,7 @@ Explanation LogReader::explain(std::size_t limit) const {
     for (const auto& [key, message] : messages) explanation.unknown.push_back(message);
     if (messages.size() == kMostUnknown)
       explanation.notes.push_back(
-          fmt::format("Only the first {} different unknown messages of the level {} were kept.",
+          fmt::format("Only the first {} distinct unknown messages at level {} were kept.",
                       kMostUnknown, name_of(level)));
   }
   std::ranges::stable_sort(explanation.unknown, std::greater{}, [](const UnknownMessage& message) {

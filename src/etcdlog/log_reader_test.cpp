@@ -122,7 +122,7 @@ TEST_F(LogsOfMembers, DoNotLoseAnUnknownErrorAmongWarnings) {
   read("m1", {{"10:00:01", "something new", "error"}});
   const auto explanation = reader_.explain(20);
   EXPECT_EQ(explanation.unknown.at(0).text, "something new");
-  EXPECT_THAT(explanation.notes, ElementsAre(HasSubstr("first 500 different unknown messages")));
+  EXPECT_THAT(explanation.notes, ElementsAre(HasSubstr("first 500 distinct unknown messages")));
 }
 
 TEST_F(LogsOfMembers, DoNotCallErrorsOfOtherProgramsNormal) {

@@ -13,10 +13,10 @@ std::vector<KnownMessage> access_messages() {
                  {"invalid authentication request to user", 4, 4}},
        .kind = CauseKind::kOther,
        .severity = Severity::kWarning,
-       .headline = "A client uses a wrong user name or password.",
-       .meaning = "Its requests are refused. Each attempt costs etcd a lot of CPU, because "
-                  "passwords are hashed slowly on purpose.",
-       .next = "Correct the password of the client, or set a new one: `etcdctl user passwd NAME`.",
+       .headline = "A client is using the wrong user name or password.",
+       .meaning = "Its requests are rejected. Each attempt costs etcd a lot of CPU, because "
+                  "password hashing is deliberately slow.",
+       .next = "Correct the client's password, or set a new one: `etcdctl user passwd NAME`.",
        .command = "etcd-monitor ctl user list",
        .runbook = "NotAuthorised",
        .sample = "Error: etcdserver: authentication failed, invalid user ID or password"},
@@ -24,10 +24,10 @@ std::vector<KnownMessage> access_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kOther,
        .severity = Severity::kWarning,
-       .headline = "The user may not read or write these keys.",
-       .meaning = "Authentication is on, and no role of the user contains the range. Changes of "
-                  "members and users need the role `root`.",
-       .next = "Grant a role with the range, or use another user.",
+       .headline = "The user is not allowed to read or write these keys.",
+       .meaning = "Authentication is enabled, and none of the user's roles covers the key range. "
+                  "Changing members or users requires the `root` role.",
+       .next = "Grant a role that covers the range, or use another user.",
        .command = "etcd-monitor ctl role list",
        .runbook = "NotAuthorised",
        .sample = "Error: etcdserver: permission denied"},
@@ -35,8 +35,8 @@ std::vector<KnownMessage> access_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kOther,
        .severity = Severity::kWarning,
-       .headline = "A request has no user, but authentication is on.",
-       .meaning = "etcd refuses it.",
+       .headline = "A request has no user, but authentication is enabled.",
+       .meaning = "etcd rejects the request.",
        .next = "Add `--user=NAME`, or a client certificate whose Common Name is the user.",
        .command = "etcd-monitor ctl user list",
        .runbook = "NotAuthorised",
@@ -47,11 +47,11 @@ std::vector<KnownMessage> access_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kOther,
        .severity = Severity::kInfo,
-       .headline = "A client uses a token that this member does not know.",
-       .meaning =
-           "Tokens expire after five minutes without requests, and end with a restart of the "
-           "member. Clients log in again and continue.",
-       .next = "Nothing, if clients work. Custom clients must authenticate again after this error.",
+       .headline = "A client is using a token that this member does not recognize.",
+       .meaning = "Tokens expire after five minutes without requests, or when the member restarts. "
+                  "Clients log in again and continue.",
+       .next = "No action is needed if clients are working. Custom clients must authenticate again "
+               "after this error.",
        .command = "etcd-monitor ctl user list",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"auth/store.go:992","msg":"invalid auth token","token":"abc.123"})log"},
@@ -60,16 +60,16 @@ std::vector<KnownMessage> access_messages() {
        .kind = CauseKind::kOther,
        .severity = Severity::kInfo,
        .headline = "Users or roles changed while a request was in flight.",
-       .meaning = "Clients log in again and repeat the request.",
-       .next = "Nothing, if it stops. If it does not, a program changes users or roles all the "
-               "time, or one member is behind.",
+       .meaning = "Clients log in again and retry the request.",
+       .next = "No action is needed if the errors stop. If they continue, a program keeps changing "
+               "users or roles, or one member is lagging.",
        .command = kShowStatus,
        .sample = "etcdserver: revision of auth store is old"},
       {.texts = {{"etcdserver: authentication is not enabled"}},
        .level = SourceLevel::kError,
        .kind = CauseKind::kOther,
        .severity = Severity::kInfo,
-       .headline = "A client logs in, but authentication is off.",
+       .headline = "A client is trying to log in, but authentication is disabled.",
        .meaning = "The client was given a user and a password that this cluster does not need.",
        .next =
            "Remove them from the client, or run `etcdctl auth enable` if clients should log in.",
@@ -79,10 +79,10 @@ std::vector<KnownMessage> access_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kOther,
        .severity = Severity::kInfo,
-       .headline = "Authentication needs a user `root` with the role `root`.",
-       .meaning = "`auth enable` was refused, so that you do not lock yourself out.",
+       .headline = "Authentication requires a `root` user with the `root` role.",
+       .meaning = "`auth enable` was rejected so that you do not lock yourself out.",
        .next =
-           "Run `etcdctl user add root` and `etcdctl user grant-role root root`, then repeat it.",
+           "Run `etcdctl user add root` and `etcdctl user grant-role root root`, then try again.",
        .command = "etcd-monitor ctl user list",
        .sample = "Error: etcdserver: root user does not exist"},
   };

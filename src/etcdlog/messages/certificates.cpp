@@ -25,8 +25,8 @@ std::vector<KnownMessage> certificate_messages() {
        .kind = CauseKind::kCertificate,
        .severity = Severity::kCritical,
        .headline = "A certificate has expired, or the clock is wrong.",
-       .meaning = "The connection is refused. Expired peer certificates separate the members, so "
-                  "the cluster loses its quorum.",
+       .meaning = "The connection is refused. With expired peer certificates, the members cannot "
+                  "reach each other, so the cluster loses quorum.",
        .next = "Renew the certificates of all members, and restart one member at a time. With "
                "kubeadm: `kubeadm certs renew all`.",
        .command = kShowCertificate,
@@ -40,11 +40,11 @@ std::vector<KnownMessage> certificate_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kCertificate,
        .severity = Severity::kCritical,
-       .headline = "A certificate was signed by an authority that the other side does not trust.",
-       .meaning = "The connection is refused. Usually the member was given a new authority, or the "
-                  "client the wrong file.",
+       .headline = "A certificate was signed by a CA that the other side does not trust.",
+       .meaning = "The connection is refused. Usually the member has a new CA, or the client was "
+                  "given the wrong file.",
        .next = "Compare the issuer with `--trusted-ca-file` and `--peer-trusted-ca-file`, and with "
-               "the authority that the client uses (`--cacert`).",
+               "the CA that the client uses (`--cacert`).",
        .command = kShowCertificate,
        .runbook = "MemberUnreachable",
        .sample =
@@ -61,8 +61,9 @@ std::vector<KnownMessage> certificate_messages() {
        .headline = "A certificate does not contain the name or address that the client uses.",
        .meaning = "The connection is refused. The name must be in the certificate's Subject "
                   "Alternative Names; the Common Name does not count.",
-       .next = "Connect by a name that the certificate contains, or issue a certificate with all "
-               "names and addresses of the member.",
+       .next =
+           "Connect using a name that the certificate contains, or issue a certificate with all "
+           "names and addresses of the member.",
        .command = kShowCertificate,
        .runbook = "MemberUnreachable",
        .sample =
@@ -72,8 +73,9 @@ std::vector<KnownMessage> certificate_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kCertificate,
        .severity = Severity::kCritical,
-       .headline = "A certificate was not issued for this use.",
-       .meaning = "etcd uses the certificate of a member as server and as client: its gateway and "
+       .headline = "A certificate was not issued for this purpose.",
+       .meaning = "etcd uses a member's certificate as both a server and a client certificate: its "
+                  "gateway and "
                   "its peers connect with it.",
        .next = "Issue the certificate with both extended key usages, serverAuth and clientAuth.",
        .command = "openssl s_client -connect 127.0.0.1:2379 </dev/null 2>/dev/null | openssl x509 "
@@ -85,9 +87,9 @@ std::vector<KnownMessage> certificate_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kCertificate,
        .severity = Severity::kWarning,
-       .headline = "The other side refused this member's certificate.",
-       .meaning = "The reason is in the log of the other side: expired, another authority, or "
-                  "another name. The address of the other side is in this line.",
+       .headline = "The other side rejected this member's certificate.",
+       .meaning = "The other side's log has the reason: the certificate has expired, or has the "
+                  "wrong CA or name. This line shows the other side's address.",
        .next = "Find out which client has the address in this line, and read its log. If it trusts "
                "the wrong certificate authority, correct its configuration.",
        .command = kShowCertificate,
@@ -99,11 +101,12 @@ std::vector<KnownMessage> certificate_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kCertificate,
        .severity = Severity::kWarning,
-       .headline = "A client connects without a certificate.",
-       .meaning = "`--client-cert-auth` is on, so etcd refuses the connection. Often it is a "
-                  "monitoring system or a health check.",
-       .next = "Give the client a certificate (`--cert`, `--key`), or let health checks use "
-               "`--listen-metrics-urls`, which needs none.",
+       .headline = "A client is connecting without a certificate.",
+       .meaning =
+           "`--client-cert-auth` is enabled, so etcd refuses the connection. The client is often a "
+           "monitoring system or a health check.",
+       .next = "Give the client a certificate (`--cert`, `--key`), or point health checks at "
+               "`--listen-metrics-urls`, which does not require one.",
        .command = "ss -tnp state established '( sport = :2379 )'",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"embed/config_logging.go:169","msg":"rejected connection","remote-addr":"10.0.0.9:50434","server-name":"","error":"tls: client didn't provide a certificate"})log",
@@ -115,10 +118,9 @@ std::vector<KnownMessage> certificate_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kCertificate,
        .severity = Severity::kWarning,
-       .headline = "One side uses http, the other one https.",
-       .meaning =
-           "The connection is refused. During a change to TLS, members see this until all of "
-           "them have changed.",
+       .headline = "One side uses http and the other uses https.",
+       .meaning = "The connection is refused. During a migration to TLS, members log this until "
+                  "all of them have switched.",
        .next = "Use the same scheme in the client's endpoints, in the advertised URLs of the "
                "members, and in `--listen-client-urls` and `--listen-peer-urls`.",
        .command = kShowMembers,
@@ -133,8 +135,9 @@ std::vector<KnownMessage> certificate_messages() {
        .headline = "A client cannot establish a TLS connection to etcd.",
        .meaning =
            "The rest of the line gives the reason. `context canceled` or `deadline exceeded`: the "
-           "port is open, but etcd does not answer, for example while it starts.",
-       .next = "If it continues, check that etcd runs, and the certificates of the client.",
+           "port is open, but etcd is not responding, for example during startup.",
+       .next = "If it continues, check that etcd is running and that the client's certificates are "
+               "correct.",
        .command = kShowCertificate,
        .runbook = "EndpointUnusable",
        .sample = "connection error: desc = \"transport: authentication handshake failed: context "
@@ -157,10 +160,10 @@ std::vector<KnownMessage> certificate_messages() {
                 "use of closed network connection"},
        .kind = CauseKind::kCertificate,
        .severity = Severity::kInfo,
-       .headline = "A TLS connection ended before it was established.",
+       .headline = "A TLS connection was closed before the handshake completed.",
        .meaning = "A health check or a load balancer only opened the port, which is harmless.",
-       .next = "Nothing. To avoid the lines, let the health check request /health with "
-               "https, or use `--listen-metrics-urls`.",
+       .next = "No action is needed. To avoid these lines, have the health check request /health "
+               "over https, or use `--listen-metrics-urls`.",
        .command = "ss -tnp state established '( sport = :2379 )'",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"embed/config_logging.go:169","msg":"rejected connection","remote-addr":"10.0.0.9:39412","server-name":"","error":"EOF"})log"},

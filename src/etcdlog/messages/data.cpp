@@ -9,8 +9,8 @@ using model::Severity;
 namespace {
 
 constexpr std::string_view kReplaceMember =
-    "If the other members are healthy, replace this member from there (`etcd-monitor member "
-    "replace NAME`): it gets all data from them. If it is the only one, restore a backup.";
+    "If the other members are healthy, replace this member from one of them (`etcd-monitor member "
+    "replace NAME`): it will get all data from them. If it is the only member, restore a backup.";
 
 }  // namespace
 
@@ -30,8 +30,8 @@ std::vector<KnownMessage> data_messages() {
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "The members have different data.",
-       .meaning = "The result of a read depends on the member that answers it. etcd raises the "
-                  "alarm CORRUPT and refuses writes.",
+       .meaning = "The result of a read depends on which member serves it. etcd raises the CORRUPT "
+                  "alarm and rejects writes.",
        .next = "Find the member whose hash differs from the others, and replace it. Do not disarm "
                "the alarm before that.",
        .command = "etcd-monitor ctl endpoint hashkv --cluster -w table",
@@ -42,8 +42,8 @@ std::vector<KnownMessage> data_messages() {
        .level = SourceLevel::kPanic,
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
-       .headline = "The member has lost a part of its data.",
-       .meaning = "Its data directory is older than what it has confirmed to the leader: an old "
+       .headline = "The member has lost part of its data.",
+       .meaning = "Its data directory is older than what it acknowledged to the leader: an old "
                   "copy, an empty volume, or writes that the disk lost in a power failure. The "
                   "member cannot start with it.",
        .next = kReplaceMember,
@@ -61,9 +61,9 @@ std::vector<KnownMessage> data_messages() {
        .level = SourceLevel::kFatal,
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
-       .headline = "The member's write-ahead log is damaged.",
-       .meaning = "The member cannot start. Usual causes are a power failure, a full disk, and a "
-                  "data directory that was copied while etcd ran.",
+       .headline = "The member's write-ahead log is corrupt.",
+       .meaning = "The member cannot start. Common causes are a power failure, a full disk, or a "
+                  "data directory that was copied while etcd was running.",
        .next = kReplaceMember,
        .command = kShowStatus,
        .runbook = "CrashLoop",
@@ -78,8 +78,8 @@ std::vector<KnownMessage> data_messages() {
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
        .headline = "The member's database does not match its write-ahead log.",
-       .meaning = "`member/snap/db` is missing, older than the log, or damaged. The member cannot "
-                  "start. Power failures and incomplete copies cause it.",
+       .meaning = "`member/snap/db` is missing, older than the log, or corrupt. The member cannot "
+                  "start. This is caused by power failures and incomplete copies.",
        .next = kReplaceMember,
        .command = kShowStatus,
        .runbook = "CrashLoop",
@@ -89,7 +89,7 @@ std::vector<KnownMessage> data_messages() {
        .level = SourceLevel::kWarn,
        .kind = CauseKind::kData,
        .severity = Severity::kWarning,
-       .headline = "A snapshot file of raft is damaged.",
+       .headline = "A raft snapshot file is corrupt.",
        .meaning =
            "etcd renames the file and uses an older one. If there is none, the member cannot "
            "start.",
@@ -106,9 +106,9 @@ std::vector<KnownMessage> data_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
-       .headline = "The database file of the member is damaged.",
-       .meaning = "bbolt, which stores the data, found corrupt pages, and the member stops. Power "
-                  "failures and failing disks cause it.",
+       .headline = "The member's database file is corrupt.",
+       .meaning = "bbolt, which stores the data, found corrupt pages, and the member stops. This "
+                  "is caused by power failures and failing disks.",
        .next = kReplaceMember,
        .command = kShowStatus,
        .runbook = "CrashLoop",
@@ -121,9 +121,9 @@ std::vector<KnownMessage> data_messages() {
        .severity = Severity::kCritical,
        .headline = "etcd cannot open its database file.",
        .meaning = "The member does not start. The end of the line gives the reason: permissions, a "
-                  "damaged file (`invalid database`), or no memory.",
-       .next = "Correct the permissions of the data directory. If the file is damaged, replace the "
-               "member, or restore a backup if it is the only one.",
+                  "corrupt file (`invalid database`), or not enough memory.",
+       .next = "Correct the permissions of the data directory. If the file is corrupt, replace the "
+               "member, or restore a backup if it is the only member.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .sample =
@@ -135,9 +135,9 @@ std::vector<KnownMessage> data_messages() {
        .level = SourceLevel::kFatal,
        .kind = CauseKind::kData,
        .severity = Severity::kCritical,
-       .headline = "The index and the database of the member do not match.",
-       .meaning = "The member stops. Its data is damaged: by a failing disk, or by a known bug of "
-                  "etcd 3.5.0 to 3.5.2.",
+       .headline = "The member's index does not match its database.",
+       .meaning = "The member stops. Its data was corrupted by a failing disk, or by a known bug "
+                  "in etcd 3.5.0 to 3.5.2.",
        .next = kReplaceMember,
        .command = kShowStatus,
        .runbook = "DataDivergence",
@@ -154,7 +154,7 @@ std::vector<KnownMessage> data_messages() {
        .headline = "etcd could not write to its disk, and stopped.",
        .meaning = "The end of the line gives the reason. A member that cannot save data must not "
                   "acknowledge it, so it exits.",
-       .next = "Look at the free space and at the kernel's messages about the disk, then start "
+       .next = "Check the free disk space and look for disk errors in the kernel log, then start "
                "etcd again.",
        .command = "df -h; dmesg --level=err,warn | tail -n 30",
        .runbook = "CrashLoop",

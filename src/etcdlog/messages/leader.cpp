@@ -13,11 +13,11 @@ std::vector<KnownMessage> leader_messages() {
                  {"server is likely overloaded", 4, 4}},
        .kind = CauseKind::kLatency,
        .severity = Severity::kWarning,
-       .headline = "The leader sends its heartbeats late.",
-       .meaning = "It waited for its disk, or had too little CPU. If it takes longer than "
-                  "`--election-timeout`, the others elect another leader.",
-       .next = "Look at the leader's disk first, then at its CPU. Faster disks help; a longer "
-               "timeout only hides it.",
+       .headline = "The leader is sending heartbeats late.",
+       .meaning = "It was waiting for its disk, or did not get enough CPU. If the delay exceeds "
+                  "`--election-timeout`, the other members elect a new leader.",
+       .next = "Check the leader's disk first, then its CPU. Faster disks help; a longer timeout "
+               "only hides the problem.",
        .command = "vmstat 1 5",
        .runbook = "HeartbeatFailures",
        .sample =
@@ -25,9 +25,9 @@ std::vector<KnownMessage> leader_messages() {
       {.texts = {{"stepped down to follower since quorum is not active"}},
        .kind = CauseKind::kLeader,
        .severity = Severity::kCritical,
-       .headline = "The leader lost contact with most members and gave up.",
-       .meaning = "Without a majority no write succeeds. Either other members are down, or this "
-                  "one's network is cut.",
+       .headline = "The leader lost contact with most members and stepped down.",
+       .meaning = "Writes fail without a majority. Either other members are down, or this member "
+                  "is cut off from the network.",
        .next = "Start the members that are down, and check port 2380 between the machines.",
        .command = kShowStatus,
        .runbook = "QuorumLost",
@@ -39,9 +39,9 @@ std::vector<KnownMessage> leader_messages() {
        .severity = Severity::kWarning,
        .headline = "A member lost its leader.",
        .meaning = "Writes wait until a new one is elected, usually one or two seconds. The leader "
-                  "stopped, or its heartbeats came too late.",
-       .next =
-           "Check the old leader's log just before this: a stop, a slow disk, or lost connections.",
+                  "stopped, or its heartbeats arrived too late.",
+       .next = "Check the old leader's log just before this for a shutdown, a slow disk, or lost "
+               "connections.",
        .command = kShowStatus,
        .runbook = "LeaderChanges",
        .sample =
@@ -52,8 +52,8 @@ std::vector<KnownMessage> leader_messages() {
        .severity = Severity::kWarning,
        .headline = "The leader has changed.",
        .meaning = "One change is harmless, for example after a restart. Several in an hour mean a "
-                  "slow disk, too little CPU or a bad network.",
-       .next = "If it repeats, look at the disk of the old leader.",
+                  "slow disk, not enough CPU or an unreliable network.",
+       .next = "If it keeps happening, check the old leader's disk.",
        .command = kShowStatus,
        .runbook = "LeaderChanges",
        .sample = "raft2026/03/01 10:00:00 INFO: raft.node: 8e9e05c52164694d changed leader from "
@@ -62,10 +62,11 @@ std::vector<KnownMessage> leader_messages() {
        .level = SourceLevel::kInfo,
        .kind = CauseKind::kLeader,
        .severity = Severity::kWarning,
-       .headline = "A member has no leader and starts an election.",
-       .meaning = "If it repeats every second or two, the member reaches no majority: the others "
-                  "are down or refuse it.",
-       .next = "Check that the other members run, and port 2380 in both directions.",
+       .headline = "A member has no leader and is starting an election.",
+       .meaning = "If it repeats every second or two, the member cannot reach a majority: the "
+                  "others are down or are rejecting it.",
+       .next = "Check that the other members are running and that port 2380 is open in both "
+               "directions.",
        .command = kShowHealth,
        .runbook = "NoLeader",
        .at_start = AtStart::kExpected,
@@ -79,9 +80,9 @@ std::vector<KnownMessage> leader_messages() {
        .level = SourceLevel::kInfo,
        .kind = CauseKind::kLeader,
        .severity = Severity::kCritical,
-       .headline = "The cluster has no leader, and refuses requests.",
-       .meaning = "During an election this lasts a second or two. If it stays, fewer than half of "
-                  "the members reach each other.",
+       .headline = "The cluster has no leader and is rejecting requests.",
+       .meaning = "During an election this lasts a second or two. If it persists, too few members "
+                  "can reach each other to form a majority.",
        .next = "Start the members that are down, and check port 2380 between the machines.",
        .command = kShowHealth,
        .runbook = "NoLeader",
@@ -92,8 +93,9 @@ std::vector<KnownMessage> leader_messages() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A request was interrupted by an election.",
-       .meaning = "Clients may repeat it. A write may still have been applied.",
-       .next = "If it repeats, find out why the leader changes: slow disks are the usual reason.",
+       .meaning = "Clients can retry it. A write may still have been applied.",
+       .next = "If it keeps happening, find out why the leader changes: slow disks are the usual "
+               "reason.",
        .command = kShowStatus,
        .runbook = "LeaderChanges",
        .sample = "E0301 10:00:00.000000       1 status.go:71] apiserver received an error that is "
@@ -104,9 +106,10 @@ std::vector<KnownMessage> leader_messages() {
                  {"leader transfer took too long"}},
        .kind = CauseKind::kLeader,
        .severity = Severity::kInfo,
-       .headline = "The leader could not hand over before it stopped.",
-       .meaning = "The others elect a new one after `--election-timeout` instead of at once.",
-       .next = "Nothing, if the member was stopped on purpose.",
+       .headline = "The leader could not transfer leadership before it stopped.",
+       .meaning = "The other members elect a new leader after `--election-timeout` instead of "
+                  "immediately.",
+       .next = "No action is needed if the member was stopped on purpose.",
        .command = kShowStatus,
        .runbook = "LeaderChanges",
        .sample =
@@ -115,11 +118,11 @@ std::vector<KnownMessage> leader_messages() {
                  {"publish error", 4, 4}},
        .kind = CauseKind::kLeader,
        .severity = Severity::kWarning,
-       .headline = "The member started, but finds no working cluster.",
-       .meaning = "It writes its client URLs into the cluster, which needs a majority. It repeats "
-                  "that until the others answer.",
-       .next = "Start the other members. If they run, check port 2380 and the certificates of the "
-               "peers.",
+       .headline = "The member started, but cannot find a working cluster.",
+       .meaning = "It publishes its client URLs to the cluster, which requires a majority. It "
+                  "retries until the other members respond.",
+       .next = "Start the other members. If they are running, check port 2380 and the peer "
+               "certificates.",
        .command = kShowHealth,
        .runbook = "QuorumLost",
        .at_start = AtStart::kExpected,
@@ -131,7 +134,7 @@ std::vector<KnownMessage> leader_messages() {
        .severity = Severity::kInfo,
        .headline = "The members have elected a leader.",
        .meaning = "The cluster accepts writes again.",
-       .next = "Nothing.",
+       .next = "No action is needed.",
        .command = kShowStatus,
        .runbook = "LeaderChanges",
        .at_start = AtStart::kSettles,

@@ -15,7 +15,7 @@ std::vector<KnownMessage> machine_messages() {
        .headline = "The disk is full.",
        .meaning = "etcd cannot write its log or its database, and the member stops. This is the "
                   "file system, not etcd's quota.",
-       .next = "Free space on the file system of the data directory: old logs, snapshots, images. "
+       .next = "Free up space on the data directory's file system: old logs, snapshots, images. "
                "Never delete files in `member/`. Then start etcd again.",
        .command = "df -h; df -i",
        .runbook = "CrashLoop",
@@ -27,10 +27,11 @@ std::vector<KnownMessage> machine_messages() {
        .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,
        .headline = "The file system of the data directory is read-only.",
-       .meaning = "Linux mounts a file system read-only after disk errors. The member cannot write "
-                  "and stops.",
-       .next = "Read the kernel's messages about the disk. Repair or replace it; a member with a "
-               "new disk can be replaced by `etcd-monitor member replace`.",
+       .meaning =
+           "Linux remounts a file system read-only after disk errors. The member cannot write "
+           "and stops.",
+       .next = "Check the kernel log for disk errors. Repair or replace the disk; if it is new, "
+               "replace the member with `etcd-monitor member replace`.",
        .command = "dmesg --level=err,warn | tail -n 30",
        .runbook = "MemberUnreachable",
        .sample =
@@ -41,7 +42,7 @@ std::vector<KnownMessage> machine_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,
-       .headline = "The file system of the data directory is damaged.",
+       .headline = "The file system of the data directory is corrupt.",
        .meaning = "Linux found errors in the directories or the journal of the file system, "
                   "usually after a power failure. The member cannot write and stops.",
        .next = "Unmount the file system and repair it with `fsck`. If files are lost, replace the "
@@ -55,10 +56,10 @@ std::vector<KnownMessage> machine_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,
-       .headline = "The disk returns errors.",
+       .headline = "The disk is returning I/O errors.",
        .meaning = "A read or write of etcd's files failed in the disk or its controller. The files "
-                  "may be damaged.",
-       .next = "Read the kernel's messages about the disk. Replace the disk, then the member: it "
+                  "may be corrupt.",
+       .next = "Check the kernel log for disk errors. Replace the disk, then the member: it "
                "gets its data from the others.",
        .command = "dmesg --level=err,warn | tail -n 30",
        .runbook = "CrashLoop",
@@ -68,12 +69,12 @@ std::vector<KnownMessage> machine_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kLoad,
        .severity = Severity::kCritical,
-       .headline = "etcd has no file descriptors left.",
-       .meaning = "Each connection and each file needs one. etcd refuses new connections, also of "
-                  "its peers, and stops if it cannot open a file.",
+       .headline = "etcd has run out of file descriptors.",
+       .meaning = "Each connection and each file needs one. etcd refuses new connections, "
+                  "including those from its peers, and stops if it cannot open a file.",
        .next =
            "Raise the limit (systemd: `LimitNOFILE=65536` in the unit), restart the member, and "
-           "find the client that opens so many connections.",
+           "find the client that is opening so many connections.",
        .command = "grep 'open files' /proc/$(pidof etcd)/limits",
        .runbook = "FdHigh",
        .sample = "http: Accept error: accept tcp [::]:2379: accept4: too many open files; retrying "
@@ -85,12 +86,13 @@ std::vector<KnownMessage> machine_messages() {
                  {"] of etcd process is too low, and should be set higher than", 4, 4}},
        .kind = CauseKind::kLoad,
        .severity = Severity::kWarning,
-       .headline = "etcd has few file descriptors left.",
-       .meaning = "Each client connection needs one. Without any, etcd refuses connections and "
-                  "stops.",
+       .headline = "etcd is running low on file descriptors.",
+       .meaning =
+           "Each client connection needs one. When they run out, etcd refuses connections and "
+           "stops.",
        .next =
            "Raise the limit (systemd: `LimitNOFILE=65536` in the unit), restart the member, and "
-           "find the client that opens so many connections.",
+           "find the client that is opening so many connections.",
        .command = "grep 'open files' /proc/$(pidof etcd)/limits",
        .runbook = "FdHigh",
        .sample =
@@ -103,9 +105,9 @@ std::vector<KnownMessage> machine_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kMemory,
        .severity = Severity::kCritical,
-       .headline = "The machine or the container has too little memory.",
-       .meaning = "Linux kills the process that uses the most memory. etcd needs about the size of "
-                  "its database, and more for large reads and many watchers.",
+       .headline = "The machine or the container does not have enough memory.",
+       .meaning = "Linux kills the process that uses the most memory. etcd needs about as much "
+                  "memory as the size of its database, and more for large reads and many watchers.",
        .next = "Raise the memory limit of etcd, or move other programs to another machine. Large "
                "lists of Kubernetes objects are the usual cause of sudden growth.",
        .command = "free -m; etcd-monitor ctl endpoint status --cluster -w table",
@@ -116,11 +118,11 @@ std::vector<KnownMessage> machine_messages() {
       {.texts = {{"slow fdatasync"}, {"sync duration of", 4, 4}},
        .kind = CauseKind::kDisk,
        .severity = Severity::kWarning,
-       .headline = "The disk is too slow for etcd's log.",
+       .headline = "The disk is too slow for etcd's write-ahead log.",
        .meaning = "One write to the disk took over a second. Clients wait for it, and if it is the "
-                  "leader's disk, the members may elect another leader.",
-       .next = "Give etcd a fast disk (SSD) of its own, and look for other programs that write to "
-               "it. The P99 should stay below 10 ms.",
+                  "leader's disk, the members may elect a new leader.",
+       .next = "Give etcd a dedicated fast disk (SSD), and look for other programs that write to "
+               "it. The p99 fsync latency should stay below 10 ms.",
        .command = "vmstat 1 5",
        .runbook = "etcdHighFsyncDurations",
        .sample =
@@ -128,9 +130,9 @@ std::vector<KnownMessage> machine_messages() {
       {.texts = {{"A tick missed to fire. Node blocks too long!"}},
        .kind = CauseKind::kCpu,
        .severity = Severity::kWarning,
-       .headline = "etcd did not get enough CPU, or waited for its disk.",
+       .headline = "etcd did not get enough CPU, or was waiting for its disk.",
        .meaning = "The member missed its own timer. If it continues, the other members consider it "
-                  "dead and elect another leader.",
+                  "dead and elect a new leader.",
        .next = "Check the machine's load, the container's CPU limit, and the disk.",
        .command = "uptime; vmstat 1 5",
        .runbook = "LeaderChanges",
@@ -142,7 +144,7 @@ std::vector<KnownMessage> machine_messages() {
        .headline = "The clocks of two members differ by more than a second.",
        .meaning = "Raft does not need synchronized clocks, but certificates, tokens and the order "
                   "of log lines do.",
-       .next = "Let chrony or systemd-timesyncd set the clock on every member.",
+       .next = "Synchronize the clock on every member with chrony or systemd-timesyncd.",
        .command = "date -u",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"rafthttp/probing_status.go:86","msg":"prober found high clock drift","round-tripper-name":"ROUND_TRIPPER_RAFT_MESSAGE","remote-peer-id":"91bc3c398fb3c146","clock-drift":"3.2s","rtt":"1ms"})log"},

@@ -17,11 +17,11 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kWarn,
        .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
-       .headline = "A member was removed from the cluster, but still runs or starts.",
-       .meaning = "The other members refuse it. Its ID cannot be reused, and its data directory is "
+       .headline = "A member was removed from the cluster, but is still running or starting.",
+       .meaning = "The other members reject it. Its ID cannot be reused, and its data directory is "
                   "no longer useful.",
        .next = "To bring it back, stop it, delete its data directory, and add it as a new member "
-               "with `etcd-monitor member add NAME` on a healthy one.",
+               "with `etcd-monitor member add NAME` on a healthy member.",
        .command = kShowMembers,
        .runbook = "MemberUnreachable",
        .sample =
@@ -30,9 +30,9 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "The member starts without data, but the cluster knows it already.",
+       .headline = "The member started without data, but the cluster already knows it.",
        .meaning = "Its data directory is empty or the wrong one, and `--initial-cluster-state` is "
-                  "`new`. The member does not start, to protect the cluster.",
+                  "`new`. To protect the cluster, the member refuses to start.",
        .next = "If the data still exists, correct `--data-dir`. Otherwise, replace the member from "
                "a healthy one: `etcd-monitor member replace NAME`.",
        .command = kShowMembers,
@@ -52,8 +52,8 @@ std::vector<KnownMessage> membership_messages() {
        .meaning =
            "A new member compares its flags with the member list, and does not start if they "
            "differ. Members that have data ignore these flags.",
-       .next = "Write each member of the list into `--initial-cluster` as NAME=PEER_URL, with this "
-               "one's `--name` and `--initial-advertise-peer-urls`.",
+       .next = "List every member in `--initial-cluster` as NAME=PEER_URL, including this member's "
+               "`--name` and `--initial-advertise-peer-urls`.",
        .command = kShowMembers,
        .runbook = "MemberUnstarted",
        .sample =
@@ -67,9 +67,10 @@ std::vector<KnownMessage> membership_messages() {
        .severity = Severity::kCritical,
        .headline = "Two members belong to different clusters.",
        .meaning =
-           "They have each other's addresses, but different cluster IDs, and refuse each other. "
-           "Usually one was started with `--initial-cluster-state=new` or restored alone.",
-       .next = "Find the member with the other id. Stop it, delete its data directory, and add it "
+           "They have each other's addresses, but different cluster IDs, and reject each other. "
+           "Usually one was started with `--initial-cluster-state=new` or restored on its own.",
+       .next = "Find the member with the wrong cluster ID. Stop it, delete its data directory, and "
+               "add it "
                "again from the cluster that has the data.",
        .command = "etcd-monitor ctl endpoint status --cluster -w json",
        .runbook = "ClusterIdMismatch",
@@ -84,9 +85,10 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kWarn,
        .kind = CauseKind::kChange,
        .severity = Severity::kWarning,
-       .headline = "A member receives requests from an unknown peer.",
-       .meaning = "After a start this is normal for some seconds, until the member list is read. "
-                  "If it lasts, the peer was removed, or has the data of another cluster.",
+       .headline = "A member is receiving requests from an unknown peer.",
+       .meaning =
+           "This is normal for a few seconds after startup, until the member list is loaded. If it "
+           "persists, the peer was removed, or has the data of another cluster.",
        .next =
            "Compare the member list and the peer URLs with the machines. Remove the data of the "
            "member that does not belong here, and add it again.",
@@ -105,12 +107,12 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kWarn,
        .kind = CauseKind::kChange,
        .severity = Severity::kWarning,
-       .headline = "etcd refuses a membership change that could lose the quorum.",
+       .headline = "etcd rejected a membership change that could break quorum.",
        .meaning =
            "A member is down, was never started, or was started only seconds ago. The change "
            "was not made.",
-       .next = "Start the missing member, or remove it first. Then repeat the change. "
-               "`etcd-monitor member` does the steps in a safe order.",
+       .next = "Start the missing member, or remove it first. Then retry the change. `etcd-monitor "
+               "member` performs the steps in a safe order.",
        .command = kShowHealth,
        .runbook = "MemberUnstarted",
        .sample = "Error: etcdserver: re-configuration failed due to not enough started members"},
@@ -119,9 +121,8 @@ std::vector<KnownMessage> membership_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kInfo,
        .headline = "The learner has not caught up with the leader yet.",
-       .meaning = "It gets a vote only when it has nearly all data.",
-       .next =
-           "Wait and repeat it. If it never catches up, look at the learner's disk and network.",
+       .meaning = "It can be promoted only when it has nearly all the data.",
+       .next = "Wait and try again. If the learner never catches up, check its disk and network.",
        .command = kShowStatus,
        .runbook = "LearnerLagging",
        .sample =
@@ -138,7 +139,7 @@ std::vector<KnownMessage> membership_messages() {
                   "running, it only refused to add a learner.",
        .next = "If the member list shows several learners, promote or remove them, or raise "
                "`--max-learners`. If it does not, start the old version again, upgrade all members "
-               "to the newest 3.5, and only then to 3.6.",
+               "to the latest 3.5, and only then to 3.6.",
        .command = kShowMembers,
        .runbook = "KnownBadVersion",
        .sample = "membership: too many learner members in cluster"},
@@ -159,8 +160,8 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
-       .headline = "A client sends its requests to a learner.",
-       .meaning = "A learner answers hardly any request until it is promoted.",
+       .headline = "A client is sending requests to a learner.",
+       .meaning = "A learner rejects almost all requests until it is promoted.",
        .next = "Promote the learner when it has caught up, or remove it from the client's "
                "endpoints.",
        .command = kShowMembers,
@@ -171,8 +172,9 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kChange,
        .severity = Severity::kWarning,
-       .headline = "A member with this peer URL exists already.",
-       .meaning = "The member was not added. Often it is left over from an earlier try, or from a "
+       .headline = "A member with this peer URL already exists.",
+       .meaning = "The member was not added. The existing one is often left over from an earlier "
+                  "attempt, or from a "
                   "machine that was replaced.",
        .next = "Remove the old member if its machine is gone, then add the new one. "
                "`etcd-monitor member replace NAME` does both.",
@@ -184,9 +186,9 @@ std::vector<KnownMessage> membership_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The address of this K3s server is not in etcd's member list.",
-       .meaning = "Usually the server has changed its address since it joined. K3s waits and does "
+       .meaning = "Usually the server's address has changed since it joined. K3s waits and does "
                   "not start.",
-       .next = "Give the machine its old address. Or remove the old member on a healthy server, "
+       .next = "Restore the machine's old address. Or remove the old member on a healthy server, "
                "delete `/var/lib/rancher/k3s/server/db/etcd` here, and join again.",
        .command = "ip -brief address",
        .sample =
@@ -197,8 +199,8 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kPanic,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "The member is not in the member list of its own data.",
-       .meaning = "The data was restored from a snapshot with other values of `--name`, "
+       .headline = "The member is missing from the member list in its own data.",
+       .meaning = "The data was restored from a snapshot with different values for `--name`, "
                   "`--initial-cluster` or `--initial-advertise-peer-urls`, or over older data.",
        .next = "Restore the snapshot again into an empty directory, with the values that etcd is "
                "started with. `etcd-monitor backup restore-plan` prints the commands.",
@@ -213,8 +215,9 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kWarn,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "The discovery token belongs to a cluster that exists already.",
-       .meaning = "A token works once, for a new cluster. This member has lost its data directory, "
+       .headline = "The discovery token belongs to a cluster that already exists.",
+       .meaning = "A token can be used only once, for a new cluster. This member has lost its data "
+                  "directory, "
                   "or its name was used before.",
        .next = "If the data still exists, correct `--data-dir`. Otherwise, remove `--discovery`, "
                "and replace the member from a healthy one: `etcd-monitor member replace NAME`.",
@@ -226,9 +229,9 @@ std::vector<KnownMessage> membership_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kChange,
        .severity = Severity::kWarning,
-       .headline = "No member has this id.",
-       .meaning = "The member was removed already, or the id is not written in hexadecimal.",
-       .next = "Copy the id from the member list.",
+       .headline = "No member has this ID.",
+       .meaning = "The member was already removed, or the ID is not in hexadecimal.",
+       .next = "Copy the ID from the member list.",
        .command = kShowMembers,
        .sample = "Error: etcdserver: member not found"},
       {.texts = {{"could not retrieve cluster information from the given URLs"},
@@ -237,10 +240,10 @@ std::vector<KnownMessage> membership_messages() {
        .kind = CauseKind::kNetwork,
        .severity = Severity::kCritical,
        .headline = "A new member cannot reach any other member.",
-       .meaning = "It asks them for the member list before it starts, and exits if none answers.",
-       .next =
-           "Check the peer URLs in `--initial-cluster`, port 2380 in firewalls, and whether the "
-           "other members run.",
+       .meaning =
+           "It asks them for the member list before it starts, and exits if none of them responds.",
+       .next = "Check the peer URLs in `--initial-cluster`, port 2380 in firewalls, and whether "
+               "the other members are running.",
        .command = "ss -tlnp '( sport = :2379 or sport = :2380 )'",
        .runbook = "MemberUnstarted",
        .sample = "cannot fetch cluster info from peer urls: could not retrieve cluster information "
@@ -249,9 +252,9 @@ std::vector<KnownMessage> membership_messages() {
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A starting member could not get the member list from one of its peers.",
-       .meaning = "It asks the next peer. One answer is enough to join the cluster.",
+       .meaning = "It asks the next peer. One response is enough to join the cluster.",
        .next = "If the member does not start, check the address in the line and whether that peer "
-               "runs.",
+               "is running.",
        .command = kShowHealth,
        .runbook = "MemberUnstarted",
        .at_start = AtStart::kExpected,

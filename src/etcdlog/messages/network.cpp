@@ -11,10 +11,11 @@ std::vector<KnownMessage> network_messages() {
       {.texts = {{"prober detected unhealthy status"}, {"health check for peer", 4, 4}},
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
-       .headline = "A member cannot reach another one.",
-       .meaning = "`connection refused`: the other one does not run. `i/o timeout`: its machine is "
-                  "down, or a firewall drops port 2380.",
-       .next = "Start the other member, or open the port. `remote-peer-id` is its id in the member "
+       .headline = "A member cannot reach another member.",
+       .meaning =
+           "`connection refused`: the other member is not running. `i/o timeout`: its machine is "
+           "down, or a firewall blocks port 2380.",
+       .next = "Start the other member, or open the port. `remote-peer-id` is its ID in the member "
                "list.",
        .command = kShowHealth,
        .runbook = "MemberUnreachable",
@@ -26,9 +27,9 @@ std::vector<KnownMessage> network_messages() {
                  {"became inactive (message send to peer failed)"}},
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
-       .headline = "The connection to another member broke.",
-       .meaning = "The other member stopped or restarted, or the network between them is cut.",
-       .next = "Read the log of the other member at the same time.",
+       .headline = "The connection to another member was lost.",
+       .meaning = "The other member stopped or restarted, or the network between them is down.",
+       .next = "Check the other member's log for the same time.",
        .command = kShowHealth,
        .runbook = "MemberUnreachable",
        .sample =
@@ -36,9 +37,9 @@ std::vector<KnownMessage> network_messages() {
       {.texts = {{"failed to dial"}},
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
-       .headline = "A member cannot connect to another one.",
-       .meaning = "The other member is down or restarting, or port 2380 is closed. etcd tries "
-                  "again every 100 ms.",
+       .headline = "A member cannot connect to another member.",
+       .meaning = "The other member is down or restarting, or port 2380 is closed. etcd retries "
+                  "every 100 ms.",
        .next = "Start the other member, or open the port.",
        .command = kShowHealth,
        .runbook = "MemberUnreachable",
@@ -51,9 +52,9 @@ std::vector<KnownMessage> network_messages() {
                  {"cannot get the version of member", 4, 4}},
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
-       .headline = "The leader cannot ask a member for its version.",
+       .headline = "The leader cannot get a member's version.",
        .meaning = "The member is down, or its peer URL cannot be reached. The line repeats every "
-                  "four seconds until it answers.",
+                  "four seconds until the member responds.",
        .next = "Start the member, or remove it if its machine is gone.",
        .command = kShowMembers,
        .runbook = "MemberUnreachable",
@@ -65,10 +66,10 @@ std::vector<KnownMessage> network_messages() {
                  {"buffer is full (bad/overloaded network)", 4, 4}},
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
-       .headline = "A member sends or receives more than its network or its peer can handle.",
-       .meaning = "Messages are dropped and sent again. The other member is down, hangs, or has a "
+       .headline = "A member is sending or receiving more than its network or its peer can handle.",
+       .meaning = "Messages are dropped and sent again. The other member is down or hung, or has a "
                   "slow disk or network.",
-       .next = "Look at the other member first, then at the network between them.",
+       .next = "Check the other member first, then the network between them.",
        .command = kShowHealth,
        .runbook = "etcdMemberCommunicationSlow",
        .sample =
@@ -79,9 +80,9 @@ std::vector<KnownMessage> network_messages() {
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A lagging member did not receive a database snapshot.",
-       .meaning = "It needs the snapshot to catch up, and the leader tries again. The connection "
-                  "broke, or the receiver has no space.",
-       .next = "Look at the free space of the receiving member, and at the network.",
+       .meaning = "It needs the snapshot to catch up, and the leader will retry. The connection "
+                  "was lost, or the receiver is out of disk space.",
+       .next = "Check the free disk space on the receiving member, and the network.",
        .command = "df -h",
        .runbook = "etcdMemberCommunicationSlow",
        .sample =
@@ -94,9 +95,9 @@ std::vector<KnownMessage> network_messages() {
        .kind = CauseKind::kNetwork,
        .severity = Severity::kInfo,
        .headline = "Two members have connected.",
-       .meaning = "This is normal after a start. etcd opens several connections and closes those "
+       .meaning = "This is normal after startup. etcd opens several connections and closes those "
                   "that it does not need.",
-       .next = "Nothing.",
+       .next = "No action is needed.",
        .command = kShowHealth,
        .at_start = AtStart::kSettles,
        .sample =
@@ -109,9 +110,11 @@ std::vector<KnownMessage> network_messages() {
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A host name cannot be resolved.",
-       .meaning = "In Kubernetes, the names of a StatefulSet exist only while the pods are ready, "
-                  "unless the service has `publishNotReadyAddresses: true`.",
-       .next = "Correct the name or the DNS. Addresses instead of names avoid the dependency.",
+       .meaning =
+           "In Kubernetes, the DNS names of StatefulSet pods exist only while the pods are ready, "
+           "unless the service has `publishNotReadyAddresses: true`.",
+       .next =
+           "Correct the name or the DNS record. Using IP addresses avoids the dependency on DNS.",
        .command = "cat /etc/resolv.conf",
        .runbook = "EndpointUnusable",
        .sample =
@@ -121,9 +124,9 @@ std::vector<KnownMessage> network_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
-       .headline = "Nothing listens at the address.",
-       .meaning = "The machine answers, but etcd does not run there, has not opened its port yet, "
-                  "or listens at another address.",
+       .headline = "Nothing is listening at the address.",
+       .meaning = "The machine is reachable, but etcd is not running there, has not opened its "
+                  "port yet, or is listening on a different address.",
        .next = "Check that etcd is running on that machine, and compare `--listen-client-urls` "
                "with the address.",
        .command = "ss -tlnp '( sport = :2379 or sport = :2380 )'",
@@ -141,7 +144,7 @@ std::vector<KnownMessage> network_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
-       .headline = "A machine does not answer.",
+       .headline = "A machine is not responding.",
        .meaning = "It is down, its address is wrong, or a firewall drops the packets.",
        .next = "Check the machine, and ports 2379 and 2380 in firewalls and security groups.",
        .command = kShowHealth,
@@ -153,9 +156,9 @@ std::vector<KnownMessage> network_messages() {
        .kind = CauseKind::kNetwork,
        .severity = Severity::kInfo,
        .headline = "The other side closed a connection.",
-       .meaning = "This is caused by clients that exit, restarts and load balancers. Single lines "
-                  "are harmless.",
-       .next = "Nothing, unless it repeats between members.",
+       .meaning = "This is caused by clients that exit, restarts and load balancers. Occasional "
+                  "lines are harmless.",
+       .next = "No action is needed unless it keeps happening between members.",
        .command = kShowHealth,
        .sample = "read tcp 10.0.0.1:2379->10.0.0.9:50434: read: connection reset by peer",
        .written_by = "Linux"},

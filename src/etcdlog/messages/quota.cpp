@@ -20,11 +20,12 @@ std::vector<KnownMessage> quota_messages() {
        .level = SourceLevel::kWarn,
        .kind = CauseKind::kDatabase,
        .severity = Severity::kCritical,
-       .headline = "The database has reached its quota, and the cluster refuses all writes.",
-       .meaning = "etcd has raised the alarm NOSPACE. Reads and deletions still work. The alarm "
-                  "stays until it is disarmed, even when there is space again.",
-       .next = "Compact, defragment one member after the other, then disarm the alarm: the runbook "
-               "has the commands. A running monitor does it on approval (`etcd-monitor repair`).",
+       .headline = "The database has reached its quota, and the cluster rejects all writes.",
+       .meaning = "etcd has raised the NOSPACE alarm. Reads and deletions still work. The alarm "
+                  "stays active until it is disarmed, even after space is freed.",
+       .next =
+           "Compact, defragment one member at a time, then disarm the alarm: the runbook "
+           "has the commands. A running monitor does this after approval (`etcd-monitor repair`).",
        .command = kShowStatus,
        .runbook = "AlarmNospace",
        .sample = "Error: etcdserver: mvcc: database space exceeded"},
@@ -34,7 +35,7 @@ std::vector<KnownMessage> quota_messages() {
        .headline = "An alarm was disarmed.",
        .meaning = "The cluster accepts writes again, unless another alarm is active. If the cause "
                   "is still there, etcd raises the alarm again.",
-       .next = "Check that no alarm is left.",
+       .next = "Check that no alarms remain.",
        .command = "etcd-monitor ctl alarm list",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/apply.go:775","msg":"alarm disarmed","alarm":"NOSPACE","from":"8e9e05c52164694d"})log"},
@@ -42,9 +43,9 @@ std::vector<KnownMessage> quota_messages() {
        .kind = CauseKind::kDatabase,
        .severity = Severity::kInfo,
        .headline = "`--quota-backend-bytes` is larger than the recommended 8 GiB.",
-       .meaning =
-           "etcd works. With a database this large, starts, snapshots and adding members are slow.",
-       .next = "Nothing is urgent. Find out what fills the database.",
+       .meaning = "etcd still works. With a database this large, startup, snapshots and adding "
+                  "members are slow.",
+       .next = "This is not urgent. Find out what is filling the database.",
        .command = "etcd-monitor ctl du --depth=2",
        .runbook = "DatabaseSize",
        .sample =
@@ -54,10 +55,12 @@ std::vector<KnownMessage> quota_messages() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
        .headline = "A client asked for history that was deleted by a compaction.",
-       .meaning = "It was disconnected or too slow for longer than the history is kept. Kubernetes "
-                  "then lists the objects again, which is normal after a restart.",
-       .next = "Nothing, if it is rare. A custom client must read the keys again and watch from "
-               "the new revision. For more time, raise `--auto-compaction-retention`.",
+       .meaning =
+           "It was disconnected or too slow for longer than the history is retained. Kubernetes "
+           "then lists the objects again, which is normal after a restart.",
+       .next = "No action is needed if this is rare. A custom client must read the keys again and "
+               "watch from "
+               "the new revision. To retain more history, raise `--auto-compaction-retention`.",
        .command = kShowStatus,
        .runbook = "SlowWatchers",
        .sample = "etcdserver: mvcc: required revision has been compacted"},
@@ -65,7 +68,7 @@ std::vector<KnownMessage> quota_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kData,
        .severity = Severity::kWarning,
-       .headline = "A client knows a newer revision than etcd.",
+       .headline = "A client asked for a newer revision than etcd has.",
        .meaning = "The cluster was restored from an older backup, or this member is behind.",
        .next = "After a restore, restart the clients (in Kubernetes: kube-apiserver, controllers, "
                "kubelets). Next time restore with `--bump-revision`.",
@@ -79,9 +82,10 @@ std::vector<KnownMessage> quota_messages() {
        .kind = CauseKind::kCompaction,
        .severity = Severity::kWarning,
        .headline = "A compaction failed.",
-       .meaning = "Old revisions stay in the database, and it grows. etcd tries again.",
-       .next = "If it repeats, read the error at the end of the line and watch the size of the "
-               "database.",
+       .meaning = "Old revisions stay in the database, so it keeps growing. etcd will retry.",
+       .next =
+           "If it keeps happening, read the error at the end of the line and watch the size of the "
+           "database.",
        .command = kShowStatus,
        .runbook = "CompactionStalled",
        .sample =
@@ -91,7 +95,7 @@ std::vector<KnownMessage> quota_messages() {
        .severity = Severity::kWarning,
        .headline = "A defragmentation failed.",
        .meaning = "The member keeps its old file. Usually the disk has no space for the copy.",
-       .next = "Free as much space as the database needs, then repeat it.",
+       .next = "Free up as much space as the database needs, then try again.",
        .command = "df -h",
        .runbook = "etcdDatabaseHighFragmentationRatio",
        .sample =
@@ -101,8 +105,9 @@ std::vector<KnownMessage> quota_messages() {
        .kind = CauseKind::kDefragmentation,
        .severity = Severity::kWarning,
        .headline = "A defragmentation was started.",
-       .meaning = "The member answers no request until it has finished: some seconds for each GiB.",
-       .next = "Wait for it. Defragment one member at a time, the leader last.",
+       .meaning = "The member does not serve requests until it finishes, which takes a few seconds "
+                  "per GiB.",
+       .next = "Wait for it to finish. Defragment one member at a time, the leader last.",
        .command = kShowHealth,
        .runbook = "Defragmenting",
        .sample =
@@ -115,7 +120,7 @@ std::vector<KnownMessage> quota_messages() {
        .severity = Severity::kInfo,
        .headline = "A compaction or defragmentation has finished.",
        .meaning = "This is normal maintenance. `took` is its duration; clients notice long ones.",
-       .next = "Nothing.",
+       .next = "No action is needed.",
        .command = kShowStatus,
        .runbook = "etcdDatabaseHighFragmentationRatio",
        .sample =
@@ -125,9 +130,10 @@ std::vector<KnownMessage> quota_messages() {
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "Sending a database snapshot is slow.",
-       .meaning = "A backup or a member that is far behind reads it. Meanwhile the database file "
+       .meaning = "It is being read by a backup, or by a member that is far behind. Meanwhile the "
+                  "database file "
                   "cannot reuse pages and grows.",
-       .next = "Wait. If it repeats for a member, look at its network and its disk.",
+       .next = "Wait. If it keeps happening for one member, check that member's network and disk.",
        .command = kShowStatus,
        .runbook = "etcdMemberCommunicationSlow",
        .sample =

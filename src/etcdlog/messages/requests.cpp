@@ -19,10 +19,11 @@ std::vector<KnownMessage> slow_requests() {
        .kind = CauseKind::kLatency,
        .severity = Severity::kWarning,
        .headline = "Requests are slow.",
-       .meaning = "Each took over 100 ms inside etcd: a slow disk, too little CPU, or a client "
+       .meaning = "Each took over 100 ms inside etcd. The cause is a slow disk, not enough CPU, or "
+                  "a client "
                   "that reads a large number of keys at once (`range_response_count`).",
-       .next = "If the slow requests are large, make their client read in pages (`--limit`) or "
-               "less often. If they are small, look at the disk and the CPU.",
+       .next = "If the slow requests are large, make the client paginate (`--limit`) or read less "
+               "often. If they are small, check the disk and the CPU.",
        .command = "vmstat 1 5",
        .runbook = "etcdGRPCRequestsSlow",
        .sample =
@@ -33,10 +34,11 @@ std::vector<KnownMessage> slow_requests() {
                  {"ignored out-of-date read index"}},
        .kind = CauseKind::kLatency,
        .severity = Severity::kWarning,
-       .headline = "Reads wait for the leader.",
-       .meaning = "A consistent read asks the leader for its position first. The leader is slow or "
-                  "missing, or the network between the members is bad.",
-       .next = "Check that there is a leader, then its disk and CPU, then the network.",
+       .headline = "Reads are waiting for the leader.",
+       .meaning =
+           "A linearizable read first asks the leader for its commit index. The leader is slow or "
+           "missing, or the network between the members is unreliable.",
+       .next = "Check that there is a leader, then check its disk and CPU, then the network.",
        .command = kShowStatus,
        .runbook = "ReadFailing",
        .sample =
@@ -49,8 +51,9 @@ std::vector<KnownMessage> slow_requests() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "The cluster did not confirm a request in time.",
-       .meaning = "There is no leader, no majority, or the disks are very slow. A write may still "
-                  "have been applied.",
+       .meaning =
+           "There is no leader or no majority, or the disks are very slow. A write may still "
+           "have been applied.",
        .next = "Check that a majority of the members is up. If so, check the leader's disk.",
        .command = kShowHealth,
        .runbook = "HighLatency",
@@ -59,10 +62,10 @@ std::vector<KnownMessage> slow_requests() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kLatency,
        .severity = Severity::kCritical,
-       .headline = "etcd refuses writes, because 5,000 are waiting to be applied.",
-       .meaning = "It gets them faster than it can apply them. Usually its disk or CPU is too "
-                  "slow, or a client writes in a loop.",
-       .next = "Find what is written most, and stop that client.",
+       .headline = "etcd is rejecting writes because 5,000 are waiting to be applied.",
+       .meaning = "Writes arrive faster than etcd can apply them. Usually its disk or CPU is too "
+                  "slow, or a client is writing in a loop.",
+       .next = "Find the most frequently written keys, and stop the client that writes them.",
        .command = "etcd-monitor ctl top-keys --duration=10s",
        .runbook = "ApplyLag",
        .sample = "etcdserver: too many requests"},
@@ -75,9 +78,10 @@ std::vector<KnownMessage> refused_requests() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
-       .headline = "A client writes more than etcd accepts in one request.",
-       .meaning = "The limit is 1.5 MiB (`--max-request-bytes`). In Kubernetes it is a large "
-                  "ConfigMap, Secret or custom resource.",
+       .headline = "A write exceeds etcd's request size limit.",
+       .meaning =
+           "The limit is 1.5 MiB (`--max-request-bytes`). In Kubernetes, the cause is a large "
+           "ConfigMap, Secret or custom resource.",
        .next = "Split the object or store it elsewhere. A higher limit makes all writes slower.",
        .command = "etcd-monitor ctl du --depth=2",
        .runbook = "etcdHighNumberOfFailedGRPCRequests",
@@ -88,9 +92,8 @@ std::vector<KnownMessage> refused_requests() {
        .severity = Severity::kWarning,
        .headline = "A message is larger than the client allows.",
        .meaning = "The client reads too many keys at once, or writes a value of over 2 MiB.",
-       .next =
-           "Read in pages (`--limit`), or raise `MaxCallRecvMsgSize` or `MaxCallSendMsgSize` of "
-           "the client.",
+       .next = "Paginate reads (`--limit`), or raise `MaxCallRecvMsgSize` or `MaxCallSendMsgSize` "
+               "in the client.",
        .command = "etcd-monitor ctl du --depth=2",
        .sample =
            "rpc error: code = ResourceExhausted desc = grpc: received message larger than max "
@@ -101,7 +104,7 @@ std::vector<KnownMessage> refused_requests() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A transaction contains more than 128 operations.",
-       .meaning = "etcd refuses it.",
+       .meaning = "etcd rejects it.",
        .next = "Split it, or raise `--max-txn-ops` on all members.",
        .sample = "etcdserver: too many operations in txn request"},
       {.texts = {{"duplicate key given in txn request"}},
@@ -109,14 +112,14 @@ std::vector<KnownMessage> refused_requests() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "A transaction writes the same key twice.",
-       .meaning = "etcd refuses it. This is a bug in the client.",
-       .next = "Put each key only once into a transaction.",
+       .meaning = "etcd rejects it. This is a bug in the client.",
+       .next = "Write each key only once per transaction.",
        .sample = "etcdserver: duplicate key given in txn request"},
       {.texts = {{"requested lease not found"}},
        .level = SourceLevel::kError,
        .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
-       .headline = "A client uses a lease that has expired.",
+       .headline = "A client is using a lease that has expired.",
        .meaning =
            "It did not renew the lease in time, because it paused or etcd was slow. Its keys "
            "are deleted.",
@@ -129,7 +132,7 @@ std::vector<KnownMessage> refused_requests() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
        .headline = "A request has an empty key.",
-       .meaning = "etcd refuses it. This is a bug in the client.",
+       .meaning = "etcd rejects it. This is a bug in the client.",
        .next = "Check the name that the client builds the key from.",
        .sample = "etcdserver: key is not provided"},
   };
@@ -141,7 +144,7 @@ std::vector<KnownMessage> interrupted_requests() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kMember,
        .severity = Severity::kWarning,
-       .headline = "The member stopped while a request waited.",
+       .headline = "The member stopped while a request was in flight.",
        .meaning = "The client tries another member, if it knows one.",
        .next = "Configure all members as endpoints of the client.",
        .command = kShowMembers,
@@ -151,10 +154,10 @@ std::vector<KnownMessage> interrupted_requests() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
        .headline = "An etcd health check failed.",
-       .meaning = "Without a leader, with an alarm, or if a read fails, /health answers 503. The "
-                  "kubelet restarts etcd if it repeats.",
-       .next = "The end of the line gives the reason. Without one, look for elections and slow "
-               "disks at the same time.",
+       .meaning = "/health returns 503 if there is no leader, an alarm is active, or a read fails. "
+                  "The kubelet restarts etcd after repeated failures.",
+       .next = "The end of the line gives the reason. If it does not, look for elections and slow "
+               "disks around that time.",
        .command = "etcd-monitor check",
        .runbook = "ReadFailing",
        .sample =
@@ -167,17 +170,17 @@ std::vector<KnownMessage> interrupted_requests() {
        .severity = Severity::kInfo,
        .headline = "A client closed its watch or its lease.",
        .meaning = "This happens when clients exit or restart, and is harmless.",
-       .next = "Nothing.",
+       .next = "No action is needed.",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"v3rpc/watch.go:475","msg":"failed to send watch response to gRPC stream","error":"rpc error: code = Unavailable desc = transport is closing"})log"},
       {.texts = {{"retrying of unary invoker failed"}},
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
-       .headline = "A client gets no answer from etcd.",
+       .headline = "A client is not getting a response from etcd.",
        .meaning =
            "The client library writes this, not the server. `error` gives the reason: usually a "
            "wrong endpoint, missing certificates, or a cluster without a majority.",
-       .next = "Check the endpoint of the client (`target`), http or https, and its certificates. "
+       .next = "Check the client's endpoint (`target`), scheme (http or https) and certificates. "
                "If these are correct, check the health of the members.",
        .command = kShowHealth,
        .runbook = "ReadFailing",
@@ -191,11 +194,11 @@ std::vector<KnownMessage> interrupted_requests() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kErrors,
        .severity = Severity::kWarning,
-       .headline = "The connection of a client to etcd broke or was refused.",
+       .headline = "A client's connection to etcd was lost or refused.",
        .meaning = "The member restarted, or the client uses http where etcd expects https, or a "
                   "certificate is missing.",
-       .next = "If it continues, check the scheme and the certificates of the client, and read "
-               "etcd's log at the same time.",
+       .next = "If it continues, check the client's scheme and certificates, and read etcd's log "
+               "for the same time.",
        .command = kShowHealth,
        .runbook = "EndpointUnusable",
        .sample = "rpc error: code = Unavailable desc = transport is closing",
@@ -211,7 +214,7 @@ std::vector<KnownMessage> interrupted_requests() {
        .headline = "A client's request timed out.",
        .meaning = "etcd is slow, has no leader or cannot be reached. With etcdctl it is usually a "
                   "wrong endpoint, or https without `--cacert`, `--cert` and `--key`.",
-       .next = "Check endpoint and certificates first, then the health of the members.",
+       .next = "Check the endpoint and certificates first, then the health of the members.",
        .command = kShowHealth,
        .runbook = "HighLatency",
        .sample = "Error: context deadline exceeded",
@@ -221,7 +224,7 @@ std::vector<KnownMessage> interrupted_requests() {
        .kind = CauseKind::kErrors,
        .severity = Severity::kInfo,
        .headline = "A client canceled its request.",
-       .meaning = "The client exited or stopped waiting. Single lines are harmless.",
+       .meaning = "The client exited or stopped waiting. Occasional lines are harmless.",
        .next = "If there are many, look for slow requests.",
        .sample = "rpc error: code = Canceled desc = context canceled",
        .written_by = "Go"},

@@ -18,7 +18,7 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "Another process uses etcd's port.",
+       .headline = "Another process is using etcd's port.",
        .meaning = "etcd does not start. Usually it is another etcd, started by systemd or in a "
                   "container that is still running.",
        .next = "Find the process, and stop it or change the port.",
@@ -35,9 +35,9 @@ std::vector<KnownMessage> start_messages() {
        .headline = "etcd is configured to listen on an address that this machine does not have.",
        .meaning =
            "etcd does not start. The address of the machine has changed, or the flag has the "
-           "public address of a cloud machine.",
-       .next = "Write an address of this machine into `--listen-client-urls` and "
-               "`--listen-peer-urls`, or 0.0.0.0. The advertised URLs can be different.",
+           "public address of a cloud instance.",
+       .next = "Use an address of this machine, or 0.0.0.0, in `--listen-client-urls` and "
+               "`--listen-peer-urls`. The advertised URLs can be different.",
        .command = "ip -brief address",
        .runbook = "CrashLoop",
        .sample = "listen tcp 203.0.113.7:2380: bind: cannot assign requested address",
@@ -59,10 +59,11 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kInfo,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "Another process has opened etcd's database.",
-       .meaning = "etcd waits until that process exits. Usually a second etcd uses the same data "
-                  "directory, or the disk is very slow.",
-       .next = "Stop the other process. If there is none, look at the disk.",
+       .headline = "Another process has etcd's database open.",
+       .meaning =
+           "etcd waits until that process exits. Usually a second etcd is using the same data "
+           "directory, or the disk is very slow.",
+       .next = "Stop the other process. If there is none, check the disk.",
        .command = "pgrep -a etcd",
        .runbook = "CrashLoop",
        .sample =
@@ -75,9 +76,9 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "etcd has no permission to write to its data directory.",
-       .meaning = "etcd does not start. The directory belongs to another user, or SELinux forbids "
-                  "the access.",
+       .headline = "etcd does not have permission to write to its data directory.",
+       .meaning =
+           "etcd does not start. The directory belongs to another user, or SELinux denies access.",
        .next = "Make etcd's user the owner of the directory: `chown -R etcd: DIRECTORY`.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
@@ -89,7 +90,7 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "`--advertise-client-urls` is missing.",
-       .meaning = "etcd does not start: clients could not find this member.",
+       .meaning = "etcd does not start, because clients would not be able to find this member.",
        .next = "Set `--advertise-client-urls` to the address at which clients reach this member.",
        .command = "ip -brief address",
        .sample =
@@ -98,12 +99,11 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "This version of etcd does not have a flag that it was given.",
-       .meaning =
-           "etcd does not start. Each minor version drops flags: 3.6 those of the old API v2 "
-           "and of the proxy.",
-       .next = "Remove the flag from the unit or the manifest. `etcd --help` lists those that "
-               "exist.",
+       .headline = "This version of etcd does not support a flag that it was given.",
+       .meaning = "etcd does not start. Each minor version drops flags: 3.6 removed those for the "
+                  "old v2 API and the proxy.",
+       .next = "Remove the flag from the unit or the manifest. `etcd --help` lists the supported "
+               "flags.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .sample = "flag provided but not defined: -enable-v2",
@@ -114,8 +114,8 @@ std::vector<KnownMessage> start_messages() {
        .severity = Severity::kCritical,
        .headline = "etcd 3.6 and later do not accept `--v2-deprecation=not-yet`.",
        .meaning =
-           "etcd does not start. The value keeps the v2 store writable, and 3.6 has no API v2.",
-       .next = "Migrate or delete any v2 data while 3.5 still runs. Then remove the flag or "
+           "etcd does not start. The value keeps the v2 store writable, and 3.6 has no v2 API.",
+       .next = "Migrate or delete any v2 data while still on 3.5. Then remove the flag or "
                "`ETCD_V2_DEPRECATION`.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
@@ -139,7 +139,7 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kFatal,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "An option is set as a flag and as an environment variable.",
+       .headline = "An option is set both as a flag and as an environment variable.",
        .meaning = "etcd does not start, because it does not know which one to use.",
        .next = "Remove one of them. In a shell: `unset ETCD_NAME`, for example.",
        .lookup = Lookup::kLog,
@@ -149,10 +149,10 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "`--election-timeout` does not fit `--heartbeat-interval`.",
+       .headline = "`--election-timeout` is out of range for `--heartbeat-interval`.",
        .meaning = "etcd does not start. The timeout must be at least five times the interval, and "
                   "at most 50 s.",
-       .next = "Set both on all members to the same values. The defaults, 1000 and 100, fit one "
+       .next = "Use the same two values on all members. The defaults, 1000 and 100, suit a single "
                "data centre.",
        .lookup = Lookup::kLog,
        .sample = "--election-timeout[300ms] should be at least as 5 times as "
@@ -162,8 +162,8 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "This etcd is older than the cluster.",
-       .meaning = "It does not start, because it could not read the newer data.",
-       .next = "Start the version that ran before. A downgrade needs `etcdctl downgrade enable` "
+       .meaning = "It does not start, because it would not be able to read the newer data.",
+       .next = "Start the previous version. A downgrade requires `etcdctl downgrade enable` "
                "first, and goes one minor version at a time.",
        .lookup = Lookup::kLog,
        .runbook = "VersionSkew",
@@ -177,10 +177,9 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "The versions of the members are too far apart.",
-       .meaning = "Members work together only with neighbouring minor versions, so this one is "
-                  "refused.",
+       .meaning = "Only adjacent minor versions are compatible, so this member is rejected.",
        .next = "Upgrade one minor version at a time: all members to 3.5, then all to 3.6. "
-               "`etcd-monitor check upgrade --to=3.6` says what is in the way.",
+               "`etcd-monitor check upgrade --to=3.6` shows what blocks the upgrade.",
        .command = kShowStatus,
        .runbook = "VersionSkew",
        .sample =
@@ -189,11 +188,12 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
-       .headline = "The database contains keys of the old API v2, which this version cannot read.",
-       .meaning = "etcd does not start. Versions since 3.6 have no API v2.",
+       .headline =
+           "The database contains keys from the old v2 API, which this version cannot read.",
+       .meaning = "etcd does not start. etcd 3.6 and later have no v2 API.",
        .next =
-           "Start the old version again, delete the keys of API v2 with `ETCDCTL_API=2 etcdctl`, "
-           "and restart it once with `--snapshot-count=1`. Repeat the upgrade when `etcdutl check "
+           "Start the old version again, delete the v2 keys with `ETCDCTL_API=2 etcdctl`, "
+           "and restart it once with `--snapshot-count=1`. Retry the upgrade when `etcdutl check "
            "v2store` finds nothing.",
        .lookup = Lookup::kLog,
        .runbook = "KnownBadVersion",
@@ -204,13 +204,13 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline =
-           "The write-ahead log contains requests of the old API v2, which 3.6 cannot replay.",
+           "The write-ahead log contains requests from the old v2 API, which 3.6 cannot replay.",
        .meaning = "etcd does not start. Deleting the v2 keys is not enough: the requests stay in "
                   "the log until the next raft snapshot.",
        .next = "Start 3.5 again, delete any v2 keys that are left, and restart it with "
                "`--snapshot-count=1` and without `--enable-v2`. Write a few keys so that it takes "
-               "a snapshot, then remove the flag. Repeat the upgrade when `etcdutl check v2store` "
-               "of the newest 3.5 finds nothing.",
+               "a snapshot, then remove the flag. Retry the upgrade when `etcdutl check v2store` "
+               "from the latest 3.5 finds nothing.",
        .lookup = Lookup::kLog,
        .runbook = "KnownBadVersion",
        .sample = "panic: detected disallowed v2 WAL for stage --v2-deprecation=write-only"},
@@ -219,8 +219,8 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kChange,
        .severity = Severity::kCritical,
        .headline = "etcd did not start.",
-       .meaning = "The error at the end of the line gives the reason. Most of the time it has "
-                  "nothing to do with the discovery service, in spite of the name.",
+       .meaning = "The error at the end of the line gives the reason. Despite the wording, it "
+                  "usually has nothing to do with the discovery service.",
        .next = "Fix the error at the end of the line, then start the member again.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
@@ -232,8 +232,8 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
        .headline = "etcd has crashed.",
-       .meaning = "This is a bug in etcd, or a damaged file or machine. The lines below this one "
-                  "name the functions.",
+       .meaning = "The cause is a bug in etcd, a corrupt file or a faulty machine. The stack trace "
+                  "follows this line.",
        .next = "Start the member again. If it crashes again, look for a newer patch version, and "
                "search etcd's issues for the first line after `goroutine`.",
        .lookup = Lookup::kLog,
@@ -245,10 +245,9 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kInfo,
        .kind = CauseKind::kMember,
        .severity = Severity::kWarning,
-       .headline = "The member was stopped from outside.",
-       .meaning =
-           "systemd, the kubelet or a user ended it. If no one did, a liveness probe failed: "
-           "the kubelet restarts etcd when /health does not answer.",
+       .headline = "The member was stopped by a signal.",
+       .meaning = "systemd, the kubelet or a user stopped it. If nobody asked for that, a liveness "
+                  "probe failed: the kubelet restarts etcd when /health does not respond.",
        .next = "If the stop was not planned, find out who requested it.",
        .lookup = Lookup::kStatus,
        .runbook = "MemberRestarted",
@@ -259,9 +258,9 @@ std::vector<KnownMessage> start_messages() {
        .level = SourceLevel::kError,
        .kind = CauseKind::kMember,
        .severity = Severity::kInfo,
-       .headline = "The member's servers ended while it stopped.",
+       .headline = "The member's servers stopped during shutdown.",
        .meaning = "etcd logs this as an error, but it is part of a normal shutdown.",
-       .next = "Nothing.",
+       .next = "No action is needed.",
        .sample =
            R"log({"level":"error","ts":"2026-03-01T10:00:00.000Z","caller":"embed/etcd.go:912","msg":"setting up serving from embedded etcd failed.","error":"http: Server closed"})log"},
       {.texts = {{"grpc server due to error"},
@@ -271,9 +270,9 @@ std::vector<KnownMessage> start_messages() {
                 "raft: stopped", "has been stopped"},
        .kind = CauseKind::kMember,
        .severity = Severity::kInfo,
-       .headline = "The member closed its ports while it stopped.",
-       .meaning = "These lines are part of every stop.",
-       .next = "Nothing.",
+       .headline = "The member closed its ports during shutdown.",
+       .meaning = "These lines are part of every shutdown.",
+       .next = "No action is needed.",
        .runbook = "MemberRestarted",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"embed/serve.go:212","msg":"stopping insecure grpc server due to error","error":"accept tcp 127.0.0.1:2379: use of closed network connection"})log"},
@@ -286,17 +285,17 @@ std::vector<KnownMessage> start_messages() {
                  {"The recommended permission is"}},
        .kind = CauseKind::kChange,
        .severity = Severity::kInfo,
-       .headline = "etcd recommends another setting.",
-       .meaning = "It writes this at every start, and works without the change.",
-       .next = "Nothing is urgent. The line names the setting.",
+       .headline = "etcd recommends a different setting.",
+       .meaning = "It logs this at every startup, and works without the change.",
+       .next = "This is not urgent. The line names the setting.",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"auth/store.go:1241","msg":"simple token is not cryptographically signed"})log"},
       {.texts = {{"found invalid file under data directory"}, {"found invalid file/dir", 4, 4}},
        .kind = CauseKind::kChange,
        .severity = Severity::kInfo,
-       .headline = "The data directory contains files that are not etcd's.",
+       .headline = "The data directory contains files that do not belong to etcd.",
        .meaning = "etcd ignores them. Often the data directory is the home directory of its user.",
-       .next = "Nothing is urgent. Only `member/` belongs to etcd.",
+       .next = "This is not urgent. Only `member/` belongs to etcd.",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:446","msg":"found invalid file under data directory","filename":".bashrc","data-dir":"/var/lib/etcd"})log"},
       {.texts = {{"starting an etcd server"}, {"starting with client TLS"}, {"etcd Version: "}},
@@ -306,7 +305,7 @@ std::vector<KnownMessage> start_messages() {
        .headline = "The etcd process was started.",
        .meaning =
            "It logs its version and its settings, then reads its data and looks for a leader.",
-       .next = "Nothing, if the start was planned.",
+       .next = "No action is needed if the start was planned.",
        .at_start = AtStart::kBegins,
        .sample =
            R"log({"level":"info","ts":"2026-03-01T10:00:00.000Z","caller":"embed/etcd.go:323","msg":"starting an etcd server","etcd-version":"3.6.14"})log"},
@@ -317,8 +316,8 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kMember,
        .severity = Severity::kInfo,
        .headline = "The member started.",
-       .meaning = "It has read its data and takes part in the cluster again.",
-       .next = "Nothing, if the start was planned.",
+       .meaning = "It has read its data and rejoined the cluster.",
+       .next = "No action is needed if the start was planned.",
        .command = kShowHealth,
        .runbook = "MemberRestarted",
        .sample =

@@ -15,7 +15,8 @@ std::vector<KnownMessage> surrounding_messages() {
        .headline = "systemd stopped etcd, because it was not ready in time.",
        .meaning = "etcd reports that it is ready only when it has found a leader. Without a "
                   "majority of the members, systemd keeps restarting it.",
-       .next = "Start all members at the same time. If they run, read etcd's own lines before this "
+       .next = "Start all members at the same time. If they are running, read etcd's own lines "
+               "before this "
                "one. `TimeoutStartSec=infinity` in the unit stops the restarts.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
@@ -28,7 +29,7 @@ std::vector<KnownMessage> surrounding_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
-       .headline = "etcd exited with an error, and systemd restarts it.",
+       .headline = "etcd exited with an error, and systemd is restarting it.",
        .meaning = "The reason is in etcd's last lines before this one. `status=9/KILL` without a "
                   "reason usually means that it ran out of memory.",
        .next =
@@ -60,10 +61,10 @@ std::vector<KnownMessage> surrounding_messages() {
        .level = SourceLevel::kNone,
        .kind = CauseKind::kErrors,
        .severity = Severity::kCritical,
-       .headline = "The installer of Kubernetes got no answer from etcd.",
+       .headline = "The Kubernetes installer did not get a response from etcd.",
        .meaning = "It only knows that etcd did not become healthy. The reason is in the log of the "
                   "etcd containers.",
-       .next = "Read that log on each machine of the control plane.",
+       .next = "Read that log on each control plane node.",
        .lookup = Lookup::kLog,
        .runbook = "QuorumLost",
        .sample =
