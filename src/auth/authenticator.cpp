@@ -90,7 +90,7 @@ std::string_view advice_for(Reason reason) {
     case Reason::kMalformed:
       return "the credentials are malformed";
     case Reason::kBadPassword:
-      return "unknown name or wrong password";
+      return "invalid user name or password";
     default:
       return "credentials are required: send \"Authorization: Bearer TOKEN\", or log in at "
              "/auth/login. `etcd-monitor token create` creates a token";
@@ -157,8 +157,8 @@ Authenticator::Outcome Authenticator::bearer(std::string_view token, Now now) {
   if (token.size() > kMaxToken) {
     auto refusal = bad_token(Reason::kBadJwt, JwtFault::kTooLarge);
     refusal.response.body =
-        answer(401, fmt::format("the token has {} bytes; the largest size is {} bytes",
-                                token.size(), kMaxToken))
+        answer(401, fmt::format("the token is {} bytes long; the limit is {} bytes", token.size(),
+                                kMaxToken))
             .body;
     return refusal;
   }
@@ -194,11 +194,11 @@ Authenticator::Outcome Authenticator::jwt(std::string_view token, Now now) {
     // For programs, a 401 would be final.
     const auto issued = claimed_issue_time(*parsed, issuer->policy, now.wall);
     if (issued && issuer->keys.may_lack_key_of(*issued, now))
-      refusal.response = refuse_later(refusal.reason, 503,
-                                      "the token's key is not known yet: the issuer's keys are "
-                                      "fetched again",
-                                      issuer->keys.next_fetch_in(now.steady))
-                             .response;
+      refusal.response =
+          refuse_later(refusal.reason, 503,
+                       "the token's key is not known yet: the issuer's keys are being refreshed",
+                       issuer->keys.next_fetch_in(now.steady))
+              .response;
     return refusal;
   }
   auto identity = identity_of(parsed->issuer, *claims, {});
@@ -220,16 +220,16 @@ Authenticator::Outcome Authenticator::log_in(std::string user, Secret password,
     return unauthorised(Reason::kMalformed);
   if (auto known = cache_.find(cache_text(user, password), now)) return *std::move(known);
   if (places_.use_count() > static_cast<long>(options_.passwords_at_once)) {
-    return refuse_later(
-        Reason::kBusy, 429,
-        fmt::format("{} passwords are being checked, the most at once", options_.passwords_at_once),
-        std::chrono::seconds(1));
+    return refuse_later(Reason::kBusy, 429,
+                        fmt::format("too many concurrent password checks (the limit is {})",
+                                    options_.passwords_at_once),
+                        std::chrono::seconds(1));
   }
   const auto wait = throttle_.attempt(user, remote, now.steady);
   if (wait > Duration::zero()) {
     auto refusal = refuse_later(Reason::kThrottled, 429,
-                                "too many failed logins of this name or from this address: wait as "
-                                "long as Retry-After says",
+                                "too many failed logins for this user or from this address: wait "
+                                "for the time given in Retry-After",
                                 wait);
     refusal.who = std::move(user);
     return refusal;

@@ -56,35 +56,35 @@ Result<Key> read_kind(const json& jwk) {
   if (kind == "RSA") {
     const auto n = bytes_at(jwk, "n");
     const auto e = bytes_at(jwk, "e");
-    return n && e ? Key::rsa(*n, *e) : refused("without n or e");
+    return n && e ? Key::rsa(*n, *e) : refused("n or e is missing");
   }
   if (kind == "EC" && curve != nullptr) {
     const auto x = bytes_at(jwk, "x");
     const auto y = bytes_at(jwk, "y");
-    return x && y ? Key::ec(*curve, *x, *y) : refused("without x or y");
+    return x && y ? Key::ec(*curve, *x, *y) : refused("x or y is missing");
   }
   if (kind == "OKP" && curve != nullptr && *curve == "Ed25519") {
     const auto x = bytes_at(jwk, "x");
-    return x ? Key::ed25519(*x) : refused("without x");
+    return x ? Key::ed25519(*x) : refused("x is missing");
   }
   if (kind == "oct") return refused("a secret, which must not be published");
-  return refused("of an unknown kind");
+  return refused("unknown key type");
 }
 
 Result<Key> read_key(const json& jwk) {
-  if (!jwk.is_object()) return refused("no object");
+  if (!jwk.is_object()) return refused("not an object");
   if (!is_for_verifying(jwk)) return refused("not for verifying signatures");
   ETCDMON_TRY(auto key, read_kind(jwk));
   if (jwk.contains("kid")) {
     const auto* id = text_at(jwk, "kid");
-    if (id == nullptr || id->empty() || id->size() > kMaxName)
-      return refused("with an invalid kid");
+    if (id == nullptr || id->empty() || id->size() > kMaxName) return refused("invalid kid");
     key = std::move(key).with_id(*id);
   }
   if (jwk.contains("alg")) {
     const auto* name = text_at(jwk, "alg");
     const auto algorithm = name == nullptr ? std::nullopt : algorithm_of(*name);
-    if (!algorithm || !key.fits(*algorithm)) return refused("for an algorithm of another kind");
+    if (!algorithm || !key.fits(*algorithm))
+      return refused("alg is unknown or does not match the key type");
     key = std::move(key).only_for(*algorithm);
   }
   return key;
@@ -93,7 +93,7 @@ Result<Key> read_key(const json& jwk) {
 }  // namespace
 
 Result<KeySet> parse_jwks(std::string_view text) {
-  if (text.size() > kMaxDocument) return refused("the JWK Set has more than 256 KiB");
+  if (text.size() > kMaxDocument) return refused("the JWK Set is larger than 256 KiB");
   const auto document = parse_strict_object(text);
   if (!document) return refused("not a JSON object");
   const auto keys = document->find("keys");
@@ -121,12 +121,12 @@ Result<KeySet> require_key(KeySet set) {
 
 Result<Discovery> parse_discovery(std::string_view document, std::string_view issuer) {
   if (document.size() > kMaxDocument)
-    return refused("the discovery document has more than 256 KiB");
+    return refused("the discovery document is larger than 256 KiB");
   const auto parsed = parse_strict_object(document);
   if (!parsed) return refused("the discovery document is not a JSON object");
   const auto* named = text_at(*parsed, "issuer");
   if (named == nullptr || *named != issuer) {
-    return refused("the discovery document belongs to another issuer");
+    return refused("the discovery document belongs to a different issuer");
   }
   Discovery found;
   for (const auto& [name, into] : {std::pair("jwks_uri", &found.jwks),

@@ -38,10 +38,10 @@ TEST(JwksKey, IsTakenOrSkipped) {
       {"UnknownMembers", ed.jwk(R"(,"x5c":["AA"],"new":{})"), ""},
       {"ForEncryption", rsa().jwk(R"(,"use":"enc")"), "not for verifying"},
       {"ForSigning", rsa().jwk(R"(,"key_ops":["sign"])"), "not for verifying"},
-      {"RsaForEc", rsa().jwk(R"(,"alg":"ES256")"), "of another kind"},
-      {"RsaForHmac", rsa().jwk(R"(,"alg":"HS256")"), "of another kind"},
+      {"RsaForEc", rsa().jwk(R"(,"alg":"ES256")"), "does not match the key type"},
+      {"RsaForHmac", rsa().jwk(R"(,"alg":"HS256")"), "does not match the key type"},
       {"RsaForRs512", rsa().jwk(R"(,"alg":"RS512")"), ""},
-      {"UnknownAlgorithm", rsa().jwk(R"(,"alg":"RS1")"), "of another kind"},
+      {"UnknownAlgorithm", rsa().jwk(R"(,"alg":"RS1")"), "does not match the key type"},
       {"BadKeyId", rsa().jwk(R"(,"kid":7)"), "invalid kid"},
       {"Short", Signer::rsa(1024).jwk(), "1024 bits"},
       {"Secret", R"({"kty":"oct","k":")" + std::string(64, 'A') + R"("})", "a secret"},
@@ -50,11 +50,11 @@ TEST(JwksKey, IsTakenOrSkipped) {
       {"OtherCurve", R"({"kty":"EC","crv":"secp256k1","x":"AA","y":"AA"})", "unsupported curve"},
       {"OffCurve", fmt::format(R"({{"kty":"EC","crv":"P-256","x":"{0}","y":"{0}"}})", point),
        "curve"},
-      {"X25519", R"({"kty":"OKP","crv":"X25519","x":"AA"})", "unknown kind"},
-      {"NoKind", R"({"n":"AA"})", "unknown kind"},
-      {"KindIsNumber", R"({"kty":1})", "unknown kind"},
-      {"PaddedNumber", R"({"kty":"RSA","n":"AA==","e":"AQAB"})", "without n or e"},
-      {"NoObject", "1", "no object"},
+      {"X25519", R"({"kty":"OKP","crv":"X25519","x":"AA"})", "unknown key type"},
+      {"NoKind", R"({"n":"AA"})", "unknown key type"},
+      {"KindIsNumber", R"({"kty":1})", "unknown key type"},
+      {"PaddedNumber", R"({"kty":"RSA","n":"AA==","e":"AQAB"})", "n or e is missing"},
+      {"NoObject", "1", "not an object"},
   };
   for (const auto& row : table) {
     SCOPED_TRACE(row.name);
@@ -111,8 +111,8 @@ TEST(Discovery, NamesTheKeysOfThisIssuer) {
   EXPECT_EQ(uri(R"({"issuer":"https://issuer","jwks_uri":"https://issuer/keys"})"),
             "https://issuer/keys");
   EXPECT_THAT(uri(R"({"issuer":"https://issuer/","jwks_uri":"https://issuer/keys"})"),
-              HasSubstr("another issuer"));
-  EXPECT_THAT(uri(R"({"jwks_uri":"https://issuer/keys"})"), HasSubstr("another issuer"));
+              HasSubstr("a different issuer"));
+  EXPECT_THAT(uri(R"({"jwks_uri":"https://issuer/keys"})"), HasSubstr("a different issuer"));
   EXPECT_THAT(uri(R"({"issuer":"https://issuer","jwks_uri":"http://issuer/keys"})"),
               HasSubstr("https"));
   EXPECT_THAT(uri(R"({"issuer":"https://issuer"})"), HasSubstr("no jwks_uri"));

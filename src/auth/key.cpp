@@ -96,7 +96,7 @@ const Curve* curve_of(const EVP_PKEY* key) {
 std::optional<std::string> weakness_of_rsa(const EVP_PKEY* key) {
   const int bits = EVP_PKEY_get_bits(key);
   if (bits < kLeastRsaBits || bits > kMostRsaBits) {
-    return fmt::format("an RSA key of {} bits; allowed are {} to {}", bits, kLeastRsaBits,
+    return fmt::format("an RSA key of {} bits; the allowed range is {} to {}", bits, kLeastRsaBits,
                        kMostRsaBits);
   }
   BIGNUM* number = nullptr;
@@ -173,8 +173,7 @@ Result<Key> Key::of(KeyMaterial material) {
     } else if (kind == EVP_PKEY_ED25519) {
       type = KeyType::kEd25519;
     } else {
-      return bad_key(
-          "an unsupported kind of key; use RSA, EC with P-256, P-384 or P-521, or Ed25519");
+      return bad_key("an unsupported key type; use RSA, EC with P-256, P-384 or P-521, or Ed25519");
     }
   }
   return Key(type, std::make_shared<const KeyMaterial>(std::move(material)));
@@ -205,7 +204,7 @@ Result<Key> Key::ec(std::string_view curve, std::string_view x, std::string_view
     return bad_key(fmt::format("an EC key with the unsupported curve {}", curve));
   if (x.size() != known->coordinate || y.size() != known->coordinate) {
     return bad_key(
-        fmt::format("an EC key whose coordinates do not have {} bytes", known->coordinate));
+        fmt::format("an EC key whose coordinates are not {} bytes long", known->coordinate));
   }
   const std::string point = fmt::format("\x04{}{}", x, y);
   const OpensslParamBuilderPtr builder(OSSL_PARAM_BLD_new());
@@ -223,7 +222,7 @@ Result<Key> Key::ec(std::string_view curve, std::string_view x, std::string_view
 }
 
 Result<Key> Key::ed25519(std::string_view x) {
-  if (x.size() != kEd25519Key) return bad_key("an Ed25519 key must have 32 bytes");
+  if (x.size() != kEd25519Key) return bad_key("an Ed25519 key must be 32 bytes long");
   KeyMaterial material;
   material.public_key.reset(
       EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, bytes_of(x), x.size()));
@@ -233,11 +232,11 @@ Result<Key> Key::ed25519(std::string_view x) {
 
 Result<Key> Key::hmac(const Secret& secret) {
   if (secret.reveal().size() < kLeastSecret) {
-    return bad_key(fmt::format("an HMAC key needs at least {} bytes", kLeastSecret));
+    return bad_key(fmt::format("an HMAC key must be at least {} bytes long", kLeastSecret));
   }
   if (secret.reveal().find("-----BEGIN ") != std::string::npos) {
     return bad_key(
-        "a PEM file cannot be an HMAC key: every holder of the public key could sign tokens");
+        "a PEM file cannot be an HMAC key: anyone with the public key could sign tokens");
   }
   KeyMaterial material;
   material.secret = secret;
@@ -245,7 +244,7 @@ Result<Key> Key::hmac(const Secret& secret) {
 }
 
 Result<std::vector<Key>> Key::from_pem(std::string_view text) {
-  if (text.size() > kMostPem) return bad_key("the PEM file has more than 256 KiB");
+  if (text.size() > kMostPem) return bad_key("the PEM file is larger than 256 KiB");
   const BioPtr source(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
   std::vector<Key> keys;
   char* name = nullptr;

@@ -95,7 +95,7 @@ std::string OidcLogin::token_request(std::string_view code, const Client& client
 
 Result<OidcTokens> parse_token_answer(std::string_view body) {
   const auto answer = detail::parse_strict_object(body);
-  if (!answer) return refuse_answer("the issuer's answer is not a JSON object");
+  if (!answer) return refuse_answer("the issuer's response is not a JSON object");
   if (const auto* error = detail::text_at(*answer, "error")) {
     const auto* more = detail::text_at(*answer, "error_description");
     return refuse_answer(fmt::format("the issuer reports {}{}{}", *error,
@@ -103,7 +103,8 @@ Result<OidcTokens> parse_token_answer(std::string_view body) {
   }
   const auto* id_token = detail::text_at(*answer, "id_token");
   if (id_token == nullptr)
-    return refuse_answer("the issuer returned no id_token: does the scope contain \"openid\"?");
+    return refuse_answer(
+        "the issuer did not return an id_token: does the scope contain \"openid\"?");
   const auto* access = detail::text_at(*answer, "access_token");
   return OidcTokens{.id_token = *id_token,
                     .access_token = Secret(access != nullptr ? *access : std::string())};

@@ -71,7 +71,7 @@ TEST(OidcLogin, ReadsTheIssuersAnswer) {
   EXPECT_EQ(tokens->access_token.reveal(), "x");
   const std::pair<const char*, const char*> table[] = {
       {"", "not a JSON object"},
-      {R"({"access_token":"x"})", "no id_token"},
+      {R"({"access_token":"x"})", "did not return an id_token"},
       {R"({"error":"invalid_grant"})", "the issuer reports invalid_grant"},
       {R"({"error":"invalid_grant","error_description":"gone"})", "invalid_grant: gone"},
   };

@@ -82,7 +82,8 @@ std::optional<ScryptCost> parse_cost(std::string_view text) {
 }  // namespace
 
 Result<PasswordHash> PasswordHash::parse(std::string_view text) {
-  if (text.size() > kMostText) return refuse_hash("the password hash has more than 256 characters");
+  if (text.size() > kMostText)
+    return refuse_hash("the password hash is longer than 256 characters");
   const auto parts = split_at(text, '$');
   if (parts.size() != 5 || !parts[0].empty() || parts[1] != "scrypt") {
     return refuse_hash("the format must be $scrypt$ln=15,r=8,p=3$salt$hash");

@@ -36,7 +36,7 @@ constexpr std::string_view kRolesDoc = "Roles: viewer, operator, admin, or custo
 
 ValueError user_name_fault(const std::string& name) {
   if (is_user_name(name)) return std::nullopt;
-  return "must have 1 to 255 bytes, without colons and control characters";
+  return "must be 1 to 255 bytes long, without colons or control characters";
 }
 
 ValueError password_hash_fault(const Secret& hash) {
@@ -119,14 +119,14 @@ const Schema& TokenSettings::schema() {
 const Schema& RoleSettings::schema() {
   using T = RoleSettings;
   static const auto kSchema = Schema::of<T>(
-      "API server", {field("name", &T::name, "Name of the role.").applies_live(),
-                     field("clusters", &T::clusters,
-                           "Clusters to which it applies; `*` matches any characters: prod-*.")
-                         .applies_live(),
-                     field("actions", &T::actions,
-                           "read; alert: acknowledge and silence; operate: benchmarks and repairs; "
-                           "keys: read the clusters' keys; admin: the audit log.")
-                         .applies_live()});
+      "API server",
+      {field("name", &T::name, "Name of the role.").applies_live(),
+       field("clusters", &T::clusters, "Clusters to which it applies; `*` is a wildcard: prod-*.")
+           .applies_live(),
+       field("actions", &T::actions,
+             "read; alert: acknowledge and silence; operate: benchmarks and repairs; "
+             "keys: read the clusters' keys; admin: the audit log.")
+           .applies_live()});
   return kSchema;
 }
 
@@ -134,7 +134,7 @@ const Schema& CertificateSettings::schema() {
   using T = CertificateSettings;
   static const auto kSchema = Schema::of<T>(
       "API server", {field("name", &T::name,
-                           "Common name in the certificate; `*` matches any characters. The first "
+                           "Common name in the certificate; `*` is a wildcard. The first "
                            "matching entry applies.")
                          .applies_live(),
                      field("roles", &T::roles, std::string(kRolesDoc)).applies_live()});
@@ -188,24 +188,26 @@ const Schema& AuthSettings::schema() {
       "API server",
       {field("enabled", &T::enabled, "Require authentication; roles decide what a client may do."),
        field("allow_plain_http", &T::allow_plain_http,
-             "Accept passwords and tokens from other machines without TLS. Only behind a proxy "
-             "that encrypts."),
-       field("session", &T::session, "Duration of a browser session.")
+             "Accept passwords and tokens from other machines without TLS. Use only behind a proxy "
+             "that terminates TLS."),
+       field("session", &T::session, "Lifetime of a browser session.")
            .min(std::chrono::minutes(1))
            .max(std::chrono::hours(30 * 24)),
-       field(
-           "max_rate", &T::max_rate,
-           "Limit of requests a second for one identity, averaged over a few seconds; 0: no limit.")
+       field("max_rate", &T::max_rate,
+             "Maximum requests per second for one identity, averaged over a few seconds; 0: no "
+             "limit.")
            .max(kMostRate),
        field("max_address_rate", &T::max_address_rate,
-             "The same for one address; 0: no limit. Behind a proxy all clients share its address.")
+             "Maximum requests per second for one address; 0: no limit. Behind a proxy, all "
+             "clients share its address.")
            .max(kMostRate),
        field("users", &T::users,
-             "Users with passwords. `etcd-monitor user add` saves more in state.db.")
+             "Users with passwords. `etcd-monitor user add` stores additional ones in state.db.")
            .identified_by_key("name")
            .applies_live(),
        field("tokens", &T::tokens,
-             "API tokens of programs. `etcd-monitor token create` saves more in state.db.")
+             "API tokens for programs. `etcd-monitor token create` stores additional ones in "
+             "state.db.")
            .identified_by_key("name")
            .applies_live(),
        field("certificates", &T::certificates, "Roles for clients with certificates.")

@@ -23,7 +23,7 @@ Result<Users> Users::make(std::vector<User> users) {
   for (auto& user : users) {
     if (!is_user_name(user.name)) {
       return Error{ErrorCode::kInvalidArgument,
-                   "a user name needs 1 to 255 bytes, without colons and control characters"};
+                   "a user name must be 1 to 255 bytes long, without colons or control characters"};
     }
     if (made.find(user.name) != nullptr) {
       return Error{ErrorCode::kInvalidArgument, fmt::format("user {} is defined twice", user.name)};
