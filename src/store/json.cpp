@@ -177,7 +177,8 @@ auto parse(std::string_view text, const char* what, Decode decode)
     -> Result<std::invoke_result_t<Decode, const Json&>> {
   try {
     const auto json = Json::parse(text);
-    if (!json.is_object()) return Error{ErrorCode::kDataLoss, std::string(what) + ": no object"};
+    if (!json.is_object())
+      return Error{ErrorCode::kDataLoss, std::string(what) + ": not an object"};
     return decode(json);
   } catch (const Json::exception& error) {
     return Error{ErrorCode::kDataLoss, std::string(what) + ": " + error.what()};

@@ -128,7 +128,7 @@ Task<Result<void>> RedisOutbox::push(std::vector<Notification> notifications) {
   if (!reply) co_return reply.error();
   if (reply->text == "ok") co_return Result<void>{};
   co_return Error{ErrorCode::kResourceExhausted,
-                  fmt::format("{} notifications are waiting already", state_->options.max_waiting)};
+                  fmt::format("{} notifications are already queued", state_->options.max_waiting)};
 }
 
 Task<Result<void>> RedisOutbox::report_firing(std::vector<SeenIncident> incidents) {

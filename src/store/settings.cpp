@@ -34,7 +34,7 @@ ValueError schema_name_error(const std::string& name) {
   constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyz0123456789_";
   if (!name.empty() && name.size() <= 63 && name.find_first_not_of(kAllowed) == std::string::npos)
     return std::nullopt;
-  return "write 1 to 63 small letters, digits and underscores";
+  return "must be 1 to 63 lowercase letters, digits or underscores";
 }
 
 // The name begins those of the fleet's tables, which have at most 63 characters.
@@ -44,7 +44,7 @@ ValueError fleet_name_error(const std::string& name) {
   if (starts_with_letter && name.size() <= 32 &&
       name.find_first_not_of(kAllowed) == std::string::npos)
     return std::nullopt;
-  return "write at most 32 lowercase letters, digits and hyphens, starting with a letter";
+  return "must be at most 32 lowercase letters, digits or hyphens, starting with a letter";
 }
 
 }  // namespace
@@ -56,9 +56,9 @@ const Schema& HistorySettings::schema() {
       "History",
       {field("enabled", &T::enabled,
              "Store the metrics of all members over time, and the event log."),
-       field("raw", &T::raw, "How long raw values are kept.").min(2h).max(kMost),
-       field("minutes", &T::minutes, "How long summaries by minute are kept.").min(48h).max(kMost),
-       field("hours", &T::hours, "How long summaries by hour are kept.").min(48h).max(kMost)});
+       field("raw", &T::raw, "Retention of raw values.").min(2h).max(kMost),
+       field("minutes", &T::minutes, "Retention of per-minute summaries.").min(48h).max(kMost),
+       field("hours", &T::hours, "Retention of hourly summaries.").min(48h).max(kMost)});
   return kSchema;
 }
 
@@ -74,14 +74,14 @@ const Schema& PostgresSettings::schema() {
   static const auto kSchema = Schema::of<T>(
       "History",
       {field("url", &T::url,
-             "URL of the server: postgresql://user@host:5432/database. It may have parameters of "
-             "libpq: ?sslmode=verify-full&sslrootcert=/etc/ssl/ca.pem.")
+             "URL of the server: postgresql://user@host:5432/database. It can include libpq "
+             "parameters: ?sslmode=verify-full&sslrootcert=/etc/ssl/ca.pem.")
            .rule(postgres_url_error),
        field("password", &T::password, "Password of the user.").applies_live(),
        field("schema", &T::schema_name, "Schema of the tables. It is created if it is missing.")
            .rule(schema_name_error),
        field("max_spool", &T::max_spool,
-             "Maximum size of the file in which history waits while the server is unavailable. If "
+             "Maximum size of the file that buffers history while the server is unavailable. If "
              "it is full, the oldest hour is deleted.")
            .min(1_MiB)
            .max(1024_GiB)});
@@ -107,7 +107,8 @@ const Schema& StorageSettings::schema() {
   static const auto kSchema = Schema::of<T>(
       "Storage",
       {field("type", &T::type,
-             "Database of metrics history and event log. sqlite: the file history.db; postgres: "
+             "Database for the metrics history and the event log. sqlite: the file history.db; "
+             "postgres: "
              "PostgreSQL 15 or newer, with or without TimescaleDB."),
        field(
            "directory", &T::directory,
@@ -117,10 +118,10 @@ const Schema& StorageSettings::schema() {
            .flag_named("storage-directory"),
        field("history", &T::history, "Metrics history."),
        field("postgres", &T::postgres, "Connection to PostgreSQL."),
-       field("retention", &T::retention, "How long alert history and event log are kept.")
+       field("retention", &T::retention, "Retention of the alert history and the event log.")
            .min(1h)
            .max(10 * 365 * 24h),
-       field("audit", &T::audit, "How long the audit log is kept.").min(24h).max(10 * 365 * 24h)});
+       field("audit", &T::audit, "Retention of the audit log.").min(24h).max(10 * 365 * 24h)});
   return kSchema;
 }
 
@@ -128,8 +129,8 @@ const Schema& FleetSettings::schema() {
   using T = FleetSettings;
   static const auto kSchema = Schema::of<T>(
       "Fleet", {field("enabled", &T::enabled,
-                      "Start the same configuration on two or more machines: one monitor watches, "
-                      "and another one takes over within seconds when it fails. Needs "
+                      "Run the same configuration on two or more machines: one monitor is active, "
+                      "and another takes over within seconds if it fails. Requires "
                       "`storage.type: postgres`."),
                 field("name", &T::name,
                       "Monitors with the same name form one fleet. Fleets that share a schema in "

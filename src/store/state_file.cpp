@@ -136,7 +136,7 @@ Result<detail::FileLock> lock_state(const std::string& path) {
   detail::FileLock lock;
   ETCDMON_TRY(const bool locked, lock.take(path + ".lock"));
   if (locked) return lock;
-  return Error{ErrorCode::kUnavailable, fmt::format("a monitor uses {}: stop it first", path),
+  return Error{ErrorCode::kUnavailable, fmt::format("a monitor is using {}: stop it first", path),
                Cause::kLocal};
 }
 

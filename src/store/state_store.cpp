@@ -57,7 +57,7 @@ Result<void> check_same_version(Database& database) {
   ETCDMON_TRY(const auto version, detail::version_of(database));
   if (version == static_cast<std::int64_t>(detail::state_steps().size())) return {};
   return Error{ErrorCode::kFailedPrecondition,
-               "the running monitor has another version than this command", Cause::kLocal};
+               "the running monitor has a different version than this command", Cause::kLocal};
 }
 
 constexpr std::string_view kMemory = ":memory:";
@@ -77,7 +77,7 @@ Error is_standby(const std::string& path, const std::string& owner) {
   return {
       ErrorCode::kFailedPrecondition,
       fmt::format("{} is a copy, because this monitor is a standby: run the command on {}, or on "
-                  "the monitor that GET /health names",
+                  "the monitor shown by GET /health",
                   path, owner),
       Cause::kLocal};
 }
@@ -87,7 +87,7 @@ Error open_error(Error error, const std::string& path) {
   switch (error.code) {
     case ErrorCode::kDataLoss:
       error.message = fmt::format(
-          "{0} is damaged ({1}). It is not replaced automatically, because it holds which alerts "
+          "{0} is damaged ({1}). It is not replaced automatically, because it records which alerts "
           "were sent. Recover what is readable with `etcd-monitor state repair "
           "--storage-directory={2}`, or go back to the last daily copy, {0}.backup, with "
           "`etcd-monitor state restore --storage-directory={2}`",
@@ -236,7 +236,7 @@ struct StateStore::State {
   auto run_query(Work work) -> Task<std::invoke_result_t<Work, Tables&>> {
     const auto place = co_await queries.acquire(std::chrono::steady_clock::now() + kStateTimeout);
     if (!place)
-      co_return Error{ErrorCode::kResourceExhausted, "too many queries at once", Cause::kLocal};
+      co_return Error{ErrorCode::kResourceExhausted, "too many concurrent queries", Cause::kLocal};
     co_return co_await run(std::move(work));
   }
 

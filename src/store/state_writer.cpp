@@ -26,7 +26,7 @@ constexpr std::size_t kMaxAuditBatch = 10'000;
 constexpr std::chrono::milliseconds kAuditWaits = 3ms;
 // In one transaction. The next alert waits for its end, about 30 ms.
 constexpr std::size_t kMostRows = 1'000;
-constexpr std::string_view kNoAnswer = "the disk does not answer";
+constexpr std::string_view kNoAnswer = "the disk is not responding";
 
 bool has_only_audit(const Change& change) {
   return change.put.empty() && change.render.empty() && change.remove.empty() &&
@@ -88,7 +88,7 @@ void StateWriter::add(AuditEntry entry) {
   if (batch.size() >= kMaxAuditBatch) return;
   batch.push_back(std::move(entry));
   if (batch.size() == kMaxAuditBatch)
-    logger_.warn("the audit log is written too slowly: the next entries are lost");
+    logger_.warn("audit log writes are too slow: new entries will be dropped");
 }
 
 std::optional<WriteFailure> StateWriter::failure() const {

@@ -100,7 +100,7 @@ Result<RawBlock> HistoryBlocks::raw(SourceKey source, EpochMs first) {
     if (values.size() != block.times.size())
       return Error{
           ErrorCode::kDataLoss,
-          "a block of metrics history is damaged: it has another number of values than times"};
+          "a block of metrics history is damaged: the numbers of values and timestamps differ"};
     block.values[metric] = std::move(values);
   }
   return block;
@@ -204,7 +204,7 @@ Result<void> HistoryBlocks::read(const Part& part, Buckets& out) {
       if (!reader.exhausted())
         return Error{
             ErrorCode::kDataLoss,
-            "a block of metrics history is damaged: it has another number of values than times"};
+            "a block of metrics history is damaged: the numbers of values and timestamps differ"};
       return {};
     }
     ETCDMON_TRY(const auto points, decode_points(rows, body));

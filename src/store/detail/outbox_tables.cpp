@@ -122,7 +122,7 @@ Result<void> OutboxTables::push(const Notification& notification, Now now) {
         "INSERT INTO dead_letter(channel, body, attempts, died_at, why) VALUES(?1, ?2, 0, ?3, ?4)");
     return insert
         .bind_all(notification.channel, to_json(notification), nanoseconds(now.wall),
-                  fmt::format("{} notifications were waiting already", max_waiting_))
+                  fmt::format("{} notifications were already queued", max_waiting_))
         .run();
   }
   return append(notification);

@@ -192,7 +192,8 @@ Result<bool> Postgres::connect() {
                              static_cast<const char*>(nullptr)};
   handle_.reset(pq().connect(names.data(), values.data(), 1));
   if (handle_ == nullptr || pq().status(handle_.get()) != CONNECTION_OK)
-    return close_after_error(handle_ == nullptr ? "no memory" : pq().error_message(handle_.get()));
+    return close_after_error(handle_ == nullptr ? "out of memory"
+                                                : pq().error_message(handle_.get()));
   // By default libpq writes notices to stderr.
   pq().set_notice_processor(handle_.get(), [](void*, const char*) {}, nullptr);
   pq().set_nonblocking(handle_.get(), 1);
@@ -225,7 +226,7 @@ Result<void> Postgres::flush_and_wait(Until until) {
     if (unsent < 0) return close_after_error(pq().error_message(handle_.get()));
     if (unsent == 0 && pq().is_busy(handle_.get()) == 0) return {};
     if (!wait(static_cast<short>(unsent == 0 ? POLLIN : POLLIN | POLLOUT), until))
-      return close_after_error(fmt::format("no answer within {}", options_.timeout));
+      return close_after_error(fmt::format("no response within {}", options_.timeout));
     if (pq().consume_input(handle_.get()) == 0)
       return close_after_error(pq().error_message(handle_.get()));
   }
@@ -320,7 +321,7 @@ Result<void> Postgres::copy(const std::string& sql, std::string_view rows) {
       if (taken > 0) return {};
       if (taken < 0) return close_after_error(pq().error_message(handle_.get()));
       if (!wait(POLLOUT, until))
-        return close_after_error(fmt::format("no answer within {}", options_.timeout));
+        return close_after_error(fmt::format("no response within {}", options_.timeout));
     }
   };
   for (std::string_view rest = all; !rest.empty();) {

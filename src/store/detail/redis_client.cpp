@@ -244,7 +244,7 @@ Task<Result<RedisReply>> RedisClient::exchange(std::vector<std::string> command,
   const auto received = co_await async::with_deadline(std::move(sending), deadline);
   const ReplyPtr owner(raw);
   if (!received) {
-    co_return Error{ErrorCode::kDeadlineExceeded, "Redis does not answer", Cause::kTimeout};
+    co_return Error{ErrorCode::kDeadlineExceeded, "Redis is not responding", Cause::kTimeout};
   }
   if (!*received) co_return with_context(received->error(), "Redis");
   co_return to_reply(*static_cast<const redisReply*>(raw));

@@ -40,16 +40,17 @@ void FleetClient::start() {
 
 Task<> FleetClient::stop(Deadline deadline) {
   co_await scope_.close();
-  fail(false, "this monitor stops or takes over");
+  fail(false, "this monitor is stopping or taking over");
   co_await tables_.close(deadline);
 }
 
 Task<Result<FleetClient::Reply>> FleetClient::send(std::string message, Deadline deadline,
                                                    OnPart on_part) {
-  if (scope_.stopping()) co_return Error{ErrorCode::kUnavailable, "this monitor stops"};
+  if (scope_.stopping()) co_return Error{ErrorCode::kUnavailable, "this monitor is stopping"};
   if (requests_.size() >= kMaxRequests)
-    co_return Error{ErrorCode::kResourceExhausted,
-                    fmt::format("{} requests wait for the active monitor", requests_.size())};
+    co_return Error{
+        ErrorCode::kResourceExhausted,
+        fmt::format("{} requests are already waiting for the active monitor", requests_.size())};
   const auto id = new_request_id();
   const auto request = std::make_shared<Request>();
   request->on_part = std::move(on_part);
@@ -78,7 +79,7 @@ Task<Result<FleetClient::Reply>> FleetClient::send(std::string message, Deadline
     static_cast<void>(co_await request->done.wait_until(deadline));
   }
   if (request->outcome) co_return *request->outcome;
-  co_return Error{ErrorCode::kDeadlineExceeded, "the request takes too long"};
+  co_return Error{ErrorCode::kDeadlineExceeded, "the request timed out"};
 }
 
 void FleetClient::cancel(const std::string& id) {

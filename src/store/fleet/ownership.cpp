@@ -120,7 +120,7 @@ Task<bool> Ownership::write(bool release) {
       remove_before_ = 0;
     }
     stored_.clusters = std::move(clusters);
-    if (reply->is_hand_over_requested) hand_over("`fleet hand-over` has requested it");
+    if (reply->is_hand_over_requested) hand_over("requested by `fleet hand-over`");
   } else if (reply) {
     co_await on_refused(reply->row);
   }
@@ -132,10 +132,9 @@ void Ownership::note_answer(std::string failure, SteadyTime asked) {
   if (!failure.empty()) taken_.lease.on_failed(asked, steady_clock::now());
   if (failure.empty() != failure_.empty()) {
     if (failure.empty())
-      logger_.info("PostgreSQL answers again");
+      logger_.info("PostgreSQL is responding again");
     else
-      logger_.error("the lease of the fleet cannot be renewed: a standby may take over",
-                    {{"why", failure}});
+      logger_.error("cannot renew the fleet's lease: a standby may take over", {{"why", failure}});
   }
   failure_ = std::move(failure);
 }
@@ -151,7 +150,7 @@ Task<> Ownership::on_refused(OwnerRow found) {
 
 // Under a new name, so that standbys copy all rows again.
 Task<> Ownership::take_again(OwnerRow found) {
-  logger_.warn("PostgreSQL has lost the newest writes of this monitor: they are stored again");
+  logger_.warn("PostgreSQL has lost the latest writes of this monitor: storing them again");
   // The event log accepts names that continue the first one.
   const auto holder = row().holder + ".1";
   const auto& own = taken_.lease.holders();
@@ -178,7 +177,7 @@ Task<bool> Ownership::update_origin() {
   const auto saved = co_await origin_.writer.run(std::move(save));
   // Once for each name: a full disk would otherwise fill the log.
   if (!saved && origin.holders != origin_.saved.holders)
-    logger_.warn("the next start may lose new silences", {{"why", saved.error().message}});
+    logger_.warn("new silences may be lost at the next start", {{"why", saved.error().message}});
   origin_.saved = origin;
   co_return saved.has_value();
 }
@@ -188,7 +187,7 @@ Task<> Ownership::copy_all() {
   if (!logs) logs.emplace();
   const auto counted = co_await store_->count_all_changed(*std::move(logs));
   if (!counted)
-    logger_.error("state.db cannot be read: standbys may lack its newest rows",
+    logger_.error("cannot read state.db: standbys may be missing its latest rows",
                   {{"why", counted.error().message}});
   remove_before_ = row().beat;
   has_more_ = true;
@@ -233,7 +232,7 @@ Task<Result<void>> Ownership::stored(Deadline deadline) {
     if (is_unavailable() || steady_clock::now() >= deadline)
       co_return Error{ErrorCode::kUnavailable,
                       "PostgreSQL has not confirmed it. Until it does, the change is provisional: "
-                      "a standby that takes over does not have it"};
+                      "a standby that takes over will not have it"};
     wake();
     attempted_.reset();
     static_cast<void>(co_await attempted_.wait_until(deadline));
@@ -244,7 +243,8 @@ Task<Result<void>> Ownership::stored(Deadline deadline) {
 std::string Ownership::repair_obstacle() const {
   const auto now = steady_clock::now();
   if (now < repairs_from_)
-    return "this monitor has just taken over, and steps of the last one may still run";
+    return "this monitor has just taken over, and steps started by the previous one may still be "
+           "running";
   if (!taken_.lease.is_confirmed(now, LeaseTimes::kRepairAge))
     return "PostgreSQL has not confirmed that this monitor is the owner";
   return {};

@@ -149,8 +149,8 @@ Result<StateCopy> StateCopy::open(std::string state_path) {
   ETCDMON_TRY(const bool locked, state->lock.take(state->path + ".lock"));
   if (!locked)
     return Error{ErrorCode::kFailedPrecondition,
-                 fmt::format("{} is in use by another process: each monitor needs a directory of "
-                             "its own (storage.directory)",
+                 fmt::format("{} is in use by another process: each monitor needs its own "
+                             "directory (storage.directory)",
                              state->path),
                  Cause::kLocal};
   return StateCopy(std::move(state));

@@ -54,7 +54,7 @@ Result<std::shared_ptr<HistoryBackend>> open_backend(const StorageSettings& sett
   if (!warning.empty()) logger.error(warning);
   // A migration needs space. Clusters must be monitored on a full disk, too.
   if (!backend && backend.error().code == ErrorCode::kResourceExhausted) {
-    logger.error("no metrics history is kept until the next start",
+    logger.error("metrics history will not be stored until the next start",
                  {{"why", backend.error().message}});
     return Backend();
   }
@@ -83,15 +83,15 @@ HistoryRecorder::HistoryRecorder(std::shared_ptr<HistoryBackend> backend,
 
 void HistoryRecorder::start(metrics::Registry& registry) {
   if (!keeps_metrics_) return;
-  registry.gauge("etcdmon_history_rows_waiting", "Rows of history that are not written yet.", {},
+  registry.gauge("etcdmon_history_rows_waiting", "History rows waiting to be written.", {},
                  [this] { return static_cast<double>(log_.health().waiting); });
-  registry.counter("etcdmon_history_rows_written_total", "Rows of history that were written.", {},
+  registry.counter("etcdmon_history_rows_written_total", "History rows written.", {},
                    [this] { return static_cast<double>(log_.health().written); });
   registry.counter("etcdmon_history_rows_dropped_total",
-                   "Rows of history that were lost because too many waited.", {},
+                   "History rows dropped because too many were queued.", {},
                    [this] { return static_cast<double>(log_.health().dropped); });
   registry.gauge("etcdmon_history_rows_spooled",
-                 "Rows of history that wait on disk for their database.", {},
+                 "History rows spooled to disk until their database is available.", {},
                  [this] { return static_cast<double>(log_.status().spooled); });
   registry.gauge("etcdmon_history_failing",
                  "1 while history cannot be written or its database is unavailable.", {}, [this] {
@@ -115,12 +115,13 @@ Task<> HistoryRecorder::watch_losses() {
       last = now.steady;
       if (!started) {
         started = now;
-        logger_.error("history is lost: too many rows wait to be written", {{"why", failure()}});
+        logger_.error("history is being dropped: too many rows are waiting to be written",
+                      {{"why", failure()}});
         if (on_loss_) on_loss_({.since = now.wall, .why = failure(), .over = false});
       }
     } else if (started && now.steady - last >= kLossEndsAfter && !log_.health().failing_since &&
                !log_.status().unavailable_since) {
-      logger_.info("history is written again without losses");
+      logger_.info("history is no longer being dropped");
       if (on_loss_) on_loss_({.since = started->wall, .why = {}, .over = true});
       started.reset();
     }

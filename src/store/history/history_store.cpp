@@ -22,7 +22,7 @@ constexpr std::size_t kRecentEvents = 1'000;
 constexpr std::size_t kMaxRecentDetail = 16U << 10U;
 
 Error too_many_queries() {
-  return {ErrorCode::kResourceExhausted, "too many queries at once", Cause::kLocal};
+  return {ErrorCode::kResourceExhausted, "too many concurrent queries", Cause::kLocal};
 }
 
 }  // namespace
@@ -73,7 +73,7 @@ std::int64_t HistoryStore::record(EventLogEntry event) {
 
 Task<Result<MetricsResult>> HistoryStore::query(MetricsQuery range) {
   if (!backend_)
-    co_return Error{ErrorCode::kFailedPrecondition, "no history is kept", Cause::kLocal};
+    co_return Error{ErrorCode::kFailedPrecondition, "history is not stored", Cause::kLocal};
   const auto permit = co_await queries_.acquire(steady_clock::now() + kQueryTimeout);
   if (!permit) co_return too_many_queries();
   auto run_query = [backend = backend_, range = std::move(range)] { return backend->query(range); };
@@ -187,14 +187,15 @@ void HistoryStore::set_result(const Result<void>& outcome) {
   if (!health_.failing_since) health_.failing_since = SystemClock{}.now().wall;
   health_.last_error = outcome.error().message;
   if (reasons_.add(health_.last_error))
-    logger_.error("history cannot be written and waits in memory", {{"why", health_.last_error}});
+    logger_.error("history cannot be written and is buffered in memory",
+                  {{"why", health_.last_error}});
 }
 
 void HistoryStore::report_hang() {
   if (health_.failing_since || !busy_since_ ||
       steady_clock::now() - *busy_since_ < options_.hangs_after)
     return;
-  set_result(Error{ErrorCode::kDeadlineExceeded, "no answer"});
+  set_result(Error{ErrorCode::kDeadlineExceeded, "no response"});
 }
 
 Task<> HistoryStore::run() {
@@ -230,13 +231,13 @@ Task<> HistoryStore::update_status() {
   const bool was_unavailable = status_.unavailable_since.has_value();
   if (!status->unavailable_since && !health_.failing_since) reasons_.clear();
   if (status->unavailable_since && reasons_.add(status->why)) {
-    logger_.error("the history database is unavailable: history waits on disk",
+    logger_.error("the history database is unavailable: history is spooled to disk",
                   {{"why", status->why}});
   }
   if (!status->unavailable_since && was_unavailable)
     logger_.info("the history database is available again", {{"waiting", status->spooled}});
   if (status_.spooled > 0 && status->spooled == 0)
-    logger_.info("all history is in the database again");
+    logger_.info("all spooled history has been written to the database");
   if (status->damage_report != status_.damage_report) logger_.error(status->damage_report);
   status_ = *std::move(status);
 }
@@ -268,7 +269,7 @@ Task<bool> HistoryStore::close(Deadline deadline) {
   if (!flushed || !*flushed) {
     logger_.error("the last metrics and events could not be written to history",
                   {{"waiting", rows_.size() + events_.size()},
-                   {"why", flushed ? flushed->error().message : "no answer in time"}});
+                   {"why", flushed ? flushed->error().message : "timed out"}});
   }
   // Closing the database merges its log into the file, which can then be copied.
   auto close_backend = [backend = std::move(backend_)]() mutable { backend.reset(); };

@@ -208,7 +208,7 @@ Task<bool> wait_for_end_of_hang(HistoryStore& log, FakeBackend& backend, async::
     log.report_hang();
     co_await async::yield();
   }
-  EXPECT_EQ(log.health().last_error, "no answer");
+  EXPECT_EQ(log.health().last_error, "no response");
   backend.stop_waiting();
   while (log.health().failing_since) co_await async::yield();
   co_await scope.close();

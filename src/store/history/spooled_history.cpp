@@ -63,8 +63,7 @@ Result<void> SpooledHistory::Spool::make_room(std::uint64_t max_bytes) {
     ETCDMON_TRY(const auto used, tables->bytes_used());
     if (used < max_bytes) return {};
     ETCDMON_TRY(const auto all, tables->open_hours(kEndOfTime));
-    if (all.empty())
-      return Error{ErrorCode::kResourceExhausted, "the spool file of history is full"};
+    if (all.empty()) return Error{ErrorCode::kResourceExhausted, "the history spool file is full"};
     const auto oldest = std::ranges::min(all, {}, &Hour::second).second;
     for (const auto& hour : all) {
       if (hour.second != oldest) continue;
