@@ -84,14 +84,14 @@ std::string describe(const UnusualSeries& series) {
     case kValue:
       return fmt::format("{}, usually {}", text(observed), usual);
     case kRecentMean:
-      return fmt::format("{} on average of 20 minutes, usually {}", text(observed), usual);
+      return fmt::format("{} averaged over 20 minutes, usually {}", text(observed), usual);
     case kChange:
       return fmt::format("changes by {} within 5 minutes, usually {}", text(observed), usual);
     case kHalfHour:
-      return fmt::format("{} on average of half an hour, at this time usually {}", text(observed),
+      return fmt::format("{} averaged over half an hour, usually {} at this time", text(observed),
                          usual);
     case kHalfDay:
-      return fmt::format("{} for half a day, at these times usually {}",
+      return fmt::format("{} for half a day, usually {} at these times",
                          observed > high ? "higher" : "lower", usual);
   }
   return {};

@@ -23,17 +23,17 @@ const config::Schema& AnomalySettings::schema() {
   constexpr double kLeastScore = 6.2;
   constexpr double kMostScore = 100;
   static const auto kSchema = config::Schema::of<T>(
-      "Anomalies",
-      {config::field("metrics", &T::metrics,
-                     "Metrics whose unusual values are reported. Each needs "
-                     "5 KB of memory for each series. Empty: none.")
-           .rule(metric_error)
-           .applies_live(),
-       config::field("alert_score", &T::alert_score,
-                     "Score of the alert Anomaly. 9 gives few false alerts; 8 finds more.")
-           .min(kLeastScore)
-           .max(kMostScore)
-           .applies_live()});
+      "Anomalies", {config::field("metrics", &T::metrics,
+                                  "Metrics whose unusual values are reported. Each needs "
+                                  "5 KB of memory per series. Empty: none.")
+                        .rule(metric_error)
+                        .applies_live(),
+                    config::field("alert_score", &T::alert_score,
+                                  "Score at which the Anomaly alert fires. 9 gives few false "
+                                  "alerts; 8 finds more anomalies.")
+                        .min(kLeastScore)
+                        .max(kMostScore)
+                        .applies_live()});
   return kSchema;
 }
 

@@ -32,7 +32,7 @@ constexpr std::array kWatched = std::to_array<WatchedMetric>({
     {kServerReadP99, "server-side read time", kMember, kSeconds, 0.01},
     {kServerWriteP99, "server-side write time", kMember, kSeconds, 0.01},
     {kApplyP99, "apply time", kMember, kSeconds, 0.01},
-    {kCpuCores, "CPU use", kMember, kNumber, 0.2},
+    {kCpuCores, "CPU usage", kMember, kNumber, 0.2},
     {kResidentMemory, "memory", kMember, kBytes, 64e6},
     {kGoroutines, "goroutines", kMember, kNumber, 100},
     {kOpenFds, "open file descriptors", kMember, kNumber, 50},
@@ -40,7 +40,7 @@ constexpr std::array kWatched = std::to_array<WatchedMetric>({
     {kClientReceiveRate, "traffic from clients", kMember, kBytesPerSecond, 100e3},
     {kPutRate, "write rate", kCluster, kPerSecond, 5},
     {kRangeRate, "read rate", kCluster, kPerSecond, 5},
-    {kDbGrowthRate, "growth of the database", kCluster, kBytesPerSecond, 5e3},
+    {kDbGrowthRate, "database growth", kCluster, kBytesPerSecond, 5e3},
     {kKeys, "keys", kCluster, kNumber, 100},
     {kWatchers, "watchers", kCluster, kNumber, 20},
     {kEventRate, "events to watchers", kCluster, kPerSecond, 10},
@@ -69,7 +69,7 @@ Error unknown_metric(const std::string& name) {
   for (const auto& metric : watched_metrics()) known.emplace_back(metric.name());
   const auto meant = config::closest(name, known);
   return {ErrorCode::kInvalidArgument,
-          fmt::format("\"{}\" cannot be watched{}; there are: {}", name,
+          fmt::format("\"{}\" cannot be watched{}; valid metrics: {}", name,
                       meant.empty() ? "" : fmt::format("; did you mean \"{}\"?", meant),
                       fmt::join(known, ", "))};
 }

@@ -32,7 +32,7 @@ constexpr auto kMeanings = std::to_array<std::pair<CauseKind, std::string_view>>
     {CauseKind::kDisk, "the disk of {} became slow"},
     {CauseKind::kLargeReads, "clients read large amounts of data from {}"},
     {CauseKind::kLoad, "clients sent more requests"},
-    {CauseKind::kMemory, "the memory use of {} rose"},
+    {CauseKind::kMemory, "the memory usage of {} rose"},
 });
 
 // Empty: the text of the occurrence says it.
@@ -41,7 +41,7 @@ std::string meaning_of(const Occurrence& occurrence) {
   const auto member =
       occurrence.member.empty() ? std::string("several members") : occurrence.member;
   if (needs_diagnosis(occurrence))
-    return fmt::format("too little CPU or a slow network delayed {}", member);
+    return fmt::format("a CPU shortage or a slow network delayed {}", member);
   const auto* const row = std::ranges::find(kMeanings, occurrence.cause,
                                             &std::pair<CauseKind, std::string_view>::first);
   return row == kMeanings.end() ? std::string() : fmt::format(fmt::runtime(row->second), member);
@@ -70,7 +70,7 @@ std::string summary_of(const std::vector<Occurrence>& occurrences) {
     return fmt::format("Nothing unusual was found. The {} change: {}.",
                        occurrences.size() == 1 ? "only" : "first", first.text);
   }
-  auto text = fmt::format("Most likely first cause: {}", meaning_with_values(first));
+  auto text = fmt::format("Most likely root cause: {}", meaning_with_values(first));
   std::vector<CauseKind> causes{first.cause};
   std::vector<std::string> effects;
   for (const auto& each : occurrences) {
@@ -88,11 +88,12 @@ std::string summary_of(const std::vector<Occurrence>& occurrences) {
 
 std::string nothing_found(const RecordedPast& past, const Explanation& explanation) {
   if (!first_value(past) || past.at - first_value(past).value() < kLeastHistory) {
-    return explanation.history_begins ? "The history begins too late to explain this time."
-                                      : "There is no history that explains this time.";
+    return explanation.history_begins
+               ? "The history does not go back far enough to explain this time."
+               : "There is no history for this time.";
   }
   const auto searched = std::chrono::round<minutes>(past.at - explanation.searched_from);
-  return fmt::format("Nothing unusual happened in the {} min before.", searched.count());
+  return fmt::format("Nothing unusual happened in the preceding {} min.", searched.count());
 }
 
 }  // namespace

@@ -76,7 +76,7 @@ const Occurrence& first_cause(const Explanation& explanation) {
 TEST(Explain, SaysThatNothingUnusualHappened) {
   const auto found = explain(QuietPast().past());
   EXPECT_TRUE(found.occurrences.empty());
-  EXPECT_EQ(found.summary, "Nothing unusual happened in the 30 min before.");
+  EXPECT_EQ(found.summary, "Nothing unusual happened in the preceding 30 min.");
   EXPECT_FALSE(found.history_begins);
 }
 
@@ -92,7 +92,7 @@ TEST(Explain, NamesTheDiskBeforeItsConsequences) {
   EXPECT_EQ(first.at, kAsked - minutes(8));
   EXPECT_EQ(
       found.summary,
-      "Most likely first cause: the disk of m1 became slow (p99 fsync time "
+      "Most likely root cause: the disk of m1 became slow (p99 fsync time "
       "of m1 rose from 3.3 ms to 0.26 s); then median read latency rose from 3.3 ms to 0.4 s, and "
       "the leader changed from m1 to m2 (term 3).");
   for (const auto& occurrence : found.occurrences)
@@ -202,7 +202,7 @@ TEST(Explain, FindsEventsWithoutValues) {
   const auto found = explain(quiet.past());
   EXPECT_EQ(found.occurrences.size(), 2U);
   EXPECT_EQ(found.searched_from, kAsked - kSearched);
-  EXPECT_EQ(found.summary, "Most likely first cause: m1 restarted.");
+  EXPECT_EQ(found.summary, "Most likely root cause: m1 restarted.");
 }
 
 TEST(Explain, JoinsAlertsOfTheSameRule) {
@@ -254,7 +254,7 @@ TEST(Explain, ListsAChangedConfigurationOfTheMonitor) {
   const auto found = explain(lowered.past());
   EXPECT_EQ(found.occurrences.size(), 3U);
   EXPECT_EQ(found.summary,
-            "Most likely first cause: the configuration of the monitor changed: "
+            "Most likely root cause: the configuration of the monitor changed: "
             "monitoring.thresholds.max_latency; then reads of prod are slow.");
 
   QuietPast unrelated;
@@ -280,7 +280,7 @@ TEST(Explain, BelievesARecordedDiagnosis) {
   quiet.set(Metric::kPeerRttP99, "m1", minutes(5), 0.9);
   quiet.add(seconds(250), "cause_found", "cpu", "m1 gets too little CPU. It is slow.", {});
   EXPECT_THAT(explain(quiet.past()).summary,
-              testing::StartsWith("Most likely first cause: m1 gets too little CPU"));
+              testing::StartsWith("Most likely root cause: m1 gets too little CPU"));
 }
 
 TEST(Explain, PutsADiagnosisWithItsEvidenceBeforeValuesThatChangedLongBefore) {
@@ -290,7 +290,7 @@ TEST(Explain, PutsADiagnosisWithItsEvidenceBeforeValuesThatChangedLongBefore) {
   quiet.set(Metric::kProbeReadP50, "", minutes(10), 9).set(Metric::kErrorRatio, "", minutes(10), 1);
   quiet.add(seconds(60), "cause_found", "cpu", "m1 gets too little CPU. It answers in 2 s.", {});
   EXPECT_EQ(explain(quiet.past()).summary,
-            "Most likely first cause: m1 gets too little CPU. It answers in 2 s.");
+            "Most likely root cause: m1 gets too little CPU. It answers in 2 s.");
 }
 
 TEST(Explain, NamesBothCpuAndNetworkWithoutADiagnosis) {
@@ -298,7 +298,7 @@ TEST(Explain, NamesBothCpuAndNetworkWithoutADiagnosis) {
     QuietPast quiet;
     quiet.set(metric, "m1", minutes(5), 0.9);
     EXPECT_EQ(sentence_of(first_cause(explain(quiet.past()))),
-              "Too little CPU or a slow network delayed m1.");
+              "A CPU shortage or a slow network delayed m1.");
   }
 }
 
@@ -328,9 +328,10 @@ TEST(Explain, UsesTheStartOfABenchmark) {
 
 TEST(Explain, SaysWhenTheHistoryBegins) {
   RecordedPast empty{.at = kAsked, .from = kAsked - kReadBefore};
-  EXPECT_EQ(explain(empty).summary, "There is no history that explains this time.");
+  EXPECT_EQ(explain(empty).summary, "There is no history for this time.");
   empty.history_begins = kAsked + std::chrono::hours(30);
-  EXPECT_EQ(explain(empty).summary, "The history begins too late to explain this time.");
+  EXPECT_EQ(explain(empty).summary,
+            "The history does not go back far enough to explain this time.");
 
   QuietPast late;
   for (auto& series : late.past().series) {

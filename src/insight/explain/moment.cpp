@@ -54,7 +54,7 @@ Result<WallTime> parse_moment(std::string_view text, WallTime now) {
   if (!at) {
     return Error{
         ErrorCode::kInvalidArgument,
-        fmt::format("at: \"{}\" is not a time; write 03:12 or 2026-12-20T03:12Z (UTC), or how long "
+        fmt::format("at: \"{}\" is not a time; use 03:12 or 2026-12-20T03:12Z (UTC), or how long "
                     "ago: 2h",
                     text)};
   }

@@ -214,7 +214,7 @@ std::optional<Diagnosis> find_direct_cause(const IncidentPast& past) {
     cause.kind = CauseKind::kDiskFull;
     cause.certainty = Certainty::kLikely;
     cause.text = fmt::format("The disk of {} was full, so etcd stopped there.", last.subject);
-    cause.evidence.push_back({.text = "Free disk space of " + last.subject,
+    cause.evidence.push_back({.text = "Free disk space on " + last.subject,
                               .metric = std::string(name_of(model::Metric::kDiskFree)),
                               .member = last.subject,
                               .before = disk->before,

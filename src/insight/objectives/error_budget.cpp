@@ -60,7 +60,7 @@ Burn unreported_slowness(std::string_view cluster, const LevelCounts& counts, se
   return {
       .rate =
           read_burn_rate(counts, counts.unreported_slow, window, objective.fast_reads).value_or(0),
-      .what = fmt::format("Reads of {} are often slow: {} of {} within {}.", cluster,
+      .what = fmt::format("Reads from {} are often slow: {} of {} within {}.", cluster,
                           human_number(static_cast<double>(counts.unreported_slow)),
                           human_number(static_cast<double>(counts.reads)), human_duration(window))};
 }
@@ -131,14 +131,14 @@ std::vector<alert::Finding> find_burning_budgets(std::string_view cluster,
       const auto longer = burn_within(windows.longer);
       if (longer.rate < limit || burn_within(windows.shorter).rate < limit) continue;
       const duration<double> lasts = objective.period / longer.rate;
-      findings.push_back(
-          {.subject = std::string(name),
-           .severity = windows.severity,
-           .summary = fmt::format("{} At this rate, its error budget of {} lasts {}.", longer.what,
-                                  human_duration(objective.period), human_duration(lasts)),
-           .detail = "Each problem was too short for an alert of its own.",
-           .value = longer.rate,
-           .threshold = limit});
+      findings.push_back({.subject = std::string(name),
+                          .severity = windows.severity,
+                          .summary = fmt::format(
+                              "{} At this rate, its error budget for {} will be used up in {}.",
+                              longer.what, human_duration(objective.period), human_duration(lasts)),
+                          .detail = "Each problem was too brief to trigger its own alert.",
+                          .value = longer.rate,
+                          .threshold = limit});
       break;
     }
   }

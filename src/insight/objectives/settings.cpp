@@ -17,21 +17,20 @@ constexpr double kMostPercent = 99.999;
 const Schema& ObjectiveSettings::schema() {
   using T = ObjectiveSettings;
   static const auto kSchema = Schema::of<T>(
-      "Objectives",
-      {field("availability", &T::availability,
-             "Percentage of the time in which the cluster must have quorum.")
-           .min(kLeastPercent)
-           .max(kMostPercent),
-       field("read_latency", &T::read_latency,
-             "Maximum time of a linearizable read that counts as fast.")
-           .min(1ms)
-           .max(1min),
-       field("fast_reads", &T::fast_reads, "Percentage of the reads that must be fast.")
-           .min(kLeastPercent)
-           .max(kMostPercent),
-       field("period", &T::period, "Time over which an error budget lasts.")
-           .min(7 * 24h)
-           .max(90 * 24h)});
+      "Objectives", {field("availability", &T::availability,
+                           "Percentage of the time that the cluster must have quorum.")
+                         .min(kLeastPercent)
+                         .max(kMostPercent),
+                     field("read_latency", &T::read_latency,
+                           "Maximum latency of a linearizable read that counts as fast.")
+                         .min(1ms)
+                         .max(1min),
+                     field("fast_reads", &T::fast_reads, "Percentage of reads that must be fast.")
+                         .min(kLeastPercent)
+                         .max(kMostPercent),
+                     field("period", &T::period, "Period that an error budget covers.")
+                         .min(7 * 24h)
+                         .max(90 * 24h)});
   return kSchema;
 }
 

@@ -41,7 +41,7 @@ UsageHistory::Series to_series(const json& array, std::size_t size) {
     series.push_back({.keys = values.at(0).get<std::int64_t>(),
                       .bytes = values.at(1).get<std::int64_t>(),
                       .writes_per_second = values.size() > 2 ? values[2].get<double>() : 0});
-  if (series.size() != size) throw std::invalid_argument("a series has another length");
+  if (series.size() != size) throw std::invalid_argument("a series has the wrong length");
   return series;
 }
 

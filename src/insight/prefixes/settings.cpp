@@ -11,13 +11,13 @@ const config::Schema& KeyUsageSettings::schema() {
   static const auto kSchema = config::Schema::of<T>(
       "Key usage",
       {field("interval", &T::interval,
-             "Time between two counts of the keys and bytes of each prefix, from 10m to 7d; 0: "
+             "Interval between counts of the keys and bytes of each prefix, from 10m to 7d; 0: "
              "never. Each count reads every key with its value once, from a follower of a healthy "
              "cluster. Values are only measured.")
            .max(7 * 24h)
            .applies_live(),
        field("bytes_per_second", &T::bytes_per_second,
-             "Maximum rate of reading. A count also takes at most a tenth of the member's time.")
+             "Maximum read rate. A count also takes at most a tenth of the member's time.")
            .min(64_KiB)
            .max(1_GiB)
            .applies_live()});

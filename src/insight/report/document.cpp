@@ -74,9 +74,9 @@ Section objectives_section(const Report& report) {
       .rows = {},
       .if_empty = "Nothing has been measured yet.",
       .source =
-          "linearizable reads of the monitor, judged each second. Available: the cluster has "
-          "quorum and a leader. Not measured: the monitor did not run or could not judge. The "
-          "error budget is what the objective allows in its own period, until now. "
+          "the monitor's linearizable reads, evaluated every second. Available: the cluster has "
+          "quorum and a leader. Not measured: the monitor was not running or could not tell. The "
+          "error budget covers the objective's own period, up to now. "
           "Details: /api/v1/objectives"};
   for (const auto& cluster : report.clusters) {
     for (const auto& objective : cluster.objectives) {
@@ -96,10 +96,10 @@ Section incidents_section(const Report& report) {
       .text = report.more_incidents == 0
                   ? std::string()
                   : fmt::format("{} more are in /api/v1/incidents.", report.more_incidents),
-      .columns = {"Began (UTC)", "What happened", "Severity", "Detected after",
+      .columns = {"Started (UTC)", "What happened", "Severity", "Detected after",
                   "Acknowledged after", "Resolved after"},
       .rows = {},
-      .if_empty = "There was none.",
+      .if_empty = "No incidents in this period.",
       .source =
           "the record of each incident. All times are measured from the first "
           "sign of the problem. Details: /api/v1/incidents/ID"};
@@ -118,15 +118,14 @@ Section incidents_section(const Report& report) {
 }
 
 Section rules_section(const Report& report) {
-  Section section{
-      .heading = "Noisiest rules",
-      .text = {},
-      .columns = {"Rule", "Cluster", "Alerts", "Half lasted less than", "Proposed setting"},
-      .rows = {},
-      .if_empty = "No rule had five or more alerts.",
-      .source =
-          "alert history, without info alerts. Write a proposed setting under "
-          "alerts.rules, with the name of the rule"};
+  Section section{.heading = "Noisiest rules",
+                  .text = {},
+                  .columns = {"Rule", "Cluster", "Alerts", "Median duration", "Proposed setting"},
+                  .rows = {},
+                  .if_empty = "No rule had five or more alerts.",
+                  .source =
+                      "alert history, excluding info alerts. To apply a proposed setting, add it "
+                      "under the rule's name in alerts.rules"};
   for (const auto& rule : report.noisy_rules) {
     section.rows.push_back({text(rule.rule), text(rule.cluster),
                             number(fmt::to_string(rule.alerts)),
@@ -137,15 +136,14 @@ Section rules_section(const Report& report) {
 }
 
 Section capacity_section(const Report& report) {
-  Section section{
-      .heading = "Capacity",
-      .text = {},
-      .columns = {"Cluster", "What", "In use", "Of", "Share", "Forecast"},
-      .rows = {},
-      .if_empty = "No limits are known.",
-      .source =
-          "the metrics of the member with the largest share, now. Forecasts are right in 8 of 10 "
-          "cases if nothing is cleaned up"};
+  Section section{.heading = "Capacity",
+                  .text = {},
+                  .columns = {"Cluster", "Resource", "In use", "Limit", "Usage", "Forecast"},
+                  .rows = {},
+                  .if_empty = "No limits are known.",
+                  .source =
+                      "the current metrics of the member with the highest usage. Forecasts are "
+                      "right in 8 out of 10 cases if nothing is cleaned up"};
   for (const auto& each : report.capacity) {
     const auto percent = each.percent();
     const auto mark = percent >= kFull         ? Mark::kBad
@@ -162,12 +160,12 @@ Section capacity_section(const Report& report) {
 
 Section work_section(const Report& report) {
   Section section{
-      .heading = "Needs work",
+      .heading = "Action items",
       .text = {},
-      .columns = {"Cluster", "What", "To do", "Until"},
+      .columns = {"Cluster", "Item", "To do", "Due"},
       .rows = {},
       .if_empty = "Versions, certificates and backups are in order.",
-      .source = "etcd's changelog, the certificates of the members and the known backups, now"};
+      .source = "etcd's changelog, the members' current certificates and the known backups"};
   for (const auto& item : report.work) {
     const bool is_late = item.due && *item.due <= report.made_at;
     section.rows.push_back(
@@ -178,7 +176,7 @@ Section work_section(const Report& report) {
 }
 
 Cell backup_counts_cell(const std::optional<BackupCounts>& counts) {
-  if (!counts) return text("–", "the monitor knows no backups of its own");
+  if (!counts) return text("–", "the monitor has no backups of its own");
   if (counts->stored == 0) return text("none", {}, Mark::kBad);
   const auto untested = counts->stored - counts->restored - counts->failed;
   auto detail = fmt::format("{} restored in a test", counts->restored);
@@ -197,9 +195,9 @@ Section backups_section(const Report& report) {
       .columns = {"Cluster", "Stored from this period", "Newest usable (UTC)", "Verification",
                   "A restore would lose"},
       .rows = {},
-      .if_empty = "No cluster is monitored.",
+      .if_empty = "No clusters are monitored.",
       .source =
-          "the known backups, now. Those that retention has deleted are not counted. Details: "
+          "the currently known backups. Backups deleted by retention are not counted. Details: "
           "/api/v1/backups"};
   for (const auto& each : report.backups) {
     const auto& newest = each.newest;
@@ -215,7 +213,7 @@ Section backups_section(const Report& report) {
                      newest.trouble.empty() ? Mark::kNone : Mark::kWarning),
                 text(newest.verification.empty() ? "not verified: made by another program"
                                                  : newest.verification),
-                text(fmt::format("the changes of the last {}", human_duration(*each.loss)))});
+                text(fmt::format("changes from the last {}", human_duration(*each.loss)))});
   }
   return section;
 }
@@ -249,15 +247,14 @@ std::string objectives_summary(const Report& report) {
   if (missed.size() == 1) return fmt::format("One objective was missed: {}.", missed.front());
   if (!missed.empty())
     return fmt::format("{} objectives were missed: {}.", missed.size(), model::join_names(missed));
-  if (met == 0) return "Too little has been measured to judge the objectives.";
-  return unknown == 0 ? "All objectives were met."
-                      : "All objectives that can be judged already were met.";
+  if (met == 0) return "There is not enough data to evaluate the objectives.";
+  return unknown == 0 ? "All objectives were met." : "All objectives with enough data were met.";
 }
 
 std::string summary_of(const Report& report) {
   const auto count = report.incidents.size() + report.more_incidents;
   auto summary = objectives_summary(report);
-  summary += count == 0   ? " There was no incident."
+  summary += count == 0   ? " There were no incidents."
              : count == 1 ? " There was one incident."
                           : fmt::format(" There were {} incidents.", count);
   if (const auto open = std::ranges::count_if(
@@ -265,7 +262,7 @@ std::string summary_of(const Report& report) {
       open > 0)
     summary += fmt::format(" {} {} still open.", open, open == 1 ? "is" : "are");
   if (const auto work = report.work.size(); work > 0)
-    summary += fmt::format(" {} thing{} work.", work, work == 1 ? " needs" : "s need");
+    summary += fmt::format(" {} item{} attention.", work, work == 1 ? " needs" : "s need");
   return summary;
 }
 
@@ -293,7 +290,7 @@ std::vector<Figure> figures_of(const Report& report) {
   if (const auto median = median_resolved(report))
     figures.push_back({time_text(median), "median time to resolve an incident", Mark::kNone});
   figures.push_back({fmt::to_string(report.work.size()),
-                     report.work.size() == 1 ? "thing that needs work" : "things that need work",
+                     report.work.size() == 1 ? "action item" : "action items",
                      report.work.empty() ? Mark::kGood : Mark::kWarning});
   return figures;
 }
@@ -310,14 +307,14 @@ std::string report_title(const Report& report) {
 }
 
 Document to_document(const Report& report) {
-  return {
-      .title = report_title(report),
-      .period = fmt::format("{} to {} (UTC)", minute_text(report.from), minute_text(report.to)),
-      .summary = summary_of(report),
-      .figures = figures_of(report),
-      .sections = {objectives_section(report), incidents_section(report), work_section(report),
-                   backups_section(report), capacity_section(report), rules_section(report)},
-      .footer = fmt::format("Made by {} at {} UTC.", report.monitor, minute_text(report.made_at))};
+  return {.title = report_title(report),
+          .period = fmt::format("{} to {} (UTC)", minute_text(report.from), minute_text(report.to)),
+          .summary = summary_of(report),
+          .figures = figures_of(report),
+          .sections = {objectives_section(report), incidents_section(report), work_section(report),
+                       backups_section(report), capacity_section(report), rules_section(report)},
+          .footer = fmt::format("Generated by {} at {} UTC.", report.monitor,
+                                minute_text(report.made_at))};
 }
 
 }  // namespace etcdmon::insight

@@ -50,7 +50,7 @@ bool propose_keep(const RuleAlerts& alerts, NoisyRule& rule) {
     if (!avoids_enough(joined, rule.alerts)) continue;
     rule.proposal = fmt::format("keep_firing_for: {}", format_duration(step + 1min));
     rule.reason =
-        fmt::format("{} of {} alerts would have been part of the one before", joined, rule.alerts);
+        fmt::format("{} of {} alerts would have merged with the previous one", joined, rule.alerts);
     return true;
   }
   return false;
@@ -68,12 +68,12 @@ void propose(const RuleAlerts& alerts, const ReportFacts& facts, NoisyRule& rule
   const auto wait = cluster->waits.find(rule.rule);
   if (alerts.has_critical) {
     if (!propose_keep(alerts, rule))
-      rule.reason = "critical alerts should not wait: find the cause with the runbook";
+      rule.reason = "critical alerts should not be delayed: use the runbook to find the cause";
     return;
   }
   if (wait != cluster->waits.end() && propose_wait(alerts, wait->second, rule)) return;
   if (!propose_keep(alerts, rule))
-    rule.reason = "the problems last: find the cause with the runbook";
+    rule.reason = "the problems are persistent: use the runbook to find the cause";
 }
 
 }  // namespace

@@ -57,7 +57,7 @@ ObjectiveResult latency_of(const ReportFacts::Cluster& cluster, const LevelCount
   const auto& objective = cluster.objective;
   ObjectiveResult result{
       .name = "read latency",
-      .required = fmt::format("{} % of the reads within {}", objective.fast_reads,
+      .required = fmt::format("{} % of reads within {}", objective.fast_reads,
                               human_duration(objective.read_latency)),
       .target_percent = objective.fast_reads,
       .actual_percent = {},

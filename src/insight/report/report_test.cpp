@@ -81,7 +81,7 @@ TEST_F(ReportOfAMonth, ProposesToJoinAlertsThatComeBack) {
   ASSERT_EQ(rules.size(), 2U);
   EXPECT_EQ(rules[0].rule, "ApplyLag");
   EXPECT_EQ(rules[0].proposal, "keep_firing_for: 6m");
-  EXPECT_EQ(rules[0].reason, "9 of 10 alerts would have been part of the one before");
+  EXPECT_EQ(rules[0].reason, "9 of 10 alerts would have merged with the previous one");
 }
 
 TEST_F(ReportOfAMonth, ListsWhatNeedsWorkByUrgency) {
@@ -105,7 +105,7 @@ TEST_F(ReportOfAMonth, SaysWhatARestoreWouldLose) {
   const auto all = report();
   const auto markdown = report_markdown(all);
   for (const auto* text : {"17 restored in a test, 1 failed, 2 not verified",
-                           "| restored | the changes of the last 3 h |",
+                           "| restored | changes from the last 3 h |",
                            "not verified: made by another program", "none known"})
     EXPECT_THAT(markdown, HasSubstr(text));
   const auto backups = nlohmann::json::parse(report_json(all))["backups"];
@@ -126,7 +126,7 @@ TEST_F(ReportOfAMonth, NamesTheFullestMember) {
 TEST_F(ReportOfAMonth, IsSummarisedInOneLine) {
   EXPECT_EQ(to_document(report()).summary,
             "One objective was missed: read latency of prod. There were 2 incidents. 1 is still "
-            "open. 4 things need work.");
+            "open. 4 items need attention.");
 }
 
 TEST_F(ReportOfAMonth, NamesThePeriodOfTheErrorBudget) {
@@ -164,7 +164,7 @@ TEST_F(ReportOfAMonth, EveryTableNamesItsSource) {
 TEST(EmptyReport, SaysThatNothingIsKnown) {
   const auto document = to_document(make_report({}));
   EXPECT_EQ(document.summary,
-            "Too little has been measured to judge the objectives. There was no incident.");
+            "There is not enough data to evaluate the objectives. There were no incidents.");
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ void add_versions(const model::ClusterView& view, std::vector<PendingWork>& work
     const auto safe = model::safe_patch(*release, traits);
     work.push_back({.cluster = view.cluster,
                     .subject = fmt::format("etcd {} on {}", version, model::join_names(names)),
-                    .text = fmt::format("{} known fault{}, {} of them security holes. {}",
+                    .text = fmt::format("{} known bug{}, {} of them security-related. {}",
                                         faults.size(), faults.size() == 1 ? "" : "s", security,
                                         safe ? fmt::format("Upgrade to {}.{}.{}.", release->major,
                                                            release->minor, *safe)
@@ -79,7 +79,7 @@ void add_backup(const model::ClusterView& view, WallTime now, std::vector<Pendin
   const auto& backup = view.backup;
   std::string text;
   if (!backup.last) {
-    text = "No backup is known. Let the monitor make some, or report them to its API.";
+    text = "No backup is known. Configure the monitor to make backups, or report yours to its API.";
   } else if (now - *backup.last > kBackupOld) {
     text = fmt::format("The newest backup is {} old. Find out why there is no newer one.",
                        human_duration(now - *backup.last));
