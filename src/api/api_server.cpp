@@ -238,7 +238,7 @@ Result<void> ApiServer::listen() {
 
 void ApiServer::report_expiry(std::shared_ptr<net::TlsServerContext> tls) {
   parts_.registry.gauge("etcdmon_api_certificate_expiry_timestamp_seconds",
-                        "Expiry of the API server's certificate, unix time.", {},
+                        "Expiry time of the API server's certificate, as a Unix timestamp.", {},
                         [context = std::move(tls)] {
                           const auto end = context->certificate().not_after.time_since_epoch();
                           return std::chrono::duration<double>(end).count();

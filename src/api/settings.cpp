@@ -23,7 +23,7 @@ config::ValueError origin_fault(const std::string& origin) {
       ((origin.starts_with("http://") || origin.starts_with("https://")) &&
        origin.size() > host + 3 && origin.find_first_of("/ ?#", host + 3) == std::string::npos);
   if (valid) return std::nullopt;
-  return fmt::format("\"{}\" is not an origin; write https://example.org, or *", origin);
+  return fmt::format("\"{}\" is not an origin; use https://example.org, or *", origin);
 }
 
 }  // namespace
@@ -33,34 +33,33 @@ const Schema& ApiLimits::schema() {
   static const auto kSchema = Schema::of<T>(
       "API server",
       {field("max_connections", &T::max_connections,
-             "Largest number of open connections; never more than half of the file descriptors "
-             "that the process may open. When it is reached, a new connection replaces a slow one, "
+             "Maximum number of open connections, capped at half of the process's file descriptor "
+             "limit. When it is reached, a new connection replaces a slow one, "
              "or is refused.")
            .min(1)
            .max(100'000),
        field("max_streams", &T::max_streams,
-             "Largest number of event stream clients; they also count as connections.")
+             "Maximum number of event stream clients; they also count as connections.")
            .max(100'000),
-       field("max_header", &T::max_header, "Largest request line with all header fields.")
+       field("max_header", &T::max_header, "Maximum size of the request line and headers.")
            .min(1_KiB)
            .max(1_MiB),
-       field("max_body", &T::max_body, "Largest request body.").min(1_KiB).max(64_MiB),
-       field("max_bodies", &T::max_bodies, "Largest total size of the request bodies in memory.")
+       field("max_body", &T::max_body, "Maximum size of a request body.").min(1_KiB).max(64_MiB),
+       field("max_bodies", &T::max_bodies, "Maximum total size of the request bodies in memory.")
            .min(1_KiB)
            .max(4_GiB),
-       field("header_timeout", &T::header_timeout, "Time limit for receiving a request's header.")
+       field("header_timeout", &T::header_timeout, "Timeout for receiving the request headers.")
            .min(100ms)
            .max(10min),
        field("request_timeout", &T::request_timeout,
-             "Time limit from the first byte of a request to its response.")
+             "Timeout from the first byte of a request to its response.")
            .min(100ms)
            .max(10min),
-       field("idle_timeout", &T::idle_timeout,
-             "Time after which a connection without requests is closed.")
+       field("idle_timeout", &T::idle_timeout, "Time after which an idle connection is closed.")
            .min(1s)
            .max(1h),
        field("write_timeout", &T::write_timeout,
-             "Time limit for a client to receive 64 KiB of a response.")
+             "Timeout for a client to receive 64 KiB of a response.")
            .min(100ms)
            .max(10min)});
   return kSchema;
@@ -82,8 +81,8 @@ const Schema& ApiTlsSettings::schema() {
        field("client_cert_required", &T::client_cert_required,
              "Refuse clients without a valid certificate."),
        field("hsts", &T::hsts,
-             "Time for which browsers use only HTTPS for this host name, on every port "
-             "(Strict-Transport-Security); 0 does not send the header.")
+             "How long browsers use only HTTPS for this host name, on every port "
+             "(Strict-Transport-Security); 0 omits the header.")
            .max(std::chrono::hours(10 * 365 * 24))});
   return kSchema;
 }
@@ -92,11 +91,11 @@ std::vector<ValidationError> ApiTlsSettings::check() const {
   std::vector<ValidationError> complaints;
   if (cert_file.empty() != key_file.empty())
     complaints.push_back({cert_file.empty() ? "key_file" : "cert_file",
-                          "needs the other of `cert_file` and `key_file`"});
+                          "`cert_file` and `key_file` must be set together"});
   if (cert_file.empty() && !client_ca_file.empty())
-    complaints.push_back({"client_ca_file", "needs `cert_file`"});
+    complaints.push_back({"client_ca_file", "requires `cert_file`"});
   if (client_ca_file.empty() && client_cert_required)
-    complaints.push_back({"client_cert_required", "needs `client_ca_file`"});
+    complaints.push_back({"client_cert_required", "requires `client_ca_file`"});
   return complaints;
 }
 
@@ -106,7 +105,7 @@ const Schema& ApiSettings::schema() {
       "API server",
       {field("host", &T::host, "Address to listen on. Empty: every address, IPv6 and IPv4.")
            .flag_named("api-host"),
-       field("port", &T::port, "Port to listen on; 0 takes any free one.").flag_named("api-port"),
+       field("port", &T::port, "Port to listen on; 0 picks a free port.").flag_named("api-port"),
        field("access_log", &T::access_log, "Log level of the line written for each request."),
        field("cors_origins", &T::cors_origins,
              "Origins whose web pages may read the API (CORS), such as https://example.org; * "
@@ -129,7 +128,7 @@ std::vector<ValidationError> ApiSettings::check() const {
            fmt::format("passwords and tokens would cross the network in clear text, since the API "
                        "listens on {} without TLS: set `api.tls.cert_file` and `key_file`, or "
                        "`api.host` to 127.0.0.1, or `api.auth.allow_plain_http` if a proxy in "
-                       "front encrypts",
+                       "front terminates TLS",
                        host.empty() ? "every address" : host)}};
 }
 

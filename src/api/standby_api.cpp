@@ -277,12 +277,12 @@ Response StandbyApi::State::not_answered(const Request& request, const Error& er
   if (!status.owner.empty()) {
     const auto age = std::chrono::duration<double>(clock.now().steady - status.owner_seen).count();
     why = fmt::format(
-        "the active monitor, {}, has not answered this request: {}. It was last active {} ago",
+        "the active monitor, {}, did not respond to this request: {}. It was last active {} ago",
         status.owner, error.message, human_seconds(age));
   }
   if (!has_safe_method(request))
     why += error.code == ErrorCode::kDeadlineExceeded
-               ? ". The change may have been made: check before you repeat it"
+               ? ". The change may have been made: check before you retry"
                : ". Nothing was changed";
   auto response = net::problem(503, net::reason_phrase(503), why, request.path);
   response.headers = {{"Retry-After", "5"}, {"Cache-Control", "no-store"}};

@@ -86,8 +86,8 @@ AccessControl::AccessControl(Parts parts)
       reads_(kRepeatedReadRate, kMaxBuckets),
       unrecorded_(
           parts_.registry.counter("etcdmon_audit_skipped_total",
-                                  "Refused requests and failed logins that are missing in the "
-                                  "audit log, because their address exceeded the limit.")) {}
+                                  "Refused requests and failed logins that were left out of the "
+                                  "audit log because their address exceeded the limit.")) {}
 
 AccessControl::~AccessControl() = default;
 
@@ -297,8 +297,8 @@ void AccessControl::report(const Request& request, const Refusal& refusal) {
   if (refusal.reason != Reason::kNoCredentials && logged_.wait(kind, now) == Duration::zero()) {
     logged_.take(kind, now);
     parts_.logger.warn(
-        "request refused: invalid credentials; the same from this address is not logged again for "
-        "10 minutes",
+        "request refused: invalid credentials; repeats from this address are not logged for 10 "
+        "minutes",
         {{"remote", request.remote}, {"reason", reason}, {"fault", fault}, {"path", request.path}});
   }
   // verify() has recorded a wrong password.
@@ -334,9 +334,8 @@ std::optional<Response> AccessControl::limit_rate(std::optional<auth::TokenBucke
   }
   const auto per_second = std::chrono::duration<double>(1s) / buckets->limit().every;
   auto response = net::problem(
-      429,
-      fmt::format("{} sends more than {:.0f} requests a second; `api.auth.{}` is the limit", name,
-                  per_second, &buckets == &identities_ ? "max_rate" : "max_address_rate"));
+      429, fmt::format("{} exceeded the limit of {:.0f} requests per second (`api.auth.{}`)", name,
+                       per_second, &buckets == &identities_ ? "max_rate" : "max_address_rate"));
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(wait).count();
   response.headers.push_back({"Retry-After", fmt::format("{}", seconds)});
   return response;

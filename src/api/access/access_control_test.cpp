@@ -167,7 +167,7 @@ TEST_F(AccessControlTest, ConfirmsAChangeOnlyIfItIsSaved) {
     for (const auto* const path : {"/one?cluster=prod", "/some", "/all"})
       EXPECT_EQ(ask("POST", path).status, is_full ? 503 : 200) << path;
   }
-  EXPECT_THAT(ask("POST", "/all").body, testing::HasSubstr("it is not saved"));
+  EXPECT_THAT(ask("POST", "/all").body, testing::HasSubstr("has not been saved"));
   EXPECT_THAT(ask("POST", "/all").body, testing::HasSubstr("the disk is full"));
   EXPECT_EQ(audit_.back().status, 503);
 }

@@ -51,7 +51,7 @@ Result<void> CredentialSync::start() {
   ETCDMON_TRY(auto accounts, auth::accounts_of(settings_, records));
   if (!accounts.shadowed.empty())
     parts_.logger.warn(
-        "users or tokens of state.db are ignored: the configuration has the same names",
+        "ignoring users or tokens in state.db: the configuration defines the same names",
         {{"names", fmt::format("{}", fmt::join(accounts.shadowed, ", "))}});
   const auto& known = accounts.credentials;
   if (known.users.empty() && known.tokens.empty() && known.issuers.empty())

@@ -22,7 +22,7 @@ std::string discovery_url(std::string issuer) {
 
 Error too_many_logins(std::size_t limit) {
   return {ErrorCode::kResourceExhausted,
-          fmt::format("{} logins are running, the most at once: try again", limit)};
+          fmt::format("too many concurrent logins (the limit is {}): try again", limit)};
 }
 
 }  // namespace

@@ -39,7 +39,8 @@ bool is_for_users(const Error& error) {
 }
 
 Response disabled(const Request& request) {
-  return net::problem(404, "Authentication is off", "logins need api.auth.enabled", request.path);
+  return net::problem(404, "Authentication is off", "logging in requires api.auth.enabled",
+                      request.path);
 }
 
 void write_actions(JsonWriter& out, std::string_view name, const Caller& caller,
@@ -60,9 +61,9 @@ void Login::add_to(HttpRouter& router) {
   router.add({"POST", "/auth/login", Access::open(), "log in with a password",
               HttpRouter::Changes::kNothingSaved},
              [this](const Request& r, const PathParameters&) { return log_in_with_password(r); });
-  router.add({"GET", "/auth/callback", Access::open(), "return address for OIDC issuers"},
+  router.add({"GET", "/auth/callback", Access::open(), "redirect URI for OIDC issuers"},
              [this](const Request& r, const PathParameters&) { return handle_callback(r); });
-  router.add({"GET", "/auth/logout", Access::open(), "page with a button that logs out"},
+  router.add({"GET", "/auth/logout", Access::open(), "logout page"},
              [this](const Request& r, const PathParameters&) { return answered(show_logout(r)); });
   router.add(
       {"POST", "/auth/logout", Access::open(), "log out", HttpRouter::Changes::kNothingSaved},
@@ -189,7 +190,7 @@ Task<Response> Login::log_in_with_password(const Request& request) {
     const int status = refusal->response.status;
     auto response = refuse(
         request, status,
-        status == 429 ? "Too many logins: try again later." : "Unknown name or wrong password.");
+        status == 429 ? "Too many logins: try again later." : "Invalid user name or password.");
     for (const auto& field : refusal->response.headers) {
       // For "Basic", the browser would open its own login dialog over the page.
       if (field.name == "Retry-After" || field.value.starts_with("Bearer "))
@@ -252,7 +253,7 @@ Task<Result<auth::Identity>> Login::redeem(const Request& request, const OidcLog
   if (!places) co_return places.error();
   const bool needs_name = places->names_itself && issuers_.all().size() > 1;
   if (request.parameter("iss").value_or(needs_name ? "" : url) != url)
-    co_return refused("The response is from another issuer.");
+    co_return refused("The response is from a different issuer.");
   auto form =
       login.token_request(request.parameter("code").value_or(""), client_of(request, issuer));
   const auto tokens = co_await issuers_.redeem(issuer, std::move(form));
@@ -266,7 +267,7 @@ Task<Result<auth::Identity>> Login::redeem(const Request& request, const OidcLog
   who = access_.authenticator()->identity_of(url, *claims, *more);
   if (who.roles.empty() && access_.authenticator()->lacks_groups(url, *claims))
     co_return refused(fmt::format(
-        "{} has too many groups: the issuer left them out. Let it send only groups that "
+        "{} has too many groups: the issuer omitted them. Configure it to send only groups that "
         "are assigned to this application, or application roles.",
         who.subject));
   co_return who;
@@ -304,7 +305,7 @@ Response Login::log_out(const Request& request, const Caller& caller) {
   auto& sessions = access_.authenticator()->sessions();
   if (*everywhere && (caller.identity() == nullptr ||
                       !sessions.close_all(request, *caller.identity(), clock_.now())))
-    return refuse(request, 401, "Log in first: only then it is known whose sessions to end.");
+    return refuse(request, 401, "You must be logged in to log out everywhere.");
   auto response = redirect(relative_link(request, "/auth/login?out"));
   response.headers.push_back({"Set-Cookie", sessions.close(request)});
   return response;

@@ -31,34 +31,36 @@ void AlertmanagerApi::add_to(HttpRouter& router) {
              [this](const Request&, const PathParameters&) {
                return answered(json_response(200, status_page(views_.monitor())));
              });
-  router.add({"GET", "/api/v2/receivers", Access::monitor(Action::kRead), "the same: channels"},
-             [this](const Request&, const PathParameters&) { return answered(receivers()); });
   router.add(
-      {"GET", "/api/v2/alerts", Access::any_cluster(Action::kRead), "the same: firing alerts"},
-      [this](const Request& r, const PathParameters&, const Caller& caller) {
-        return list_alerts(r, caller);
-      });
+      {"GET", "/api/v2/receivers", Access::monitor(Action::kRead), "Alertmanager's API: channels"},
+      [this](const Request&, const PathParameters&) { return answered(receivers()); });
+  router.add({"GET", "/api/v2/alerts", Access::any_cluster(Action::kRead),
+              "Alertmanager's API: firing alerts"},
+             [this](const Request& r, const PathParameters&, const Caller& caller) {
+               return list_alerts(r, caller);
+             });
   router.add({"GET", "/api/v2/alerts/groups", Access::any_cluster(Action::kRead),
-              "the same: firing alerts by channel and group"},
+              "Alertmanager's API: firing alerts by channel and group"},
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return list_groups(r, caller);
              });
-  router.add({"GET", "/api/v2/silences", Access::any_cluster(Action::kRead), "the same: silences"},
+  router.add({"GET", "/api/v2/silences", Access::any_cluster(Action::kRead),
+              "Alertmanager's API: silences"},
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return list_silences(r, caller);
              });
   router.add({"POST", "/api/v2/silences", Access::any_cluster(Action::kAlert),
-              "the same: create or change a silence"},
+              "Alertmanager's API: create or change a silence"},
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return save_silence(r, caller);
              });
-  router.add(
-      {"GET", "/api/v2/silence/{id}", Access::any_cluster(Action::kRead), "the same: one silence"},
-      [this](const Request& r, const PathParameters& path, const Caller& caller) {
-        return answered(show_silence(r, caller, path["id"]));
-      });
+  router.add({"GET", "/api/v2/silence/{id}", Access::any_cluster(Action::kRead),
+              "Alertmanager's API: one silence"},
+             [this](const Request& r, const PathParameters& path, const Caller& caller) {
+               return answered(show_silence(r, caller, path["id"]));
+             });
   router.add({"DELETE", "/api/v2/silence/{id}", Access::any_cluster(Action::kAlert),
-              "the same: end a silence"},
+              "Alertmanager's API: end a silence"},
              [this](const Request& r, const PathParameters& path, const Caller& caller) {
                return end_silence(r, caller, std::string(path["id"]));
              });

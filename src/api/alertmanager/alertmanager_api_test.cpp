@@ -211,14 +211,14 @@ TEST_F(AlertmanagerApiTest, RejectsInvalidRequests) {
       {R"("matchers": [{"name": "a", "value": "(", "isRegex": true}])", "not a valid pattern"},
       {R"("matchers": [{"name": "a", "value": "b", "regex": true}])", "unknown field"},
       {R"("matchers": [7])", "must be a list of strings"},
-      {R"("annotations": {"a": "b"}, "matchers": ["a=b"])", "into the comment"}};
+      {R"("annotations": {"a": "b"}, "matchers": ["a=b"])", "put the text in the comment"}};
   for (const auto& [fields, why] : bodies) {
     const auto refused = save(fields);
     EXPECT_EQ(refused.status, 400) << fields;
     EXPECT_THAT(refused.body, HasSubstr(why));
   }
   EXPECT_THAT(ask("POST", "/api/v2/silences", R"({"matchers": ["a=b"]})").body,
-              HasSubstr("write startsAt and endsAt"));
+              HasSubstr("set startsAt and endsAt"));
   for (const auto* target : {"alerts?filter=x", "alerts?active=maybe", "alerts/groups?receiver=(",
                              "silences?filter=x", "silences?expired=maybe"})
     EXPECT_EQ(ask("GET", std::string("/api/v2/") + target).status, 400) << target;

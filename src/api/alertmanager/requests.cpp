@@ -90,9 +90,9 @@ Result<alert::Silence> read_silence(const net::Request& request) {
   silence.comment = body.text("comment");
   const auto starts_at = body.time("startsAt");
   const auto ends_at = body.time("endsAt");
-  body.refuse_content("annotations", "silences have none: write the text into the comment");
+  body.refuse_content("annotations", "not supported for silences: put the text in the comment");
   if (!starts_at || !ends_at)
-    body.fail("time missing: write startsAt and endsAt, as 2026-03-02T15:00:00Z");
+    body.fail("time missing: set startsAt and endsAt, for example to 2026-03-02T15:00:00Z");
   if (auto error = body.error()) return *std::move(error);
   silence.starts_at = *starts_at;
   silence.ends_at = *ends_at;

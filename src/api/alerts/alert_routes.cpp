@@ -17,9 +17,9 @@ Result<promql::Labels> labels_in(const std::string& text) {
   promql::Labels labels;
   for (const auto& matcher : matchers) {
     if (matcher.op() != LabelMatcher::Op::kEqual)
-      return Error{
-          ErrorCode::kInvalidArgument,
-          fmt::format("labels: {} is a condition: write {}=VALUE", matcher.text(), matcher.name())};
+      return Error{ErrorCode::kInvalidArgument,
+                   fmt::format("labels: {} is a matcher, not a label: use {}=VALUE", matcher.text(),
+                               matcher.name())};
     labels[matcher.name()] = matcher.value();
   }
   return labels;

@@ -149,7 +149,7 @@ Result<alert::Acknowledgement> read_acknowledgement(const Request& request, cons
   if (caller.identity() != nullptr) acknowledgement.by = caller.identity()->subject;
   acknowledgement.comment = body.text("comment");
   if (const auto duration = body.duration("for")) acknowledgement.until = now + *duration;
-  if (acknowledgement.by.empty()) body.fail("author missing: write \"by\": \"your name\"");
+  if (acknowledgement.by.empty()) body.fail("author missing: set \"by\": \"your name\"");
   if (auto error = body.error()) return *std::move(error);
   return acknowledgement;
 }
@@ -162,15 +162,15 @@ void Alerting::add_to(HttpRouter& router) {
                return list(r, caller);
              });
   router.add({"GET", "/api/v1/alerts/history", Access::optional_cluster(Action::kRead),
-              "transitions of alerts, newest first"},
+              "alert state changes, newest first"},
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return history(r, caller);
              });
   router.add({"GET", "/api/v1/alerts/deliveries", Access::monitor(Action::kRead),
-              "attempts to deliver notifications, newest first"},
+              "notification delivery attempts, newest first"},
              [this](const Request& r, const PathParameters&) { return deliveries(r); });
   router.add({"GET", "/api/v1/alerts/{id}", Access::any_cluster(Action::kRead),
-              "one alert with its transitions and notifications"},
+              "one alert with its state changes and notifications"},
              [this](const Request& r, const PathParameters& path, const Caller& caller) {
                return show_alert(r, caller, std::string(path["id"]));
              });
@@ -371,7 +371,7 @@ Task<Response> Alerting::send_test_message(const Request& request) {
   auto body = JsonBody::read(request);
   if (!body) co_return refusal(request, body.error());
   auto channel = body->text("channel");
-  if (channel.empty()) body->fail("channel missing: write \"channel\": \"slack\"");
+  if (channel.empty()) body->fail("channel missing: set \"channel\": \"slack\"");
   if (const auto error = body->error()) co_return refusal(request, *error);
   const auto result = co_await service_.send_test_message(std::move(channel));
   if (!result) co_return refusal(request, result.error());

@@ -245,7 +245,7 @@ TEST_F(AlertingTest, ReportsWhatIsNotSaved) {
   const auto refused = ask("POST", "/api/v1/alerts/0a/ack", R"({"by": "ops"})");
   EXPECT_EQ(refused.status, 503);
   EXPECT_THAT(refused.body,
-              HasSubstr("the acknowledgement of 0a applies now, but it is not saved"));
+              HasSubstr("the acknowledgement of 0a is in effect, but has not been saved"));
   EXPECT_THAT(refused.body, HasSubstr("the disk is full"));
 }
 
@@ -267,7 +267,7 @@ TEST_F(AlertingTest, RejectsInvalidRequests) {
       {"GET", "/api/v1/alerts/history?cursor=x", "", "next_cursor of the previous page"},
       {"GET", "/api/v1/alerts/history?cluster=", "", "cluster: is empty"},
       {"GET", "/api/v1/alerts/history?alert=", "", "alert: is empty"},
-      {"GET", "/api/v1/alerts/history?alert=0b&cluster=prdo", "", "there are: prod, test", 404},
+      {"GET", "/api/v1/alerts/history?alert=0b&cluster=prdo", "", "clusters: prod, test", 404},
       {"GET", "/api/v1/alerts/deliveries?alert=", "", "alert: is empty"}};
   for (const auto& each : cases) {
     const auto refused = ask(each.method, each.target, each.body);

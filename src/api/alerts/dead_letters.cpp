@@ -38,7 +38,7 @@ Result<void> skip_previous(std::vector<store::DeadLetter>& letters, std::string_
   std::int64_t moment = 0;
   const auto [end, error] = std::from_chars(cursor.data(), cursor.data() + dot, moment);
   if (error != std::errc() || end != cursor.data() + dot || dot == cursor.size())
-    return Error{ErrorCode::kInvalidArgument, "cursor: write the next_cursor of the previous page"};
+    return Error{ErrorCode::kInvalidArgument, "cursor: use the next_cursor of the previous page"};
   auto last = std::ranges::find(letters, cursor.substr(dot + 1), &store::DeadLetter::id);
   if (last != letters.end()) {
     ++last;
@@ -76,7 +76,7 @@ void DeadLetters::add_to(HttpRouter& router) {
               "notifications that could not be delivered"},
              [this](const Request& r, const PathParameters&) { return list(r); });
   router.add({"POST", "/api/v1/alerts/dead-letters/{id}/retry", Access::monitor(Action::kAlert),
-              "send a dead letter again"},
+              "retry a dead letter"},
              [this](const Request& r, const PathParameters& path) {
                return retry(r, std::string(path["id"]));
              });

@@ -82,7 +82,7 @@ Response page_response(const Request& request, const std::shared_ptr<const std::
 void Incidents::add_to(HttpRouter& router) {
   using auth::Action;
   router.add({"GET", "/api/v1/incidents", Access::optional_cluster(Action::kRead),
-              "alerts that have one cause, open ones first"},
+              "alerts grouped by cause, open ones first"},
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return answered(list(r, caller));
              });
@@ -113,7 +113,7 @@ Result<Incidents::Filter> Incidents::read_filter(const Request& request) const {
   filter.after = request.parameter("cursor").value_or("");
   if (!filter.after.empty() && incidents_of(sources_.alerts).find(filter.after) == nullptr)
     return Error{ErrorCode::kInvalidArgument,
-                 "cursor: write the next_cursor of the previous page, or request the first page"};
+                 "cursor: use the next_cursor of the previous page, or request the first page"};
   ETCDMON_TRY(filter.limit, limit_parameter(request, kMaxIncidentsPage, kMaxIncidentsPage));
   return filter;
 }
@@ -292,8 +292,9 @@ Task<Response> Incidents::acknowledge(const Request& request, const Caller& call
     if (sources_.alerts.acknowledge(std::move(acknowledgement))) ++taken;
   }
   if (taken == 0) {
-    const Error over{ErrorCode::kNotFound,
-                     fmt::format("incident {} has ended: none of its alerts fires", incident->id)};
+    const Error over{
+        ErrorCode::kNotFound,
+        fmt::format("incident {} has ended: none of its alerts are firing", incident->id)};
     co_return refusal(request, over);
   }
   if (const auto saved = co_await sources_.alerts.saved(); !saved)
@@ -312,12 +313,12 @@ Task<Response> Incidents::add_note(const Request& request, const Caller& caller,
       .at = sources_.clock.now().wall, .by = body->text("by"), .text = body->text("text")};
   if (caller.identity() != nullptr) note.by = caller.identity()->subject;
   if (note.text.find_first_not_of(" \t\r\n") == std::string::npos)
-    body->fail("text missing: write \"text\": \"what you found or did\"");
+    body->fail("text missing: set \"text\": \"what you found or did\"");
   if (note.text.size() > kLongestNote)
-    body->fail(fmt::format("text: {} bytes; write at most {}", note.text.size(), kLongestNote));
-  if (note.by.empty()) body->fail("author missing: write \"by\": \"your name\"");
+    body->fail(fmt::format("text: {} bytes; the limit is {}", note.text.size(), kLongestNote));
+  if (note.by.empty()) body->fail("author missing: set \"by\": \"your name\"");
   if (note.by.size() > kLongestName)
-    body->fail(fmt::format("by: write at most {} bytes", kLongestName));
+    body->fail(fmt::format("by: must be at most {} bytes", kLongestName));
   if (const auto error = body->error()) co_return refusal(request, *error);
   JsonWriter out;
   out.begin_object();

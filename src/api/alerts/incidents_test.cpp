@@ -193,7 +193,7 @@ TEST_F(IncidentsTest, RejectNotesThatCannotBeSaved) {
   } rows[] = {
       {R"({"by": "ann", "text": " "})", 400, "text missing"},
       {R"({"text": "it works"})", 400, "author missing"},
-      {R"({"by": "ann", "text": ")" + std::string(4001, 'x') + R"("})", 400, "at most 4000"},
+      {R"({"by": "ann", "text": ")" + std::string(4001, 'x') + R"("})", 400, "the limit is 4000"},
       {R"({"by": "ann", "text": "it works", "txt": ""})", 400, "txt"},
   };
   for (const auto& row : rows) {

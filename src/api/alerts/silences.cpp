@@ -54,7 +54,7 @@ Result<Silence> read_silence(const Request& request, WallTime now) {
   silence.created_by = body.text("created_by");
   silence.comment = body.text("comment");
   if (ends_at.has_value() == duration.has_value())
-    body.fail("duration missing: write either \"for\": \"2h\", or \"ends_at\" with a time");
+    body.fail("duration missing: set either \"for\": \"2h\", or \"ends_at\" to a time");
   if (auto error = body.error()) return *std::move(error);
   silence.ends_at = ends_at ? *ends_at : silence.starts_at + *duration;
   return silence;
@@ -74,7 +74,7 @@ Result<Position> read_position(std::string_view cursor) {
   const auto [end, error] = std::from_chars(cursor.data(), cursor.data() + dot, time);
   if (error == std::errc() && end == cursor.data() + dot && dot < cursor.size())
     return Position{time, cursor.substr(dot + 1)};
-  return Error{ErrorCode::kInvalidArgument, "cursor: write the next_cursor of the previous page"};
+  return Error{ErrorCode::kInvalidArgument, "cursor: use the next_cursor of the previous page"};
 }
 
 bool names_one_of(const LabelMatcher& matcher, const std::vector<std::string>& names) {
@@ -93,7 +93,7 @@ std::string_view state_of(const Silence& silence, WallTime now) {
 void Silences::add_to(HttpRouter& router) {
   using auth::Action;
   router.add({"GET", "/api/v1/silences", Access::any_cluster(Action::kRead),
-              "silences, also planned and recently ended ones"},
+              "silences, including planned and recently ended ones"},
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return list(r, caller);
              });
@@ -137,8 +137,9 @@ std::optional<Response> Silences::refuse(const Request& request, const Caller& c
   if (allowed.empty()) return forbidden(request, kAction);
   return forbidden(
       request, kAction,
-      fmt::format("on every cluster that the silence can mute: limit it to yours, for example {}",
-                  cluster_matcher(allowed).text()));
+      fmt::format(
+          "on every cluster that the silence can mute: limit it to your clusters, for example {}",
+          cluster_matcher(allowed).text()));
 }
 
 // Without a limit, all of them: clients of release 0.1.0 do not ask for a second page.
@@ -183,13 +184,13 @@ std::vector<std::string> Silences::warnings_of(const Silence& silence, const Cal
   for (const auto& matcher : silence.matchers) {
     if (matcher.name() == "cluster" && !names_one_of(matcher, clusters) &&
         !names_one_of(matcher, {std::string(alert::kThisMonitor)}))
-      warnings.push_back(fmt::format("{} matches no cluster; there are: {}", matcher.text(),
+      warnings.push_back(fmt::format("{} does not match any cluster; clusters: {}", matcher.text(),
                                      fmt::join(clusters, ", ")));
     if (matcher.name() != "alertname" || rules.empty() || names_one_of(matcher, rules)) continue;
     const auto near = config::closest(matcher.value(), rules);
     warnings.push_back(fmt::format(
-        "{} matches no rule; {}", matcher.text(),
-        near.empty() ? "/api/v1/rules lists all" : fmt::format("did you mean {}?", near)));
+        "{} does not match any rule; {}", matcher.text(),
+        near.empty() ? "/api/v1/rules lists them" : fmt::format("did you mean {}?", near)));
   }
   return warnings;
 }

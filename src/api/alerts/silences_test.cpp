@@ -61,7 +61,7 @@ TEST_F(SilencesTest, ChecksThePermissionOnTheCluster) {
     const auto refused = create(matchers);
     EXPECT_EQ(refused.status, 403);
     EXPECT_THAT(json::parse(refused.body)["detail"].get<std::string>(),
-                HasSubstr(R"(limit it to yours, for example cluster="test")"));
+                HasSubstr(R"(limit it to your clusters, for example cluster="test")"));
   }
   EXPECT_EQ(create(R"("cluster=test", "rule=FsyncSlow")").status, 201);
   EXPECT_EQ(service.alerts.silences().front().created_by, "ann");
@@ -220,11 +220,11 @@ TEST_F(SilencesTest, WarnsOfNamesThatDoNotExist) {
       {R"("cluster=prod", "rule=QuorumLost")", nullptr},
       {R"("cluster=~pr.*", "alertname=~Quorum.*", "subject=anything")", nullptr},
       {R"("cluster!=test")", nullptr},
-      {R"("cluster=prdo")", R"(cluster="prdo" matches no cluster; there are: prod, test)"},
-      {R"("cluster=~prdo.*")", R"(cluster=~"prdo.*" matches no cluster)"},
+      {R"("cluster=prdo")", R"(cluster="prdo" does not match any cluster; clusters: prod, test)"},
+      {R"("cluster=~prdo.*")", R"(cluster=~"prdo.*" does not match any cluster)"},
       {R"("rule=QuorumLots")",
-       R"(alertname="QuorumLots" matches no rule; did you mean QuorumLost?)"},
-      {R"("rule=~Nothing.*")", "/api/v1/rules lists all"},
+       R"(alertname="QuorumLots" does not match any rule; did you mean QuorumLost?)"},
+      {R"("rule=~Nothing.*")", "/api/v1/rules lists them"},
   };
   for (const auto& [matchers, warning] : table) {
     const auto answer = create(matchers);
@@ -243,7 +243,7 @@ TEST_F(SilencesTest, ReportsWhatIsNotSaved) {
   service.not_saved = Error{ErrorCode::kResourceExhausted, "the disk is full"};
   const auto refused = create(R"("cluster=prod")");
   EXPECT_EQ(refused.status, 503);
-  EXPECT_THAT(refused.body, HasSubstr("silence 5f applies now, but it is not saved"));
+  EXPECT_THAT(refused.body, HasSubstr("silence 5f is in effect, but has not been saved"));
   EXPECT_EQ(ask("DELETE", "/api/v1/silences/5f").status, 503);
 }
 

@@ -58,7 +58,7 @@ void read_field(const std::string& key, const json& value, BenchmarkParameters& 
     return;
   }
   if (text.empty() && (key == "cluster" || key == "type")) {
-    errors.push_back(fmt::format("{0}: is empty; write a value, or leave out {0}", key));
+    errors.push_back(fmt::format("{0}: is empty; set a value, or omit {0}", key));
     return;
   }
   if (key == "cluster") {
@@ -131,7 +131,7 @@ std::string location_of(const BenchmarkRun& run) {
 
 net::Response not_found(const net::Request& request, std::string_view id) {
   return net::problem(404, "Unknown benchmark",
-                      fmt::format("there is no benchmark {}; {} lists all", id, Benchmarks::kPath),
+                      fmt::format("there is no benchmark {}; {} lists them", id, Benchmarks::kPath),
                       request.path);
 }
 
@@ -216,10 +216,11 @@ std::optional<net::Response> Benchmarks::choose_benchmark_cluster(const net::Req
   const auto known = fmt::format("{}", fmt::join(names, ", "));
   if (name.empty()) {
     return net::problem(400, "Cluster required",
-                        fmt::format("write \"cluster\"; there are: {}", known), request.path);
+                        fmt::format("set \"cluster\"; clusters: {}", known), request.path);
   }
   return net::problem(404, "Unknown cluster",
-                      fmt::format("no cluster \"{}\"; there are: {}", name, known), request.path);
+                      fmt::format("there is no cluster \"{}\"; clusters: {}", name, known),
+                      request.path);
 }
 
 net::Response Benchmarks::start(const net::Request& request, const Caller& caller) {

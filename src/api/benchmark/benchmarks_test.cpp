@@ -168,7 +168,7 @@ TEST_F(BenchmarksTest, ComparesWithTheChosenBenchmark) {
       json::parse(ask("GET", "/api/v1/performance/benchmark/2").body)["comparison"].is_null());
   const auto refused = ask("GET", "/api/v1/performance/benchmark/2?against=3");
   EXPECT_EQ(refused.status, 400);
-  EXPECT_THAT(refused.body, HasSubstr("benchmark 3 has no result: it is failed"));
+  EXPECT_THAT(refused.body, HasSubstr("benchmark 3 has no result: its state is failed"));
   EXPECT_EQ(ask("GET", "/api/v1/performance/benchmark/2?against=9").status, 404);
 }
 

@@ -16,7 +16,7 @@ constexpr double kComparisonMargin = 0.05;
 
 Error no_result(const BenchmarkRun& run) {
   return {ErrorCode::kInvalidArgument,
-          fmt::format("benchmark {} has no result: it is {}", run.id, name_of(run.state))};
+          fmt::format("benchmark {} has no result: its state is {}", run.id, name_of(run.state))};
 }
 
 }  // namespace

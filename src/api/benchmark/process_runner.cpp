@@ -90,7 +90,7 @@ Task<> BenchmarkProcessRunner::load_past_runs() {
 Result<std::string> BenchmarkProcessRunner::start(BenchmarkParameters parameters) {
   if (!children_.empty() && children_.back()->run.state == RunState::kRunning) {
     return Error{ErrorCode::kAlreadyExists,
-                 fmt::format("benchmark {} is running; wait for its end, or cancel it",
+                 fmt::format("benchmark {} is running; wait for it to finish, or cancel it",
                              children_.back()->run.id)};
   }
   ETCDMON_TRY(auto input, parts_.host.configuration(parameters.cluster));

@@ -24,7 +24,7 @@ constexpr std::array kStates{RunState::kRunning, RunState::kFinished, RunState::
 std::string benchmark_summary(const BenchmarkRun& run, const OrderedJson& result) {
   std::string text = fmt::format("benchmark {}", name_of(run.state));
   if (result.is_object()) {
-    text += fmt::format(": {:.0f} operations a second", result.value("throughput", 0.0));
+    text += fmt::format(": {:.0f} operations per second", result.value("throughput", 0.0));
     const auto latency = result.value("latency", OrderedJson::object());
     const auto p99 = latency.find("p99_ms");
     if (p99 != latency.end() && p99->is_number())

@@ -41,7 +41,7 @@ TEST(BenchmarkRecords, RoundTrip) {
   EXPECT_EQ(event.type, "benchmark_ended");
   EXPECT_EQ(event.cluster, "prod");
   EXPECT_EQ(event.subject, "mixed");
-  EXPECT_THAT(event.text, AllOf(StartsWith("benchmark finished: 39 operations a second, P99 6"),
+  EXPECT_THAT(event.text, AllOf(StartsWith("benchmark finished: 39 operations per second, P99 6"),
                                 EndsWith(" ms; worse than before")));
   EXPECT_THAT(event.detail, Not(HasSubstr("\n"))) << "stored as one line";
 

@@ -44,7 +44,7 @@ Task<net::Response> Backups::answer(const net::Request& request, const Caller& c
   auto body = JsonBody::read(request);
   if (!body) co_return refusal(request, body.error());
   // `jq` gives null for a time that it did not find, which must not count as a backup made now.
-  if (body->is_null("at")) body->fail("at: is null; write a time, or leave out at");
+  if (body->is_null("at")) body->fail("at: is null; set a time, or omit at");
   const auto now = clock_.now().wall;
   const auto at = body->time("at").value_or(now);
   if (at > now + std::chrono::minutes(1)) body->fail("at: must not be in the future");

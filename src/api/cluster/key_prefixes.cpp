@@ -75,7 +75,7 @@ class LargestPrefixes {
 
 Error out_of_time(std::int64_t read, std::int64_t count) {
   return {ErrorCode::kDeadlineExceeded,
-          fmt::format("{} of {} keys could be read in time: choose a longer prefix, or use "
+          fmt::format("timed out after reading {} of {} keys: choose a longer prefix, or use "
                       "`etcd-monitor ctl du`, which has no limit",
                       read, count)};
 }

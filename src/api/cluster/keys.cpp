@@ -51,7 +51,7 @@ Result<std::int64_t> read_revision(const Request& request) {
   std::int64_t revision = 0;
   const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), revision);
   if (error == std::errc() && end == text->data() + text->size() && revision > 0) return revision;
-  return invalid_key_query("revision: write a number of at least 1");
+  return invalid_key_query("revision: must be a number of at least 1");
 }
 
 // "REVISION.KEY", with the last key of the previous page.
@@ -65,7 +65,7 @@ Result<void> continue_after(std::string_view cursor, etcd::GetOptions& options) 
   auto key = decode_base64(cursor.substr(std::min(dot + 1, cursor.size())));
   const bool valid = error == std::errc() && end == cursor.data() + dot && options.revision > 0 &&
                      key && *key >= options.range.key;
-  if (!valid) return invalid_key_query("cursor: write the next_cursor of the previous page");
+  if (!valid) return invalid_key_query("cursor: use the next_cursor of the previous page");
   options.range.key = *std::move(key) + '\0';
   // Every member has the same content at this revision, or reports that it does not have it.
   options.consistency = etcd::Consistency::kSerializable;
@@ -170,7 +170,7 @@ struct Keys::Query {
     const auto key = request.parameter("key");
     const auto prefix = request.parameter("prefix");
     if (key.has_value() == prefix.has_value())
-      return invalid_key_query("write either key= or prefix=; an empty prefix= selects all keys");
+      return invalid_key_query("set either key= or prefix=; an empty prefix= selects all keys");
     if (key && key->empty()) return invalid_key_query("key: must not be empty");
     Query query;
     auto& options = query.options;
@@ -204,14 +204,14 @@ std::optional<Response> Keys::find_cluster(const Request& request, const Caller&
                                            std::string& cluster) const {
   if (!keys_.is_on()) {
     return net::problem(403, "Reading keys is disabled",
-                        "`api: {keys: true}` in the configuration enables it", request.path);
+                        "to enable it, set `api: {keys: true}` in the configuration", request.path);
   }
   if (auto refused = choose_cluster(request, views_, caller, cluster)) return refused;
   if (reading_ < kMaxConcurrentReads) return std::nullopt;
-  return net::problem(
-      429, "Too many requests",
-      fmt::format("{} requests read keys, the most at once: try again", kMaxConcurrentReads),
-      request.path);
+  return net::problem(429, "Too many requests",
+                      fmt::format("too many concurrent key reads (the limit is {}): try again",
+                                  kMaxConcurrentReads),
+                      request.path);
 }
 
 Task<Response> Keys::answer(const Request& request, const Caller& caller) {

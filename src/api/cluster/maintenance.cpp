@@ -33,7 +33,7 @@ Result<NewMaintenance> read_maintenance(const Request& request, const Caller& ca
   wanted.by = body.text("by");
   wanted.reason = body.text("reason");
   if (until.has_value() == duration.has_value())
-    body.fail("duration missing: write either \"for\": \"1h\", or \"until\" with a time");
+    body.fail("duration missing: set either \"for\": \"1h\", or \"until\" to a time");
   if (auto error = body.error()) return *std::move(error);
   wanted.until = until ? *until : wanted.starts_at + *duration;
   if (caller.identity() != nullptr) wanted.by = caller.identity()->subject;
@@ -49,11 +49,11 @@ std::optional<Response> choose_maintained_cluster(const Request& request, const 
   const auto known = fmt::format("{}", fmt::join(visible, ", "));
   if (cluster.empty())
     return net::problem(400, "Cluster required",
-                        fmt::format("write \"cluster\": \"NAME\"; there are: {}", known),
+                        fmt::format("set \"cluster\": \"NAME\"; clusters: {}", known),
                         request.path);
   if (std::ranges::find(visible, cluster) == visible.end())
     return net::problem(404, "Unknown cluster",
-                        fmt::format("no cluster \"{}\"; there are: {}", cluster, known),
+                        fmt::format("there is no cluster \"{}\"; clusters: {}", cluster, known),
                         request.path);
   if (!caller.may(auth::Action::kAlert, cluster)) return forbidden(request, auth::Action::kAlert);
   return std::nullopt;
@@ -69,17 +69,17 @@ Response refuse_maintenance(const Request& request, const Error& error) {
 std::string describe_outlook(const membership::Outlook& outlook) {
   if (!outlook.writes)
     return outlook.linearizable_reads ? "Applications can read, but not write."
-                                      : "Applications cannot write or read.";
-  const auto margin = outlook.failures_tolerated == 0 ? std::string(
-                                                            "One more failure stops the "
-                                                            "cluster.")
+                                      : "Applications cannot read or write.";
+  const auto margin = outlook.failures_tolerated == 0
+                          ? std::string("Losing one more member stops the cluster.")
                       : outlook.failures_tolerated == 1
-                          ? std::string("One more member can fail.")
-                          : fmt::format("{} more members can fail.", outlook.failures_tolerated);
+                          ? std::string("The cluster tolerates the loss of 1 more member.")
+                          : fmt::format("The cluster tolerates the loss of {} more members.",
+                                        outlook.failures_tolerated);
   return fmt::format("{} {}",
                      outlook.needs_election
-                         ? "Writes stop for about 1 s, until another member leads."
-                         : "Applications work.",
+                         ? "Writes pause for about 1 s, until a new leader is elected."
+                         : "Applications keep working.",
                      margin);
 }
 
@@ -138,7 +138,7 @@ void MaintenanceEndpoints::add_to(HttpRouter& router) {
   using auth::Action;
   const std::string one = std::string(kPath) + "/{id}";
   router.add({"GET", std::string(kPath), Access::optional_cluster(Action::kRead),
-              "planned work, also future and ended"},
+              "planned work, including upcoming and past"},
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return answered(list(r, caller));
              });
@@ -152,10 +152,11 @@ void MaintenanceEndpoints::add_to(HttpRouter& router) {
              [this](const Request& r, const PathParameters& path, const Caller& caller) {
                return answered(show(r, caller, path["id"]));
              });
-  router.add({"PATCH", one, Access::any_cluster(Action::kAlert), "change the end of planned work"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return answered(extend(r, caller, path["id"]));
-             });
+  router.add(
+      {"PATCH", one, Access::any_cluster(Action::kAlert), "change the end time of planned work"},
+      [this](const Request& r, const PathParameters& path, const Caller& caller) {
+        return answered(extend(r, caller, path["id"]));
+      });
   router.add({"DELETE", one, Access::any_cluster(Action::kAlert), "end planned work"},
              [this](const Request& r, const PathParameters& path, const Caller& caller) {
                return answered(end(r, caller, path["id"]));
@@ -194,7 +195,7 @@ std::optional<Maintenance> MaintenanceEndpoints::find(const Caller& caller,
 
 Response MaintenanceEndpoints::unknown(const Request& request, std::string_view id) {
   return net::problem(404, "Unknown maintenance",
-                      fmt::format("there is no maintenance \"{}\"; {} lists all", id, kPath),
+                      fmt::format("there is no maintenance \"{}\"; {} lists them", id, kPath),
                       request.path);
 }
 
@@ -261,8 +262,7 @@ Response MaintenanceEndpoints::extend(const Request& request, const Caller& call
   const auto until = body->time("until");
   const auto duration = body->duration("for");
   if (until.has_value() == duration.has_value())
-    body->fail(
-        "write when the maintenance is to end: \"until\" with a time, or \"for\": \"1h\" from now");
+    body->fail("end time missing: set either \"until\" to a time, or \"for\": \"1h\" (from now)");
   if (const auto error = body->error()) return refusal(request, *error);
   if (auto refused = refuse_change(request, caller, id)) return *std::move(refused);
   return answer_with(request, service_.extend(id, until ? *until : clock_.now().wall + *duration));

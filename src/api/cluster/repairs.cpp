@@ -77,7 +77,7 @@ void Repairs::add_to(HttpRouter& router) {
                });
   const std::string one = std::string(kPath) + "/{id}";
   router.add({"GET", std::string(kPath), Access::any_cluster(Action::kRead),
-              "repairs of the clusters, and what they wait for"},
+              "repairs of the clusters, and what they are waiting for"},
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return answered(list(r, caller));
              });
@@ -86,11 +86,11 @@ void Repairs::add_to(HttpRouter& router) {
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return answered(request_repair(r, caller));
              });
-  router.add({"POST", one + "/approve", Access::any_cluster(Action::kOperate),
-              "start a repair that was proposed"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return answered(change(r, caller, path["id"], &RepairService::approve));
-             });
+  router.add(
+      {"POST", one + "/approve", Access::any_cluster(Action::kOperate), "start a proposed repair"},
+      [this](const Request& r, const PathParameters& path, const Caller& caller) {
+        return answered(change(r, caller, path["id"], &RepairService::approve));
+      });
   router.add({"POST", one + "/reject", Access::any_cluster(Action::kOperate),
               "reject a repair, or stop it after its current step"},
              [this](const Request& r, const PathParameters& path, const Caller& caller) {
@@ -159,7 +159,7 @@ std::optional<net::Response> Repairs::choose_cluster(const net::Request& request
         request.path);
   if (std::ranges::find(visible, cluster) == visible.end())
     return net::problem(404, "Unknown cluster",
-                        fmt::format("there is no cluster \"{}\"; {} lists all", cluster, kPath),
+                        fmt::format("there is no cluster \"{}\"; {} lists them", cluster, kPath),
                         request.path);
   if (!caller.may(auth::Action::kOperate, cluster))
     return forbidden(request, auth::Action::kOperate);
@@ -210,7 +210,7 @@ net::Response Repairs::request_repair(const net::Request& request, const Caller&
   if (!needs_keep_alive) return refusal(request, needs_keep_alive.error());
   if (kind != name_of(repair::Kind::kMoveLeader))
     body->fail("kind: only move_leader can be requested; the monitor proposes other repairs");
-  if (member.empty()) body->fail("member: write the name of the member that is to be restarted");
+  if (member.empty()) body->fail("member: must be the name of the member to restart");
   if (const auto error = body->error()) return refusal(request, *error);
 
   if (auto refused = choose_cluster(request, caller, cluster)) return *std::move(refused);
@@ -231,7 +231,7 @@ net::Response Repairs::change(const net::Request& request, const Caller& caller,
     return answer_with(request, (service_.*change)(id, std::move(decision)));
   }
   return net::problem(404, "Unknown repair",
-                      fmt::format("there is no repair {}; {} lists all", id, kPath), request.path);
+                      fmt::format("there is no repair {}; {} lists them", id, kPath), request.path);
 }
 
 }  // namespace etcdmon::api

@@ -108,7 +108,8 @@ std::vector<LabelMatcher> JsonBody::matchers(const char* name) {
       break;
     }
     std::ranges::move(*read, std::back_inserter(all));
-    if (all.size() > kMaxMatchers) fail(fmt::format("{}: write at most {}", name, kMaxMatchers));
+    if (all.size() > kMaxMatchers)
+      fail(fmt::format("{}: at most {} are allowed", name, kMaxMatchers));
   }
   return all;
 }
@@ -127,7 +128,7 @@ std::optional<std::string> JsonBody::filled_text(const char* name) {
   }
   auto value = text(name);
   if (!value.empty()) return value;
-  fail(fmt::format("{0}: is empty; write a value, or leave out {0}", name));
+  fail(fmt::format("{0}: is empty; set a value, or omit {0}", name));
   return std::nullopt;
 }
 

@@ -22,8 +22,9 @@ constexpr std::chrono::minutes kMaxStream{1};
 net::Response too_large(const net::Request& request, std::size_t size) {
   return net::problem(
       503, net::reason_phrase(503),
-      fmt::format("the response has {} MiB: request it from the monitor that watches the clusters",
-                  size >> 20U),
+      fmt::format(
+          "the response is too large to forward ({} MiB): request it from the active monitor",
+          size >> 20U),
       request.path);
 }
 

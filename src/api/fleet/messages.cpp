@@ -109,7 +109,7 @@ auto parsed(std::string_view text, const Read& read)
     return read(json::parse(text.substr(0, end)), text.substr(std::min(end + 1, text.size())));
   } catch (const json::exception& error) {
     return Error{ErrorCode::kInvalidArgument,
-                 std::string("a message of another monitor cannot be read: ") + error.what()};
+                 std::string("cannot read a message from another monitor: ") + error.what()};
   }
 }
 

@@ -38,7 +38,7 @@ std::string monitors_page(const net::Request& request, const ViewSource& views,
   }
   out.end_array().member_or_null("problem",
                                  fleet != nullptr && is_alone
-                                     ? "PostgreSQL does not answer, so the standbys are not known."
+                                     ? "PostgreSQL is not responding, so the standbys are unknown."
                                      : "");
   return out.end_object().take();
 }

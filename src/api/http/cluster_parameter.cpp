@@ -35,12 +35,12 @@ std::optional<net::Response> choose_cluster(const net::Request& request, const V
   const auto known = fmt::format("{}", fmt::join(names, ", "));
   if (!wanted) {
     return net::problem(400, "Cluster required",
-                        fmt::format("add ?cluster=NAME; there are: {}", known), request.path,
+                        fmt::format("add ?cluster=NAME; clusters: {}", known), request.path,
                         clusters_field(names));
   }
   if (std::ranges::find(names, *wanted) == names.end()) {
     return net::problem(404, "Unknown cluster",
-                        fmt::format("no cluster \"{}\"; there are: {}", *wanted, known),
+                        fmt::format("there is no cluster \"{}\"; clusters: {}", *wanted, known),
                         request.path, clusters_field(names));
   }
   name = *wanted;

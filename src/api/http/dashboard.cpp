@@ -80,7 +80,7 @@ std::optional<net::Response> dashboard_response(const net::Request& request) {
   if (!request.path.starts_with(kAssets)) return file_response(request, files.front());
   const auto found = std::ranges::find(files, request.path, &DashboardFile::path);
   if (found != files.end()) return file_response(request, *found);
-  return refused(request, 404, "this file is of another version: load the page again");
+  return refused(request, 404, "this file belongs to a different version: reload the page");
 }
 
 }  // namespace etcdmon::api

@@ -56,7 +56,7 @@ std::optional<net::Response> refuse_second_values(const net::Request& request) {
     if (values.emplace(name, value).first->second == value) continue;
     return net::problem(
         400, net::reason_phrase(400),
-        fmt::format("{} is written several times: write one value, or a list with commas", name),
+        fmt::format("{} is set more than once: use one value, or a comma-separated list", name),
         request.path);
   }
   return std::nullopt;

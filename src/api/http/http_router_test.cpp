@@ -112,7 +112,7 @@ TEST(HttpRouter, RefusesSeveralValuesOfAParameter) {
   request.query.push_back({"type", "b"});
   const auto refused = answer_of(router.dispatch(request, Caller::unrestricted()));
   EXPECT_EQ(refused.status, 400);
-  EXPECT_NE(refused.body.find("type is written several times"), std::string::npos);
+  EXPECT_NE(refused.body.find("type is set more than once"), std::string::npos);
 }
 
 TEST(HttpRouter, RefusesMistypedParameters) {

@@ -88,7 +88,8 @@ Result<WallTime> time_parameter(const net::Request& request, std::string_view na
   auto time = parse_rfc3339(*text);
   if (time) return time;
   return bad_parameter(fmt::format(
-      "{}: write a time such as 2026-03-02T15:00:00Z, or a duration before now: 24h", name));
+      "{}: must be a time such as 2026-03-02T15:00:00Z, or a duration before now such as 24h",
+      name));
 }
 
 Result<TimeRange> range_parameters(const net::Request& request, WallTime now) {
@@ -108,7 +109,7 @@ Result<std::size_t> number_parameter(const net::Request& request, std::string_vi
   if (!text) return default_value;
   std::size_t number = 0;
   if (read_whole(*text, number) && number >= 1 && number <= max) return number;
-  return bad_parameter(fmt::format("{}: write a number from 1 to {}", name, max));
+  return bad_parameter(fmt::format("{}: must be a number from 1 to {}", name, max));
 }
 
 Result<std::size_t> limit_parameter(const net::Request& request, std::size_t default_value,
@@ -121,7 +122,7 @@ Result<std::int64_t> cursor_parameter(const net::Request& request, std::int64_t 
   if (text.empty()) return first;
   std::int64_t cursor = 0;
   if (read_whole(text, cursor) && cursor > 0) return cursor;
-  return bad_parameter("cursor: write the next_cursor of the previous page");
+  return bad_parameter("cursor: use the next_cursor of the previous page");
 }
 
 Result<bool> boolean_parameter(const net::Request& request, std::string_view name) {
@@ -132,14 +133,14 @@ Result<bool> boolean_parameter(const net::Request& request, std::string_view nam
   const auto word = to_lower(*text);
   if (std::ranges::find(kTrue, word) != kTrue.end()) return true;
   if (std::ranges::find(kFalse, word) != kFalse.end()) return false;
-  return bad_parameter(fmt::format("{}: \"{}\" is not valid; write true or false", name, *text));
+  return bad_parameter(fmt::format("{}: \"{}\" is not valid; use true or false", name, *text));
 }
 
 Result<std::string> text_parameter(const net::Request& request, std::string_view name) {
   const auto text = request.parameter(name);
   if (!text) return std::string();
   if (!text->empty()) return std::string(*text);
-  return bad_parameter(fmt::format("{0}: is empty; leave out {0} to select everything", name));
+  return bad_parameter(fmt::format("{0}: is empty; omit {0} to select everything", name));
 }
 
 Result<std::vector<std::string>> list_parameter(const net::Request& request,
@@ -153,13 +154,13 @@ Result<std::vector<std::string>> list_parameter(const net::Request& request,
     rest.remove_prefix(std::min(comma + 1, rest.size()));
   }
   if (text.empty() || !values.empty()) return values;
-  return bad_parameter(fmt::format("{}: \"{}\" names nothing", name, text));
+  return bad_parameter(fmt::format("{}: \"{}\" is an empty list", name, text));
 }
 
 Result<bool> csv_parameter(const net::Request& request) {
   const auto format = request.parameter("format").value_or("json");
   if (format == "csv" || format == "json") return format == "csv";
-  return bad_parameter(fmt::format("format: json or csv, not \"{}\"", format));
+  return bad_parameter(fmt::format("format: must be json or csv, not \"{}\"", format));
 }
 
 net::Response refusal(const net::Request& request, const Error& error) {
@@ -171,7 +172,7 @@ net::Response refusal(const net::Request& request, const Error& error) {
 
 net::Response not_saved(const net::Request& request, std::string_view change, const Error& error) {
   return net::problem(503, "Not saved",
-                      fmt::format("{} applies now, but it is not saved yet and may be lost: {}",
+                      fmt::format("{} is in effect, but has not been saved yet and may be lost: {}",
                                   change, error.message),
                       request.path);
 }

@@ -61,7 +61,7 @@ bool is_cross_site(const net::Request& request) {
 net::Response refuse_cross_site(const net::Request& request) {
   return net::problem(
       403, "Cross-site request",
-      "pages of other sites may not send this request: its Origin is not this server",
+      "pages from other sites are not allowed to send this request: its Origin is not this server",
       request.path);
 }
 

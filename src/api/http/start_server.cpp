@@ -52,7 +52,8 @@ Result<std::unique_ptr<net::HttpServer>> start_server(Executor executor,
   auto server = net::HttpServer::listen(executor, options, std::move(handler), logger);
   if (!server) {
     auto error = std::move(server).error();
-    if (error.code == ErrorCode::kAlreadyExists) error.message += "; --api-port selects another";
+    if (error.code == ErrorCode::kAlreadyExists)
+      error.message += "; choose another port with --api-port";
     return error;
   }
   (*server)->start();

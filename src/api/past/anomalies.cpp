@@ -16,7 +16,7 @@ void Anomalies::add_to(HttpRouter& router) {
                return answered(list(request, caller));
              });
   router.add({"POST", path + "/mute", Access::cluster(Action::kOperate),
-              "report no unusual values of a series"},
+              "stop reporting unusual values of a series"},
              [this](const Request& request, const PathParameters&, const Caller& caller) {
                return answered(change(request, caller, true));
              });

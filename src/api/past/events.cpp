@@ -83,7 +83,7 @@ Result<void> check_types(const std::vector<std::string>& wanted) {
     const auto near = config::closest(type, kTypes);
     return Error{ErrorCode::kInvalidArgument,
                  fmt::format("type: there is no event type \"{}\"; {}", type,
-                             near.empty() ? fmt::format("write some of {}", fmt::join(kTypes, ", "))
+                             near.empty() ? fmt::format("valid types: {}", fmt::join(kTypes, ", "))
                                           : fmt::format("did you mean {}?", near))};
   }
   return {};
@@ -110,7 +110,8 @@ Result<store::EventQuery> Events::read(const Request& request) const {
   query.to = range.to;
   ETCDMON_TRY(query.types, list_parameter(request, "type"));
   if (query.types.size() > kMaxTypes)
-    return Error{ErrorCode::kInvalidArgument, fmt::format("type: write at most {}", kMaxTypes)};
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("type: at most {} are allowed", kMaxTypes)};
   if (auto known = check_types(query.types); !known) return std::move(known).error();
   ETCDMON_TRY(query.limit, limit_parameter(request, kDefaultEvents, kMaxEvents));
   ETCDMON_TRY(query.before, cursor_parameter(request, query.before));

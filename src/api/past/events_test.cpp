@@ -218,7 +218,7 @@ TEST_F(EventsTest, RejectsInvalidQueries) {
       {"?cluster=none", 404, "prod"},
       {"?type=", 400, "type: is empty"},
       {"?type=login,leader_chnged", 400, "did you mean leader_changed?"},
-      {"?type=TYPO", 400, "write some of login"},
+      {"?type=TYPO", 400, "valid types: login"},
   };
   for (const auto& row : rows) {
     const auto response = ask(row.query);
@@ -227,7 +227,7 @@ TEST_F(EventsTest, RejectsInvalidQueries) {
   }
   std::string types = "?type=member_up";
   for (int i = 0; i < 64; ++i) types += ",member_up";
-  EXPECT_THAT(ask(types).body, HasSubstr("type: write at most 64"));
+  EXPECT_THAT(ask(types).body, HasSubstr("type: at most 64 are allowed"));
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ net::Response explain_log(const net::Request& request, const Clock& clock) {
   auto body = JsonBody::read(request);
   if (!body) return refusal(request, body.error());
   const auto text = body->text("text");
-  if (text.empty()) body->fail("text: write the lines of the log");
+  if (text.empty()) body->fail("text: must contain the log lines");
   if (const auto error = body->error()) return refusal(request, *error);
   constexpr std::size_t kMostFindings = 20;
   etcdlog::LogReader reader({TimeZone::utc(), clock.now().wall});
@@ -25,7 +25,7 @@ net::Response explain_log(const net::Request& request, const Clock& clock) {
 
 void add_explain_log(HttpRouter& router, const Clock& clock) {
   router.add({"POST", "/api/v1/explain-log", Access::any_cluster(auth::Action::kRead),
-              "what lines of etcd's log mean", HttpRouter::Changes::kNothingSaved},
+              "explain lines from etcd's log", HttpRouter::Changes::kNothingSaved},
              [&clock](const net::Request& request, const PathParameters&, const Caller&) {
                return answered(explain_log(request, clock));
              });

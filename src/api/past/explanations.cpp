@@ -84,7 +84,7 @@ Explanations::Explanations(store::HistoryStore& log, bool keeps_metrics, const V
 
 void Explanations::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/explain", Access::cluster(auth::Action::kRead),
-              "what happened before a cluster broke, with the most likely first cause"},
+              "what happened before a cluster failed, with the most likely root cause"},
              [this](const net::Request& request, const PathParameters&, const Caller& caller) {
                return answer(request, caller);
              });
@@ -107,7 +107,7 @@ Task<net::Response> Explanations::answer(const net::Request& request, const Call
   const std::string_view missing =
       past_.keeps_metrics()
           ? ""
-          : "no metrics history is kept: set storage.directory and enable storage.history";
+          : "metrics history is not stored: set storage.directory and enable storage.history";
   co_return json_response(200, explanation_page(cluster, *past, *explanation, missing));
 }
 

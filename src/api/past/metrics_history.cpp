@@ -53,7 +53,7 @@ Result<model::Metric> read_metric(const std::string& name, const std::vector<std
   if (const auto metric = model::parse_metric(name)) return *metric;
   const auto meant = config::closest(name, known);
   return invalid_query(fmt::format(
-      "unknown metric \"{}\"{}; there are: {}", name,
+      "unknown metric \"{}\"{}; valid metrics: {}", name,
       meant.empty() ? "" : fmt::format("; did you mean \"{}\"?", meant), fmt::join(known, ", ")));
 }
 
@@ -62,11 +62,11 @@ Result<std::vector<model::Metric>> read_metrics(const Request& request) {
   std::vector<std::string> known;
   for (const auto& doc : model::metric_definitions()) known.emplace_back(doc.name);
   if (request.parameter("metric").value_or("").empty())
-    return invalid_query(fmt::format("metric missing: write one of {}", fmt::join(known, ", ")));
+    return invalid_query(fmt::format("metric missing: use one of {}", fmt::join(known, ", ")));
   ETCDMON_TRY(const auto names, list_parameter(request, "metric"));
   if (names.size() > kMaxMetrics)
     return invalid_query(
-        fmt::format("metric: write at most {} names, not {}", kMaxMetrics, names.size()));
+        fmt::format("metric: at most {} names are allowed, got {}", kMaxMetrics, names.size()));
   std::vector<model::Metric> metrics;
   for (const auto& name : names) {
     ETCDMON_TRY(const auto metric, read_metric(name, known));
@@ -189,8 +189,7 @@ Result<MemberId> MetricsHistory::member(std::string_view text, std::string_view 
   // The history also has members that were removed.
   if (const auto id = parse_hex(text); id && *id != 0) return MemberId{*id};
   return invalid_query(
-      fmt::format("member: \"{}\" is neither a member's name, nor an id in hex, nor \"{}\"", text,
-                  kWholeCluster));
+      fmt::format("member: \"{}\" is not a member name, a hex id or \"{}\"", text, kWholeCluster));
 }
 
 Result<store::MetricsQuery> MetricsHistory::read(const Request& request,
@@ -204,7 +203,8 @@ Result<store::MetricsQuery> MetricsHistory::read(const Request& request,
   range.step = default_step(range.from, range.to);
   if (const auto text = request.parameter("step")) {
     const auto step = parse_duration(*text);
-    if (!step || *step < milliseconds(1)) return invalid_query("step: write a duration such as 1m");
+    if (!step || *step < milliseconds(1))
+      return invalid_query("step: must be a duration such as 1m");
     range.step = std::chrono::ceil<milliseconds>(*step);
   }
   if (const auto text = request.parameter("member")) {
@@ -226,7 +226,7 @@ Task<Response> MetricsHistory::answer(const Request& request, const Caller& call
   if (log_ == nullptr) {
     co_return net::problem(
         404, "No history",
-        "no metrics history is kept: set storage.directory and enable storage.history",
+        "metrics history is not stored: set storage.directory and enable storage.history",
         request.path);
   }
   std::vector<FoundMetric> found;

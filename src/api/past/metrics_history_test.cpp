@@ -162,20 +162,21 @@ TEST_F(MetricsHistoryTest, RejectsInvalidQueries) {
     int status;
     const char* says;
   } rows[] = {
-      {"?metric=up", 400, "add ?cluster=NAME; there are: prod, test"},
+      {"?metric=up", 400, "add ?cluster=NAME; clusters: prod, test"},
       {"?metric=up&cluster=x", 404, "no cluster"},
-      {"?cluster=prod", 400, "metric missing: write one of up, "},
+      {"?cluster=prod", 400, "metric missing: use one of up, "},
       {"?cluster=prod&metric=db_sise_bytes", 400, "did you mean \\\"db_size_bytes\\\"?"},
-      {"?cluster=prod&metric=", 400, "metric missing: write one of up, "},
+      {"?cluster=prod&metric=", 400, "metric missing: use one of up, "},
       {"?cluster=prod&metric=up,db_sise_bytes", 400, "did you mean \\\"db_size_bytes\\\"?"},
-      {"?cluster=prod&metric=a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q", 400, "at most 16 names, not 17"},
-      {"?cluster=prod&metric=up&from=yesterday", 400, "from: write a time"},
-      {"?cluster=prod&metric=up&to=soon", 400, "to: write a time"},
+      {"?cluster=prod&metric=a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q", 400,
+       "at most 16 names are allowed, got 17"},
+      {"?cluster=prod&metric=up&from=yesterday", 400, "from: must be a time"},
+      {"?cluster=prod&metric=up&to=soon", 400, "to: must be a time"},
       {"?cluster=prod&metric=up&from=1h&to=2h", 400, "from: must be before"},
-      {"?cluster=prod&metric=up&step=0s", 400, "step: write a duration"},
-      {"?cluster=prod&metric=up&step=x", 400, "step: write a duration"},
+      {"?cluster=prod&metric=up&step=0s", 400, "step: must be a duration"},
+      {"?cluster=prod&metric=up&step=x", 400, "step: must be a duration"},
       {"?cluster=prod&metric=up&member=infra9", 400, "member: \\\"infra9\\\""},
-      {"?cluster=prod&metric=up&format=xml", 400, "format: json or csv"},
+      {"?cluster=prod&metric=up&format=xml", 400, "format: must be json or csv"},
   };
   for (const auto& row : rows) {
     const auto response = ask(row.query);

@@ -34,14 +34,13 @@ Result<ReportQuery> read_report_query(const net::Request& request, WallTime now)
   if (query.from >= query.to)
     return Error{ErrorCode::kInvalidArgument, "from: must be before \"to\""};
   if (query.from < now - kLongestPeriod)
-    return Error{
-        ErrorCode::kInvalidArgument,
-        fmt::format("from: there are no data from more than {} days ago", kLongestPeriod.count())};
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("from: must be at most {} days ago", kLongestPeriod.count())};
   const auto format = request.parameter("format").value_or("json");
   const auto* const found = std::ranges::find(kReportMedia, format, &ReportMedia::name);
   if (found == kReportMedia.end())
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("format: \"{}\" is unknown; write json, html or markdown", format)};
+                 fmt::format("format: \"{}\" is unknown; use json, html or markdown", format)};
   query.format = static_cast<ReportFormat>(found - kReportMedia.begin());
   return query;
 }

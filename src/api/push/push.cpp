@@ -25,7 +25,7 @@ const Schema& PushOptions::schema() {
   using T = PushOptions;
   static const auto kSchema = Schema::of<T>(
       "Export",
-      {field("enabled", &T::enabled, "Enable sending all metrics of /metrics."),
+      {field("enabled", &T::enabled, "Push all metrics from /metrics."),
        field("url", &T::url,
              "URL of the receiver: http://host:9090/api/v1/write, http://host:4318/v1/metrics.")
            .rule(notify::http_url_error),
@@ -36,8 +36,8 @@ const Schema& PushOptions::schema() {
        field("username", &T::username, "User for Basic authentication. Empty: none."),
        field("password", &T::password, "Password of the user."),
        field("tls", &T::tls, "TLS for https:// receivers."),
-       field("interval", &T::interval, "Time between two requests.").min(1s).max(1h),
-       field("timeout", &T::timeout, "Time limit of a request.").min(1s).max(2min)});
+       field("interval", &T::interval, "Interval between requests.").min(1s).max(1h),
+       field("timeout", &T::timeout, "Request timeout.").min(1s).max(2min)});
   return kSchema;
 }
 
@@ -51,10 +51,9 @@ Push::Push(PushOptions options, PushFormat format, Parts parts)
     : options_(std::move(options)),
       format_(std::move(format)),
       parts_(std::move(parts)),
-      dropped_(parts_.registry.counter(
-          "etcdmon_push_dropped_requests_total",
-          "Requests with metrics that were dropped, because too many were waiting.",
-          {{"target", format_.name}})),
+      dropped_(parts_.registry.counter("etcdmon_push_dropped_requests_total",
+                                       "Push requests dropped because too many were queued.",
+                                       {{"target", format_.name}})),
       random_(std::random_device{}()) {
   if (options_.instance.empty()) options_.instance = host_name();
   parts_.registry.gauge(
@@ -136,7 +135,7 @@ net::HttpRequest Push::request_of(const std::string& body) const {
 
 void Push::count(const notify::Outcome& outcome) {
   parts_.registry
-      .counter("etcdmon_push_requests_total", "Requests with metrics, by outcome.",
+      .counter("etcdmon_push_requests_total", "Push requests, by outcome.",
                {{"target", format_.name}, {"outcome", std::string(name_of(outcome.kind))}})
       .add();
 }
@@ -147,7 +146,8 @@ void Push::log_change(const notify::Outcome& outcome) {
   if (failing) {
     parts_.logger.warn("cannot push metrics", {{"target", format_.name}, {"why", outcome.why}});
   } else {
-    parts_.logger.info("the receiver accepts pushed metrics again", {{"target", format_.name}});
+    parts_.logger.info("the receiver is accepting pushed metrics again",
+                       {{"target", format_.name}});
   }
 }
 

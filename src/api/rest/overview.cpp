@@ -131,7 +131,7 @@ std::string health_page(const MonitorFacts& monitor, bool ready, std::span<const
   json.key("problems").begin_array();
   if (const auto& failure = monitor.write_failure)
     json.value(fmt::format(
-        "state.db cannot be written since {}, so notifications are sent from memory: {}",
+        "writes to state.db have been failing since {}, so notifications are sent from memory: {}",
         to_rfc3339(failure->since), failure->why));
   json.end_array();
   json.member("ready", ready);

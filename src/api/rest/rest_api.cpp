@@ -72,7 +72,7 @@ net::Response runbook_page(const net::Request& request, std::string_view name,
   if (const auto* page = alert::find_runbook(name)) return text(alert::runbook_for(*page, run_by));
   return net::problem(
       404, net::reason_phrase(404),
-      fmt::format("there is no runbook \"{}\"; /docs/runbooks/README.md lists all", name),
+      fmt::format("there is no runbook \"{}\"; /docs/runbooks/README.md lists them", name),
       request.path);
 }
 
@@ -208,9 +208,9 @@ net::Response RestApi::index(const Caller& caller) const {
   std::string body = fmt::format("etcd-monitor {}\n\n", source_.monitor().version);
   for (const auto& route : router_.routes())
     body += fmt::format("{:<6} {:<{}} {}\n", route.method, route.pattern, kPathColumn, route.about);
-  body += "\nPages about a cluster take ?cluster=NAME";
+  body += "\nRoutes for a single cluster take ?cluster=NAME";
   const auto names = joined(caller.visible(source_.clusters()));
-  body += names.empty() ? ".\n" : fmt::format("; there are: {}.\n", names);
+  body += names.empty() ? ".\n" : fmt::format("; clusters: {}.\n", names);
   return text(std::move(body));
 }
 

@@ -79,7 +79,7 @@ TEST_F(RestApiTest, AnUnknownClusterIsNotFound) {
   EXPECT_EQ(response.status, 404);
   const auto problem = json::parse(response.body);
   EXPECT_EQ(problem["clusters"], json::parse(R"json(["prod"])json"));
-  EXPECT_EQ(problem["detail"], "no cluster \"dev\"\"; there are: prod");
+  EXPECT_EQ(problem["detail"], "there is no cluster \"dev\"\"; clusters: prod");
 }
 
 TEST_F(RestApiTest, WithoutAViewTheStateIsUnknown) {
@@ -166,7 +166,7 @@ TEST_F(RestApiTest, TheIndexListsAllRoutes) {
   for (const auto& route : api.router().routes()) {
     EXPECT_THAT(response.body, HasSubstr(route.pattern));
   }
-  EXPECT_THAT(response.body, HasSubstr("there are: prod."));
+  EXPECT_THAT(response.body, HasSubstr("clusters: prod."));
 }
 
 TEST_F(RestApiTest, ServesRunbooks) {

@@ -68,7 +68,7 @@ EventStream::EventStream(const ViewSource& views, const Clock& clock, metrics::R
       options_(options),
       dropped_(registry.counter(
           "etcdmon_stream_dropped_clients_total",
-          "Event stream clients that were disconnected, because they read too slowly.")),
+          "Event stream clients that were disconnected because they read too slowly.")),
       boot_(fmt::format("{:x}", views.monitor().started_at.time_since_epoch().count())) {
   registry.gauge("etcdmon_stream_clients", "Connected clients of the event stream.", {},
                  [this] { return static_cast<double>(clients_.size()); });
@@ -112,7 +112,7 @@ net::Response EventStream::answer(const net::Request& request, const Caller& cal
   std::erase_if(clients_, [](const Client& client) { return client.sink->ended(); });
   if (clients_.size() >= options_.max_clients) {
     auto full = net::problem(503, net::reason_phrase(503),
-                             fmt::format("{} clients are connected already", clients_.size()),
+                             fmt::format("{} clients are already connected", clients_.size()),
                              request.path);
     full.headers.push_back({"Retry-After", "10"});
     return full;
