@@ -30,7 +30,7 @@ test("benchmarks are started, followed, and compared with one of choice", async 
   }
   await page.getByText("grey: 1 previous run with the same load").waitFor();
   await page.getByLabel("Compare with").selectOption({ index: 1 });
-  await page.getByText("Compared with the run of").waitFor();
+  await page.getByText("Compared with the run from").waitFor();
   await page.getByRole("cell", { name: "throughput" }).waitFor();
   await saveScreenshot(page, "benchmark");
   expect(errors()).toEqual([]);
@@ -66,7 +66,7 @@ test("a dead member is seen within 3 s, and its alert can be acknowledged and si
   const quorumAtRisk = await page.getByRole("link", { name: "QuorumAtRisk" }).getAttribute("href");
   await page.getByRole("button", { name: "Silence", exact: true }).first().click();
   await page.getByLabel("Reason").fill("maintenance");
-  await page.getByText(/^\d+ messages?$/).waitFor();
+  await page.getByText(/^\d+ notifications?$/).waitFor();
   await saveScreenshot(page, "silence");
   expect(await accessibilityFaults(page)).toEqual([]);
   await page

@@ -63,8 +63,8 @@ const SCREENS = [
     "/ui/c/prod-eu/events?before=2026-12-20T03:12:04Z",
     "Most likely first cause: the disk of infra3 became slow",
   ],
-  ["benchmarks", "/ui/c/prod-eu/benchmark?against=3", "Compared with the run of"],
-  ["above-limit", "/ui/c/edge-012", "exceeded: warning limit 2 ms"],
+  ["benchmarks", "/ui/c/prod-eu/benchmark?against=3", "Compared with the run from"],
+  ["above-limit", "/ui/c/edge-012", "exceeded: warning threshold 2 ms"],
   ["audit", "/ui/audit", "refused (401)"],
   ["monitor", "/ui/settings", "This monitor"],
 ] as const;
@@ -105,14 +105,14 @@ test("an incident that has ended fits on one page of paper", async () => {
 test("the time of an event shows what happened before it", async () => {
   const { page, errors } = await openTab(browser, `${url}/ui/alerts/${alerts(DOWN)[0]?.id}`);
   await page.getByRole("button", { name: "What happened before?" }).click();
-  await page.getByText("most likely the first cause").waitFor();
+  await page.getByText("most likely the root cause").waitFor();
   await page.getByRole("link", { name: "Events" }).click();
   const now = page.getByRole("button", { name: "What happened before?" });
   await now.click();
-  await page.getByText("most likely the first cause").waitFor();
+  await page.getByText("most likely the root cause").waitFor();
   await now.click();
   await page.getByRole("link", { name: "what happened before?" }).first().click();
-  await page.getByText("most likely the first cause").waitFor();
+  await page.getByText("most likely the root cause").waitFor();
   await page.getByRole("link", { name: "Charts" }).click();
   await page.getByText("unusual: infra1").waitFor();
   expect(errors()).toEqual([]);
@@ -181,7 +181,7 @@ test("the leader is moved off a member before its restart", async () => {
 test("an unusual series is muted and unmuted", async () => {
   const { page, errors } = await openTab(browser, `${url}/ui/c/prod-eu/metrics`);
   await page.getByRole("button", { name: "Mute" }).click();
-  await page.getByLabel("Duration").selectOption("a day");
+  await page.getByLabel("Duration").selectOption("1 day");
   await saveScreenshot(page, "mute");
   expect(await accessibilityFaults(page)).toEqual([]);
   await page.getByRole("dialog").getByRole("button", { name: "Mute" }).click();

@@ -26,7 +26,7 @@ function Finding({ cluster, finding, now }: { cluster: string; finding: Explaine
       <Sign tone={isFirst ? "warn" : "info"} />
       <span>
         {isFirst ? <b>{finding.text}</b> : finding.text}
-        {isFirst && <span className="second"> · most likely the first cause</span>}
+        {isFirst && <span className="second"> · most likely the root cause</span>}
         {finding.kind === "metric" && (
           <>
             {" "}

@@ -112,7 +112,7 @@ function alerted(alerts: readonly Alert[] | undefined, rules: RegExp, member: st
   const [worst] = (alerts ?? [])
     .filter(({ rule, subject }) => rules.test(rule) && `${subject} `.startsWith(`${member} `))
     .sort(bySeverity);
-  return worst && { severity: worst.severity, text: `${worst.severity} limit` };
+  return worst && { severity: worst.severity, text: `${worst.severity} threshold` };
 }
 
 function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits, isMedian }: RowProps) {

@@ -42,7 +42,7 @@ export const PeerMatrix = memo(function PeerMatrix(props: Props) {
   const shown = (row: Peers["matrix"][number]) => columns.length <= MAX_MEMBERS || hasTrouble(row);
   if (!columns.some(shown)) {
     const areUp = columns.every((row) => row.peers.every((peer) => peer.state === "up" || peer.state === "self"));
-    const text = areUp ? "are up" : "may be up: no cut link was detected";
+    const text = areUp ? "are up" : "may be up: no link failure was detected";
     return (
       <p className="second">
         All links between the {columns.length} members {text}.

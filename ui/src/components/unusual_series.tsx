@@ -11,8 +11,8 @@ import { ReadOnly } from "./read_only";
 import { Sign } from "./sign";
 
 const TIMES = [
-  { value: "24h", text: "a day" },
-  { value: "168h", text: "a week" },
+  { value: "24h", text: "1 day" },
+  { value: "168h", text: "7 days" },
   { value: "720h", text: "30 days" },
   { value: "", text: "until unmuted" },
 ];
@@ -58,7 +58,7 @@ function MuteButton({ cluster, row: { name, series } }: { cluster: string; row: 
       {member && (
         <label>
           <input type="checkbox" name="all" />
-          {series.text} of all members
+          {series.text} on all members
         </label>
       )}
     </Question>

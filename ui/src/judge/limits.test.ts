@@ -12,9 +12,9 @@ const LIMITS: MetricLimit[] = [
 test.each([
   [FSYNC, { [FSYNC]: 0.01 }, undefined],
   [FSYNC, { [FSYNC]: null }, undefined],
-  [FSYNC, { [FSYNC]: 0.02 }, "limit 10 ms"],
-  [FSYNC, { [FSYNC]: 0.64 }, "warning limit 500 ms"],
-  ["db_size_bytes", { db_size_bytes: 1.8e9, db_quota_bytes: 2e9 }, "critical limit 1.70 GB"],
+  [FSYNC, { [FSYNC]: 0.02 }, "threshold 10 ms"],
+  [FSYNC, { [FSYNC]: 0.64 }, "warning threshold 500 ms"],
+  ["db_size_bytes", { db_size_bytes: 1.8e9, db_quota_bytes: 2e9 }, "critical threshold 1.70 GB"],
   ["db_size_bytes", { db_size_bytes: 1.8e9, db_quota_bytes: null }, undefined],
   ["cpu_cores", { cpu_cores: 64 }, undefined],
 ])("%s of %j exceeds: %s", (metric, values, text) => {

@@ -9,7 +9,7 @@ export interface Threshold {
   /** In the unit of the metric. */
   at: number;
   severity: Severity;
-  /** "limit 10 ms" */
+  /** "threshold 10 ms" */
   text: string;
 }
 
@@ -24,7 +24,7 @@ export function thresholdsOf(limits: readonly MetricLimit[], metric: string, val
     .flatMap(({ metric: name, severity, above, share_of: share }) => {
       const whole = share === null ? 1 : values[share];
       if (name !== metric || whole == null) return [];
-      const kind = severity === "info" ? "limit" : `${severity} limit`;
+      const kind = severity === "info" ? "threshold" : `${severity} threshold`;
       return [{ at: above * whole, severity, text: `${kind} ${amountText(metric, above * whole)}` }];
     })
     .sort((a, b) => a.at - b.at);

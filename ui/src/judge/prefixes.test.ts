@@ -22,7 +22,7 @@ test.each([
   [[rowOf("/app/", 5, null)], "No single prefix stands out."],
   [
     [rowOf("/app/", 5, null), { ...rowOf("keys without a slash", 990, null), prefix: null }],
-    "The largest part is in keys without a slash: 99 % of the data.",
+    "The largest group is “keys without a slash”, with 99 % of the data.",
   ],
 ])("the title names only what is really the largest: %#", (rows, text) => {
   expect(largestText({ rows, bytes: 1000 })).toBe(text);

@@ -64,6 +64,6 @@ export function largestText({ rows, bytes }: Pick<PrefixUse, "rows" | "bytes">):
   if (!largest || largest.bytes < bytes * NOTABLE_SHARE) return "No single prefix stands out.";
   const share = `${percent(largest.bytes, bytes)} of the data.`;
   return largest.prefix === null
-    ? `The largest part is in ${largest.name}: ${share}`
+    ? `The largest group is “${largest.name}”, with ${share}`
     : `${largest.name} holds ${share}`;
 }

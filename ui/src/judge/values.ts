@@ -8,8 +8,8 @@ export function valueText(value: number, unit: Rule["unit"] | undefined): string
   return unit === "percent" ? `${text} %` : unit === "per_second" ? `${text}/s` : text;
 }
 
-/** "640 ms, limit 500 ms" */
+/** "640 ms, threshold 500 ms" */
 export function againstLimit(value: number | null, limit: number | null, unit: Rule["unit"] | undefined): string {
   if (value === null) return "";
-  return limit === null ? valueText(value, unit) : `${valueText(value, unit)}, limit ${valueText(limit, unit)}`;
+  return limit === null ? valueText(value, unit) : `${valueText(value, unit)}, threshold ${valueText(limit, unit)}`;
 }

@@ -81,7 +81,7 @@ function Compared({ run, against }: { run: Run; against: Run | undefined }) {
   const path = against && query(`${BENCHMARKS}/${encodeURIComponent(run.id)}`, { against: against.id });
   const chosen = useResource<Run>(path ?? null);
   if (!against) return run.comparison && <Comparison comparison={run.comparison} against="previous runs" />;
-  const name = `the run of ${since(parse(against.started_at) ?? 0, now)}`;
+  const name = `the run from ${since(parse(against.started_at) ?? 0, now)}`;
   return (
     <Block of={chosen}>{({ comparison }) => comparison && <Comparison comparison={comparison} against={name} />}</Block>
   );

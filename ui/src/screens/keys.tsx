@@ -30,7 +30,7 @@ function Value({ cluster, name, onClose }: { cluster: string; name: string; onCl
           key ? (
             <>
               <p className="second">
-                {size(key.size_bytes)}, version {key.version}, revision {key.mod_revision}, created at{" "}
+                {size(key.size_bytes)}, version {key.version}, revision {key.mod_revision}, created at revision{" "}
                 {key.create_revision}
               </p>
               <pre>

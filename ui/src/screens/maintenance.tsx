@@ -89,7 +89,7 @@ function OfAll({ rows }: { rows: readonly Maintenance[] }) {
       <div className="title">
         <div>
           <h1>Maintenance</h1>
-          <p>Planned work on clusters. To start a maintenance, choose a cluster first.</p>
+          <p>Planned work on clusters. To start maintenance, choose a cluster first.</p>
         </div>
       </div>
       {rows.length === 0 && <p className="section">No maintenance has been scheduled yet.</p>}

@@ -94,7 +94,7 @@ function Details({
           ["Linearizable read", answerText(member.reads.linearizable, now)],
           ["Serializable read", answerText(member.reads.serializable, now)],
           ["/metrics", scrape],
-          ["Connection", `${connection}, ${count(member.link.connects, "connect")}`],
+          ["Connection", `${connection}, ${count(member.link.connects, "connection")} so far`],
         ]}
       />
       <Pairs
@@ -264,7 +264,7 @@ function Content({ members, id }: { members: Members; id: string }) {
   const alerts = answer.problem ? undefined : answer.data?.alerts;
   const member = members.members.find((each) => each.id_hex === id || each.name === id);
   usePageTitle(`${member?.name ?? id} · ${cluster}`);
-  if (!member) return <p className="section">This cluster has no member {id}.</p>;
+  if (!member) return <p className="section">Member {id} not found in this cluster.</p>;
   const cut = cutOff(status);
   const valuesOf = (each: Member) => metrics?.members.find((row) => row.id_hex === each.id_hex)?.metrics ?? {};
   const stateOf = (each: Member) =>

@@ -164,7 +164,7 @@ export function Metrics({ cluster }: { cluster: string }) {
   const common = { cluster, charts, ranges, range, now, show };
   return (
     <>
-      <h1 className="hidden">Metrics of {cluster}</h1>
+      <h1 className="hidden">Metrics for {cluster}</h1>
       <Tools {...common} />
       {other ? <Comparison {...common} /> : <MemberCharts {...common} />}
       <UnusualSeries cluster={cluster} window={window} />

@@ -51,9 +51,9 @@ function Links({ peers, members, status }: LinksProps) {
   return (
     <section>
       <h2>
-        Peer links <small>round trip in ms{groups.length > 1 ? "; grouped by partition" : ""}</small>
+        Peer links <small>round-trip time in ms{groups.length > 1 ? "; grouped by partition" : ""}</small>
       </h2>
-      <Block of={peers} name="The links" quiet>
+      <Block of={peers} name="The peer links" quiet>
         {(data) => <PeerMatrix {...{ peers: data, members, groups }} />}
       </Block>
     </section>
@@ -74,7 +74,7 @@ function NoAlerts({ cluster, problem }: { cluster: string; problem: Error }) {
       </div>
       <NextStep
         advice={{
-          text: "Check the log of etcd-monitor.",
+          text: "Check the etcd-monitor logs.",
           host: "the monitor’s host",
           command: "journalctl -u etcd-monitor -n 50 --no-pager",
           touches: "nothing",

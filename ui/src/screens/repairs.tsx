@@ -63,7 +63,7 @@ export function RepairsScreen({ cluster }: { cluster: string }) {
                   <Prose text={MODES[mode]} />
                 </p>
                 {plan?.repaired_by && (
-                  <p>This cluster is repaired by the monitor {plan.repaired_by}. Your decisions are forwarded to it.</p>
+                  <p>The monitor {plan.repaired_by} runs this cluster’s repairs. Your decisions are forwarded to it.</p>
                 )}
                 {plan?.waiting_for && (
                   <p>

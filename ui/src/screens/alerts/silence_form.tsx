@@ -60,7 +60,8 @@ function Preview({ effect, firing }: { effect: Effect; firing: number | undefine
           <tr>
             <td className="wrap">Would have muted in the last 7 days</td>
             <td className="num">
-              <b>{preview?.notifications_7d ?? UNKNOWN}</b> {preview?.notifications_7d === 1 ? "message" : "messages"}
+              <b>{preview?.notifications_7d ?? UNKNOWN}</b>{" "}
+              {preview?.notifications_7d === 1 ? "notification" : "notifications"}
             </td>
           </tr>
           <tr>

@@ -29,7 +29,7 @@ export function LatencyCurve({ result, before, other }: CurveProps) {
   const { top, ticks } = scaleOf(Math.max(largestOf([points, others]), band.at(-1)?.high ?? 0));
   const legend = [
     "thick: this run",
-    other && "blue: the chosen run",
+    other && "blue: the selected run",
     band.length > 0 && `grey: ${count(before.length, "previous run")} with the same load`,
   ];
   return (
@@ -88,7 +88,7 @@ export function Seconds({ result }: { result: Result }) {
     { name: `${digits(result.throughput)} per second`, unit: "operations", points: rates },
     {
       name: `${result.latency.p99_ms === null ? "—" : digits(result.latency.p99_ms)} ms`,
-      unit: "P99 of each second",
+      unit: "P99 per second",
       points: latencies,
     },
   ];

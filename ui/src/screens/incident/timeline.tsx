@@ -131,7 +131,7 @@ export function Timeline({ story }: { story: IncidentStory }) {
             </li>
           );
         })}
-        {minor.size > 0 && <li className="on-paper">{minor.size} more on the page</li>}
+        {minor.size > 0 && <li className="on-paper">{minor.size} more in the dashboard</li>}
       </ol>
       <NoteForm story={story} />
     </section>

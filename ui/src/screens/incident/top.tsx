@@ -79,7 +79,7 @@ export function EndedTop({ story }: Props) {
   return (
     <HeadlineSection
       headline={story.headline}
-      note={`${shortId(story)} of ${story.cluster}, ${from} to ${to}. Resolved.`}
+      note={`${shortId(story)} on ${story.cluster}, ${from} to ${to}. Resolved.`}
     >
       <div className="buttons">
         <Share story={story} />

@@ -82,7 +82,7 @@ function Changes({ work }: { work: Maintenance }) {
 export function FinishedMaintenance({ work }: { work: Maintenance }) {
   const now = useNow(MINUTE);
   const status = useStatus(work.cluster).data;
-  usePageTitle(`Maintenance of ${work.cluster}`);
+  usePageTitle(`Maintenance on ${work.cluster}`);
   return (
     <>
       <HeadlineSection

@@ -94,7 +94,7 @@ export function ChooseRanges({ cluster, a, b, now, onChoose }: Props) {
     <div className="chart choose">
       <div>
         <b>Choose A and B</b>
-        <span className="muted">drag them or the edges of A</span>
+        <span className="muted">drag to move, or resize A</span>
       </div>
       <div className="whole-width">
         <div className="track" onPointerDown={begin} onPointerMove={move} onPointerUp={release}>
