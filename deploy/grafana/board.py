@@ -93,6 +93,6 @@ class Board:
             "time": {"from": "now-1h", "to": "now"},
             "templating": {"list": [datasource_variable(), *self.variables]},
             "annotations": {"list": list(self.annotations)},
-            "links": [link(type="dashboards", title="Dashboards of etcd-monitor", tags=[TAG], includeVars=True, keepTime=True),
+            "links": [link(type="dashboards", title="etcd-monitor dashboards", tags=[TAG], includeVars=True, keepTime=True),
                       link(type="link", title="Open in etcd-monitor", url=self.own_page, targetBlank=True)],
             "panels": _placed(self.sections)}

@@ -20,29 +20,31 @@ def _each(name: str) -> str:
 
 def _facts() -> Line:
     return Line(4, [
-        stat(Text("State", "Whether the cluster serves, and whether it has problems: see the findings below.", no_data="Not known"),
+        stat(Text("State", "Whether the cluster has quorum and is healthy. The findings below list any problems.", no_data="Unknown"),
              series.state(CLUSTER), Format(words=series.STATE)),
-        stat(Text("Failures tolerated", "Voters that may fail before quorum is lost. At 0, any failure stops the cluster.", "QuorumAtRisk", "Not known"),
+        stat(Text("Failures tolerated", "Number of voters that can fail without losing quorum. At 0, losing one voter stops the cluster.", "QuorumAtRisk",
+                  "Unknown"),
              f"min(etcdmon_cluster_failures_tolerated{CLUSTER})", Format(limits=Limits(warning=1, low=True))),
-        stat(Text("Leader", "The member that leads.", "NoLeader", "No leader"), f"{series.member('is_leader', CLUSTER)} == 1", legend="{{member}}"),
-        stat(Text("Alerts", "Alerts of etcd-monitor that fire."), 'max(etcdmon_alerts{cluster="$cluster",state="firing"})',
+        stat(Text("Leader", "The current leader.", "NoLeader", "No leader"), f"{series.member('is_leader', CLUSTER)} == 1", legend="{{member}}"),
+        stat(Text("Alerts", "Number of alerts that are firing in etcd-monitor."), 'max(etcdmon_alerts{cluster="$cluster",state="firing"})',
              Format(limits=Limits(warning=1)), link="${monitor}/ui/c/${cluster:percentencode}/alerts"),
-        stat(Text("Database, of quota", "The largest member's database. At 100 % etcd refuses writes. Act from 75 % on.", "QuotaSteps", "Not known"),
+        stat(Text("Quota usage", "Size of the largest member database, relative to its quota. Take action at 75 %: etcd rejects writes at 100 %.", "QuotaSteps",
+                  "Unknown"),
              series.quota_share(CLUSTER), series.QUOTA_SHARE),
-        stat(Text("Last backup", "Age of the newest valid snapshot.", "BackupAge", "Not known: set backup_directory"),
+        stat(Text("Last backup", "Age of the newest valid snapshot.", "BackupAge", "Unknown: set backup_directory"),
              series.backup_age(CLUSTER), series.BACKUP_AGE),
-        stat(Text("Certificates", "Days until the first certificate expires. Renew it from 30 days on.", "CertificateExpiry", "No TLS"),
+        stat(Text("Certificate expiry", "Days until the first certificate expires. Renew it when 30 days are left.", "CertificateExpiry", "No TLS"),
              series.days_left(CLUSTER), series.DAYS_LEFT),
-        stat(Text("Requests", "Unary gRPC requests of all members."), _of("requests_per_second"), series.RATE),
+        stat(Text("Requests", "Rate of unary gRPC requests across all members."), _of("requests_per_second"), series.RATE),
     ])
 
 
 def _findings() -> Json:
-    return table(Text("Findings", "What is wrong now. Select a finding for its runbook.", no_data="No findings"), [
+    return table(Text("Findings", "Current problems. Click a finding to open its runbook.", no_data="No findings"), [
         Column("", 'max by (severity, check, subject) (etcdmon_verdict{cluster="$cluster"})'),
         Column("Severity", label="severity", shown=Format(words=SEVERITY)),
         Column("Finding", label="check", links={"Runbook": "${monitor}/docs/runbooks/${__value.raw}"}),
-        Column("Concerns", label="subject"),
+        Column("Subject", label="subject"),
     ], sort="Severity")
 
 
@@ -53,8 +55,8 @@ def _links() -> Json:
     query = (f"-1 * {in_state('cut')} or -2 * {in_state('suspect')} or max by (from, to) (etcdmon_peer_link_rtt_seconds{CLUSTER})"
              f" or -3 * {in_state('unknown')} or 0 * {in_state('up')}")
     words = {-1: ("✕ cut", CRITICAL), -2: ("cut?", WARNING), -3: ("?", GREY), 0: ("up", OK), None: ("·", GREY)}
-    return matrix(Text("Links between members", "Mean round trip from the member of the row to that of the column. Above 150 ms, elections become likely.",
-                       "Partition", "Only for clusters of 2 to 16 members"),
+    return matrix(Text("Peer links", "Mean round-trip time between members, from row to column. Above 150 ms, elections become likely.",
+                       "Partition", "Only available for clusters of 2 to 16 members"),
                   query, "from", "to", Format("s", Limits(warning=0.15), words))
 
 
@@ -63,18 +65,18 @@ def _members() -> Json:
         return series.member(name, MEMBERS, ID)
 
     dashboard = "/d/etcd-monitor-member?var-datasource=${datasource}&var-cluster=${cluster:percentencode}&var-member=${__value.raw}&${__url_time_range}"
-    return table(Text("Members", "One row for each member. Select its name for details. The size of a member that is down is the last known one."), [
+    return table(Text("Members", "Click a member's name for details. If a member is down, its last known database size is shown."), [
         Column("", f"max by ({ID}, version) (etcdmon_member_info{MEMBERS})"),
         Column("", f"max by ({ID}, reach) (etcdmon_member_reach{MEMBERS})"),
-        Column("Member", label="member", links={"Dashboard of this member": dashboard}),
-        Column("Id", label="member_id", links={"Open in etcd-monitor": "${monitor}/ui/c/${cluster:percentencode}/members/${__value.raw}"}),
+        Column("Member", label="member", links={"Member dashboard": dashboard}),
+        Column("ID", label="member_id", links={"Open in etcd-monitor": "${monitor}/ui/c/${cluster:percentencode}/members/${__value.raw}"}),
         Column("State", label="reach", shown=Format(words=series.REACH)),
         Column("Role", series.role(MEMBERS, ID), shown=Format(words=series.ROLE)),
         Column("Version", label="version"),
         Column("Database", f"max by ({ID}) (etcdmon_member_db_size_bytes{MEMBERS})", shown=series.BYTES),
-        Column("Entries behind", value("lag_entries"), shown=Format(limits=Limits(warning=1000))),
-        Column("Status call", value("pulse_rtt_seconds"), shown=series.SECONDS),
-        Column("WAL fsync, P99", value("wal_fsync_p99_seconds"), shown=Format("s", Limits(warning=0.5, critical=1))),
+        Column("Lag (entries)", value("lag_entries"), shown=Format(limits=Limits(warning=1000))),
+        Column("Status latency", value("pulse_rtt_seconds"), shown=series.SECONDS),
+        Column("WAL fsync p99", value("wal_fsync_p99_seconds"), shown=Format("s", Limits(warning=0.5, critical=1))),
         Column("CPU cores", value("cpu_cores"), shown=Format(decimals=2)),
         Column("Memory", value("resident_memory_bytes"), shown=series.BYTES),
     ], sort="Member")
@@ -82,24 +84,24 @@ def _members() -> Json:
 
 def _latency() -> Section:
     def quantiles(kind: str) -> "dict[str, str]":
-        return {f"P{q}": _of(f"{kind}_latency_p{q}_seconds") for q in (50, 95, 99)}
+        return {f"p{q}": _of(f"{kind}_latency_p{q}_seconds") for q in (50, 95, 99)}
 
     return Section("Latency", [
         Line(8, [
-            graph(Text("Reads", "Linearizable reads, measured by etcd or, where it does not measure them, by the monitor's probes."
-                       " Act if the median stays above 100 ms.", "HighLatency", "Known after one minute, P99 after ten."),
+            graph(Text("Read latency", "Latency of linearizable reads, from etcd's metrics if available, otherwise from the monitor's probes."
+                       " Take action if the median stays above 100 ms.", "HighLatency", "Available after 1 minute, p99 after 10 minutes"),
                   quantiles("read"), Format("s", Limits(warning=0.1))),
-            graph(Text("Writes", "Each write waits for the disks of a majority. Look at the disks first if it is slow.", "etcdGRPCRequestsSlow",
-                       "Known after one minute, P99 after ten."),
+            graph(Text("Write latency", "A majority of members must persist each write. If writes are slow, check the disks first.", "etcdGRPCRequestsSlow",
+                       "Available after 1 minute, p99 after 10 minutes"),
                   quantiles("write"), Format("s", Limits(critical=0.15))),
         ]),
         Line(8, [
-            graph(Text("WAL fsync, P99", "Good disks stay below 10 ms. Above 500 ms, elections become likely.", "etcdHighFsyncDurations"),
+            graph(Text("WAL fsync p99", "Good disks stay below 10 ms. Above 500 ms, elections become likely.", "etcdHighFsyncDurations"),
                   {"{{member}}": _each("wal_fsync_p99_seconds")}, Format("s", Limits(info=0.01, warning=0.5, critical=1))),
-            graph(Text("Database commit, P99", "Good disks stay below 25 ms.", "etcdHighCommitDurations", "Not enough commits in the last five minutes"),
+            graph(Text("Backend commit p99", "Good disks stay below 25 ms.", "etcdHighCommitDurations", "Not enough commits in the last five minutes"),
                   {"{{member}}": _each("backend_commit_p99_seconds")}, Format("s", Limits(info=0.025, warning=0.25))),
-            graph(Text("Apply, P99", "Time to apply a request. Expensive requests, such as large ranges, make it grow.", "ApplyLag",
-                       "Needs etcd 3.5 or newer"),
+            graph(Text("Apply duration p99", "Time to apply a request. Expensive requests, such as large range reads, increase it.", "ApplyLag",
+                       "Requires etcd 3.5 or later"),
                   {"{{member}}": _each("apply_p99_seconds")}, series.SECONDS),
         ])])
 
@@ -107,23 +109,23 @@ def _latency() -> Section:
 def _space_and_raft() -> Section:
     quota = f"max(etcdmon_member_db_quota_bytes{CLUSTER})"
     full_in = f"({quota} - {_of('db_size_bytes')}) / ({_of('db_growth_bytes_per_second')} > 0)"
-    return Section("Space and raft", [
+    return Section("Storage and Raft", [
         Line(8, [
-            graph(Text("Database", "The largest member's file and its part in use. A defragmentation frees the difference.",
+            graph(Text("Database size", "Size of the largest member's database file, and how much of it is in use. Defragmentation reclaims the difference.",
                        "etcdDatabaseHighFragmentationRatio"),
-                  {"file": _of("db_size_bytes"), "in use": _of("db_size_in_use_bytes"), "quota": quota}, series.BYTES),
-            graph(Text("Time until the database is full", "At the growth of the last hour. Act below four hours.", "etcdExcessiveDatabaseGrowth",
-                       "Does not grow, or less than an hour of data"),
+                  {"file size": _of("db_size_bytes"), "in use": _of("db_size_in_use_bytes"), "quota": quota}, series.BYTES),
+            graph(Text("Time until the database is full", "Based on the last hour's growth. Take action below 4 hours.", "etcdExcessiveDatabaseGrowth",
+                       "Not growing, or less than an hour of data"),
                   {"full in": full_in}, Format("s", Limits(warning=4 * series.HOUR, low=True))),
-            graph(Text("Keys", "A number that only grows points to keys that nothing deletes."), {"keys": f"max({_each('keys')})"}),
+            graph(Text("Keys", "A count that keeps growing suggests that keys are never deleted."), {"keys": f"max({_each('keys')})"}),
         ]),
         Line(8, [
-            graph(Text("Raft term", "Each election raises it.", "LeaderChanges"), {"term": _of("raft_term")}, Format("none")),
-            graph(Text("Entries behind the leader", "A member that stays behind is slow or badly connected.", "RevisionStall"),
+            graph(Text("Raft term", "The term increases with each election.", "LeaderChanges"), {"term": _of("raft_term")}, Format("none")),
+            graph(Text("Replication lag", "Entries behind the leader. A member that keeps lagging is slow or has a poor connection.", "RevisionStall"),
                   {"{{member}}": _each("lag_entries")}, Format(limits=Limits(warning=1000))),
-            graph(Text("Pending proposals", "Writes that wait for a majority.", "PendingProposals"),
+            graph(Text("Pending proposals", "Writes waiting to be committed by a majority.", "PendingProposals"),
                   {"{{member}}": _each("proposals_pending")}, Format(limits=Limits(warning=5))),
-            graph(Text("Late heartbeats", "Heartbeats that the leader sent too late, mostly because of a slow disk or too little CPU.", "HeartbeatFailures"),
+            graph(Text("Late heartbeats", "Heartbeats that the leader sent too late, usually because of a slow disk or CPU starvation.", "HeartbeatFailures"),
                   {"{{member}}": _each("heartbeat_failures_per_second")}, Format("suffix:/s", Limits(warning=0.1))),
         ])])
 
@@ -131,23 +133,25 @@ def _space_and_raft() -> Section:
 def _load_and_hosts() -> Section:
     return Section("Load and hosts", [
         Line(8, [
-            graph(Text("Requests", "Requests that clients start. Shows whether the load or the cluster changed."),
+            graph(Text("Requests", "Rate of client requests. Use it to tell a change in load from a change in the cluster."),
                   {"reads": f"sum({_each('read_requests_per_second')})", "writes": f"sum({_each('write_requests_per_second')})"}, series.RATE),
-            graph(Text("Failed requests", "Share of requests that failed with a server-side error.", "etcdHighNumberOfFailedGRPCRequests"),
+            graph(Text("Failed requests", "Percentage of requests that failed with a server-side error.", "etcdHighNumberOfFailedGRPCRequests"),
                   {"failed": _of("error_ratio")}, Format("percentunit", Limits(warning=0.01, critical=0.05))),
             graph(Text("Watchers", "Slow watchers have fallen behind: their clients see changes late.", "SlowWatchers"),
                   {"watchers": f"sum({_each('watchers')})", "slow": f"sum({_each('slow_watchers')})"}),
-            graph(Text("Round trip to the slowest peer, P99", "Above 150 ms, elections become likely.", "etcdMemberCommunicationSlow",
-                       "One member, or no round trip in the last five minutes"),
+            graph(Text("Peer round-trip time p99", "Round-trip time to each member's slowest peer. Above 150 ms, elections become likely.",
+                       "etcdMemberCommunicationSlow",
+                       "Single-member cluster, or no samples in the last five minutes"),
                   {"{{member}}": _each("peer_rtt_p99_seconds")}, Format("s", Limits(warning=0.15))),
         ]),
         Line(8, [
-            graph(Text("CPU", "Cores that etcd uses."), {"{{member}}": _each("cpu_cores")}),
-            graph(Text("Memory", "Resident memory of etcd. It grows with the database and with watchers."),
+            graph(Text("CPU", "CPU cores used by etcd."), {"{{member}}": _each("cpu_cores")}),
+            graph(Text("Memory", "Resident memory of etcd. It grows with the database size and the number of watchers."),
                   {"{{member}}": _each("resident_memory_bytes")}, series.BYTES),
-            graph(Text("File descriptors", "Share of the limit. At 100 % etcd accepts no connections.", "FdHigh"),
+            graph(Text("File descriptors", "Open file descriptors, relative to the limit. At 100 %, etcd cannot accept connections.", "FdHigh"),
                   {"{{member}}": f"{_each('open_fds')} / {_each('max_fds')}"}, Format("percentunit", Limits(warning=0.8, critical=0.9), maximum=1)),
-            graph(Text("Free disk space", "Of the file system with the data.", no_data="Needs node_exporter: set node_exporter_url"),
+            graph(Text("Free disk space", "Free space on the file system that holds the data directory.",
+                       no_data="Requires node_exporter: set node_exporter_url"),
                   {"{{member}}": _each("disk_free_bytes")}, series.BYTES),
         ])])
 
@@ -159,10 +163,11 @@ def board(monitor_url: str) -> Board:
         variables=[query_variable("cluster", "Cluster", "label_values(etcdmon_cluster_view_timestamp_seconds, cluster)"),
                    query_variable("members", "Members", f"label_values(etcdmon_member_info{CLUSTER}, member)", several=True),
                    monitor_variable(monitor_url, CLUSTER)],
-        annotations=[annotation("Election", INFO, f"etcdmon_cluster_raft_term{CLUSTER}", "The raft term rose."),
-                     annotation("Alert", WARNING, 'etcdmon_alerts{cluster="$cluster",state="firing"}', "One more alert fires."),
+        annotations=[annotation("Election", INFO, f"etcdmon_cluster_raft_term{CLUSTER}", "The Raft term increased."),
+                     annotation("Alert", WARNING, 'etcdmon_alerts{cluster="$cluster",state="firing"}', "A new alert started firing."),
                      annotation("Restart", GREY, f"etcdmon_member_restarts_15m{CLUSTER}", "A member restarted.")],
         sections=[
             Section("", [_facts(), Line(7, [_findings(), _links()]), Line(7, [_members()]),
-                         Line(6, [timeline(Text("Who led, who was down", "A gap: not known."), series.presence(MEMBERS), "{{member}}", series.PRESENCE)])]),
+                         Line(6, [timeline(Text("Leadership and availability", "A gap means that the state is unknown."),
+                                           series.presence(MEMBERS), "{{member}}", series.PRESENCE)])]),
             _latency(), _space_and_raft(), _load_and_hosts()])

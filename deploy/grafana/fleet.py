@@ -13,16 +13,17 @@ def _counts() -> Line:
     at_risk = (f"(min{BY}(etcdmon_cluster_failures_tolerated{SELECTOR}) == bool 0)"
                f" * (max{BY}(etcdmon_cluster_voters{SELECTOR}) > bool 2)")
     return Line(4, [
-        stat(Text("Clusters", "Clusters that are monitored."), f"count(max{BY}(etcdmon_cluster_view_timestamp_seconds{SELECTOR}))"),
-        stat(Text("With problems", "Clusters that are not healthy. The table below shows them first."),
+        stat(Text("Clusters", "Number of monitored clusters."), f"count(max{BY}(etcdmon_cluster_view_timestamp_seconds{SELECTOR}))"),
+        stat(Text("Unhealthy", "Clusters that are not healthy. The table below shows them first."),
              f"sum(min{BY}(etcdmon_cluster_healthy{SELECTOR}) == bool 0)", ONE_OR_MORE),
-        stat(Text("Without quorum", "Clusters that accept no writes. Act at once.", "QuorumLost"),
+        stat(Text("Without quorum", "Clusters that cannot accept writes. Take action immediately.", "QuorumLost"),
              f"sum(min{BY}(etcdmon_cluster_has_quorum{SELECTOR}) == bool 0)", Format(limits=Limits(critical=1))),
-        stat(Text("No more member can fail", "Clusters of three or more voters that stop if one more member fails.", "QuorumAtRisk"),
+        stat(Text("Quorum at risk", "Clusters of three or more voters that lose quorum if one more voter fails.", "QuorumAtRisk"),
              f"sum({at_risk})", ONE_OR_MORE),
-        stat(Text("Alerts", "Alerts of etcd-monitor that fire."), f'sum(max{BY}(etcdmon_alerts{{state="firing",cluster=~"$clusters"}}))', ONE_OR_MORE,
+        stat(Text("Alerts", "Number of alerts that are firing in etcd-monitor."),
+             f'sum(max{BY}(etcdmon_alerts{{state="firing",cluster=~"$clusters"}}))', ONE_OR_MORE,
              link="${monitor}/ui/alerts"),
-        stat(Text("Oldest evaluation", "Time since the least recently evaluated cluster was evaluated. From two minutes on, the other values are out of date.",
+        stat(Text("Oldest evaluation", "Longest time since a cluster was last evaluated. At 2 minutes or more, the other values are stale.",
                   "MonitorStalled"),
              f"max(time() - {series.cluster('view_timestamp_seconds', SELECTOR, BY)})", Format("s", Limits(warning=120), decimals=0)),
     ])
@@ -30,44 +31,44 @@ def _counts() -> Line:
 
 def _clusters() -> Json:
     dashboard = "/d/etcd-monitor-cluster?var-datasource=${datasource}&var-cluster=${__value.raw}&${__url_time_range}"
-    return table(Text("Clusters", "One row for each cluster. Select its name for details."), [
-        Column("Cluster", label="cluster", links={"Dashboard of this cluster": dashboard, "Open in etcd-monitor": "${monitor}/ui/c/${__value.raw}"}),
+    return table(Text("Clusters", "Click a cluster's name for details."), [
+        Column("Cluster", label="cluster", links={"Cluster dashboard": dashboard, "Open in etcd-monitor": "${monitor}/ui/c/${__value.raw}"}),
         Column("State", series.state(SELECTOR, BY), shown=Format(words=series.STATE)),
         Column("Failures tolerated", f"min{BY}(etcdmon_cluster_failures_tolerated{SELECTOR})", shown=Format(limits=Limits(warning=1, low=True))),
         Column("Voters up", series.cluster("available_voters", SELECTOR, BY)),
         Column("Voters", series.cluster("voters", SELECTOR, BY)),
         Column("Alerts", f'max{BY}(etcdmon_alerts{{state="firing",cluster=~"$clusters"}})', shown=ONE_OR_MORE),
-        Column("Elections, 1 h", f"max{BY}(increase(etcdmon_cluster_leader_changes_total{SELECTOR}[1h]))",
+        Column("Elections (1 h)", f"max{BY}(increase(etcdmon_cluster_leader_changes_total{SELECTOR}[1h]))",
                shown=Format(limits=Limits(warning=3), decimals=0)),
-        Column("Database, of quota", series.quota_share(SELECTOR, BY), shown=series.QUOTA_SHARE),
+        Column("Quota usage", series.quota_share(SELECTOR, BY), shown=series.QUOTA_SHARE),
         Column("Requests", series.cluster("requests_per_second", SELECTOR, BY), shown=series.RATE),
-        Column("Writes, P95", series.cluster("write_latency_p95_seconds", SELECTOR, BY), shown=series.SECONDS),
-        Column("Backup", series.backup_age(SELECTOR, BY), shown=series.BACKUP_AGE, no_value="not known"),
-        Column("Certificates", series.days_left(SELECTOR, BY), shown=series.DAYS_LEFT, no_value="no TLS"),
+        Column("Write latency p95", series.cluster("write_latency_p95_seconds", SELECTOR, BY), shown=series.SECONDS),
+        Column("Backup age", series.backup_age(SELECTOR, BY), shown=series.BACKUP_AGE, no_value="unknown"),
+        Column("Certificate expiry", series.days_left(SELECTOR, BY), shown=series.DAYS_LEFT, no_value="no TLS"),
     ], sort="State")
 
 
 def _monitors() -> Section:
     # Other programs have process_* too.
     own = " and on (instance, job) etcdmon_build_info"
-    return Section("The monitors themselves", [
+    return Section("Self-monitoring", [
         Line(7, [
-            table(Text("Monitors", "Programs that Prometheus scrapes, and whether their notifications are delivered and stored."), [
+            table(Text("Monitors", "The etcd-monitor instances that Prometheus scrapes, and whether they can deliver and store notifications."), [
                 Column("Address", label="instance"),
                 Column("Version", label="version"),
                 Column("", "max by (instance, version) (etcdmon_build_info)"),
-                Column("Running for", "max by (instance) (etcdmon_uptime_seconds)", shown=series.SECONDS),
+                Column("Uptime", "max by (instance) (etcdmon_uptime_seconds)", shown=series.SECONDS),
                 Column("CPU", f"max by (instance) (rate(process_cpu_seconds_total[$__rate_interval]){own})", shown=Format("percentunit")),
                 Column("Memory", f"max by (instance) (process_resident_memory_bytes{own})", shown=series.BYTES),
-                Column("Waiting", "sum by (instance) (etcdmon_outbox_waiting)", shown=Format()),
-                Column("Given up", "sum by (instance) (etcdmon_outbox_dead_letters)", shown=ONE_OR_MORE),
+                Column("Queued", "sum by (instance) (etcdmon_outbox_waiting)", shown=Format()),
+                Column("Undelivered", "sum by (instance) (etcdmon_outbox_dead_letters)", shown=ONE_OR_MORE),
                 Column("State", "max by (instance) (etcdmon_state_db_failing)",
                        shown=Format(words={0: ("saved", OK), 1: ("not saved", CRITICAL)})),
             ]),
-            graph(Text("Ignored rounds", "Share of the monitor's rounds without a result, because the monitor itself was delayed or disconnected."
-                       " While it is high, members may fail unnoticed.", "MonitorIsolated"),
+            graph(Text("Ignored rounds", "Percentage of check rounds that were ignored because the monitor itself was delayed or disconnected."
+                       " While it is high, member failures can go undetected.", "MonitorIsolated"),
                   {"{{cluster}}": series.ignored_rounds(SELECTOR, BY)}, Format("percentunit", Limits(warning=0.5), maximum=1)),
-            graph(Text("Notifications", "Attempts to deliver a notification, by outcome. Rejected ones are not repeated.", "ChannelBroken",
+            graph(Text("Notifications", "Delivery attempts by outcome. Rejected notifications are not retried.", "ChannelBroken",
                        "No notification channel is enabled."),
                   {"{{outcome}}": "sum by (outcome) (increase(etcdmon_notification_attempts_total[$__rate_interval]))"}),
         ])])
@@ -80,15 +81,16 @@ def board(monitor_url: str) -> Board:
                    monitor_variable(monitor_url, "")],
         sections=[
             Section("", [_counts(), Line(9, [_clusters()]),
-                         Line(7, [timeline(Text("State", "When each cluster was healthy. A gap: not known."), series.state(SELECTOR, BY),
+                         Line(7, [timeline(Text("State", "Health of each cluster over time. A gap means that the state is unknown."),
+                                           series.state(SELECTOR, BY),
                                            "{{cluster}}", series.STATE)])]),
             Section("Load", [Line(7, [
-                graph(Text("Database, share of its quota", "The largest member of each cluster. At 100 % etcd refuses writes.", "QuotaSteps"),
+                graph(Text("Quota usage", "Size of each cluster's largest database, relative to its quota. At 100 %, etcd rejects writes.", "QuotaSteps"),
                       {"{{cluster}}": series.quota_share(SELECTOR, BY)}, series.QUOTA_SHARE),
-                graph(Text("Writes, P95", "Latency of writes. Compare a cluster with its own past.", "etcdGRPCRequestsSlow",
-                           "Known after one minute."),
+                graph(Text("Write latency p95", "Compare each cluster with its own history.", "etcdGRPCRequestsSlow",
+                           "Available after 1 minute"),
                       {"{{cluster}}": series.cluster("write_latency_p95_seconds", SELECTOR, BY)}, series.SECONDS),
-                graph(Text("Requests", "Unary gRPC requests of all members of a cluster."),
+                graph(Text("Requests", "Rate of unary gRPC requests across all members of each cluster."),
                       {"{{cluster}}": series.cluster("requests_per_second", SELECTOR, BY)}, series.RATE),
             ])]),
             _monitors()])

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Writes the Grafana dashboards in dashboards/, and the Helm chart's copies of them and of the rules for Prometheus.
+"""Writes the Grafana dashboards in dashboards/, and the Helm chart's copies of them and of the Prometheus rules.
 
-  generate.py                                                  writes them again after a change
-  generate.py --output=DIR --monitor-url=https://HOST:PORT     the same, with links that lead to this URL of the monitor
-  generate.py --check                                          fails if the files differ, or name an unknown series or runbook"""
+  generate.py                                                  regenerates them after a change
+  generate.py --output=DIR --monitor-url=https://HOST:PORT     writes the dashboards to DIR, with links to this monitor URL
+  generate.py --check                                          fails if the files are out of date, or refer to an unknown series or runbook"""
 
 import argparse
 import json
@@ -56,14 +56,14 @@ def faults() -> Iterator[str]:
             yield f"{name}: docs/api.md does not list {unknown}"
         for runbook in sorted(set(re.findall(r"/docs/runbooks/(\w+)", text))):
             if not (DOCS / "runbooks" / f"{runbook}.md").exists():
-                yield f"{name}: there is no runbook {runbook}"
+                yield f"{name}: runbook {runbook} does not exist"
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description="Writes the Grafana dashboards.")
-    parser.add_argument("--output", type=Path, metavar="DIR", help="write only the dashboards, to this folder")
+    parser.add_argument("--output", type=Path, metavar="DIR", help="write only the dashboards, to this directory")
     parser.add_argument("--monitor-url", default="", metavar="URL", help="URL of etcd-monitor for links; default: the address that Prometheus scrapes")
-    parser.add_argument("--check", action="store_true", help="write nothing; fail if a file is out of date")
+    parser.add_argument("--check", action="store_true", help="do not write anything; fail if a file is out of date")
     arguments = parser.parse_args()
     if arguments.check:
         found = list(faults())

@@ -14,7 +14,7 @@ OK, INFO, WARNING, CRITICAL, GREY = "#278e4f", "#387cda", "#a77213", "#d65040", 
 LINES = ("#3f7bda", "#198b83", "#9f5ed4", "#c4558d")
 PLAIN = "text"  # the theme's own text colour
 
-NOT_SCRAPED = "No value: does Prometheus scrape etcd-monitor?"
+NOT_SCRAPED = "No data. Is Prometheus scraping etcd-monitor?"
 UNKNOWN = "—"
 
 

@@ -33,7 +33,7 @@ class Panels(unittest.TestCase):
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
 
     def test_a_member_that_is_down_has_no_gap(self) -> None:
-        for board, title in (("cluster", "Who led, who was down"), ("member", "Up, and leading")):
+        for board, title in (("cluster", "Leadership and availability"), ("member", "Leadership and availability")):
             with self.subTest(board):
                 self.shows(query_of(board, title), MEMBERS, {'{member="m1"}': 2, '{member="m2"}': 1, '{member="m3"}': 0})
 

@@ -13,11 +13,11 @@ QUOTA_SHARE = Format("percentunit", Limits(warning=0.75, critical=0.85), maximum
 BACKUP_AGE = Format("suffix:h", Limits(warning=36, critical=72), decimals=0)
 DAYS_LEFT = Format("suffix:d", Limits(warning=30, critical=7, low=True), decimals=0)
 
-STATE: Words = {0: ("Quorum is lost", CRITICAL), 1: ("Has problems", WARNING), 2: ("Healthy", OK)}
+STATE: Words = {0: ("Quorum lost", CRITICAL), 1: ("Unhealthy", WARNING), 2: ("Healthy", OK)}
 ROLE: Words = {0: ("follower", "text"), 1: ("leader", OK), 2: ("learner", GREY)}
-PRESENCE: Words = {0: ("down", CRITICAL), 1: ("up", GREY), 2: ("leads", OK)}
+PRESENCE: Words = {0: ("down", CRITICAL), 1: ("up", GREY), 2: ("leader", OK)}
 REACH: Words = {"reachable": ("up", OK), "suspect": ("suspect", WARNING), "unreachable": ("unreachable", CRITICAL), "hung": ("hung", CRITICAL),
-                "backend_busy": ("database busy", WARNING), "defragmenting": ("defragmenting", GREY), "unknown": ("not known", GREY)}
+                "backend_busy": ("database busy", WARNING), "defragmenting": ("defragmenting", GREY), "unknown": ("unknown", GREY)}
 
 
 def cluster(name: str, selector: str, by: str = "") -> str:
