@@ -1,6 +1,6 @@
 apiVersion: v2
 name: etcd-monitor
-description: Watches the etcd of a Kubernetes control plane, or any other etcd cluster
+description: Monitors the etcd cluster of a Kubernetes control plane, or any other etcd cluster
 type: application
 version: 0.4.0
 appVersion: 0.4.0

@@ -43,7 +43,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- $files := (include "etcd-monitor.distribution" . | fromYaml).certificates | default dict -}}
 {{- range $key, $value := .Values.host.certificates }}{{ with $value }}{{ $_ := set $files $key . }}{{ end }}{{ end -}}
 {{- if not (and $files.path $files.cert $files.key) -}}
-{{- fail (printf "mode host with distribution %s: the nodes have no client certificate that a pod can use. Create one, put it into a Secret and set etcd.tls.existingSecret, or set host.certificates" .Values.distribution) -}}
+{{- fail (printf "mode host with distribution %s: the nodes do not have a client certificate that a pod can use. Create one, store it in a Secret and set etcd.tls.existingSecret, or set host.certificates" .Values.distribution) -}}
 {{- end -}}
 {{- toYaml $files -}}
 {{- end }}
@@ -63,9 +63,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- else if or $etcd.endpoints $etcd.discovery_srv -}}
 []
 {{- else -}}
-{{- $advice := "Name one member: --set 'etcd.endpoints={https://10.0.0.1:2379}'" -}}
-{{- if eq .Values.distribution "kops" }}{{ $advice = "Only control-plane nodes reach etcd: set mode=host" }}{{ end -}}
-{{- .Values.etcd.endpoints | default (index $known .Values.mode) | required (printf "etcd.endpoints is empty, and distribution %s with mode %s has no address that is always right. %s" .Values.distribution .Values.mode $advice) | toYaml -}}
+{{- $advice := "Specify at least one member: --set 'etcd.endpoints={https://10.0.0.1:2379}'" -}}
+{{- if eq .Values.distribution "kops" }}{{ $advice = "Only control-plane nodes can reach etcd: set mode=host" }}{{ end -}}
+{{- .Values.etcd.endpoints | default (index $known .Values.mode) | required (printf "etcd.endpoints is empty, and distribution %s with mode %s has no default endpoint. %s" .Values.distribution .Values.mode $advice) | toYaml -}}
 {{- end -}}
 {{- end }}
 

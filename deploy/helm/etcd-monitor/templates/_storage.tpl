@@ -36,7 +36,7 @@ emptyDir: {}
 {{- end -}}
 {{- end -}}
 {{- if not $lasts -}}
-{{- $own := ternary "" "set persistence.enabled=true and use a directory below /var/lib/etcd-monitor, " (gt (int $.Values.replicas) 1) -}}
+{{- $own := ternary "" "set persistence.enabled=true and use a directory under /var/lib/etcd-monitor, " (gt (int $.Values.replicas) 1) -}}
 {{- fail (printf "config.backup.directory: %s is not on a persistent volume, so the backups would be deleted with the pod. Use config.backup.s3, %sor mount a volume there with extraVolumes and extraVolumeMounts" $directory $own) -}}
 {{- end -}}
 {{- end -}}

@@ -1,16 +1,16 @@
 {{- $api := include "etcd-monitor.api" . | fromYaml }}
 {{- $onHost := eq .Values.mode "host" }}
 {{- if and $api.clearText (not $api.loopback) }}
-{{- fail "config.api.auth: passwords and tokens would cross the network in clear text. Set config.api.tls, or config.api.auth.allow_plain_http=true if an ingress or a service mesh encrypts" }}
+{{- fail "config.api.auth: passwords and tokens would be sent over the network in clear text. Set config.api.tls, or config.api.auth.allow_plain_http=true if an ingress or a service mesh encrypts the traffic" }}
 {{- end }}
 {{- $hasStandby := gt (int .Values.replicas) 1 }}
 {{- if $hasStandby }}
 {{- $config := include "etcd-monitor.config" . | fromYaml }}
 {{- if not (dig "fleet" "enabled" false $config) }}
-{{- fail "replicas: several monitors need config.fleet.enabled=true and config.storage with PostgreSQL. Otherwise each sends its own alerts" }}
+{{- fail "replicas: multiple monitors require config.fleet.enabled=true and config.storage with PostgreSQL. Otherwise each monitor sends its own notifications" }}
 {{- end }}
 {{- if .Values.persistence.existingClaim }}
-{{- fail "replicas: several monitors cannot share persistence.existingClaim. PostgreSQL keeps their state" }}
+{{- fail "replicas: multiple monitors cannot share persistence.existingClaim. Their state is stored in PostgreSQL" }}
 {{- end }}
 {{- end }}
 {{- include "etcd-monitor.checkBackupStorage" . }}

@@ -18,7 +18,7 @@ spec:
   ports:
     - {name: {{ $api.scheme }}, port: {{ .Values.service.port }}, targetPort: api}
 {{- else if or .Values.ingress.enabled .Values.route.enabled .Values.serviceMonitor.enabled }}
-{{- fail "ingress, route and serviceMonitor cannot reach an API that listens on 127.0.0.1, as it does with mode: host. Set config.api.host to 0.0.0.0 and enable config.api.auth: the port is then open on the node" }}
+{{- fail "ingress, route and serviceMonitor cannot reach an API that listens on 127.0.0.1, as it does with mode: host. Set config.api.host to 0.0.0.0. This exposes the port on the node, so also enable config.api.auth" }}
 {{- end }}
 {{- if include "etcd-monitor.usesEtcdService" . }}
 ---
