@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Turns a product requirements document (PRD) into tasks, and keeps their status in tasks.json."""
+"""Turns a product requirements document (PRD) into tasks, and tracks their status in tasks.json."""
 
 from __future__ import annotations
 
@@ -32,10 +32,10 @@ EXAMPLES = """examples:
   task-master set-status --id=59 --status=in-progress
   task-master set-status --id=59,60 --status=done
 
-A task is a paragraph of the document such as
+Each task is a paragraph in the document, for example:
   **TASK_059** [HIGH]: Instance health (up/down)
 
-exit codes: 0 done; 1 a file or a task cannot be used, nothing was changed; 2 wrong arguments; 3 `next`: no task is open
+exit codes: 0 success; 1 unusable file or task (nothing was changed); 2 invalid arguments; 3 `next` found no open task
 """
 
 
@@ -69,7 +69,7 @@ def read_text(path: Path) -> str:
         text = data.decode(encoding)
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
-        raise TaskError(f"{path}:{line}: this is not text in UTF-8 or UTF-16. Save the document as plain text or Markdown in UTF-8") from None
+        raise TaskError(f"{path}:{line}: not valid UTF-8 or UTF-16. Save the document as plain text or Markdown in UTF-8") from None
     if "\0" in text:
         raise TaskError(f"{path} is not a text file. Save the document as plain text or Markdown in UTF-8")
     return text
@@ -143,11 +143,11 @@ def paragraphs(text: str, path: Path) -> Iterator[Paragraph]:
         if task:
             task.words.append(line)
         elif incomplete:
-            print(f"task-master: warning: {path}:{number} is ignored. A task is written as **TASK_001** [HIGH]: text", file=sys.stderr)
+            print(f"task-master: warning: {path}:{number} is ignored. Write tasks as **TASK_001** [HIGH]: text", file=sys.stderr)
         elif other:
             others.append(number)
     if others:
-        print(f"task-master: warning: {path}: list items without a task number are ignored, in line{'s' if len(others) > 1 else ''} {numbers(others)}",
+        print(f"task-master: warning: {path}: list items without a task number are ignored, on line{'s' if len(others) > 1 else ''} {numbers(others)}",
               file=sys.stderr)
 
 
@@ -160,14 +160,14 @@ def parse_prd(text: str, path: Path) -> list[Task]:
         if priority not in PRIORITIES:
             raise TaskError(f'{path}:{line}: unknown priority "{mark[2]}". Use {", ".join(PRIORITIES).upper()}')
         if number in tasks:
-            raise TaskError(f"{path}:{line}: TASK_{number:03} is already in line {lines[number]}. Give each task its own number")
+            raise TaskError(f"{path}:{line}: TASK_{number:03} is already defined on line {lines[number]}. Give each task its own number")
         title, *rest = re.split(r"\s[-–—]\s", without_icon(" ".join(task.words)), maxsplit=1)
         if not title:
             raise TaskError(f"{path}:{line}: TASK_{number:03} has no text")
         lines[number] = line
         tasks[number] = Task(number, title, "".join(rest), priority)
     if not tasks:
-        raise TaskError(f"{path} has no tasks. A task is written as **TASK_001** [HIGH]: text")
+        raise TaskError(f"{path} has no tasks. Write tasks as **TASK_001** [HIGH]: text")
     return list(tasks.values())
 
 
@@ -182,7 +182,7 @@ def task_from_json(row: object, where: str) -> Task:
     for name, (kind, allowed) in expected.items():
         value = row.get(name)
         if type(value) is not kind or (allowed and value not in allowed):
-            wanted = ", ".join(allowed) or {int: "a whole number", str: "a text"}[kind]
+            wanted = ", ".join(allowed) or {int: "an integer", str: "a string"}[kind]
             raise TaskError(f"{where}: {name} is {json.dumps(value)}, expected: {wanted}")
     return Task(**{name: row[name] for name in expected}, other={name: value for name, value in row.items() if name not in expected})
 
@@ -195,7 +195,7 @@ def load(path: Path) -> list[Task]:
     except json.JSONDecodeError as error:
         raise TaskError(f"{path}:{error.lineno}: invalid JSON: {error.msg}") from None
     if not isinstance(data, dict) or not isinstance(data.get("tasks"), list):
-        raise TaskError(f'{path} has no list "tasks"')
+        raise TaskError(f'{path} does not contain a "tasks" list')
     tasks = [task_from_json(row, f"{path}: task {number}") for number, row in enumerate(data["tasks"], 1)]
     if repeated := [number for number, count in Counter(task.id for task in tasks).items() if count > 1]:
         raise TaskError(f"{path}: several tasks have the id {repeated[0]}")
@@ -262,7 +262,7 @@ def parse_command(arguments: argparse.Namespace) -> int:
         lost = keep_progress(load(arguments.file) if arguments.file.exists() else [], tasks)
         if lost and not arguments.force:
             names = "".join(f"\n  {task.name} ({task.status}) {task.title}" for task in lost)
-            raise TaskError(f"{arguments.input} no longer has these tasks of {arguments.file}:{names}\n"
+            raise TaskError(f"{arguments.input} no longer contains these tasks from {arguments.file}:{names}\n"
                             "Use --force to remove them, or --file=OTHER to keep both documents")
         save(arguments.file, tasks)
     print(f"{arguments.file}: {summary(tasks, lambda task: task.priority, PRIORITIES)}")
@@ -291,7 +291,7 @@ def find(tasks: list[Task], number: int, path: Path) -> Task:
     for task in tasks:
         if task.id == number:
             return task
-    raise TaskError(f"{path} has no task {number}. `task-master list` shows all")
+    raise TaskError(f"{path} does not contain task {number}. Run `task-master list` to see all tasks")
 
 
 def show_command(arguments: argparse.Namespace) -> int:
@@ -302,11 +302,11 @@ def show_command(arguments: argparse.Namespace) -> int:
 def next_command(arguments: argparse.Namespace) -> int:
     tasks = [task for task in load(arguments.file) if task.status in OPEN]
     if not tasks:
-        print("No task is open.")
+        print("No open tasks.")
         return NOTHING_OPEN
     task = min(tasks, key=lambda task: (OPEN.index(task.status), PRIORITIES.index(task.priority)))
     show(task)
-    print(f"\n{'Start' if task.status == 'pending' else 'End'} it: task-master set-status --id={task.id} "
+    print(f"\nTo {'start' if task.status == 'pending' else 'finish'} it: task-master set-status --id={task.id} "
           f"--status={'in-progress' if task.status == 'pending' else 'done'}")
     return 0
 
@@ -326,13 +326,13 @@ def set_status_command(arguments: argparse.Namespace) -> int:
 def task_id(text: str) -> int:
     match = re.fullmatch(r"(?:TASK_)?(\d{1,9})", text.strip(), re.IGNORECASE)
     if not match:
-        raise argparse.ArgumentTypeError(f'"{text}" is not a task: use a number such as 5 or TASK_005')
+        raise argparse.ArgumentTypeError(f'"{text}" is not a valid task ID: use a number such as 5 or TASK_005')
     return int(match[1])
 
 
 def command_line() -> argparse.ArgumentParser:
     common = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
-    common.add_argument("--file", type=Path, default=Path("tasks.json"), help="file with the tasks (default: tasks.json)")
+    common.add_argument("--file", type=Path, default=Path("tasks.json"), help="the task file (default: tasks.json)")
     parser = argparse.ArgumentParser(prog="task-master", usage="task-master COMMAND [flags]", description=__doc__, epilog=EXAMPLES, allow_abbrev=False,
                                      formatter_class=lambda prog: argparse.RawDescriptionHelpFormatter(prog, max_help_position=24, width=120))
     commands = parser.add_subparsers(required=True, metavar="COMMAND [flags]", title="commands", prog="task-master")
@@ -342,17 +342,17 @@ def command_line() -> argparse.ArgumentParser:
         added.set_defaults(run=run)
         return added
 
-    parse = command("parse-prd", "read the tasks of a document; known tasks keep their status", parse_command)
+    parse = command("parse-prd", "read tasks from a document; existing tasks keep their status", parse_command)
     parse.add_argument("--input", type=Path, required=True, metavar="FILE", help="the document: Markdown or plain text")
-    parse.add_argument("--force", action="store_true", help="remove tasks that the document no longer has, also those with a status")
+    parse.add_argument("--force", action="store_true", help="remove tasks that are no longer in the document, even if their status has changed")
     tasks = command("list", "list the tasks", list_command)
     tasks.add_argument("--status", choices=STATUSES, help="only tasks with this status")
     tasks.add_argument("--priority", choices=PRIORITIES, help="only tasks with this priority")
-    command("next", "show the task to work on: one in progress, else the first with the highest priority", next_command)
-    command("show", "show one task", show_command).add_argument("id", type=task_id, metavar="ID", help="number of the task")
+    command("next", "show the task in progress, or else the first pending task with the highest priority", next_command)
+    command("show", "show one task", show_command).add_argument("id", type=task_id, metavar="ID", help="the task number")
     status = command("set-status", "set the status of tasks", set_status_command)
     status.add_argument("--id", type=lambda text: [task_id(part) for part in text.split(",")], required=True, metavar="ID[,ID...]",
-                        help="numbers of the tasks")
+                        help="the task numbers")
     status.add_argument("--status", choices=STATUSES, required=True, help="the new status")
     return parser
 
