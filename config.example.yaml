@@ -221,7 +221,7 @@ alerts:
     mute_times: []
   # Delivery failures and the daily digest. Channels: docs/channels.md.
   delivery:
-    broken_after: 10m                # after failing this long, a channel is reported through the others
+    broken_after: 10m                # a channel that fails for this long is reported through the others
     give_up_after: 24h               # a notification that is undelivered for this long becomes a dead letter
     digest_at: "09:00"               # daily digest of info alerts, for chat and email channels without min_severity; off: none
     digest_location: ""              # time zone for digest_at: Europe/Berlin; empty: the machine's time zone
@@ -423,7 +423,7 @@ backup:
     session_token: ""                # for temporary credentials
     profile: ""                      # in the shared credentials file
     instance_credentials: false      # true: use only the EC2 instance's credentials
-  scratch_directory: ""              # for test restores and unfinished S3 backups; empty: directory, or else /tmp
+  scratch_directory: ""              # for test restores, and snapshots before upload or encryption; empty: see docs/backup-storage.md
   interval: 6h                       # between backups of a cluster; 0: only `etcd-monitor backup now`, otherwise 1m to 30 days
   keep_count: 28                     # per cluster; 0: no limit; the newest good backup is never deleted
   keep_for: 30d                      # 0: no limit, otherwise at least 1h; the longest gap between backups does not count

@@ -12,8 +12,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: Prometheus gets no data from etcd-monitor.
-              description: Its etcd clusters are not monitored, or the scrape fails. Run `systemctl status etcd-monitor` on its host, then look at the targets of Prometheus.
+              summary: Prometheus is not receiving data from etcd-monitor.
+              description: Either its etcd clusters are not being monitored, or the scrape is failing. Run `systemctl status etcd-monitor` on its host, then check the Prometheus targets.
 
   - name: one of two monitors is missing, beside other targets
     interval: 1m
@@ -30,8 +30,8 @@ tests:
         exp_alerts: &b
           - exp_labels: {severity: critical, job: monitors, instance: 'b:8080'}
             exp_annotations:
-              summary: Prometheus gets no data from etcd-monitor at b:8080.
-              description: Its etcd clusters are not monitored, or the scrape fails. Run `systemctl status etcd-monitor` on its host, then look at the targets of Prometheus.
+              summary: Prometheus is not receiving data from etcd-monitor at b:8080.
+              description: Either its etcd clusters are not being monitored, or the scrape is failing. Run `systemctl status etcd-monitor` on its host, then check the Prometheus targets.
       - {alertname: EtcdMonitorMissing, eval_time: 2h, exp_alerts: *b}
 
   - name: the only monitor is missing
@@ -67,7 +67,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: 'm:8080', cluster: shop}
             exp_annotations:
-              summary: 'etcd-monitor cannot judge shop: it is delayed or disconnected itself.'
+              summary: 'etcd-monitor cannot evaluate shop: the monitor itself is delayed or disconnected.'
               runbook_url: http://m:8080/docs/runbooks/MonitorIsolated
       - {alertname: EtcdMonitorCannotNotify, eval_time: 14m, exp_alerts: []}
       - alertname: EtcdMonitorCannotNotify
@@ -75,7 +75,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: 'm:8080', channel: slack}
             exp_annotations:
-              summary: Notifications have waited for the channel slack of etcd-monitor for 15 minutes.
+              summary: Notifications for channel slack have been queued in etcd-monitor for 15 minutes.
               runbook_url: http://m:8080/docs/runbooks/ChannelBroken
       - alertname: EtcdMonitorStateNotSaved
         eval_time: 5m
@@ -107,7 +107,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: 'm:8080', cluster: shop}
             exp_annotations:
-              summary: shop has lost quorum and accepts no writes.
+              summary: shop has lost quorum and cannot accept writes.
               runbook_url: http://m:8080/docs/runbooks/QuorumLost
       - {alertname: EtcdQuorumAtRisk, eval_time: 59m, exp_alerts: []}
       - alertname: EtcdQuorumAtRisk
@@ -115,7 +115,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: 'm:8080', cluster: shop}
             exp_annotations:
-              summary: shop stops if one more member fails.
+              summary: shop will lose quorum if one more member fails.
               runbook_url: http://m:8080/docs/runbooks/QuorumAtRisk
       - {alertname: EtcdMemberUnreachable, eval_time: 1m, exp_alerts: []}
       - alertname: EtcdMemberUnreachable
@@ -144,7 +144,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: 'm:8080', cluster: shop, member: s1, member_id: a1}
             exp_annotations:
-              summary: The database of s1 in shop uses 90% of its quota. At 100 % etcd refuses writes.
+              summary: The database of s1 in shop uses 90% of its quota. At 100%, etcd rejects writes.
               runbook_url: http://m:8080/docs/runbooks/QuotaSteps
       - alertname: EtcdCertificateExpiry
         eval_time: 10m

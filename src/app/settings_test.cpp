@@ -393,8 +393,10 @@ TEST(Help, NamesEveryFlagOnce) {
   const auto text = config::flag_help(settings_flags());
   EXPECT_THAT(text, HasSubstr("  --max-db-size-mb <number>\n"));
   EXPECT_THAT(text, HasSubstr("Default: 8192."));
-  EXPECT_THAT(text, HasSubstr("  --api-port <number>\n        Port to listen on; 0 takes any free "
-                              "one. Default: 8080."));
+  EXPECT_THAT(
+      text,
+      HasSubstr(
+          "  --api-port <number>\n        Port to listen on; 0 picks a free port. Default: 8080."));
   EXPECT_THAT(text, HasSubstr("\nGeneral:\n  --config <file>\n"));
 }
 

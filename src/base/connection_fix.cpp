@@ -29,10 +29,10 @@ constexpr auto kConnectionFixes = std::to_array<ConnectionFix>({
     {"is signed by an unknown authority",
      "Set `--cacert` (`tls.ca_file` in the configuration) to the CA that signed etcd's "
      "certificate."},
-    {") is not for ",
+    {") is not valid for ",
      "In `--endpoints`, use a host name or address that etcd's certificate is valid for, or set "
      "`tls.server_name` in the configuration."},
-    {"wants a client certificate",
+    {"requires a client certificate",
      "etcd requires a client certificate: set `--cert` and `--key` (`tls.cert_file` and "
      "`tls.key_file` in the configuration)."},
     {"expired", ""},

@@ -216,7 +216,7 @@ std::string in_command_line_terms(std::string message, const config::ParsedFlags
   constexpr std::array kTerms{
       Term{"/api/v1/rules lists", "`etcd-monitor rules list` lists"},
       Term{"/api/v1/repairs lists", "`etcd-monitor repair list` lists"},
-      Term{"/api/v1/maintenance lists all", "see `etcd-monitor maintenance status`"},
+      Term{"/api/v1/maintenance lists them", "see `etcd-monitor maintenance status`"},
       Term{"be before \"to\"", "be before --to"}, Term{"be after \"to\"", "be after --to"}};
   for (const auto& [api, command_line] : kTerms) {
     if (const auto at = message.find(api); at != std::string::npos)

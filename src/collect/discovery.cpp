@@ -36,7 +36,7 @@ Task<Result<std::vector<std::string>>> discover_endpoints(net::Resolver& resolve
       co_return Error{
           ErrorCode::kNotFound,
           fmt::format("no SRV record _etcd-client-ssl{0}._tcp.{1} or _etcd-client{0}._tcp.{1}: {2}",
-                      suffix, domain, plain ? "empty answer" : plain.error().message),
+                      suffix, domain, plain ? "empty response" : plain.error().message),
           Cause::kDns};
     }
   }

@@ -109,7 +109,7 @@ Task<> LatencyProbes::run(std::vector<WatchPtr> watches) {
   running_ = true;
   ++runs_;
   const auto voter = next_voter(watches);
-  std::string reason = "no voter answers and knows a leader";
+  std::string reason = "no responding voter has a leader";
   if (voter) {
     reason = co_await read(voter);
   } else {
@@ -132,11 +132,11 @@ Task<std::string> LatencyProbes::read(WatchPtr watch) {
   co_await watch->linearizable_read();
   const auto& outcome = watch->facts().linearizable_read;
   // Another read was running, or the answer was discarded.
-  if (!outcome || outcome->sent < began) co_return std::string("the read before it has no result");
+  if (!outcome || outcome->sent < began) co_return std::string("the preceding read has no result");
   reads_.add(*outcome);
   // etcd checks the permission after it has found the quorum.
   if (outcome->ok() || etcd::is_not_authorised(*outcome->error)) co_return std::string();
-  co_return "the read before it failed: " + outcome->error->message;
+  co_return "the preceding read failed: " + outcome->error->message;
 }
 
 Task<> LatencyProbes::write_puts(std::vector<WatchPtr> watches) {

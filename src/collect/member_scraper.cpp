@@ -77,7 +77,7 @@ Task<std::optional<Error>> MemberScraper::fetch(std::size_t url_index, Deadline 
   if (!answer) co_return answer.error();
   if (answer->status != 200) {
     co_return Error{ErrorCode::kUnavailable,
-                    fmt::format("{} answered HTTP {}", url, answer->status), Cause::kNone};
+                    fmt::format("{} returned HTTP {}", url, answer->status), Cause::kNone};
   }
   const auto ended = steady_clock::now();
   const auto wall = SystemClock{}.now().wall;
@@ -90,8 +90,9 @@ Task<std::optional<Error>> MemberScraper::fetch(std::size_t url_index, Deadline 
       page_.url.clear();
     }
     co_return Error{ErrorCode::kUnavailable,
-                    other.none() ? fmt::format("{} answers, but not as etcd", url)
-                                 : fmt::format("{} is the page of member {}", url, to_hex(other)),
+                    other.none()
+                        ? fmt::format("{} responds, but is not etcd", url)
+                        : fmt::format("{} serves the metrics of member {}", url, to_hex(other)),
                     Cause::kProtocol};
   }
   keep_wanted(answer->body);

@@ -453,8 +453,8 @@ Task<Result<model::HashSample>> MemberWatch::hash(std::int64_t revision, Deadlin
   const auto reply = co_await client.hash_kv(revision, deadline);
   if (!reply) co_return reply.error();
   if (reply->header.member_id != facts_.entry.id) {
-    co_return Error{ErrorCode::kUnavailable,
-                    fmt::format("member {} answers there", to_hex(reply->header.member_id))};
+    co_return Error{ErrorCode::kUnavailable, fmt::format("member {} responds at this address",
+                                                         to_hex(reply->header.member_id))};
   }
   co_return model::HashSample{steady_clock::now(),
                               revision != 0 ? revision : reply->header.revision,

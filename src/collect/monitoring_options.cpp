@@ -11,37 +11,37 @@ const config::Schema& MonitoringOptions::schema() {
   static const auto kSchema = config::Schema::of<T>(
       "Monitoring",
       {field("pulse_interval", &T::pulse_interval,
-             "Time between two Status calls to each member; 0 turns them off.")
+             "Interval between Status calls to each member; 0 turns them off.")
            .off_or_min(100ms)
            .max(1min)
            .applies_live()
            .flag_named("pulse-interval"),
        field("health_check_interval", &T::health_check_interval,
-             "Time between two full health checks of a cluster.")
+             "Interval between full health checks of a cluster.")
            .min(1s)
            .max(1h)
            .applies_live()
            .flag_named("health-check-interval"),
        field("metrics_interval", &T::metrics_interval,
-             "Time between two scrapes of a member's /metrics.")
+             "Interval between scrapes of a member's /metrics.")
            .min(1s)
            .max(1h)
            .applies_live()
            .flag_named("metrics-interval"),
        field("election_timeout", &T::election_timeout,
-             "The --election-timeout of etcd. How fast a loss of quorum and a split brain are "
-             "reported depends on it.")
+             "The --election-timeout of etcd. It determines how quickly a loss of quorum or a "
+             "split brain is reported.")
            .min(50ms)
            .max(50s)
            .applies_live()
            .flag_named("election-timeout"),
        field("hash_check_interval", &T::hash_check_interval,
-             "Time between two comparisons of the members' data; 0 turns them off.")
+             "Interval between comparisons of the members' data; 0 turns them off.")
            .off_or_min(10s)
            .max(30 * 24h)
            .applies_live(),
        field("latency_probe", &T::latency_probe,
-             "Measure write latency every 6 s by a write that changes nothing.")
+             "Measure write latency every 6 s with a write that changes nothing.")
            .applies_live()
            .flag_named("latency-probe"),
        field(
@@ -49,7 +49,7 @@ const config::Schema& MonitoringOptions::schema() {
            "Measure write latency with a transaction that passes through raft but changes nothing.")
            .applies_live()
            .flag_named("write-probe"),
-       field("max_body", &T::max_body, "Larger /metrics pages are refused.")
+       field("max_body", &T::max_body, "Maximum size of a /metrics page; larger ones are rejected.")
            .min(64_KiB)
            .max(1_GiB)
            .flag_named("max-body")});

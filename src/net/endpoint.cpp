@@ -17,7 +17,7 @@ constexpr std::string_view kThisMachine = "127.0.0.1";
 
 Error bad(std::string_view text, std::string_view why) {
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("endpoint \"{}\": {}; write host:port, http://host:port or "
+               fmt::format("endpoint \"{}\": {}; use host:port, http://host:port or "
                            "https://host:port (IPv6 in brackets: [::1]:2379)",
                            text, why)};
 }
@@ -68,13 +68,13 @@ Result<Endpoint> parse_endpoint(std::string_view text, std::uint16_t default_por
   std::string_view rest = without_quotes(text);
   // Checked before the text appears in a message, since the part before @ may be a password.
   if (rest.find('@') != std::string_view::npos) {
-    return bad("…", "user and password do not belong into an endpoint");
+    return bad("…", "an endpoint must not contain a user or password");
   }
   if (const auto scheme_end = rest.find("://"); scheme_end != std::string_view::npos) {
     const auto scheme = to_lower(rest.substr(0, scheme_end));
     if (scheme == "unix" || scheme == "unixs") return bad(text, "Unix sockets are not supported");
     if (scheme != "http" && scheme != "https") {
-      return bad(text, fmt::format("the scheme \"{}\" is not known", scheme));
+      return bad(text, fmt::format("the scheme \"{}\" is not supported", scheme));
     }
     endpoint.tls = scheme == "https";
     endpoint.scheme_given = true;
@@ -110,7 +110,7 @@ Result<Endpoint> parse_endpoint(std::string_view text, std::uint16_t default_por
   endpoint.port = default_port;
   if (port_given) {
     const auto number = parse_port(port);
-    if (!number) return bad(text, fmt::format("\"{}\" is no port (1 to 65535)", port));
+    if (!number) return bad(text, fmt::format("\"{}\" is not a valid port (1 to 65535)", port));
     endpoint.port = *number;
   }
   return endpoint;

@@ -82,18 +82,18 @@ TEST_P(RefuseEndpoint, SaysWhy) {
   ASSERT_FALSE(endpoint);
   EXPECT_EQ(endpoint.error().code, ErrorCode::kInvalidArgument);
   EXPECT_THAT(endpoint.error().message, testing::HasSubstr(GetParam().why));
-  EXPECT_THAT(endpoint.error().message, testing::HasSubstr("write host:port"));
+  EXPECT_THAT(endpoint.error().message, testing::HasSubstr("use host:port"));
 }
 
 INSTANTIATE_TEST_SUITE_P(
     Table, RefuseEndpoint,
     testing::Values(BadEndpoint{"Empty", "", "the host is missing"},
                     BadEndpoint{"Colon", ":", "the host is missing"},
-                    BadEndpoint{"PortZero", "etcd:0", "\"0\" is no port"},
-                    BadEndpoint{"PortTooLarge", "etcd:65536", "\"65536\" is no port"},
-                    BadEndpoint{"PortEmpty", "etcd:", "\"\" is no port"},
-                    BadEndpoint{"PortSigned", "etcd:+1", "\"+1\" is no port"},
-                    BadEndpoint{"PortWithTail", "etcd:2379x", "\"2379x\" is no port"},
+                    BadEndpoint{"PortZero", "etcd:0", "\"0\" is not a valid port"},
+                    BadEndpoint{"PortTooLarge", "etcd:65536", "\"65536\" is not a valid port"},
+                    BadEndpoint{"PortEmpty", "etcd:", "\"\" is not a valid port"},
+                    BadEndpoint{"PortSigned", "etcd:+1", "\"+1\" is not a valid port"},
+                    BadEndpoint{"PortWithTail", "etcd:2379x", "\"2379x\" is not a valid port"},
                     BadEndpoint{"Path", "http://etcd:2379/metrics", "it has a path"},
                     BadEndpoint{"Query", "http://etcd:2379?x", "it has a path"},
                     BadEndpoint{"Scheme", "unix:///run/etcd", "Unix sockets are not supported"},

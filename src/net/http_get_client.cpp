@@ -59,7 +59,7 @@ using Body = std::unique_ptr<std::string, HttpGetClient::ReturnBody>;
 
 Error bad_url(std::string_view why) {
   return Error{ErrorCode::kInvalidArgument,
-               fmt::format("url: {}; write http://host:port/path or https://host:port/path", why)};
+               fmt::format("url: {}; use http://host:port/path or https://host:port/path", why)};
 }
 
 std::string request_for(const HttpUrl& url) {
@@ -102,7 +102,7 @@ Result<HttpUrl> parse_http_url(std::string_view text) {
 
   HttpUrl url{.endpoint = *std::move(endpoint), .target = std::string(text.substr(host_end))};
   if (!url.target.starts_with('/')) url.target.insert(0, "/");
-  if (url.target.find('#') != std::string::npos) return bad_url("a fragment is of no use");
+  if (url.target.find('#') != std::string::npos) return bad_url("a fragment is not allowed");
   if (std::ranges::any_of(url.target, [](char c) { return c <= ' ' || c > '~'; })) {
     return bad_url("the path has characters that must be percent-encoded");
   }
@@ -179,7 +179,8 @@ Task<Result<HttpGetClient::Answer>> HttpGetClient::Connection::get(Deadline dead
     stream_.reset();
     if (deadline_->fired()) {
       co_return detail::timeout_error(
-          doing(), fmt::format("no complete answer in time, only {} bytes of it", received_));
+          doing(),
+          fmt::format("timed out after receiving only {} bytes of the response", received_));
     }
     // The server may have closed an idle connection at the moment of its use.
     const bool stale = kept && !response_.begun() && exchanged.error().cause == Cause::kReset;
@@ -244,7 +245,7 @@ Result<void> HttpGetClient::Connection::take(std::size_t bytes) {
   ETCDMON_TRY(const auto taken, response_.feed(text));
   if (taken < bytes) {
     // Extra data: the next response on this connection could not be trusted.
-    return Error{ErrorCode::kInternal, "the peer sent more than one answer", Cause::kProtocol};
+    return Error{ErrorCode::kInternal, "the peer sent more than one response", Cause::kProtocol};
   }
   return {};
 }

@@ -200,7 +200,7 @@ TEST(HttpGetClient, AConnectionThatEndsUnderTheRequestIsReplacedOnce) {
   EXPECT_THAT(fetched.answers[1], "200 two");
   EXPECT_THAT(fetched.answers[2], HasSubstr("reset: GET http://127.0.0.1"));
   EXPECT_THAT(fetched.answers[2],
-              HasSubstr("ended the connection without an answer (does it expect https?)"));
+              HasSubstr("closed the connection without a response (does it expect https?)"));
 }
 
 TEST(HttpGetClient, AnAnswerThatBreaksOffIsNotAskedAgain) {
@@ -209,7 +209,7 @@ TEST(HttpGetClient, AnAnswerThatBreaksOffIsNotAskedAgain) {
       loop,
       fetch(loop, {{page("one")}, {"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhal", true}}, 2));
   EXPECT_THAT(fetched.answers[1], HasSubstr("reset: GET"));
-  EXPECT_THAT(fetched.answers[1], HasSubstr("in the middle of its answer"));
+  EXPECT_THAT(fetched.answers[1], HasSubstr("in the middle of its response"));
   EXPECT_THAT(fetched.answers[1], testing::Not(HasSubstr("hunter2")));
 }
 
@@ -217,7 +217,7 @@ TEST(HttpGetClient, UnaskedBytesAreNotAnAnswer) {
   Loop loop;
   const auto timeout = "HTTP/1.1 408 Request Timeout\r\nContent-Length: 0\r\n\r\n";
   const auto fetched = run(loop, fetch(loop, {{page("one") + timeout}, {page("two")}}, 2));
-  EXPECT_THAT(fetched.answers[0], HasSubstr("more than one answer"));
+  EXPECT_THAT(fetched.answers[0], HasSubstr("more than one response"));
   EXPECT_EQ(fetched.answers[1], "200 two");
   EXPECT_EQ(fetched.connections, 2);
 }
@@ -228,7 +228,7 @@ TEST(HttpGetClient, ADripEndsAtTheDeadline) {
       loop,
       fetch(loop, {{"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhal", false, 1, true}}, 1, 60ms));
   EXPECT_THAT(fetched.answers[0], HasSubstr("timeout: GET http://127.0.0.1"));
-  EXPECT_THAT(fetched.answers[0], HasSubstr("only 41 bytes of it"));
+  EXPECT_THAT(fetched.answers[0], HasSubstr("only 41 bytes of the response"));
 }
 
 TEST(HttpGetClient, AHugeBodyIsRefused) {

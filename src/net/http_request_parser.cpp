@@ -38,10 +38,9 @@ int status_of(const beast::error_code& error) {
 // Limits are named, because a user or an operator can change them or what exceeds them.
 std::string explain(int status, const beast::error_code& error,
                     const HttpRequestParser::Limits& limits) {
-  if (status == 413) return fmt::format("the body has more than {} bytes", limits.body);
+  if (status == 413) return fmt::format("the body is larger than {} bytes", limits.body);
   if (status == 431) {
-    return fmt::format("the request line and its header fields have more than {} bytes",
-                       limits.header);
+    return fmt::format("the request line and headers are larger than {} bytes", limits.header);
   }
   return error.message();
 }
@@ -68,7 +67,7 @@ class Callbacks : public http::basic_parser<true> {
     request_.method = view(method);
     request_.target = view(target);
     if (!net::parse_target(request_.target, request_.path, request_.query)) {
-      refuse(400, "the request target is no path, or has a broken % escape", error);
+      refuse(400, "the request target is not a path, or has an invalid % escape", error);
     }
   }
 
@@ -82,7 +81,7 @@ class Callbacks : public http::basic_parser<true> {
     if (field == http::field::transfer_encoding) coded_ = true;
     if (field == http::field::expect) {
       if (!beast::iequals(value, "100-continue")) {
-        return refuse(417, "only 100-continue can be expected", error);
+        return refuse(417, "the only supported Expect value is 100-continue", error);
       }
       expects_continue_ = true;
     }
@@ -93,14 +92,14 @@ class Callbacks : public http::basic_parser<true> {
     header_done_ = true;
     // An HTTP/1.0 proxy in between ignores it and sees another body.
     if (coded_ && version_ == 10) {
-      return refuse(400, "HTTP/1.0 has no transfer codings", error);
+      return refuse(400, "HTTP/1.0 does not support transfer codings", error);
     }
     // A body without a known end could hide a forged second request.
     if (coded_ && !only_chunked()) {
-      return refuse(501, "the only transfer coding understood is chunked", error);
+      return refuse(501, "the only supported transfer coding is chunked", error);
     }
     if (hosts_ > 1 || (hosts_ == 0 && version_ == 11)) {
-      refuse(400, "a request has one Host header", error);
+      refuse(400, "a request must have exactly one Host header", error);
     }
   }
 
@@ -235,7 +234,7 @@ HttpRequestParser::Step HttpRequestParser::step() {
   if (parser.is_done()) return Step::kComplete;
   // The rest is part of a line, whose length beast limits in the header but not between chunks.
   if (end_ - begin_ > limits_.header) {
-    return refuse(431, fmt::format("a line has more than {} bytes", limits_.header));
+    return refuse(431, fmt::format("a line is longer than {} bytes", limits_.header));
   }
   return Step::kNeedMore;
 }

@@ -195,11 +195,11 @@ TEST(HttpRequestParser, RefusalsNameTheLimit) {
     feed(parser, text);
     return parser.refusal().detail;
   };
-  constexpr auto* kHeader = "the request line and its header fields have more than 512 bytes";
+  constexpr auto* kHeader = "the request line and headers are larger than 512 bytes";
   EXPECT_EQ(refusal("GET / HTTP/1.1\r\nX: " + std::string(600, 'a')), kHeader);
   EXPECT_EQ(refusal(with_fields("Host: h\r\nX: " + std::string(600, 'a') + "\r\n")), kHeader);
   EXPECT_EQ(refusal(with_fields("Host: h\r\nContent-Length: 1001\r\n")),
-            "the body has more than 1000 bytes");
+            "the body is larger than 1000 bytes");
   EXPECT_EQ(refusal(with_fields(repeated("X: y\r\n", 11))), "there are more than 10 header fields");
 }
 

@@ -51,7 +51,7 @@ class HttpResponseParser::Message final : public http::basic_parser<false> {
                         beast::error_code& error) override {
     code_ = code;
     if (code < 100) error = http::error::bad_status;
-    if (code == 101) refuse("it changes to another protocol", error);
+    if (code == 101) refuse("it switches to another protocol", error);
   }
 
   void on_field_impl(http::field field, beast::string_view /*name*/, beast::string_view value,
@@ -171,8 +171,8 @@ Result<void> HttpResponseParser::end() {
   }
   if (done()) return {};
   return Error{ErrorCode::kUnavailable,
-               begun_ ? "the peer ended the connection in the middle of its answer"
-                      : "the peer ended the connection without an answer",
+               begun_ ? "the peer closed the connection in the middle of its response"
+                      : "the peer closed the connection without a response",
                Cause::kReset};
 }
 

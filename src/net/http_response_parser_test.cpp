@@ -177,7 +177,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadResponse{"ShortCode", "HTTP/1.1 20\r\n", "bad status"},
         BadResponse{"LongCode", "HTTP/1.1 2000\r\n", "bad status"},
         BadResponse{"ZeroCode", "HTTP/1.1 099 No\r\n", "bad status"},
-        BadResponse{"Upgrade", "HTTP/1.1 101 Switching\r\n", "changes to another protocol"},
+        BadResponse{"Upgrade", "HTTP/1.1 101 Switching\r\n", "switches to another protocol"},
         BadResponse{"NoColon", with_headers("nonsense"), "bad field"},
         BadResponse{"SpaceBeforeColon", with_headers("Content-Length : 1"), "bad field"},
         BadResponse{"BareNewlines", "HTTP/1.1 200 OK\nContent-Length: 1\n\nx", "bad reason"},

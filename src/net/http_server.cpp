@@ -60,7 +60,7 @@ Result<std::vector<tcp::endpoint>> look_up(const std::string& host, std::uint16_
   ::freeaddrinfo(found);
   if (endpoints.empty()) {
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("listen on {}: no address of that name", host), Cause::kLocal};
+                 fmt::format("listen on {}: the name has no address", host), Cause::kLocal};
   }
   return endpoints;
 }
@@ -250,7 +250,7 @@ std::unique_ptr<Stream> HttpServer::Listener::open(Socket socket, const tcp::end
     if (tls_error_.empty()) {
       state_.logger.info("new certificate is in use");
     } else {
-      state_.logger.error("new certificate cannot be used; the old one stays",
+      state_.logger.error("new certificate cannot be used; keeping the old one",
                           {{"why", tls_error_}});
     }
   }

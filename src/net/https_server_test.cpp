@@ -167,7 +167,7 @@ TEST_F(HttpsServer, RefusesFilesThatDoNotBelongTogether) {
                                                .key_file = folder_.write("a.key", other.key_pem)});
   ASSERT_FALSE(context);
   EXPECT_THAT(context.error().message,
-              AllOf(StartsWith("server key "), HasSubstr("does not belong to the certificate")));
+              AllOf(StartsWith("server key "), HasSubstr("does not match the certificate")));
 }
 
 }  // namespace

@@ -79,7 +79,8 @@ std::string refusal_text(const detail::Transfer& transfer, const std::string& do
   // libcurl reports a refusal also if it has tried no mechanism.
   if (is_login && reply.code < 300) {
     return fmt::format("{}: the server does not offer {}", doing,
-                       mail.auth.empty() ? "a login with a password" : "the login " + mail.auth);
+                       mail.auth.empty() ? "password authentication"
+                                         : "the authentication mechanism " + mail.auth);
   }
   // With XOAUTH2, many servers send their reason as a further challenge, at which libcurl stops.
   const bool is_challenge = is_login && reply.code == 334 && transfer.smtp_refusal.size() > 4;
@@ -98,7 +99,7 @@ std::string refusal_text(const detail::Transfer& transfer, const std::string& do
 }  // namespace
 
 Task<MailReply> Mailer::send(Mail mail, Deadline deadline) {
-  const auto doing = fmt::format("mail by {}:{}", mail.server, mail.port);
+  const auto doing = fmt::format("mail via {}:{}", mail.server, mail.port);
   const auto transfer = std::make_shared<detail::Transfer>();
   transfer->deadline = deadline;
   transfer->sent = std::move(mail.message);
@@ -118,7 +119,7 @@ Task<MailReply> Mailer::send(Mail mail, Deadline deadline) {
     detail::append_steps(*steps_, *transfer,
                          {.doing = doing,
                           .logs_in = !held->user.empty(),
-                          .answer = fmt::format("SMTP {}: taken", reply.code),
+                          .answer = fmt::format("SMTP {}: accepted", reply.code),
                           .failure = reply.ok ? std::string() : reply.error.message});
   }
   co_return reply;

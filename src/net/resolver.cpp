@@ -102,7 +102,7 @@ using Key = std::pair<Kind, std::string>;
 
 Outcome too_late(const Key& key) {
   const Error late{ErrorCode::kDeadlineExceeded,
-                   fmt::format("resolve {}: no answer from DNS in time", key.second), Cause::kDns};
+                   fmt::format("resolve {}: the DNS lookup timed out", key.second), Cause::kDns};
   if (key.first == Kind::kAddresses) return Outcome(Addresses(late));
   return Outcome(Targets(late));
 }
@@ -251,7 +251,7 @@ Task<Result<std::vector<tcp::endpoint>>> Resolver::resolve(std::string host, std
   const Outcome outcome = co_await State::ask(state_, std::move(key), deadline);
   const auto* addresses = std::get_if<Addresses>(&outcome);
   if (addresses == nullptr) {
-    co_return Error{ErrorCode::kUnavailable, "resolve " + host + ": no thread can be started",
+    co_return Error{ErrorCode::kUnavailable, "resolve " + host + ": cannot start a thread",
                     Cause::kLocal};
   }
   if (!*addresses) co_return addresses->error();
@@ -266,7 +266,7 @@ Task<Result<std::vector<SrvRecord>>> Resolver::resolve_srv(std::string name, Dea
   const Outcome outcome = co_await State::ask(state_, std::move(key), deadline);
   const auto* targets = std::get_if<Targets>(&outcome);
   if (targets == nullptr) {
-    co_return Error{ErrorCode::kUnavailable, "resolve " + name + ": no thread can be started",
+    co_return Error{ErrorCode::kUnavailable, "resolve " + name + ": cannot start a thread",
                     Cause::kLocal};
   }
   co_return *targets;

@@ -89,7 +89,7 @@ Task<Result<Socket>> dial(tcp::endpoint address, std::string doing, Deadline dea
   watchdog.arm(deadline);
   const auto [error] = co_await socket.async_connect(address, as_result);
   if (!error) co_return registered_again(std::move(socket), address, doing);
-  if (watchdog.fired()) co_return detail::timeout_error(doing, "no answer in time");
+  if (watchdog.fired()) co_return detail::timeout_error(doing, "no response in time");
   const asio::cancellation_state state = co_await asio::this_coro::cancellation_state;
   if (state.cancelled() != asio::cancellation_type::none) {
     throw boost::system::system_error(asio::error::operation_aborted);

@@ -160,7 +160,7 @@ TEST(Stream, ABlackHoleEndsAtTheDeadline) {
   const auto error = run(loop, connect_fails(loop, to(kLocal, hole.port()), 50ms));
   EXPECT_EQ(error.code, ErrorCode::kDeadlineExceeded);
   EXPECT_EQ(error.cause, Cause::kTimeout);
-  EXPECT_EQ(error.message, fmt::format("connect 127.0.0.1:{}: no answer in time", hole.port()));
+  EXPECT_EQ(error.message, fmt::format("connect 127.0.0.1:{}: no response in time", hole.port()));
   EXPECT_LT(std::chrono::steady_clock::now() - start, 2s);
 }
 

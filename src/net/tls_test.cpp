@@ -129,15 +129,16 @@ INSTANTIATE_TEST_SUITE_P(
     Table, TlsRefuses,
     testing::Values(
         Refusal{"Expired", {.begins = -48h, .ends = -24h}, "(CN=etcd) expired on 20"},
-        Refusal{"NotYetValid", {.begins = 24h, .ends = 48h}, "is valid only from 20"},
+        Refusal{"NotYetValid", {.begins = 24h, .ends = 48h}, "is not valid before 20"},
         Refusal{"WrongName",
                 {.names = {"DNS:etcd-2.example", "IP:10.0.0.2"}},
-                "is not for 127.0.0.1; it is for etcd-2.example, 10.0.0.2"},
+                "is not valid for 127.0.0.1; it is valid for etcd-2.example, 10.0.0.2"},
         Refusal{"AddressAsDnsName",
                 {.names = {"DNS:127.0.0.1"}},
                 "has 127.0.0.1 as a DNS name, not as an IP address"},
-        Refusal{"NoName", {.name = "127.0.0.1", .names = {}}, "it is for no name at all"},
-        Refusal{"ForClientsOnly", {.usage = "clientAuth"}, "may not be used by a server"}),
+        Refusal{"NoName", {.name = "127.0.0.1", .names = {}}, "it is valid for no name at all"},
+        Refusal{
+            "ForClientsOnly", {.usage = "clientAuth"}, "is not valid for server authentication"}),
     testing::PrintToStringParamName());
 
 TEST_F(Tls, AnUnknownAuthorityIsNamed) {
@@ -196,7 +197,7 @@ TEST_F(Tls, AnotherServerNameCanBeAskedFor) {
   EXPECT_EQ(hello(context(options), peer.port()).text, "hello");
   options.server_name = "other.example";
   EXPECT_THAT(hello(context(options), peer.port()).error.message,
-              HasSubstr("is not for other.example; it is for etcd.example"));
+              HasSubstr("is not valid for other.example; it is valid for etcd.example"));
 }
 
 TEST_F(Tls, AMissingClientCertificateIsExplained) {
@@ -214,8 +215,8 @@ TEST_F(Tls, AForeignClientCertificateIsExplained) {
   const TlsPeer peer({.identity = authority_.issue(), .client_ca = authority_.pem()});
   const auto tls = context(with_identity(trusting(authority_), other.issue({.name = "monitor"})));
   EXPECT_THAT(hello(tls, peer.port()).error.message,
-              HasSubstr("the server rejected our client certificate (CN=monitor): it does not know "
-                        "the authority that signed it"));
+              HasSubstr("the server rejected our client certificate (CN=monitor): the server does "
+                        "not trust the authority that signed it"));
 }
 
 TEST_F(Tls, AnExpiredClientCertificateIsExplained) {
@@ -295,7 +296,7 @@ TEST_F(Tls, ChangedFilesAreTaken) {
   folder_.write("client.pem", second.cert_pem);
   auto now = std::chrono::steady_clock::now() + 2s;
   tls->refresh(now);
-  EXPECT_THAT(tls->reload_error(), HasSubstr("does not belong to the certificate"));
+  EXPECT_THAT(tls->reload_error(), HasSubstr("does not match the certificate"));
   EXPECT_EQ(tls->own_certificate()->subject, "CN=first");
   EXPECT_EQ(hello(tls, peer.port()).text, "hello");
 
@@ -340,18 +341,18 @@ INSTANTIATE_TEST_SUITE_P(
                 "it is not a file"},
         BadFile{"CaIsCut",
                 [](auto&, auto& f, auto& a) { f.write("ca.pem", a.pem().substr(0, 300)); },
-                "ca.pem: a certificate in it is damaged"},
+                "ca.pem: it contains a corrupt certificate"},
         BadFile{"CertIsNoPem", [](auto&, auto& f, auto&) { f.write("client.pem", ""); },
                 "client.pem: there is no PEM certificate in it"},
         BadFile{"KeyIsNoPem", [](auto&, auto& f, auto&) { f.write("client.key", "x"); },
                 "client.key: there is no PEM private key in it"},
         BadFile{"KeyOfAnother",
                 [](auto&, auto& f, auto& a) { f.write("client.key", a.issue().key_pem); },
-                "client.key: it does not belong to the certificate"},
+                "client.key: it does not match the certificate"},
         BadFile{"CertAlone", [](auto& o, auto&, auto&) { o.key_file.clear(); },
-                "the key that belongs to it is not given"},
+                "the matching key is not set"},
         BadFile{"KeyAlone", [](auto& o, auto&, auto&) { o.cert_file.clear(); },
-                "the certificate that belongs to it is not given"}),
+                "the matching certificate is not set"}),
     testing::PrintToStringParamName());
 
 // A server that answers the ClientHello with `answer` and closes.
@@ -388,7 +389,7 @@ TEST_F(Tls, PlainHttpOnTheOtherSideIsRecognised) {
   EXPECT_THAT(error.message, EndsWith("TLS: the peer does not speak TLS (is it plain http?)"));
 
   error = run(loop_, talk_to(loop_, tls, "")).error;
-  EXPECT_THAT(error.message, HasSubstr("the peer hung up instead of answering"));
+  EXPECT_THAT(error.message, HasSubstr("the peer closed the connection without responding"));
 }
 
 Task<Outcome> talk_to_silence(Loop& loop, std::shared_ptr<TlsContext> tls) {
@@ -404,7 +405,7 @@ TEST_F(Tls, ASilentHandshakeEndsAtTheDeadline) {
   const auto error = run(loop_, talk_to_silence(loop_, context(trusting(authority_)))).error;
   EXPECT_EQ(error.code, ErrorCode::kDeadlineExceeded);
   EXPECT_EQ(error.cause, Cause::kTimeout);
-  EXPECT_THAT(error.message, EndsWith("no answer to the handshake in time"));
+  EXPECT_THAT(error.message, EndsWith("the handshake timed out"));
 }
 
 Task<> write_then_close(Stream& stream, std::string text, std::string& result_text) {

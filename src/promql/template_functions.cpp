@@ -168,11 +168,11 @@ TemplateItem print_formatted(const TemplateItems& items) {
 char upper(char c) {
   return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
 }
-char lower(char c) {
+char lower_letter(char c) {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
 }
 bool in_word(char c) {
-  const auto small = lower(c);
+  const auto small = lower_letter(c);
   return (small >= 'a' && small <= 'z') || (c >= '0' && c <= '9') || c == '_' ||
          static_cast<unsigned char>(c) >= 0x80;
 }
@@ -184,7 +184,7 @@ TemplateItem to_upper(const TemplateItems& items) {
 }
 TemplateItem to_lower(const TemplateItems& items) {
   auto text = template_text(items.back());
-  std::ranges::transform(text, text.begin(), lower);
+  std::ranges::transform(text, text.begin(), lower_letter);
   return text;
 }
 TemplateItem title(const TemplateItems& items) {

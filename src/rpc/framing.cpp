@@ -55,7 +55,7 @@ MessageReader::Step MessageReader::read(std::span<const std::byte>& bytes) {
     if (remaining_ > max_message_) {
       return refuse(
           ErrorCode::kResourceExhausted,
-          fmt::format("the response has {} bytes, the limit is {}", remaining_, max_message_),
+          fmt::format("the response is {} bytes long; the limit is {}", remaining_, max_message_),
           Cause::kLocal);
     }
     message_.reserve(std::min(remaining_, kMaxReserve));

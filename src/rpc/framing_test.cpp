@@ -85,7 +85,7 @@ TEST(Framing, LimitIsInclusive) {
   EXPECT_THAT(read_all(reader, {framed("0123456789")}).messages, ElementsAre("0123456789"));
   EXPECT_EQ(read_all(reader, {framed("0123456789A")}).last, Step::kBad);
   EXPECT_EQ(reader.error().code, ErrorCode::kResourceExhausted);
-  EXPECT_THAT(reader.error().message, HasSubstr("11 bytes, the limit is 10"));
+  EXPECT_THAT(reader.error().message, HasSubstr("11 bytes long; the limit is 10"));
 }
 
 TEST(Framing, ALargeLengthReservesLittleMemory) {

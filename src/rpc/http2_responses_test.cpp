@@ -181,7 +181,7 @@ constexpr Transcript kTranscripts[] = {
        s.body(1, framed("answer").substr(0, 8));
        s.end(1);
      },
-     ErrorCode::kInternal, Cause::kProtocol, "inside a message"},
+     ErrorCode::kInternal, Cause::kProtocol, "in the middle of a message"},
     {"Compressed",
      [](Http2TestServer& s) {
        s.head(

@@ -273,7 +273,7 @@ void Http2Session::end(Error why) {
 
 Error Http2Session::goaway_error() const {
   return Error{ErrorCode::kUnavailable,
-               fmt::format("the server closes the connection: {}", reported_.goaway),
+               fmt::format("the server is closing the connection: {}", reported_.goaway),
                Cause::kGoAway};
 }
 
@@ -307,7 +307,7 @@ void Http2Session::expire(SteadyTime now) {
 
 void Http2Session::check_keepalive(SteadyTime now) {
   if (keepalive_.awaits_response()) {
-    fail(Error{ErrorCode::kUnavailable, "the server does not respond to PING", Cause::kTimeout});
+    fail(Error{ErrorCode::kUnavailable, "the server is not responding to PING", Cause::kTimeout});
     return;
   }
   keepalive_.sent_ping(now);
@@ -315,13 +315,14 @@ void Http2Session::check_keepalive(SteadyTime now) {
 }
 
 Error Http2Session::deadline_error(const Exchange& exchange) const {
-  const char* message = "no answer in time";
+  const char* message = "no response in time";
   if (state_ == State::kNew) {
-    message = "not connected in time";
+    message = "timed out while connecting";
   } else if (state_ == State::kHandshake) {
     message = "connected, but the server did not send HTTP/2 SETTINGS in time";
   } else if (exchange.stream_id_ == 0) {
-    message = "no free stream in time: the server limits the number of concurrent calls";
+    message =
+        "timed out waiting for a free stream: the server limits the number of concurrent calls";
   }
   return Error{ErrorCode::kDeadlineExceeded, message, Cause::kTimeout};
 }

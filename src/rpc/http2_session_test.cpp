@@ -162,7 +162,7 @@ TEST(Http2Session, ReportsThatNoStreamWasFree) {
   pair.run();
   pair.advance(1s);
   EXPECT_EQ(second.error()->code, ErrorCode::kDeadlineExceeded);
-  EXPECT_THAT(second.error()->message, HasSubstr("no free stream"));
+  EXPECT_THAT(second.error()->message, HasSubstr("waiting for a free stream"));
   EXPECT_FALSE(first.done());
 }
 

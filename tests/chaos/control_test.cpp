@@ -281,7 +281,7 @@ TEST(ControlRuns, AClockStepIsNotReportedAsAFault) {
   }
   EXPECT_EQ(monitor.json("/api/v1/cluster/leader")["changes"], 0);
   const auto output = program.out().substr(output_before);
-  EXPECT_THAT(output, HasSubstr("The clock of this monitor's host was set by +2 h"));
+  EXPECT_THAT(output, HasSubstr("The clock of this monitor's host was adjusted by +2 h"));
   EXPECT_THAT(output, Not(AnyOf(HasSubstr("FIRING"), HasSubstr("unreachable"), HasSubstr("hung"),
                                 HasSubstr("restarted"), HasSubstr("leader"))));
   EXPECT_THAT(program.err(), Not(HasSubstr(" error ")));

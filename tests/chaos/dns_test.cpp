@@ -93,7 +93,7 @@ TEST_P(Dns, ARemovedNameFailsOnlyNewConnections) {
   const auto lost = running.until(
       [](const json& status) {
         return std::ranges::any_of(status["verdicts"], [](const json& verdict) {
-          return verdict["summary"] == "m3 of default works, but this monitor cannot reach it.";
+          return verdict["summary"] == "m3 of default is up, but this monitor cannot reach it.";
         });
       },
       30s, "its peers show that the restarted member works");

@@ -54,8 +54,8 @@ TEST_P(Endpoints, UnusableEndpointsAreNamedBesideAHealthyCluster) {
   black_hole.ignore();
   const std::map<std::string, std::string> bad = {
       {web_server.url(), "not etcd"},
-      {fmt::format("http://127.0.0.1:{}", reserved->number()), "nothing listens at"},
-      {"http://" + black_hole.address(), "does not answer"},
+      {fmt::format("http://127.0.0.1:{}", reserved->number()), "nothing is listening at"},
+      {"http://" + black_hole.address(), "is not responding"},
   };
   std::vector<std::string> endpoints = {cluster.endpoint(0)};
   for (const auto& [url, says] : bad) endpoints.push_back(url);
@@ -236,7 +236,7 @@ TEST_P(MetricsPage, ThePageOfAnotherMemberIsNotUsed) {
   body.replace(id, body.find('"', id) - id, "abc");
   pages_.when("/metrics", Reply{.body = std::move(body)});
   watch();
-  expect_only_metrics_missing("is the page of member abc");
+  expect_only_metrics_missing("serves the metrics of member abc");
   expect_recovery();
 }
 

@@ -154,7 +154,7 @@ TEST_P(Tls, AnInvalidServerCertificateIsExplained) {
       {"WrongName",
        {.names = {"elsewhere.example", "10.9.8.7"}},
        false,
-       {"not for 127.0.0.1", "elsewhere.example", "10.9.8.7"}},
+       {"not valid for 127.0.0.1", "elsewhere.example", "10.9.8.7"}},
       {"UnknownAuthority", {}, true, {"unknown authority", "another CA", authority_.ca()}},
   };
   for (const auto& [title, request, foreign, says] : cases) {

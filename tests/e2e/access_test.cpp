@@ -259,14 +259,14 @@ TEST_F(Access, CommandsExplainErrors) {
 
 TEST_F(Access, PrintsAtItsStartWhoHasAccess) {
   Monitor open({.flags = {"--config=" + dir_.write("open.yaml", kClusters), "--api-host=0.0.0.0"}});
-  EXPECT_TRUE(open.program().await_text("every client that reaches this port can read everything"));
+  EXPECT_TRUE(open.program().await_text("any client that can reach this port can read everything"));
   const auto silences = open.url("/api/v1/silences");
   EXPECT_EQ(kit::fetch(silences).status, 200);
   EXPECT_EQ(kit::fetch(silences, {"-X", "POST"}).status, 403)
       << "the Host header is not a loopback name";
   EXPECT_EQ(kit::fetch(silences, {"-X", "POST", "-H", "Host: localhost"}).status, 400);
   auto locked = start(config(""));
-  EXPECT_TRUE(locked.program().await_text("clients need a login or token"));
+  EXPECT_TRUE(locked.program().await_text("clients must log in or use a token"));
 }
 
 TEST_F(Access, PasswordsNeedTlsOnANetwork) {

@@ -71,7 +71,7 @@ TEST_F(AlertsCommand, AcknowledgesAnAlert) {
   EXPECT_THAT(alerts({"list"}).out, HasSubstr("acknowledged by ops"));
   const auto unknown = alerts({"ack", "0000000000000000", id, "1111111111111111"});
   EXPECT_EQ(unknown.status.code, 1);
-  EXPECT_THAT(unknown.out, HasSubstr(id + " is acknowledged"));
+  EXPECT_THAT(unknown.out, HasSubstr(id + " acknowledged by"));
   EXPECT_THAT(unknown.err, AllOf(HasSubstr("0000000000000000"), HasSubstr("1111111111111111")));
 }
 
@@ -91,14 +91,14 @@ TEST_F(AlertsCommand, ShowsAnIncidentWithItsNotes) {
 }
 
 TEST_F(AlertsCommand, AddsAndExpiresSilences) {
-  EXPECT_THAT(alerts({"silence", "list"}).out, HasSubstr("there are no silences"));
+  EXPECT_THAT(alerts({"silence", "list"}).out, HasSubstr("no silences found"));
   const auto made = alerts_json({"silence", "add", "rule=AlarmNospace", "--for=2h"});
   const std::string id = made["id"];
   EXPECT_THAT(alerts({"silence", "list"}).out, AllOf(HasSubstr(id), HasSubstr("active")));
   const auto expired = alerts({"silence", "expire", "none", id});
   EXPECT_EQ(expired.status.code, 1);
   EXPECT_THAT(expired.err, HasSubstr("none"));
-  EXPECT_THAT(expired.out, HasSubstr(id + " has ended"));
+  EXPECT_THAT(expired.out, HasSubstr(id + " expired"));
   EXPECT_THAT(alerts({"silence", "list"}).out, Not(HasSubstr("active")));
   EXPECT_EQ(alerts({"silence", "add", "rule=X"}).status.code, 0) << "--for has a default";
   EXPECT_EQ(alerts({"silence", "add", "rule=X", "--for=soon"}).status.code, 2);
@@ -113,7 +113,7 @@ TEST_F(AlertsCommand, ExplainsErrors) {
   } rows[] = {
       {{"lst"}, 2, "did you mean \"list\""},
       {{"list", "now"}, 2, "does not take \"now\""},
-      {{"ack"}, 2, "needs ID"},
+      {{"ack"}, 2, "requires ID"},
       {{"list", "--severity=worst"}, 2, "is not one of info"},
       {{"list", "--cluster=nowhere"}, 2, "unknown cluster \"nowhere\""},
   };
@@ -125,10 +125,10 @@ TEST_F(AlertsCommand, ExplainsErrors) {
   const auto unreachable =
       kit::run_command({kit::monitor_binary(), "alerts", "list", "--server=127.0.0.1:1"});
   EXPECT_EQ(unreachable.status.code, 1);
-  EXPECT_THAT(unreachable.err, HasSubstr("no monitor answers at http://127.0.0.1:1"));
+  EXPECT_THAT(unreachable.err, HasSubstr("cannot reach the monitor at http://127.0.0.1:1"));
   const auto unsent =
       kit::run_command({kit::monitor_binary(), "alerts", "ack", "a", "b", "--server=127.0.0.1:1"});
-  EXPECT_THAT(unsent.err, HasSubstr("not tried: b"));
+  EXPECT_THAT(unsent.err, HasSubstr("not attempted: b"));
 }
 
 TEST(IncidentPage, HasItsNotesAfterARestart) {
@@ -210,7 +210,7 @@ TEST_F(Amtool, ShowsErrorsAndAValidConfiguration) {
   const auto refused = amtool({"silence", "add", "cluster=prod", "--comment=x",
                                "--start=2020-01-01T00:00:00Z", "--end=2020-01-02T00:00:00Z"});
   EXPECT_NE(refused.status.code, 0);
-  EXPECT_THAT(refused.err, HasSubstr("the silence is over already"));
+  EXPECT_THAT(refused.err, HasSubstr("the silence has already expired"));
   const auto unknown = amtool({"silence", "expire", "99"});
   EXPECT_NE(unknown.status.code, 0);
   EXPECT_THAT(unknown.err, HasSubstr("404"));

@@ -147,7 +147,7 @@ class Restore(BackupCase):
 
         self.lose_all_members()
         plan = self.backup_json("restore-plan", "--distribution=systemd")
-        self.assertIn("Several members have the same host", " ".join(plan["notes"]))
+        self.assertIn("Several members share a host", " ".join(plan["notes"]))
         copy = Path("/var/tmp") / made["name"]
         self.addCleanup(lambda: copy.unlink(missing_ok=True))
         for step in plan["steps"]:
@@ -242,7 +242,7 @@ class BadDays(BackupCase):
         for command in ("list", "restore-plan"):
             refused = self.backup(command, before=["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"])
             self.assertEqual(refused.returncode, 1, refused.stdout)
-            self.assertIn("this user cannot read the records of the backups", refused.stderr)
+            self.assertIn("this user cannot read the backup records", refused.stderr)
 
     def test_files_of_others_stay(self) -> None:
         self.start_cluster(1)
@@ -417,7 +417,7 @@ class Encryption(BackupCase):
         secret = self.key.read_text().split()[-1]
         for encryption, error in (({"enabled": True, "recipients": [self.recipient[:-1]]}, "malformed recipient"),
                                   ({"enabled": True, "recipients": [secret]}, "a secret key; use the public key"),
-                                  ({"enabled": True}, "is needed: a public key"),
+                                  ({"enabled": True}, "is required: a public key"),
                                   ({"recipients": [self.recipient]}, "set it to true, or remove them")):
             with self.subTest(error):
                 self.write_config(encryption=encryption)

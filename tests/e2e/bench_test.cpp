@@ -164,7 +164,7 @@ TEST_P(Bench, CtrlCPrintsPartialResultsAndCleansUp) {
   ASSERT_TRUE(ended) << running.err();
   EXPECT_EQ(ended->code, 130);
   EXPECT_THAT(running.out(),
-              AllOf(StartsWith("=== Benchmark Results ==="), HasSubstr("stopped before its end")));
+              AllOf(StartsWith("=== Benchmark Results ==="), HasSubstr("stopped early")));
   EXPECT_THAT(keys(), IsEmpty());
 }
 
@@ -210,7 +210,7 @@ TEST_P(Bench, CtrlCStopsInTimeWhenAllMembersHang) {
   cluster().cont(0);
   ASSERT_TRUE(ended) << running.err();
   EXPECT_EQ(ended->code, 130);
-  EXPECT_THAT(running.err(), HasSubstr("no member responds, so the keys under"));
+  EXPECT_THAT(running.err(), HasSubstr("no member is responding, so the keys under"));
   cluster().etcdctl({"del", "--prefix", kPrefix});
 }
 
@@ -361,7 +361,7 @@ TEST(BenchEnds, LaterRunsReportKeysOfAHungMember) {
   cluster.cont(follower);
   ASSERT_TRUE(ended) << running.err();
   EXPECT_EQ(ended->code, 0) << running.err();
-  EXPECT_THAT(running.err(), HasSubstr("may still carry out writes of this run"));
+  EXPECT_THAT(running.err(), HasSubstr("may still apply writes from this run"));
 
   const auto refused = kit::run_command(with({"--ops=20"}), {}, 60s);
   EXPECT_EQ(refused.status.code, 3);

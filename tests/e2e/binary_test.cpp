@@ -149,7 +149,7 @@ TEST(Binary, CheckReturnsTheVerdictAsExitCode) {
   const auto good = run_monitor({"check", "--endpoints=" + cluster.endpoint(0)});
   EXPECT_EQ(good.status.code, 0) << good.out << good.err;
   EXPECT_THAT(good.out, AllOf(HasSubstr("healthy"), HasSubstr("3 of 3 voting members"),
-                              HasSubstr(": Healthy. One more member can fail.\n")));
+                              HasSubstr(": Healthy. Tolerates the loss of 1 member.\n")));
   const auto machine = run_monitor({"check", joined(cluster.endpoints()), "-w", "json"});
   EXPECT_EQ(machine.status.code, 0);
   const auto seen = json::parse(machine.out);
@@ -190,9 +190,10 @@ TEST(Binary, CheckNamesAMemberThatHangs) {
   const auto hung = run_monitor({"check", joined(cluster.endpoints())});
   cluster.cont(2);
   EXPECT_EQ(hung.status.code, 1) << hung.out << hung.err;
-  EXPECT_THAT(hung.out, HasSubstr(cluster.member(2).name +
-                                  " accepts connections, but does not answer: its host runs, and "
-                                  "etcd hangs."));
+  EXPECT_THAT(
+      hung.out,
+      HasSubstr(cluster.member(2).name +
+                " accepts connections but does not respond: its host is up, but etcd is hung."));
 }
 
 TEST(Binary, CheckPermissionsTestsBothUsers) {
@@ -235,7 +236,7 @@ TEST(Binary, CheckExplainsAnUnreachableEndpoint) {
   const auto began = steady_clock::now();
   const auto unreachable = run_monitor({"check", endpoint});
   EXPECT_EQ(unreachable.status.code, 2) << unreachable.out << unreachable.err;
-  EXPECT_THAT(unreachable.out, HasSubstr("nothing listens at"));
+  EXPECT_THAT(unreachable.out, HasSubstr("nothing is listening at"));
   EXPECT_LT(steady_clock::now() - began, 6s);
   EXPECT_EQ(run_monitor({"check", "permissions", endpoint}).status.code, 2);
 }

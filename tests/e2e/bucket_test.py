@@ -120,7 +120,7 @@ class Credentials(BucketCase):
         self.service.delay = 60
         self.backup["timeout"] = "10s"
         done = self.run_backup("list")
-        self.assertIn(f"took longer than `backup.timeout`: {self.service.url} has not answered", done.stderr)
+        self.assertIn(f"took longer than `backup.timeout`: {self.service.url} has not responded", done.stderr)
 
 
 class ClusterCase(BucketCase):

@@ -36,10 +36,10 @@ TEST(CheckUpgrade, FindsFlagsDataAndReleases) {
   std::map<std::string, std::string> texts;  // by effect
   for (const auto& finding : report["findings"])
     texts[finding["effect"]] += finding["text"].get<std::string>() + "\n";
-  EXPECT_THAT(texts["blocks"], HasSubstr("with --enable-v2, which 3.6 does not have"));
+  EXPECT_THAT(texts["blocks"], HasSubstr("with --enable-v2, which 3.6 does not support"));
   EXPECT_THAT(texts["blocks"], HasSubstr("has v2 data (1 keys"));
-  EXPECT_THAT(texts["blocks"], Not(HasSubstr("database still has it")));
-  EXPECT_THAT(texts["note"], HasSubstr("No member may fail"));
+  EXPECT_THAT(texts["blocks"], Not(HasSubstr("is still in the database")));
+  EXPECT_THAT(texts["note"], HasSubstr("The cluster has no redundancy"));
 }
 
 TEST(CheckDown, FailsIfTheClusterWouldStop) {

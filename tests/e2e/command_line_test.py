@@ -284,10 +284,10 @@ class Case(unittest.TestCase):
         config, port = self.write_config("absent")
         checked = self.run_line(f"status --config={config} --cluster=prod -ojson")
         self.assertEqual((checked.returncode, json.loads(checked.stdout)["healthy"]), (0, True))
-        self.assertIn(f"No monitor answers at http://127.0.0.1:{port}", checked.stderr)
+        self.assertIn(f"Cannot reach the monitor at http://127.0.0.1:{port}", checked.stderr)
         self.assertRegex(self.output(f"member list --config={config}"), r"prod +m1 +\w+ +leader +reachable .*\nfull +m1")
         self.assertIn("default: Healthy", self.output(f"status --endpoints={self.urls['prod']}", ETCD_MONITOR_CONFIG=""))
-        self.assertIn("no monitor answers", self.error(f"status --server=127.0.0.1:{port}"), "a named monitor is not replaced")
+        self.assertIn("cannot reach the monitor", self.error(f"status --server=127.0.0.1:{port}"), "a named monitor is not replaced")
 
     def test_ctl_uses_a_configured_cluster(self):
         self.output(f"ctl --config {self.config} --cluster-name prod put k v", ETCDCTL_ENDPOINTS=self.urls["full"])
@@ -339,7 +339,7 @@ class Case(unittest.TestCase):
             self.assertIn(f"Monitor: https://127.0.0.1:{port}", self.output("status --cluster=prod", **laptop))
             self.assertIn("Monitor: http://", self.output("status --cluster=prod"), "the configuration comes first")
             self.output(f"incidents --config={config}")
-        self.assertIn("no monitor answers", self.error("status", **laptop))
+        self.assertIn("cannot reach the monitor", self.error("status", **laptop))
         self.output("logout")
         self.assertFalse(saved.exists())
 

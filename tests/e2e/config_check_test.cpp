@@ -76,7 +76,7 @@ backup: {directory: FOLDER, verify: {etcd_dir: [FOLDER, FOLDER/no]}}
                                          ConfigCase{"EncryptionWithoutBackups", R"(
 backup: {encryption: {enabled: true, recipients: [age1]}}
 )",
-                                                    "backup.encryption: no backups are made"},
+                                                    "backup.encryption: backups are not enabled"},
                                          ConfigCase{"Pattern", R"(
 alerts:
   rules:
@@ -143,10 +143,11 @@ TEST(ConfigCheckCommand, FindsScriptsWithoutInterpreter) {
                                       command + "]}}\n");
     return kit::run_command({kit::monitor_binary(), "config", "check", "--config=" + config});
   };
-  for (const auto& [first_line, missing] : {std::pair{"#!/bin/sh\n", ""},
-                                            {"#! /usr/bin/env sh\n", ""},
-                                            {"#!/no/shell -e\n", "/no/shell does not exist"},
-                                            {"#!/usr/bin/env no-shell\n", "no-shell is in no"}}) {
+  for (const auto& [first_line, missing] :
+       {std::pair{"#!/bin/sh\n", ""},
+        {"#! /usr/bin/env sh\n", ""},
+        {"#!/no/shell -e\n", "/no/shell does not exist"},
+        {"#!/usr/bin/env no-shell\n", "no-shell was not found in"}}) {
     const auto script = dir.write("page", first_line);
     std::filesystem::permissions(script, std::filesystem::perms::owner_all);
     const auto checked = check(script);
@@ -154,7 +155,7 @@ TEST(ConfigCheckCommand, FindsScriptsWithoutInterpreter) {
     EXPECT_THAT(checked.err, testing::HasSubstr(missing));
   }
   EXPECT_EQ(check("sh").status.code, 0);
-  EXPECT_THAT(check("no-such-program").err, testing::HasSubstr("is in no directory of PATH"));
+  EXPECT_THAT(check("no-such-program").err, testing::HasSubstr("was not found in PATH"));
 }
 
 // The C library would use UTC, and people would be muted at the wrong time.

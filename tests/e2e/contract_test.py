@@ -302,7 +302,7 @@ class LoginContract(MonitorCase):
         self.assertEqual(answer(200)[0], 200)
         refused = answer(900)
         self.assertEqual(refused[0], 401)
-        self.assertIn("the largest size is 32768 bytes", refused[2])
+        self.assertIn("the limit is 32768 bytes", refused[2])
 
 
 if __name__ == "__main__":

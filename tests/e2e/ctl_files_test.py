@@ -185,7 +185,7 @@ class Files(CtlCase):
         self.cluster.kill("m1")
         self.addCleanup(self.cluster.await_healthy, "m1")
         self.addCleanup(self.cluster.start, "m1")
-        self.assertEqual(self.ctl("get", "/k", file, says="may lack the last writes"), "/k\nvalue\n")
+        self.assertEqual(self.ctl("get", "/k", file, says="may be missing the latest writes"), "/k\nvalue\n")
 
     def test_backups_by_name_and_path(self) -> None:
         service = S3Service()
@@ -240,7 +240,7 @@ class Undelete(CtlCase):
         self.delete("/app/1")
         self.put({"/app/2": "newer"})
         self.compact()
-        self.ctl("undelete", "/app/", code=1, says="name an earlier backup with --file")
+        self.ctl("undelete", "/app/", code=1, says="specify an earlier backup with --file")
         result = json.loads(self.ctl("undelete", "/app/", file, "-w=json"))
         self.assertEqual((result["keys"], result["existing"]), (["/app/1"], 1))
         self.ctl("undelete", "/app/", file, says="Nothing was written")
@@ -442,7 +442,7 @@ class Interruptions(InterruptionCase):
                 break
         self.compact()
         self.delete("/app/later")
-        self.ctl("undelete", "/app/", says="More keys were deleted since then")
+        self.ctl("undelete", "/app/", says="More keys have been deleted since then")
         self.assertEqual(self.contents(), values)
         self.ctl("undelete", "/app/")
         self.assertIn("/app/later", self.contents())

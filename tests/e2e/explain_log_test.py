@@ -18,7 +18,7 @@ from typing import Optional
 HERE = Path(__file__).parent
 MONITOR = Path(sys.argv.pop(1)).resolve()
 LINE = '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","msg":"slow fdatasync","took":"1.2s"}\n'
-FOUND = "The disk is too slow for etcd's log."
+FOUND = "The disk is too slow for etcd's write-ahead log."
 
 
 def explain(*words: str, standard_input: Optional[bytes] = None, **variables: str) -> "subprocess.CompletedProcess[str]":
@@ -40,16 +40,16 @@ class Files(unittest.TestCase):
             ("text.log", LINE.encode(), 0, "1 line at 2026-03-01 10:00:00 UTC: 1 matters.", ""),
             ("two.log", (LINE + LINE.replace("10:00:00", "10:31:40")).encode(), 0,
              "2 lines from 2026-03-01 10:00:00 to 10:31:40 UTC: 2 matter.", ""),
-            ("calm.log", LINE.replace("warn", "info").replace("slow fdatasync", "ready").encode(), 0, "no known problem", ""),
+            ("calm.log", LINE.replace("warn", "info").replace("slow fdatasync", "ready").encode(), 0, "no known problems", ""),
             ("last line without an end", LINE.strip().encode(), 0, FOUND, ""),
             ("windows.log", b"\xef\xbb\xbf" + LINE.replace("\n", "\r\n").encode(), 0, FOUND, ""),
             ("carriage returns.log", (LINE * 2).replace("\n", "\r").encode(), 0, "2 times", ""),
             ("copytruncate.log", bytes(1_000_000) + LINE.encode(), 0, FOUND, ""),
             ("power-failure.log", LINE.encode() + bytes(512) + LINE.encode(), 0, "2 times", ""),
-            ("unknown.log", b"ERROR: the store answered 404\n", 0, "no known problem, but 1 warning or error is not understood", ""),
+            ("unknown.log", b"ERROR: the store answered 404\n", 0, "no known problems, but 1 warning or error is not understood", ""),
             ("powershell.log", LINE.encode("utf-16"), 0, FOUND, ""),
             ("rotated.log.1.gz", packed + packed, 0, "2 times", ""),
-            ("cut.log.gz", packed[:-9], 1, "", "is incomplete"),
+            ("cut.log.gz", packed[:-9], 1, "", "is truncated"),
             ("rotated.log.2.bz2", bz2.compress(LINE.encode()), 0, FOUND, ""),
             ("rotated.log.3.xz", lzma.compress(LINE.encode()), 0, FOUND, ""),
             ("rotated.log.4.zst", zstd, 0, FOUND, ""),
@@ -67,7 +67,7 @@ class Files(unittest.TestCase):
                 self.assertIn(out, done.stdout)
                 self.assertIn(err, done.stderr)
         missing = explain(str(self.folder / "rotated.log.4.zst"), PATH="/none")
-        self.assertIn("install the program zstd", missing.stderr)
+        self.assertIn("install zstd", missing.stderr)
         self.assertIn("xz -dc FILE |", explain("-", standard_input=lzma.compress(LINE.encode())).stderr)
         for file, reason in ((self.folder / "none.log", "No such file"), (self.folder, "Is a directory")):
             done = explain(str(file))
@@ -100,7 +100,7 @@ class Files(unittest.TestCase):
     def test_explains_messages(self) -> None:
         for words, code, text in ((["mvcc: database space exceeded"], 0, "3.4 to 3.7"),
                                   (["database", "space", "exceeded"], 0, "mvcc: database space exceeded"),
-                                  (["some", "new", "message"], 1, "not known"),
+                                  (["some", "new", "message"], 1, "unknown message"),
                                   (["panic: a"], 0, "which is unknown. Add --distribution"),
                                   (["--distribution=k3s", "panic: a"], 0, "journalctl -u k3s"),
                                   (["--distribution=x", "a"], 2, "use one of"),

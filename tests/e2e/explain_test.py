@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""explain_test.py ETCD_MONITOR [INCIDENT...]: stages incidents on real clusters and checks that `explain` names their first cause.
+"""explain_test.py ETCD_MONITOR [INCIDENT...]: stages incidents on real clusters and checks that `explain` names their root cause.
 
 All of it runs in a network namespace of its own. Needs root, nft, setpriv and the controllers `cpu` and `blkio` of
 control groups (version 1).

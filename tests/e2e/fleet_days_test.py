@@ -141,7 +141,7 @@ class OlderDatabase(DaysCase):
     def test_while_both_run(self) -> None:
         self.revoke_after_dump()
         self.postgres.restore(self.dump)
-        self.wait("the state to be stored again", lambda: "lost the newest writes" in self.b.log() and self.a.stands_by())
+        self.wait("the state to be stored again", lambda: "lost the latest writes" in self.b.log() and self.a.stands_by())
         self.assert_newest_state(self.a, self.b)
         self.b.program.stop()
         self.wait("the take-over", self.a.watches, 30)
@@ -237,7 +237,7 @@ class BadDaysNightly(DaysCase):
         self.expect_page(2)
         self.postgres.stop(signal.SIGKILL)
         replica.sql("SELECT pg_promote()")
-        self.wait("the new name of the owner", lambda: "lost the newest writes" in self.a.log(), 30)
+        self.wait("the new name of the owner", lambda: "lost the latest writes" in self.a.log(), 30)
         self.expect_page(3)
         self.wait("the standby to stand by again", self.b.stands_by, 30)
         time.sleep(5)

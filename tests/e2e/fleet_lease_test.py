@@ -134,7 +134,7 @@ class WithoutDatabaseNightly(LeaseCase):
         self.a.kill()
         self.put(0, 1)
         self.wait("the page", lambda: self.receiver.pages()["Key1"], 70)
-        self.assertNotIn("starts again as a standby", self.b.log())
+        self.assertNotIn("restarting as a standby", self.b.log())
         self.postgres.sql("DROP FUNCTION refuse CASCADE")
         self.wait("a confirmed change", lambda: self.b.watches() and self.silence(self.b)[0] == 201, 50)
 
@@ -148,7 +148,7 @@ class WithoutDatabaseNightly(LeaseCase):
         self.assertEqual(self.silence(self.b)[0], 503)
         self.assertEqual(self.b.command("token", "create", "ci", "--role=viewer").returncode, 0)
         self.postgres.start()
-        self.wait("it to have the lease", lambda: self.status()[1][:1] == ["active"] and "takes over with its state.db" in self.b.log() and self.b.watches(), 50)
+        self.wait("it to have the lease", lambda: self.status()[1][:1] == ["active"] and "is taking over with its state.db" in self.b.log() and self.b.watches(), 50)
         self.a.start()
         self.wait("the former owner to stand by", self.a.stands_by, 30)
         self.b.program.stop()
@@ -201,7 +201,7 @@ class IsolationNightly(LeaseCase):
         self.wait("both to measure", lambda: self.postgres.sql(
             "SELECT count(*) FROM etcd_monitor.fleet_monitor WHERE about::jsonb ? 'connectivity'") == "2", 120)
         time.sleep(12)
-        self.assertNotIn("hands over", self.a.log())
+        self.assertNotIn("handing over", self.a.log())
         self.b.program.stop()
         self.b.config = self.config
         self.b.start()

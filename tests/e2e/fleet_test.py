@@ -300,7 +300,7 @@ class BadDays(FleetCase):
         silence = self.a.post("/api/v1/silences", {"matchers": ["alertname=NoLeader"], "for": "1h", "created_by": "ann"})["id"]
         self.expect_pages(2)
         self.postgres.restore(state)
-        self.wait("the new name of the owner", lambda: "lost the newest writes" in self.a.log())
+        self.wait("the new name of the owner", lambda: "lost the latest writes" in self.a.log())
         time.sleep(8)
         self.assertTrue(self.a.watches())
         self.a.kill()

@@ -55,7 +55,7 @@ TEST(FullDisk, AlertsAreSentAndUnsavedChangesAreReported) {
   set_disk_full(monitor, true);
   const auto refused = add_silence();
   EXPECT_NE(refused.status.code, 0);
-  EXPECT_THAT(refused.err, HasSubstr("not saved"));
+  EXPECT_THAT(refused.err, HasSubstr("not been saved"));
   const auto health = monitor.until(has_status("degraded"), 10s, "a full disk", "/health");
   EXPECT_THAT(health["problems"].dump(), HasSubstr("state.db"));
   cluster.kill(0);

@@ -38,7 +38,7 @@ TEST(HealthCommand, AsksTheMonitorAndNotEtcd) {
 
   const auto closed = health({"--server=" + no_etcd.address()});
   EXPECT_EQ(closed.status.code, 1);
-  EXPECT_THAT(closed.err, HasSubstr("no monitor answers"));
+  EXPECT_THAT(closed.err, HasSubstr("cannot reach the monitor"));
   EXPECT_EQ(health({"--server=" + monitor.url(), "--pid=one"}).status.code, 2);
 }
 

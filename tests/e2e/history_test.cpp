@@ -183,13 +183,13 @@ TEST_F(History, PostgresqlHasNoGapAfterAnOutage) {
             "postgres");
   database.stop(SIGKILL);
   status("rows on disk", [](const json& s) { return s["waiting_on_disk"] > 4; });
-  EXPECT_EQ(monitor.program().err().find("waits on disk"),
-            monitor.program().err().rfind("waits on disk"))
+  EXPECT_EQ(monitor.program().err().find("is spooled to disk"),
+            monitor.program().err().rfind("is spooled to disk"))
       << "logged once";
   const auto events = history(monitor, {"events"});
   EXPECT_EQ(events.status.code, 1);
   EXPECT_THAT(events.err,
-              HasSubstr("only the last events are available: the history cannot be read"));
+              HasSubstr("only the most recent events are available: the history cannot be read"));
   database.start();
   status("all written",
          [](const json& s) { return s["waiting_on_disk"] == 0 && s["failing_since"].is_null(); });
@@ -226,11 +226,11 @@ TEST_F(History, LostHistoryIsReportedAtOnce) {
   Monitor monitor({.flags = {"--config=" + config, "--endpoints=" + cluster_.endpoint(0),
                              "--storage-directory=" + dir_.file("state")}});
   const auto notified = [&] {
-    return dir_.read("messages").find("Metrics and events are not stored: PostgreSQL") !=
+    return dir_.read("messages").find("Metrics and events are not being stored: PostgreSQL") !=
            std::string::npos;
   };
   EXPECT_TRUE(kit::eventually(notified, 20s)) << monitor.with_output("no notification");
-  EXPECT_TRUE(monitor.program().await_text("history is lost: too many rows wait"));
+  EXPECT_TRUE(monitor.program().await_text("history is being dropped: too many rows are waiting"));
   EXPECT_EQ(monitor.json("/api/v1/history")["dropped"], 3'600);
   end(monitor);
 }

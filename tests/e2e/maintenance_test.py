@@ -131,13 +131,13 @@ class Maintenance(RepairCase):
             stopped.append(name)
             self.wait("the alert", lambda: any(alert["state"] == "firing" and alert["rule"] == "QuorumAtRisk"
                                                for alert in self.page("/api/v1/alerts")["alerts"]))
-            self.assertEqual(self.status()["headline"]["text"], "Stop no other member.")
+            self.assertEqual(self.status()["headline"]["text"], "Do not stop any other member.")
             self.maintenance("status", "--wait-safe", "--wait-timeout=0", code=3)
             if turn == 0:
                 self.monitor.stop()
                 self.start()
                 self.wait("the first judgement", lambda: self.status()["headline"]["text"] != "Status unknown.")
-                self.assertEqual(self.status()["headline"]["text"], "Stop no other member.")
+                self.assertEqual(self.status()["headline"]["text"], "Do not stop any other member.")
             self.start_member(name)
         ended = self.maintenance("end", "--wait-safe", "--wait-timeout=90s", f"--after={stopped[-1]}")
         writer.stop()
@@ -155,10 +155,10 @@ class Maintenance(RepairCase):
         chosen, other = self.cluster.names[:2]
         self.maintenance("start", f"--member={chosen}", "--for=10m")
         self.stop_member(chosen)
-        self.wait("the maintenance to notice it", lambda: self.status()["headline"]["text"] == "Stop no other member.")
+        self.wait("the maintenance to notice it", lambda: self.status()["headline"]["text"] == "Do not stop any other member.")
         waiting = subprocess.Popen([MONITOR, "maintenance", "status", "--wait-safe", f"--server=http://127.0.0.1:{self.port}"],
                                    stderr=subprocess.PIPE, text=True)
-        self.assertEqual(waiting.stderr.readline(), f"Stop no other member. {chosen} is stopped.\n")
+        self.assertEqual(waiting.stderr.readline(), f"Do not stop any other member. {chosen} is stopped.\n")
         waiting.send_signal(signal.SIGTERM)
         self.assertEqual(waiting.wait(10), 130)
         waiting.stderr.close()

@@ -88,7 +88,7 @@ TEST_P(MemberCommand, ReplacesAMemberThatIsDown) {
   start_new_member(begun);
   const auto finished = run(cluster, {"replace", old.name, "--new-name=new"});
   EXPECT_TRUE(finished["done"]);
-  EXPECT_EQ(finished["quorum"], "3 of 3 voters up, quorum is 2: 1 more may fail");
+  EXPECT_EQ(finished["quorum"], "3 of 3 voters up, quorum is 2: tolerates 1 failure");
   const auto value = kit::run_checked(
       {GetParam().etcdctl, "--endpoints=" + old.client_url, "get", "before", "--print-value-only"});
   EXPECT_EQ(value, "1\n") << "the new member has the data";
@@ -103,8 +103,9 @@ TEST_P(MemberCommand, RefusesToReplaceAHealthyMemberThatOnlyTheOthersReach) {
   const auto refused =
       kit::run_command(command(cluster, {"replace", cluster.member(1).name, "--no-wait"}), {}, 60s);
   EXPECT_EQ(refused.status.code, 1) << refused.out;
-  EXPECT_THAT(refused.err, HasSubstr("works: "));
-  EXPECT_THAT(refused.err, HasSubstr("does not reach it, at http://" + unreachable.address()));
+  EXPECT_THAT(refused.err, HasSubstr("is running: "));
+  EXPECT_THAT(refused.err,
+              HasSubstr("only unreachable from this machine, at http://" + unreachable.address()));
   EXPECT_THAT(cluster.etcdctl({"member", "list"}), HasSubstr(", " + cluster.member(1).name + ","));
 }
 
@@ -159,7 +160,7 @@ TEST_P(InterruptedMemberCommand, ContinuesUnderLoad) {
   EXPECT_TRUE(first.await_text("] Start etcd for new", 60s)) << first.out() << first.err();
   const auto status = first.terminate();
   EXPECT_TRUE(status && status->code == 130);
-  EXPECT_THAT(first.err(), HasSubstr("the same command continues from here"));
+  EXPECT_THAT(first.err(), HasSubstr("run the same command to resume"));
 
   auto begun = words;
   begun.emplace_back("--no-wait");
@@ -196,12 +197,12 @@ TEST_P(InterruptedMemberCommand, WorksWithCertificatesAndALogin) {
   auto begun = add;
   begun.emplace_back("--no-wait");
   start_new_member(run(cluster, begun));
-  EXPECT_EQ(run(cluster, add)["quorum"], "4 of 4 voters up, quorum is 3: 1 more may fail");
+  EXPECT_EQ(run(cluster, add)["quorum"], "4 of 4 voters up, quorum is 3: tolerates 1 failure");
 
   cluster.kill(down);
   EXPECT_TRUE(run(cluster, {"remove", cluster.member(down).name})["done"]);
   const auto left = run(cluster, {"remove", cluster.member(leader).name});
-  EXPECT_EQ(left["quorum"], "2 of 2 voters up, quorum is 2: no room for a failure");
+  EXPECT_EQ(left["quorum"], "2 of 2 voters up, quorum is 2: no redundancy");
 }
 
 TEST_P(InterruptedMemberCommand, ReplacesAMemberWithCertificatesAndALogin) {
@@ -215,7 +216,7 @@ TEST_P(InterruptedMemberCommand, ReplacesAMemberWithCertificatesAndALogin) {
   start_new_member(run(cluster, {"replace", old.name, "--no-wait"}));
   const auto finished = run(cluster, {"replace", old.name});
   EXPECT_TRUE(finished["done"]);
-  EXPECT_EQ(finished["quorum"], "3 of 3 voters up, quorum is 2: 1 more may fail");
+  EXPECT_EQ(finished["quorum"], "3 of 3 voters up, quorum is 2: tolerates 1 failure");
 }
 
 TEST_P(InterruptedMemberCommand, WaitsForASecondMemberThatFails) {

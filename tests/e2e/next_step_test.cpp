@@ -150,7 +150,7 @@ TEST_P(NextStep, LeadsFromAGrpcProxyToTheMembers) {
     found = check({"--endpoints=http://" + address});
   ASSERT_FALSE(found["verdicts"].empty()) << found << proxy.err();
   EXPECT_THAT(found["verdicts"][0]["summary"].get<std::string>(),
-              HasSubstr("is etcd's gRPC proxy, which does not name them."));
+              HasSubstr("is etcd's gRPC proxy, which does not list them."));
   EXPECT_TRUE(found["healthy"].is_null()) << "it is not down";
   const auto next = found["next"]["command"].get<std::string>();
   EXPECT_THAT(paste(next).out, HasSubstr("--endpoints=" + cluster.endpoint(0))) << next;

@@ -123,7 +123,7 @@ TEST_F(Queue, DeadLettersAreListedRetriedAndDropped) {
     words.push_back("--server=" + running.url());
     return kit::run_command(words);
   };
-  EXPECT_THAT(alerts({}).out, HasSubstr("there are no dead letters"));
+  EXPECT_THAT(alerts({}).out, HasSubstr("the dead-letter queue is empty"));
   cluster_.raise_alarm(0, "NOSPACE");
   ASSERT_TRUE(kit::eventually([&] { return !receiver_.requests("/hook").empty(); }, 20s));
   ASSERT_TRUE(kit::eventually(
@@ -139,7 +139,7 @@ TEST_F(Queue, DeadLettersAreListedRetriedAndDropped) {
   const auto retried = alerts({"retry", "all"});
   EXPECT_EQ(retried.status.code, 0) << retried.err;
   EXPECT_TRUE(kit::eventually([&] { return receiver_.requests("/hook").size() > refused; }));
-  EXPECT_THAT(alerts({}).out, HasSubstr("there are no dead letters"));
+  EXPECT_THAT(alerts({}).out, HasSubstr("the dead-letter queue is empty"));
 }
 
 TEST_F(Queue, TheHeartbeatReportsClustersThatCannotBeMonitored) {

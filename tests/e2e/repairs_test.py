@@ -33,7 +33,7 @@ class Repairs(RepairCase):
         self.assertEqual(self.repairs()["clusters"][0]["next_steps"][-1], f"defragment {leader}")
         time.sleep(6)
         self.assertGreater(min(self.sizes()), 10 * MIB, "nothing may change before the approval")
-        self.assertIn("defragment: needed, but it waits: an operator has to approve it", self.command("repair", "plan").stdout)
+        self.assertIn("defragment: needed, but waiting: an operator has to approve it", self.command("repair", "plan").stdout)
         self.assertIn(f"to approve: etcd-monitor repair approve {proposed['id']}\n", self.command("repair", "list").stdout)
         self.assertEqual(self.alert("RepairProposed")["next"]["command"], f"etcd-monitor repair approve {proposed['id']}")
         approved = self.command("repair", "approve", proposed["id"])
@@ -46,7 +46,7 @@ class Repairs(RepairCase):
         self.assertLess(max(self.sizes()), 2 * MIB)
         self.assertEqual(self.command("repair", "approve", proposed["id"]).returncode, 1)
         listed = self.command("repair", "list")
-        self.assertIn("All members are defragmented.", listed.stdout)
+        self.assertIn("All members were defragmented.", listed.stdout)
         self.assertEqual(self.saved_steps(), ["defragment", "move_leader", "defragment", "defragment"])
         self.wait("the end of the alert", lambda: not self.alert("RepairProposed"))
 
@@ -117,7 +117,7 @@ class Repairs(RepairCase):
         backups = self.folder / "backups"
         self.start_monitor({"mode": "auto", "only_monitor": True}, backup={"directory": str(backups), "interval": "0s"})
         done = self.wait_for_state("done", 120)
-        self.assertEqual(done["backup"], "A backup was made before the history was deleted.")
+        self.assertEqual(done["backup"], "A backup was taken before the history was deleted.")
         self.assertEqual(len(list(backups.glob("prod/*.db"))), 1)
         self.assertEqual(self.put("small", 100), 200)
 
@@ -128,7 +128,7 @@ class Repairs(RepairCase):
         self.start_monitor({"mode": "auto", "only_monitor": True},
                            backup={"directory": str(self.folder / "file/backups"), "interval": "0s"})
         done = self.wait_for_state("done", 120)
-        self.assertRegex(done["backup"], "^No backup was made before the history was deleted: .+")
+        self.assertRegex(done["backup"], "^No backup was taken before the history was deleted: .+")
 
     def test_keys_that_fill_a_database_are_named_and_no_member_is_defragmented(self) -> None:
         self.start_cluster(f"--quota-backend-bytes={24 * MIB}")
@@ -171,7 +171,7 @@ class Repairs(RepairCase):
             refused = self.command("repair", command, "--cluster=prod")
             self.assertEqual(refused.returncode, 2, refused.stdout)
             self.assertIn(f"`{command}` applies to all clusters", refused.stderr)
-        self.assertNotIn("All repairs are stopped", self.command("repair", "list").stdout)
+        self.assertNotIn("All repairs were stopped", self.command("repair", "list").stdout)
         stopped = self.command("repair", "stop-all", "--reason=maintenance")
         self.assertEqual(stopped.returncode, 0, stopped.stderr)
         self.wait_for_state("cancelled")
@@ -181,13 +181,13 @@ class Repairs(RepairCase):
         self.monitor.process.wait()
         self.start_monitor({"mode": "auto", "only_monitor": True})
         self.wait("the reason", lambda: "stopped all repairs: maintenance" in (self.repairs()["clusters"][0]["waiting_for"] or ""))
-        self.assertIn("All repairs are stopped since", self.command("repair", "list").stdout)
+        self.assertIn("All repairs were stopped at", self.command("repair", "list").stdout)
         time.sleep(6)
         self.assertEqual(len(self.repairs()["repairs"]), 1)
         self.assertEqual(self.command("repair", "start-all").returncode, 0)
         # The first repair has ended only now.
         self.wait("the pause", lambda: "paused: defragment until" in self.command("repair", "list").stdout)
-        self.assertIn("defragment: needed, but it waits: the last repair ended recently", self.command("repair", "plan").stdout)
+        self.assertIn("defragment: needed, but waiting: the last repair ended recently", self.command("repair", "plan").stdout)
         self.assertEqual(self.command("repair", "resume", "--reason=at once").returncode, 0)
         self.wait_for_state("done")
         self.assertLess(max(self.sizes()), 2 * MIB)
@@ -256,11 +256,11 @@ class Repairs(RepairCase):
                 self.cluster.ctl(*command)
         self.cluster.ctl("auth", "enable")
         for login, reason in (({}, "does not have the root role"),
-                              ({"privileged": {"user": "root", "password": "wrong"}}, "etcd refuses the login")):
+                              ({"privileged": {"user": "root", "password": "wrong"}}, "etcd rejects the credentials")):
             self.start_monitor({"mode": "auto", "only_monitor": True}, user="mon", password="secret", **login)
             self.wait("the warning", lambda: reason in self.alert("RepairBlocked").get("summary", ""))
             self.assertIn("`privileged`", self.alert("RepairBlocked")["next"]["text"])
-            self.assertRegex(self.command("repair", "plan").stdout, f"recover_space: not needed, and it could not start: .*{reason}")
+            self.assertRegex(self.command("repair", "plan").stdout, f"recover_space: not needed, and could not start anyway: .*{reason}")
             self.assertEqual(self.repairs()["repairs"], [])
             self.monitor.stop()
         self.start_monitor({"mode": "auto", "only_monitor": True}, user="mon", password="secret",
@@ -351,7 +351,7 @@ class FullDatabase(RepairCase):
         self.start()
         self.wait("the warning", lambda: "the learner m4" in self.alert("RepairBlocked").get("summary", ""))
         self.fill()
-        self.approve("the learner m4 has to become a voter")
+        self.approve("the learner m4 must be promoted to a voter")
         steps = self.expect_recovery()
         self.assertLess(steps.index("promote m4 to a voter"), steps.index("defragment m4"))
 
@@ -367,7 +367,7 @@ class FullDatabase(RepairCase):
         self.start_cluster(self.QUOTA, members=1)
         self.start()
         self.fill()
-        self.approve("the single voter")
+        self.approve("the only voter")
         self.expect_recovery()
 
 
@@ -576,7 +576,7 @@ class TwoMonitors(RepairCase):
         self.decide_at("monitor-a", "stop-all")
         self.wait("the stop at the other monitor", lambda: self.stopped("monitor-b"), 10)
         self.port = self.ports["monitor-b"]
-        self.assertIn("All repairs are stopped since", self.command("repair", "list").stdout)
+        self.assertIn("All repairs were stopped at", self.command("repair", "list").stdout)
         self.decide_at("monitor-b", "start-all")
         self.wait("the permission at the other monitor", lambda: not self.stopped("monitor-a"), 10)
         # No step may begin before the other monitor has learned of a stop during an outage of Redis.

@@ -364,7 +364,7 @@ class Plain(PlanCase):
         self.assertIn("the monitor last saw", "".join(plan["notes"]))
         self.follow(plan)
         wait_for(lambda: self.restores(), 30, "the event")
-        self.assertEqual(self.restores(), ["prod was restored: revision 3 → 2. Restart clients that watch."])
+        self.assertEqual(self.restores(), ["prod was restored: revision 3 → 2. Restart clients that use watches."])
         alerts = [each["text"] for each in self.page("events?type=alert_firing", "events")]
         self.assertEqual([each for each in alerts if "another cluster" in each], [])
         names = {each["name"] for each in json.loads(self.ctl("member", "list", "-w", "json"))["members"]}
@@ -409,7 +409,7 @@ class Scripts(PlanCase):
         self.start_with_backup()
         self.lose_disks()
         output = self.execute(["bash", "-c", f"echo y | ({self.documented('Everything is lost')})"])
-        self.assertIn("Every member has the hash of the backup.", output)
+        self.assertIn("Every member's hash matches the backup.", output)
         self.assertEqual(self.values("a"), ["old"] * 3)
         self.assertEqual([each.run("ls -A /var/lib/etcd; ls -A /var/tmp") for each in self.members], ["member\n"] * 3)
         self.ctl("put", "a", "newer")
@@ -463,7 +463,7 @@ class ScriptsNightly(PlanCase):
         self.assertEqual(self.values("a"), ["new"] * 3)
         for each in self.members[1:]:
             each.run("systemctl stop etcd; rm -rf /var/lib/etcd")
-        self.assertIn("m1 survives with revision 3", self.failure_of(self.backup_command("restore-plan")))
+        self.assertIn("m1 is still running at revision 3", self.failure_of(self.backup_command("restore-plan")))
         plan = self.backup("restore-plan", f"--scripts={self.folder}/restore")
         self.assertEqual([(each["name"], each["chosen"]) for each in plan["candidates"]], [("m1", True), (self.saved, False)])
         self.finish(plan["scripts"]["restore"])
@@ -478,7 +478,7 @@ class ScriptsNightly(PlanCase):
         for each in self.members[:2]:
             each.run("systemctl stop etcd")
         refusal = self.failure_of(self.backup_command("restore-plan", f"--scripts={self.folder}/restore"))
-        self.assertRegex(refusal, r"(?s)(m3|10.1.0.3:2379) survives.*member/snap/db.*" + self.saved)
+        self.assertRegex(refusal, r"(?s)(m3|10.1.0.3:2379) is still running.*member/snap/db.*" + self.saved)
         self.assertEqual(self.backup("restore-plan", self.saved, f"--scripts={self.folder}/restore")["candidates"][0]["kind"], "member")
 
     def test_the_alarm_of_a_full_database_is_disarmed_or_reported(self) -> None:
@@ -493,7 +493,7 @@ class ScriptsNightly(PlanCase):
         self.assertIn("the database is full, so the cluster is read-only", self.output)
         self.members[0].install(self.members, "new")
         self.finish(self.scripts()["restore"])
-        self.assertIn("The alarms that came with the backup are disarmed", self.output)
+        self.assertIn("The alarms carried over from the backup were disarmed", self.output)
         self.ctl("put", "b", "1")
 
     def test_alerts_are_silenced_until_the_switch_fails(self) -> None:
@@ -513,7 +513,7 @@ class ScriptsNightly(PlanCase):
         self.lose_disks()
         self.start()
         self.ctl("put", "a", "odd")
-        self.assertIn("have the hash", self.failure_of(["etcd-monitor", "check", "restore", f"--config={self.config}", "--cluster=prod",
+        self.assertIn("have hash", self.failure_of(["etcd-monitor", "check", "restore", f"--config={self.config}", "--cluster=prod",
                                                         "--revision=2", "--keys=1", f"--snapshot={self.folder}/fetched.db"]))
 
 
@@ -665,12 +665,12 @@ class Kubernetes(PlanCase):
         self.backup("now")
         # From here on, this is the main etcd of the host.
         self.ctl("put", "/registry/namespaces/kube-system", "1")
-        self.assertIn("separate etcd", self.failure_of(self.backup_command("restore-plan")))
-        self.assertIn("replaces the main etcd", self.failure_of(self.backup_command("restore-plan", "--distribution=kubeadm")))
+        self.assertIn("separate Kubernetes etcd", self.failure_of(self.backup_command("restore-plan")))
+        self.assertIn("replaces the main Kubernetes etcd", self.failure_of(self.backup_command("restore-plan", "--distribution=kubeadm")))
         plan = self.backup("restore-plan", "--distribution=systemd")
         self.assertIn("Set ETCD_SERVICE", "".join(self.paste(plan).values()))
         self.environment["ETCD_SERVICE"] = "etcd"
-        self.assertIn("belongs to the main etcd", "".join(self.paste(plan).values()))
+        self.assertIn("belongs to the main Kubernetes etcd", "".join(self.paste(plan).values()))
         self.assertEqual(self.ctl("get", "/registry/namespaces/kube-system", "--print-value-only"), "1\n")
 
     def test_k3s_resets_and_joins_only_servers_that_can(self) -> None:

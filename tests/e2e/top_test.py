@@ -53,7 +53,7 @@ class Top(unittest.TestCase):
         top = f"LC_ALL=C.UTF-8 {shlex.quote(str(MONITOR))} top --server={self.url}"
         tmux("new-session", "-d", "-x", "80", "-y", "24", f"echo before; {top}; echo code $?; sleep 60")
         self.addCleanup(tmux, "kill-server")
-        self.expect("Healthy. One more member can fail.", "LEADER", "m1", "m2", "m3", "q quit")
+        self.expect("Healthy. Tolerates the loss of 1 member.", "LEADER", "m1", "m2", "m3", "q quit")
         os.kill(self.pids["m3"], signal.SIGKILL)
         self.expect("██│░ demo  One more failure stops the cluster.", "next  Start m3", "✗ m3", "refused", "m3 is down.")
         tmux("resize-window", "-x", "60", "-y", "15")

@@ -269,7 +269,7 @@ class Chart(unittest.TestCase):
         for values, message in {
             "mode=pod": "'secret', 'host'",
             "config.api.prot=1": "'prot' not allowed",
-            "distribution=k3s": "Name one member",
+            "distribution=k3s": "Specify at least one member",
             "distribution=kops": "set mode=host",
             "distribution=talos,mode=host,etcd.endpoints={https://a:2379}": "set etcd.tls.existingSecret",
             "mode=host,ingress.enabled=true": "config.api.host",

@@ -370,7 +370,7 @@ TEST(BenchEnds, BeforeTheDatabaseIsFull) {
   asked.abort.db_size = 64U << 20U;
   const auto result = run_through(asked);
   EXPECT_EQ(result.end, RunResult::End::kAborted);
-  EXPECT_THAT(result.abort_reason, HasSubstr("nears its quota"));
+  EXPECT_THAT(result.abort_reason, HasSubstr("is close to its quota"));
 }
 
 TEST(BenchEnds, WhenTheLeaderChangesWhileKeysArePrepared) {

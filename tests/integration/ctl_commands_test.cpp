@@ -92,9 +92,9 @@ TEST_P(CtlCommands, NamesTheLimitThatARequestExceeds) {
   EXPECT_THAT(many.err,
               AllOf(HasSubstr("too many operations"), HasSubstr("or raise --max-txn-ops")));
   const auto large = ctl(cluster, {"put", "k"}, std::string(1'700'000, 'v'));
-  EXPECT_THAT(large.err, AllOf(HasSubstr("request is too large"), HasSubstr("of every etcd")));
+  EXPECT_THAT(large.err, AllOf(HasSubstr("request is too large"), HasSubstr("on every etcd")));
   const auto larger = ctl(cluster, {"put", "k"}, std::string(3'000'000, 'v'));
-  EXPECT_THAT(larger.err, AllOf(HasSubstr("larger than max"), HasSubstr("of this command")));
+  EXPECT_THAT(larger.err, AllOf(HasSubstr("larger than max"), HasSubstr("for this command")));
 }
 
 TEST_P(CtlCommands, DiffListsTheDifferencesOfTwoClusters) {
@@ -155,7 +155,7 @@ TEST_P(CtlCommands, AsksForConfirmationAtATerminal) {
   const Words everything{"del", "''", "--prefix"};
   const auto kept = at_terminal(cluster, everything, "echo n");
   EXPECT_EQ(kept.status.code, 1);
-  EXPECT_THAT(kept.out, AllOf(HasSubstr("every key of the cluster: 1 keys"), HasSubstr("[y/N]")));
+  EXPECT_THAT(kept.out, AllOf(HasSubstr("every key in the cluster: 1 keys"), HasSubstr("[y/N]")));
   EXPECT_EQ(cluster.get("k"), "v");
   EXPECT_EQ(at_terminal(cluster, everything, "echo y").status.code, 0);
   EXPECT_EQ(cluster.get("k"), "");
@@ -203,7 +203,7 @@ TEST_P(CtlCommands, DefragEndsWithTheLeaderAndSkipsStoppedMembers) {
   const auto others = ctl(cluster, {"defrag", "--cluster", "--yes", "--command-timeout=0"});
   EXPECT_EQ(others.status.code, 0) << others.err;
   EXPECT_EQ(std::ranges::count(others.out, '\n'), 2) << others.out;
-  EXPECT_THAT(others.err, HasSubstr("is skipped: it does not respond"));
+  EXPECT_THAT(others.err, HasSubstr("is skipped: it is not responding"));
 }
 
 TEST_P(CtlCommands, DefragStopsAtAFailure) {
@@ -232,7 +232,7 @@ TEST_P(CtlCommands, AlarmsAreDisarmedOnlyWhenConfirmed) {
   cluster.raise_alarm(0, "CORRUPT");
   const auto corrupt = ctl(cluster, {"alarm", "disarm"});
   EXPECT_EQ(corrupt.status.code, 1);
-  EXPECT_THAT(corrupt.err, AllOf(HasSubstr("other data"), HasSubstr("--yes")));
+  EXPECT_THAT(corrupt.err, AllOf(HasSubstr("different data"), HasSubstr("--yes")));
   EXPECT_THAT(ctl(cluster, {"alarm", "list"}).out, HasSubstr("alarm:CORRUPT"));
   EXPECT_EQ(ctl(cluster, {"alarm", "disarm", "--yes"}).status.code, 0);
   EXPECT_EQ(ctl(cluster, {"alarm", "list"}).out, "");
@@ -399,7 +399,7 @@ TEST_P(CtlCommands, DecodesWhatKubernetesStores) {
 TEST_P(CtlCommands, TopKeysCountsChanges) {
   EtcdCluster cluster(members(1));
   kit::Program top(command_line(cluster, {"top-keys", "--duration=30s", "--depth=1", "-w=json"}));
-  ASSERT_TRUE(top.await_text("sends every change"));
+  ASSERT_TRUE(top.await_text("will send every change"));
   // The watch may start shortly after the message.
   for (int i = 0; i < 20; ++i) cluster.put("hot/" + std::to_string(i % 3), "v");
   cluster.put("cold/1", "v");

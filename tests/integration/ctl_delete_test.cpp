@@ -40,7 +40,7 @@ TEST_F(CtlDelete, AsksBeforeAllOfKubernetesGoes) {
   for (const auto* key :
        {"/k8s/namespaces/default", "/k8s/pods/default/a", "/app/1", "/app/2", "/app/3", "plain"})
     cluster_.put(key, "v");
-  const std::string all_objects = "2 of the 2 objects of Kubernetes below /k8s/";
+  const std::string all_objects = "2 of the 2 Kubernetes objects under /k8s/";
   for (const auto* range : {"/k --prefix", "/b --from-key", "/k8s/ /k8s0", "/ /z"})
     EXPECT_THAT(dry_run(range).out, HasSubstr(all_objects)) << range;
   const auto kept = at_terminal("del /k8s/ --prefix", "n\\n");
@@ -69,7 +69,8 @@ TEST_F(CtlDelete, AsksIfTheKeysCannotBeCounted) {
   const std::string del = "del app/ --prefix --user=writer:pw";
   const auto kept = at_terminal(del, "n\\n");
   EXPECT_EQ(kept.status.code, 1);
-  EXPECT_THAT(kept.out, AllOf(HasSubstr("unknown how many keys"), HasSubstr("permission denied")));
+  EXPECT_THAT(kept.out,
+              AllOf(HasSubstr("an unknown number of keys"), HasSubstr("permission denied")));
   EXPECT_THAT(at_terminal(del, "y\\n").out, HasSubstr("1\r\n"));
 }
 

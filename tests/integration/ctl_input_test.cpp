@@ -77,10 +77,10 @@ TEST_F(CtlInput, RefusesInputWithoutAnEnd) {
         "$ctl shell </dev/zero", "$ctl user add a --interactive=false </dev/zero"}) {
     const auto result = shell(limit_memory + script);
     EXPECT_NE(result.status.code, 0) << script;
-    EXPECT_THAT(result.err, ContainsRegex("is longer than (16|2)MiB, the limit")) << script;
+    EXPECT_THAT(result.err, ContainsRegex("exceeds the limit of (16|2)MiB")) << script;
   }
   const auto many = shell("{ yes 'mod(\"a\") > \"0\"'; } | $ctl txn");
-  EXPECT_THAT(many.err, HasSubstr("more than 50000 comparisons and requests"));
+  EXPECT_THAT(many.err, HasSubstr("exceeds the limit of 50000 comparisons and requests"));
 }
 
 TEST_F(CtlInput, NamesObjectsAsKubectlDoes) {

@@ -195,7 +195,7 @@ TEST_F(EmailTest, WhatIsWrongWithOAuth2IsNamed) {
   options_.username = "challenged";
   expect_refused(Kind::kRetry, 334, R"(login refused: {"status":"401"})");
   use("starttls");
-  expect_refused(Kind::kRetry, 0, "the server does not offer the login XOAUTH2");
+  expect_refused(Kind::kRetry, 0, "the server does not offer the authentication mechanism XOAUTH2");
   options_.oauth2.client_secret = Secret("s3cret-wrong");
   expect_refused(Kind::kRetry, 0, "(HTTP 401): invalid_client: Invalid client secret provided.");
 }

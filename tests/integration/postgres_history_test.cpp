@@ -277,7 +277,7 @@ TEST_F(Outage, HungAndSlow) {
   kit::FaultProxy proxy(server().address());
   open("postgresql://postgres@" + proxy.address() + "/postgres");
   proxy.cut(kit::FaultProxy::Direction::kBoth);
-  write_while_unavailable("no answer within");
+  write_while_unavailable("no response within");
   proxy.heal();
   proxy.delay(kit::FaultProxy::Direction::kBoth, 5ms);
   expect_all_written();
@@ -288,7 +288,7 @@ TEST_F(Outage, HungWhenTheMonitorEnds) {
   open("postgresql://postgres@" + proxy.address() + "/postgres", {}, 1h);
   proxy.cut(kit::FaultProxy::Direction::kBoth);
   const std::jthread ending([&] { history_->stop_waiting(); });
-  write_while_unavailable("no answer within");
+  write_while_unavailable("no response within");
 }
 
 TEST_F(Outage, ANewPassword) {

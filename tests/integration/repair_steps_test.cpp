@@ -99,7 +99,7 @@ TEST_F(RepairSteps, ReportWhyTheyFail) {
   EXPECT_THAT(run({.kind = Step::Kind::kCompact, .revision = 1'000'000}),
               HasSubstr("future revision"));
   EXPECT_THAT(run({.kind = Step::Kind::kDefragment, .member = MemberId{7}}),
-              HasSubstr("not there any more"));
+              HasSubstr("no longer exists"));
   const auto member = follower();
   auto before = state();
   for (std::size_t i = 0; i < cluster_.size(); ++i)

@@ -152,8 +152,8 @@ TEST_F(GrpcioPeer, StreamsEndWithTheirStatus) {
               ElementsAre("0", "no more"));
   const auto endless = run(collect(*connection_, Call{"/test/endless", "", in(200ms), nullptr}));
   EXPECT_GT(endless.size(), 3U);
-  EXPECT_THAT(endless.back(),
-              AnyOf("no answer in time", "Deadline Exceeded"));  // of the client, or of the server
+  EXPECT_THAT(endless.back(), AnyOf("no response in time",
+                                    "Deadline Exceeded"));  // of the client, or of the server
 }
 
 Task<std::vector<std::string>> exchange_messages(Connection& connection) {
@@ -256,8 +256,8 @@ INSTANTIATE_TEST_SUITE_P(
         Fault{"garbage_hpack", kUnavailable, Cause::kProtocol, "violated HTTP/2"},
         Fault{"garbage_frames", kUnavailable, Cause::kProtocol, "violated HTTP/2"},
         Fault{"huge_header", kResourceExhausted, Cause::kProtocol, "larger than 65536 bytes"},
-        Fault{"stall", kDeadlineExceeded, Cause::kTimeout, "no answer in time"},
-        Fault{"stall_inside", kDeadlineExceeded, Cause::kTimeout, "no answer in time"},
+        Fault{"stall", kDeadlineExceeded, Cause::kTimeout, "no response in time"},
+        Fault{"stall_inside", kDeadlineExceeded, Cause::kTimeout, "no response in time"},
         Fault{"reset_refused", kUnavailable, Cause::kReset, "REFUSED_STREAM"},
         Fault{"reset_internal", kInternal, Cause::kReset, "INTERNAL_ERROR"},
         Fault{"reset_cancel", kCancelled, Cause::kReset, "CANCEL"},

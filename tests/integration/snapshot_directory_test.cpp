@@ -99,7 +99,7 @@ TEST_F(SnapshotDirectoryTest, SaysSinceWhenThereIsNone) {
   set_age(".", 0h);
   const auto none = scan();
   EXPECT_EQ(age_of(none.none_since), 300h) << "the newest compressed snapshot, not a deletion";
-  EXPECT_THAT(none.trouble, HasSubstr("holds no snapshot; compressed ones cannot be verified"));
+  EXPECT_THAT(none.trouble, HasSubstr("contains no snapshot; compressed ones cannot be verified"));
   write("day/bad.db", "bad", 90h);
   SnapshotDirectory again(dir_.path());
   EXPECT_EQ(age_of(again.scan(now_).none_since), 90h) << "the oldest damaged snapshot";

@@ -118,7 +118,7 @@ TEST_F(StateStoreTest, AFullQueueAffectsNeitherAlertsNorOtherChannels) {
   const auto dead = run(store.outbox().dead_letters(10));
   ASSERT_EQ(dead->size(), 1U);
   EXPECT_EQ(dead->front().notification.dedup_key, "a2");
-  EXPECT_THAT(dead->front().why, HasSubstr("waiting already"));
+  EXPECT_THAT(dead->front().why, HasSubstr("already queued"));
   EXPECT_TRUE(run((*opened)->close(std::chrono::steady_clock::now() + 5s)));
 }
 

@@ -223,7 +223,7 @@ TEST_F(DeliveryWorkerTest, OldNotificationsAreGivenUp) {
   old.created_at -= 25h;
   ASSERT_TRUE(play({old}, [&] { return slack.seen.size() == 1; }));
   EXPECT_EQ(counts_.at(0).dead, 1U);
-  EXPECT_THAT(attempts_.at(0).why, ::testing::HasSubstr("given up after 1 attempts"));
+  EXPECT_THAT(attempts_.at(0).why, ::testing::HasSubstr("gave up after 1 attempts"));
 }
 
 TEST_F(DeliveryWorkerTest, AStopDuringAnAttemptKeepsTheNotification) {

@@ -19,7 +19,7 @@ def stamp(seconds):
     return datetime.fromtimestamp(seconds, timezone.utc).isoformat()
 
 
-def status(text="Healthy.", impact="One more member can fail.", healthy=True, cause=None):
+def status(text="Healthy.", impact="Tolerates the loss of 1 member.", healthy=True, cause=None):
     return {"state": "healthy" if healthy else "degraded", "healthy": healthy, "cause": cause, "headline": {"text": text, "impact": impact}}
 
 
@@ -47,7 +47,7 @@ def right_answers():
                             for member in MEMBERS]
     record.keys = [request.key for request in record.requests if not request.error]
     record.messages = [message(162, "b of prod is down. The cluster still works."),
-                       message(232, "Resolved: b of prod answers again. It was down for 2 min.", "resolved")]
+                       message(232, "Resolved: b of prod is responding again. It was down for 2 min.", "resolved")]
     record.comparisons = [Comparison(180, B_IS_DOWN, B_IS_DOWN, "One member is down", B_IS_DOWN, B_IS_DOWN)]
     record.typed = [Typed(215, "b", "systemctl start etcd", True, 0, ""), Typed(216, "b", "nc -z a 2380", False, 1, "")]
     record.followed = [Followed(220, "Start b.", True)]
@@ -113,8 +113,8 @@ WRONG = (
     ("applications work in an outage", clients_see(DIES, RETURNS, error="timed out"), "true: .* but all writes failed"),
     ("applications work through a broken member", clients_see(DIES, RETURNS, ["b"], connected=True), "true: .* b accepted connections"),
     ("the wrong member is down", first_message(162, "b and c are down."), "true: a notification .* c served"),
-    ("a member that worked was down", sends(240, "c of prod answers again. It was down.", "resolved"), "true: .* c had served"),
-    ("a dead member works", first_message(162, "b works: its peers reach it."), "true: .* b had no process"),
+    ("a member that worked was down", sends(240, "c of prod is responding again. It was down.", "resolved"), "true: .* c had served"),
+    ("a dead member works", first_message(162, "b is up: its peers can reach it."), "true: .* b had no process"),
     ("slow while fast", shows(400, "Reads are slow.", ""), "true: .* were fast"),
     ("a split brain that is none", first_message(162, "b: the cluster has two leaders."), "true: .* one cluster"),
     ("an alert about an innocent member", sends(170, "Metrics are missing.", subject="c"), "true: .* c, which had no trouble"),

@@ -65,7 +65,7 @@ class Documents(InFolder):
     def test_specification(self) -> None:
         code, out, err = self.run_tool("parse-prd", f"--input={SPECIFICATION}")
         self.assertEqual((code, out), (0, "tasks.json: 106 tasks: 20 high, 86 medium\n"))
-        self.assertIn("list items without a task number are ignored, in lines 267-274, 351-356,", err)
+        self.assertIn("list items without a task number are ignored, on lines 267-274, 351-356,", err)
         rows = self.rows()
         self.assertEqual([row["id"] for row in rows], list(range(1, 107)))
         self.assertEqual([row["id"] for row in rows if row["priority"] == "high"], list(range(59, 79)))
@@ -104,11 +104,11 @@ class Documents(InFolder):
 
     def test_unusable(self) -> None:
         for data, words in [
-            (b"", "prd.md has no tasks. A task is written as **TASK_001** [HIGH]: text"),
+            (b"", "prd.md has no tasks. Write tasks as **TASK_001** [HIGH]: text"),
             (SAMPLE.replace("LOW", "URGENT").encode(), 'prd.md:3: unknown priority "URGENT". Use HIGH, MEDIUM, LOW'),
-            (SAMPLE.replace("002", "1").encode(), "prd.md:3: TASK_001 is already in line 1"),
+            (SAMPLE.replace("002", "1").encode(), "prd.md:3: TASK_001 is already defined on line 1"),
             (b"**TASK_001** [HIGH]: **\n", "prd.md:1: TASK_001 has no text"),
-            (SAMPLE.encode("latin-1", "ignore"), "prd.md:1: this is not text in UTF-8"),
+            (SAMPLE.encode("latin-1", "ignore"), "prd.md:1: not valid UTF-8"),
             (b"PK\x03\x04\0\0\0", "prd.md is not a text file"),
         ]:
             with self.subTest(words):
@@ -120,9 +120,9 @@ class Documents(InFolder):
         first, second = "- TASK_1 [HIGH]: a\n", "- TASK_2 [LOW]: b\n"
         one, both = [("a", "")], [("a", ""), ("b", "")]
         for text, tasks, warning in [
-            (first + "- b\n", one, "without a task number are ignored, in line 2\n"),
-            (first + "- b\n- c\n" + second + "1. d\n", both, "in lines 2-3, 5\n"),
-            (first + "TASK_2: b\n", one, "prd.md:2 is ignored. A task is written as"),
+            (first + "- b\n", one, "without a task number are ignored, on line 2\n"),
+            (first + "- b\n- c\n" + second + "1. d\n", both, "on lines 2-3, 5\n"),
+            (first + "TASK_2: b\n", one, "prd.md:2 is ignored. Write tasks as"),
             (first + "2. TASK-2 (LOW): b\n", one, "prd.md:2 is ignored"),
             (first + "\n| TASK_2 | LOW | b |\n", one, "prd.md:2 is ignored".replace("2", "3")),
             ("TASK_1 [HIGH]: a TASK_2 [LOW]: b\n", both, ""),
@@ -152,7 +152,7 @@ class Progress(InFolder):
             title = self.ok("next").splitlines()[0]
             self.assertTrue(title.endswith(f": {name}"), title)
             self.ok("set-status", f"--id={title.split(':')[0]}", "--status=done")
-        self.assertEqual(self.run_tool("next"), (3, "No task is open.\n", ""))
+        self.assertEqual(self.run_tool("next"), (3, "No open tasks.\n", ""))
 
     def test_a_task_in_progress_comes_first(self) -> None:
         self.parse("TASK_1 [LOW]: a\n\nTASK_2 [HIGH]: b\n")
@@ -195,14 +195,14 @@ class TasksFile(InFolder):
         self.fails("tasks.json does not exist. Create it with: task-master parse-prd --input=FILE", "list")
         self.parse(SAMPLE)
         good = Path("tasks.json").read_text(encoding="utf-8")
-        self.fails("tasks.json has no task 7", "set-status", "--id=1,7", "--status=done")
+        self.fails("tasks.json does not contain task 7", "set-status", "--id=1,7", "--status=done")
         self.assertEqual(Path("tasks.json").read_text(encoding="utf-8"), good)
         for text, words in [
             (good.replace('"pending"', '"finished"', 1), 'tasks.json: task 1: status is "finished", expected: pending, in-progress'),
-            (good.replace('"id": 2', '"id": "2"'), 'tasks.json: task 2: id is "2", expected: a whole number'),
+            (good.replace('"id": 2', '"id": "2"'), 'tasks.json: task 2: id is "2", expected: an integer'),
             (good.replace('"id": 2', '"id": 1'), "tasks.json: several tasks have the id 1"),
             (good[:-9], "invalid JSON"),
-            ("[]", 'tasks.json has no list "tasks"'),
+            ("[]", 'tasks.json does not contain a "tasks" list'),
         ]:
             with self.subTest(words):
                 Path("tasks.json").write_text(text, encoding="utf-8")

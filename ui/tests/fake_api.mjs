@@ -170,7 +170,7 @@ function headline(each) {
       );
     case "split":
       return of(
-        "The network splits the cluster.",
+        "The network is partitioned.",
         "Requests to infra4 and infra5 have failed since {since}.",
         "warning",
       );
@@ -186,7 +186,7 @@ function headline(each) {
         ago(-11 * 24 * HOUR),
       );
     default:
-      return of("Healthy.", spare > 1 ? `${spare} more members can fail.` : "One more member can fail.", "ok");
+      return of("Healthy.", spare > 1 ? `Tolerates the loss of ${spare} members.` : "Tolerates the loss of 1 member.", "ok");
   }
 }
 
@@ -273,7 +273,7 @@ function nextStep(each) {
   const start = "sudo systemctl start etcd; journalctl -u etcd -n 50 --no-pager";
   switch (each.kind) {
     case "down":
-      return of(`Start ${last}, and restart nothing else until it is back.`, "10.20.3.14", start, `${last} only`);
+      return of(`Start ${last}, and do not restart anything else until it is back.`, "10.20.3.14", start, `${last} only`);
     case "lost":
       return of("Start infra2. With 2 members up, applications can write again.", "10.40.2.12", start, "infra2 only");
     case "slow":
@@ -758,7 +758,7 @@ function explain(each, parameters) {
     to: before(0),
     history_since: null,
     missing: null,
-    summary: "Most likely first cause: the disk of infra3 became slow; then the leader changed.",
+    summary: "Most likely root cause: the disk of infra3 became slow; then the leader changed.",
     findings: [
       of(1, 9, "disk", "WAL fsync p99 of infra3 rose from 3 ms to 0.26 s"),
       of(2, 4, "leader", "the leader changed from infra3 to infra2", 1),

@@ -59,7 +59,7 @@ export class FakeMaintenance {
       ended_at: null,
       ended_by: null,
       headline: busy
-        ? this.headline("Stop no other member.", `${current} has not caught up yet. About 20 s left.`, "warning")
+        ? this.headline("Do not stop any other member.", `${current} has not caught up yet. About 20 s left.`, "warning")
         : this.headline(
             next ? `Safe to restart ${next}.` : "All members are done.",
             "All members have caught up.",
@@ -125,7 +125,7 @@ export class FakeMaintenance {
       members: chosen,
       safe: {
         ...work.safe,
-        reason: `${up} of ${up} members are up, nothing fires, and the newest backup is 25 min old.`,
+        reason: `${up} of ${up} members are up, no alerts are firing, and the newest backup is 25 min old.`,
       },
       judgement: { tone: "ok", text: "Safe to start now." },
       while_stopped: chosen.map((member) => ({
@@ -160,7 +160,7 @@ export class FakeMaintenance {
       Object.assign(known, {
         state: "ended",
         ended_at: this.ago(0),
-        headline: this.headline("Maintenance has ended.", "No pause of writes was seen.", "ok"),
+        headline: this.headline("Maintenance has ended.", "No pause in writes was observed.", "ok"),
       });
     const cluster = url.searchParams.get("cluster");
     return known ?? { maintenance: this.all.filter((work) => cluster === null || work.cluster === cluster) };

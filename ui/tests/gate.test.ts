@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => world?.stop());
 
 const SCREENS = [
-  ["overview", "/ui/c/prod-eu", "Healthy. One more member can fail."],
+  ["overview", "/ui/c/prod-eu", "Healthy. Tolerates the loss of 1 member."],
   ["member", "/ui/c/prod-eu/members/infra1", "Linearizable read"],
   ["metrics", "/ui/c/prod-eu/metrics", "latest values"],
   ["incidents", "/ui/c/prod-eu/incidents", "No incidents."],

@@ -29,9 +29,9 @@ test("a partition is visible in the headline, the matrix and the members, and so
   const browser = await startBrowser();
   stop.unshift(() => browser.close());
   const { page, errors } = await openTab(browser, `${url}/ui/c/payments`);
-  await page.getByRole("heading", { name: "Healthy. 2 more members can fail." }).waitFor({ timeout: 30_000 });
+  await page.getByRole("heading", { name: "Healthy. Tolerates the loss of 2 members." }).waitFor({ timeout: 30_000 });
   network.split(...SIDES);
-  await page.getByRole("heading", { name: "The network splits the cluster." }).waitFor({
+  await page.getByRole("heading", { name: "The network is partitioned." }).waitFor({
     timeout: 60_000,
   });
   // From each of the three to each of the two, and back.

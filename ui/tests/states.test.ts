@@ -34,10 +34,10 @@ const DOWN = cluster("prod-eu", "down");
 const LOST = cluster("ledger", "lost");
 const SCREENS = [
   ["clusters", "/ui/", "with warnings"],
-  ["healthy", "/ui/c/edge-010", "2 more members can fail."],
+  ["healthy", "/ui/c/edge-010", "Tolerates the loss of 2 members."],
   ["notice", "/ui/c/vault-09", "A certificate is valid only until"],
   ["member-down", "/ui/c/prod-eu", "One more failure stops the cluster."],
-  ["partition", "/ui/c/payments", "The network splits the cluster."],
+  ["partition", "/ui/c/payments", "The network is partitioned."],
   ["quorum-lost", "/ui/c/ledger", "Quorum is lost."],
   ["unknown", "/ui/c/ship-14", "Status unknown."],
   ["all-alerts", "/ui/alerts", "MonitorIsolated"],
@@ -55,13 +55,13 @@ const SCREENS = [
   ["repairs", "/ui/c/edge-010/repairs", "Defragmentation is waiting for your approval."],
   ["maintenance-choose", "/ui/c/edge-011/maintenance", "Safe to start now."],
   ["maintenance-safe", "/ui/c/edge-013/maintenance", "Safe to restart infra4."],
-  ["maintenance-waits", "/ui/c/edge-014/maintenance", "Stop no other member."],
+  ["maintenance-waits", "/ui/c/edge-014/maintenance", "Do not stop any other member."],
   ["maintenance-ended", "/ui/maintenance/edge-015", "3.6.12 → 3.6.13"],
   ["all-maintenance", "/ui/maintenance", "Planned work on clusters."],
   [
     "explained",
     "/ui/c/prod-eu/events?before=2026-12-20T03:12:04Z",
-    "Most likely first cause: the disk of infra3 became slow",
+    "Most likely root cause: the disk of infra3 became slow",
   ],
   ["benchmarks", "/ui/c/prod-eu/benchmark?against=3", "Compared with the run from"],
   ["above-limit", "/ui/c/edge-012", "exceeded: warning threshold 2 ms"],

@@ -35,9 +35,9 @@ TEST(SeriesNotation, IsPromtools) {
   EXPECT_EQ(steps("1e3 NaN Inf"), "1000 NaN +Inf");
   EXPECT_EQ(steps(""), "");
   EXPECT_THAT(steps("1+x3"), HasSubstr("1+x3"));
-  EXPECT_THAT(steps("1+2"), HasSubstr("ends with x"));
+  EXPECT_THAT(steps("1+2"), HasSubstr("must end with x"));
   EXPECT_THAT(steps("one"), HasSubstr("expected a number"));
-  EXPECT_THAT(steps("1xx3"), HasSubstr("ends with x and a count"));
+  EXPECT_THAT(steps("1xx3"), HasSubstr("must end with x and a count"));
   for (const auto* text : {"0x9999999999", "0+1x1000000", "_x1000000", "0x99999999999999999999"})
     EXPECT_THAT(steps(text), HasSubstr("at most 1,000,000 values")) << text;
 }

@@ -259,7 +259,7 @@ TEST_F(AlertingTest, RejectsInvalidRequests) {
   } cases[] = {
       {"POST", "/api/v1/alerts/0a/ack", "{}", "author missing"},
       {"POST", "/api/v1/alerts/0a/ack", R"({"by": "ann", "for": ""})", "for: is empty"},
-      {"POST", "/api/v1/alerts/0a/ack", R"({"by": "ann", "by": "bob"})", "is written twice"},
+      {"POST", "/api/v1/alerts/0a/ack", R"({"by": "ann", "by": "bob"})", "appears twice"},
       {"GET", "/api/v1/alerts/history?from=yesterday", "", "from: "},
       {"GET", "/api/v1/alerts/history?from=1h&to=2h", "", "must not be after"},
       {"GET", "/api/v1/alerts/history?limit=0", "", "from 1 to 1000"},

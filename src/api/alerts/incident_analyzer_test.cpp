@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::string_view kStopped = "etcd on s3 has stopped, and only its log can tell why.";
+constexpr std::string_view kStopped = "etcd on s3 has stopped, and only its log can show why.";
 
 struct ClockAfterNoon final : Clock {
   Now now() const override { return {SteadyTime(1000s) + passed, test::kNoon + passed}; }
@@ -70,7 +70,7 @@ TEST_F(IncidentAnalyzerTest, FindsWhatEndedAnIncident) {
   record(-5s, "member_down", "s3 refuses connections.");
   show_member(model::Reach::kUnreachable, Cause::kRefused);
   EXPECT_EQ(analyzed_after(1s)->ended_by, "");
-  record(1h - 10s, "member_up", "s3 answers again.");
+  record(1h - 10s, "member_up", "s3 is responding again.");
   auto alert = *service_.alerts.find_firing("0a");
   alert.state = model::AlertState::kResolved;
   clock_.passed = 1h;
@@ -78,7 +78,7 @@ TEST_F(IncidentAnalyzerTest, FindsWhatEndedAnIncident) {
                          clock_.now());
   EXPECT_EQ(analyzed_after(1h + 1s)->ended_by, "") << "events may be missing";
   const auto& analysis = analyzed_after(1h + 10s);
-  EXPECT_EQ(analysis->ended_by, "s3 answers again.");
+  EXPECT_EQ(analysis->ended_by, "s3 is responding again.");
   EXPECT_EQ(analysis->cause.text, kStopped);
   EXPECT_EQ(analysis->budget->left_seconds, 1200);
 }

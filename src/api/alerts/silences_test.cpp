@@ -256,7 +256,7 @@ TEST_F(SilencesTest, RejectsInvalidRequests) {
       {"[]", "not a JSON object"},
       {R"({"matchers": ["a=b"], "for": "1h",})", "line 1, column"},
       {R"({"matchers": ["a=b"], "for": "1h", "matchers": ["c=d"]})",
-       "\\\"matchers\\\" is written twice"},
+       "\\\"matchers\\\" appears twice"},
       {R"({"matchers": ["a=b"]})", "duration missing"},
       {R"({"matchers": "a=b", "for": "1h"})", "must be a list of strings"},
       {R"({"matchers": ["a"], "for": "1h"})", "is not a matcher"},

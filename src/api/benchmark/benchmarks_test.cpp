@@ -138,7 +138,7 @@ TEST_F(BenchmarksTest, RejectsInvalidParametersWithAllErrors) {
                {R"({"slo_p99": "fast"})", "slo_p99:"},
                {R"({"type": ""})", "type: is empty"},
                {R"({"cluster": ""})", "cluster: is empty"},
-               {R"({"clients": 1, "clients": 9})", "\\\"clients\\\" is written twice"},
+               {R"({"clients": 1, "clients": 9})", "\\\"clients\\\" appears twice"},
                {R"({"ramp_to": 5})", "ramp"}};
   for (const auto& each : cases) {
     const auto refused = post(each.body);

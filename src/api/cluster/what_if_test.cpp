@@ -35,7 +35,7 @@ TEST_F(WhatIfPage, HasEveryField) {
     "down": ["infra2", "infra1"], "already_down": [], "writes": false, "linearizable_reads": false,
     "serializable_reads": true, "has_quorum": false, "voters": 3, "quorum_size": 2, "available": 1,
     "failures_tolerated": 0, "can_lead": [], "needs_election": false,
-    "summary": "Without infra2 and infra1, prod accepts no writes: 1 of 3 voting members is up, and 2 are needed. Serializable reads from infra3 still work, but may return outdated data. It works again when 1 of the others is up."
+    "summary": "Without infra2 and infra1, prod cannot accept writes: 1 of 3 voting members is up, and 2 are needed. Serializable reads from infra3 still work, but may return stale data. The cluster recovers when 1 of the other members is back up."
   })json"));
 }
 

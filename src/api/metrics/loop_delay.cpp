@@ -17,7 +17,7 @@ Task<Duration> next_loop_delay(std::chrono::milliseconds after) {
 Task<> measure_loop_delay(metrics::Registry& registry) {
   auto& delays = registry.histogram(
       "etcdmon_loop_delay_seconds",
-      "How long tasks that are due wait for the event loop, because it is busy with others.",
+      "How long ready tasks wait for the event loop while it is busy with other tasks.",
       {0.001, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 5});
   while (true) {
     const auto delay = co_await next_loop_delay(kMeasureEvery);

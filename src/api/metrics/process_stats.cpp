@@ -95,8 +95,9 @@ void append_process_stats(ExpositionWriter& writer, const ProcessStats& stats) {
   gauge("process_resident_memory_bytes", "Resident memory of this process.", stats.resident_bytes);
   gauge("process_virtual_memory_bytes", "Virtual memory of this process.", stats.virtual_bytes);
   gauge("process_open_fds", "Open file descriptors of this process.", stats.open_fds);
-  gauge("process_max_fds", "Limit of open file descriptors of this process.", stats.max_fds);
-  gauge("process_start_time_seconds", "Start time of this process, unix time.",
+  gauge("process_max_fds", "Maximum number of open file descriptors of this process.",
+        stats.max_fds);
+  gauge("process_start_time_seconds", "Start time of this process, as a Unix timestamp.",
         stats.start_time_seconds);
 }
 

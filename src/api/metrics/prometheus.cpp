@@ -69,7 +69,7 @@ constexpr std::array kClusterRows = std::to_array<ClusterRow>({
      Kind::kGauge, [](const ClusterView& v) { return number(v.assessment.quorum.has_quorum); }},
     {"etcdmon_cluster_has_leader", "1 if the members agree on one leader, 0 if not.", Kind::kGauge,
      [](const ClusterView& v) { return number(v.assessment.leader.leader.has_value()); }},
-    {"etcdmon_cluster_leader_disputed", "1 if two members claim to lead.", Kind::kGauge,
+    {"etcdmon_cluster_leader_disputed", "1 if two members claim to be the leader.", Kind::kGauge,
      [](const ClusterView& v) { return number(v.assessment.leader.disputed); }},
     {"etcdmon_cluster_split_brain",
      "1 if two leaders were seen to serve requests at the same time.", Kind::kGauge,
@@ -84,30 +84,30 @@ constexpr std::array kClusterRows = std::to_array<ClusterRow>({
      [](const ClusterView& v) { return if_known(v, &QuorumAssessment::available); }},
     {"etcdmon_cluster_quorum_size", "Voting members that are needed for quorum.", Kind::kGauge,
      [](const ClusterView& v) { return if_known(v, &QuorumAssessment::quorum_size); }},
-    {"etcdmon_cluster_failures_tolerated", "Voting members that may fail before quorum is lost.",
+    {"etcdmon_cluster_failures_tolerated", "Voting members that can fail before quorum is lost.",
      Kind::kGauge,
      [](const ClusterView& v) { return if_known(v, &QuorumAssessment::failures_tolerated); }},
     {"etcdmon_cluster_leader_changes_total", "Leader changes since this monitor started.",
      Kind::kCounter, [](const ClusterView& v) { return number(v.assessment.leader.changes); }},
     {"etcdmon_cluster_raft_term", "Raft term of the leader.", Kind::kGauge,
      [](const ClusterView& v) { return number(v.assessment.leader.term); }},
-    {"etcdmon_cluster_requests_per_second", "Unary gRPC requests of all members.", Kind::kGauge,
+    {"etcdmon_cluster_requests_per_second", "Unary gRPC requests across all members.", Kind::kGauge,
      [](const ClusterView& v) { return v.metrics.request_rate; }},
     {"etcdmon_cluster_error_ratio",
-     "Share of requests that failed with a server-side error, 0 to 1.", Kind::kGauge,
+     "Fraction of requests that failed with a server-side error, 0 to 1.", Kind::kGauge,
      [](const ClusterView& v) { return v.metrics.error_ratio; }},
-    {"etcdmon_cluster_read_latency_p50_seconds", "Median latency of reads.", Kind::kGauge,
+    {"etcdmon_cluster_read_latency_p50_seconds", "Median read latency.", Kind::kGauge,
      [](const ClusterView& v) { return from_ms(v.metrics.read_latency_p50_ms); }},
-    {"etcdmon_cluster_read_latency_p95_seconds", "95th percentile of the latency of reads.",
-     Kind::kGauge, [](const ClusterView& v) { return from_ms(v.metrics.read_latency_p95_ms); }},
-    {"etcdmon_cluster_read_latency_p99_seconds", "99th percentile of the latency of reads.",
-     Kind::kGauge, [](const ClusterView& v) { return from_ms(v.metrics.read_latency_p99_ms); }},
-    {"etcdmon_cluster_write_latency_p50_seconds", "Median latency of writes.", Kind::kGauge,
+    {"etcdmon_cluster_read_latency_p95_seconds", "95th percentile of read latency.", Kind::kGauge,
+     [](const ClusterView& v) { return from_ms(v.metrics.read_latency_p95_ms); }},
+    {"etcdmon_cluster_read_latency_p99_seconds", "99th percentile of read latency.", Kind::kGauge,
+     [](const ClusterView& v) { return from_ms(v.metrics.read_latency_p99_ms); }},
+    {"etcdmon_cluster_write_latency_p50_seconds", "Median write latency.", Kind::kGauge,
      [](const ClusterView& v) { return from_ms(v.metrics.write_latency_p50_ms); }},
-    {"etcdmon_cluster_write_latency_p95_seconds", "95th percentile of the latency of writes.",
-     Kind::kGauge, [](const ClusterView& v) { return from_ms(v.metrics.write_latency_p95_ms); }},
-    {"etcdmon_cluster_write_latency_p99_seconds", "99th percentile of the latency of writes.",
-     Kind::kGauge, [](const ClusterView& v) { return from_ms(v.metrics.write_latency_p99_ms); }},
+    {"etcdmon_cluster_write_latency_p95_seconds", "95th percentile of write latency.", Kind::kGauge,
+     [](const ClusterView& v) { return from_ms(v.metrics.write_latency_p95_ms); }},
+    {"etcdmon_cluster_write_latency_p99_seconds", "99th percentile of write latency.", Kind::kGauge,
+     [](const ClusterView& v) { return from_ms(v.metrics.write_latency_p99_ms); }},
     {"etcdmon_cluster_db_size_bytes", "Database size of the largest member.", Kind::kGauge,
      [](const ClusterView& v) { return number(v.metrics.db_size); }},
     {"etcdmon_cluster_db_size_in_use_bytes", "Part of the largest database file that is in use.",
@@ -117,7 +117,7 @@ constexpr std::array kClusterRows = std::to_array<ClusterRow>({
     {"etcdmon_cluster_db_growth_bytes_per_second", "Growth of the largest database.", Kind::kGauge,
      [](const ClusterView& v) { return v.metrics.db_growth_rate; }},
     {"etcdmon_cluster_last_backup_timestamp_seconds",
-     "Time of the last valid backup, unix time; absent if it is unknown.", Kind::kGauge,
+     "Time of the last valid backup, as a Unix timestamp; absent if it is unknown.", Kind::kGauge,
      [](const ClusterView& v) {
        return v.backup.last ? std::optional(rest::seconds(v.backup.last->time_since_epoch()))
                             : std::nullopt;
@@ -125,15 +125,15 @@ constexpr std::array kClusterRows = std::to_array<ClusterRow>({
     {"etcdmon_cluster_pulse_rounds_total", "Rounds of Status calls to all members.", Kind::kCounter,
      [](const ClusterView& v) { return number(v.observation.pulse_rounds); }},
     {"etcdmon_cluster_pulse_rounds_voided_total",
-     "Rounds without a result, because the monitor itself was delayed or disconnected.",
-     Kind::kCounter, [](const ClusterView& v) { return number(v.observation.voided_rounds); }},
+     "Rounds discarded because the monitor itself was delayed or disconnected.", Kind::kCounter,
+     [](const ClusterView& v) { return number(v.observation.voided_rounds); }},
     {"etcdmon_cluster_missed_ticks_total",
-     "Rounds that were skipped, because the previous one was still running.", Kind::kCounter,
+     "Rounds skipped because the previous one was still running.", Kind::kCounter,
      [](const ClusterView& v) { return number(v.observation.missed_ticks); }},
     {"etcdmon_cluster_loop_lag_seconds", "Delay of the last round's start.", Kind::kGauge,
      [](const ClusterView& v) { return std::optional(rest::seconds(v.observation.loop_lag)); }},
     {"etcdmon_cluster_view_timestamp_seconds",
-     "Time of the last evaluation of the cluster, unix time.", Kind::kGauge,
+     "Time of the last evaluation of the cluster, as a Unix timestamp.", Kind::kGauge,
      [](const ClusterView& v) {
        return std::optional(rest::seconds(v.observation.at.wall.time_since_epoch()));
      }},
@@ -154,7 +154,7 @@ constexpr std::array kMemberRows = std::to_array<MemberRow>({
        const auto* member = judged(v, i);
        return member != nullptr ? number(member->healthy) : std::nullopt;
      }},
-    {"etcdmon_member_missed_pulses", "Status calls in a row that failed.", Kind::kGauge,
+    {"etcdmon_member_missed_pulses", "Consecutive failed Status calls.", Kind::kGauge,
      [](const ClusterView& v, std::size_t i) { return number(v.observation.members[i].missed); }},
     {"etcdmon_member_pulse_rtt_seconds", "Round-trip time of the last successful Status call.",
      Kind::kGauge,
@@ -318,7 +318,8 @@ constexpr std::array kFreeRows = std::to_array<FreeRow>({
     {"etcdmon_member_reach", "1 for the current reachability of the member.", Kind::kGauge,
      write_reach},
     {"etcdmon_member_certificate_expiry_timestamp_seconds",
-     "Expiry of a certificate that the member uses, unix time.", Kind::kGauge, write_certificates},
+     "Expiry time of a certificate that the member uses, as a Unix timestamp.", Kind::kGauge,
+     write_certificates},
     {"etcdmon_peer_link", "1 for the current state of the network link between two members.",
      Kind::kGauge, write_links},
     {"etcdmon_peer_link_rtt_seconds", "Mean round-trip time between two members.", Kind::kGauge,
@@ -441,8 +442,7 @@ void append_build(ExpositionWriter& writer, std::string_view version, std::strin
 }
 
 void append_http_counts(ExpositionWriter& writer, const net::HttpServerCounts& counts) {
-  writer.family("etcdmon_http_responses_total", "Responses of the API by status class.",
-                Kind::kCounter);
+  writer.family("etcdmon_http_responses_total", "API responses by status class.", Kind::kCounter);
   for (std::size_t digit = 1; digit < counts.responses.size(); ++digit) {
     std::string labels;
     append_label(labels, "code", std::to_string(digit) + "xx");
@@ -455,14 +455,14 @@ void append_http_counts(ExpositionWriter& writer, const net::HttpServerCounts& c
   };
   single("etcdmon_http_connections_total", "Connections accepted by the API.", Kind::kCounter,
          counts.connections);
-  single("etcdmon_http_connections_open", "Open connections of the API.", Kind::kGauge,
+  single("etcdmon_http_connections_open", "Open API connections.", Kind::kGauge,
          counts.connections_open);
   single("etcdmon_http_connections_refused_total",
-         "Connections refused, because too many were open.", Kind::kCounter,
+         "Connections refused because too many were open.", Kind::kCounter,
          counts.connections_refused);
   single("etcdmon_http_accept_failures_total", "Connections that could not be accepted.",
          Kind::kCounter, counts.accept_failures);
-  single("etcdmon_http_timeouts_total", "Requests that exceeded a time limit.", Kind::kCounter,
+  single("etcdmon_http_timeouts_total", "Requests that timed out.", Kind::kCounter,
          counts.timeouts);
   single("etcdmon_http_sent_bytes_total", "Bytes sent by the API.", Kind::kCounter,
          counts.bytes_sent);

@@ -41,7 +41,7 @@ TEST(StatusPage, HasAdditionalFields) {
   expect_fields(json::parse(status_page(example_view())), json::parse(R"json({
     "state": "healthy", "cluster": "prod", "view_version": 42,
     "timestamp": "2025-10-11T12:45:00Z",
-    "headline": {"text": "Healthy.", "impact": "One more member can fail.", "tone": "ok",
+    "headline": {"text": "Healthy.", "impact": "Tolerates the loss of 1 member.", "tone": "ok",
                  "since": null, "until": null},
     "leader_id_hex": "8e9e05c52164694d", "cluster_id": 255, "cluster_id_hex": "ff",
     "leader": "infra1", "failures_tolerated": 1, "has_quorum": true, "voters": 3, "learners": 0,
@@ -283,8 +283,8 @@ TEST(StatusPage, NamesTheCauseOfSlowRequests) {
   view.assessment.members[1].reach = model::Reach::kDefragmenting;
   EXPECT_EQ(json::parse(status_page(view))["cause"], json::parse(R"json({
     "kind": "defragmentation", "member": "infra3",
-    "text": "infra3 is defragmenting its database, and answers no requests until it has finished.",
-    "evidence": ["infra3 reports a running defragmentation"], "certainty": "certain"})json"));
+    "text": "infra3 is defragmenting its database and cannot serve requests until it finishes.",
+    "evidence": ["infra3 reports a defragmentation in progress"], "certainty": "certain"})json"));
 }
 
 TEST(ClustersPage, SaysHowBadItIsAndSinceWhen) {
@@ -344,7 +344,7 @@ TEST(AlertsPage, HasEveryField) {
     "id": "0123456789abcdef", "cluster": "prod", "rule": "HighLatency", "subject": "",
     "severity": "critical", "state": "firing",
     "headline": {"text": "Reads are slow.",
-                 "impact": "Half of all reads have taken over 0.1 s since {since}.",
+                 "impact": "Median read latency has been above 0.1 s since {since}.",
                  "tone": "critical", "since": "2025-10-11T12:43:00Z", "until": null},
     "summary": "", "detail": "", "value": 0.1205,
     "threshold": 0.1, "unit": "seconds", "metric": "probe_read_p50_seconds",

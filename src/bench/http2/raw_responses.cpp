@@ -103,7 +103,7 @@ bool RawTransport::on_frame(const h2::FrameView& frame) {
       if (frame.header.stream == 0)
         return fail_connection(h2::Code::kProtocolError, "PRIORITY for stream 0");
       return frame.payload.size() == 5 ||
-             fail_connection(h2::Code::kFrameSizeError, "PRIORITY with a wrong size");
+             fail_connection(h2::Code::kFrameSizeError, "PRIORITY with the wrong size");
     case h2::Type::kRstStream:
       return on_rst_stream(frame);
     case h2::Type::kSettings:
@@ -289,8 +289,8 @@ void RawTransport::end_stream(Call& call, const rpc::ResponseHead& head) {
   }
   auto error = rpc::call_error(head);
   if (!error && call.partial_message != nullptr) {
-    error =
-        Error{ErrorCode::kInternal, "the server ended the call inside a message", Cause::kProtocol};
+    error = Error{ErrorCode::kInternal, "the server ended the call in the middle of a message",
+                  Cause::kProtocol};
   } else if (!error && call.kind == Call::Kind::kUnary && !call.has_message) {
     error = Error{ErrorCode::kInternal, "the server ended the call with OK but without a message",
                   Cause::kProtocol};
@@ -306,7 +306,7 @@ void RawTransport::fail_stream(Call& call, std::string_view why) {
 
 bool RawTransport::on_rst_stream(const h2::FrameView& frame) {
   if (frame.payload.size() != 4)
-    return fail_connection(h2::Code::kFrameSizeError, "RST_STREAM with a wrong size");
+    return fail_connection(h2::Code::kFrameSizeError, "RST_STREAM with the wrong size");
   if (frame.header.stream == 0 || is_unused(frame.header.stream))
     return fail_connection(h2::Code::kProtocolError, "RST_STREAM for a stream that is not open");
   auto* call = calls_.find(frame.header.stream);
@@ -324,13 +324,13 @@ bool RawTransport::on_settings(const h2::FrameView& frame) {
     return fail_connection(h2::Code::kProtocolError, "SETTINGS for a stream");
   if (frame.header.has(h2::flag::kAck)) {
     if (!frame.payload.empty())
-      return fail_connection(h2::Code::kFrameSizeError, "SETTINGS with a wrong size");
+      return fail_connection(h2::Code::kFrameSizeError, "SETTINGS with the wrong size");
     const bool expected =
         state_ != State::kHandshake && !std::exchange(input_.settings_acked, true);
     return expected || fail_connection(h2::Code::kProtocolError, "an unexpected ACK of SETTINGS");
   }
   if (frame.payload.size() % 6 != 0)
-    return fail_connection(h2::Code::kFrameSizeError, "SETTINGS with a wrong size");
+    return fail_connection(h2::Code::kFrameSizeError, "SETTINGS with the wrong size");
   for (std::size_t at = 0; at < frame.payload.size(); at += 6) {
     const auto* entry = frame.payload.data() + at;
     if (!on_setting(static_cast<h2::Setting>(h2::read_u16(entry)), h2::read_u32(entry + 2)))
@@ -385,7 +385,7 @@ bool RawTransport::on_ping(const h2::FrameView& frame) {
   if (frame.header.stream != 0)
     return fail_connection(h2::Code::kProtocolError, "PING for a stream");
   if (frame.payload.size() != 8)
-    return fail_connection(h2::Code::kFrameSizeError, "PING with a wrong size");
+    return fail_connection(h2::Code::kFrameSizeError, "PING with the wrong size");
   if (frame.header.has(h2::flag::kAck)) return true;
   answer_ping();
   std::ranges::copy(frame.payload, ping_.payload.emplace().begin());
@@ -417,7 +417,7 @@ bool RawTransport::on_goaway(const h2::FrameView& frame) {
   if (frame.header.stream != 0)
     return fail_connection(h2::Code::kProtocolError, "GOAWAY for a stream");
   if (frame.payload.size() < 8)
-    return fail_connection(h2::Code::kFrameSizeError, "GOAWAY with a wrong size");
+    return fail_connection(h2::Code::kFrameSizeError, "GOAWAY with the wrong size");
   const auto last = static_cast<std::int32_t>(h2::read_u32(frame.payload.data()) & 0x7fff'ffffU);
   if (last > shutdown_.last_stream || (last > 0 && last % 2 == 0))
     return fail_connection(h2::Code::kProtocolError, "GOAWAY with an invalid last stream");
@@ -442,7 +442,7 @@ bool RawTransport::on_goaway(const h2::FrameView& frame) {
 
 bool RawTransport::on_window_update(const h2::FrameView& frame) {
   if (frame.payload.size() != 4)
-    return fail_connection(h2::Code::kFrameSizeError, "WINDOW_UPDATE with a wrong size");
+    return fail_connection(h2::Code::kFrameSizeError, "WINDOW_UPDATE with the wrong size");
   const auto bytes = h2::read_u32(frame.payload.data()) & 0x7fff'ffffU;
   const auto stream = frame.header.stream;
   if (stream == 0) {

@@ -64,7 +64,7 @@ void RawTransport::submit(Call& call, std::string_view path, Payload message,
   calls_.insert(call.id, call);
   if (next_id_ >= kLastStreamId) {
     shutdown_.error =
-        Error{ErrorCode::kUnavailable, "the connection has no more stream ids", Cause::kGoAway};
+        Error{ErrorCode::kUnavailable, "the connection has run out of stream ids", Cause::kGoAway};
     state_ = State::kDraining;
   }
   h2::append_frame(output(), h2::Type::kHeaders, h2::flag::kEndHeaders, call.id,
@@ -144,7 +144,7 @@ void RawTransport::end_all(Error why) {
 
 Error RawTransport::goaway_error() const {
   return Error{ErrorCode::kUnavailable,
-               fmt::format("the server closes the connection: {}", shutdown_.goaway),
+               fmt::format("the server is closing the connection: {}", shutdown_.goaway),
                Cause::kGoAway};
 }
 

@@ -133,7 +133,7 @@ void ConnectionPool::start_handshake(std::uint32_t index, std::unique_ptr<net::S
   connection.deadline = now_ + options_.spec.dial_timeout;
   connection.last_received = now_;
   if (!poller_.watch(connection.stream->native_handle(), index)) {
-    on_lost(connection, Error{ErrorCode::kResourceExhausted, "epoll accepts no more connections",
+    on_lost(connection, Error{ErrorCode::kResourceExhausted, "epoll cannot accept more connections",
                               Cause::kLocal});
     return;
   }
@@ -299,8 +299,8 @@ void ConnectionPool::check_open(std::uint32_t index) {
     connection.token_rejected = token_rejected;
   } else if (transport.active_calls() > watches &&
              now_ - connection.last_received > options_.spec.timeout + kTick) {
-    on_lost(connection,
-            Error{ErrorCode::kDeadlineExceeded, "the member no longer responds", Cause::kTimeout});
+    on_lost(connection, Error{ErrorCode::kDeadlineExceeded, "the member has stopped responding",
+                              Cause::kTimeout});
   } else {
     events_.on_connected(index);
   }

@@ -42,7 +42,7 @@ SearchStep check_step(const RunResult& measured, double rate, const Search& sear
   } else if (step.p99 >= limit) {
     step.why_not = fmt::format("P99 {:.1f} ms", static_cast<double>(step.p99) / 1e6);
   } else if (step.achieved < kMinServedShare * rate) {
-    step.why_not = fmt::format("{:.0f} operations a second were served", step.achieved);
+    step.why_not = fmt::format("{:.0f} operations per second were served", step.achieved);
   }
   step.sustained = step.why_not.empty();
   if (step.sustained) return step;

@@ -56,7 +56,8 @@ void RunMonitor::check_members(Duration at, std::string& reason) {
   db_size_ = std::max(db_size_, size);
   // Another growth of this size before the next check would reach the limit.
   if (spec_.abort.db_size > 0 && size + growth >= spec_.abort.db_size) {
-    set_reason(reason, fmt::format("the database uses {} and nears its quota", human_bytes(size)));
+    set_reason(reason,
+               fmt::format("the database uses {} and is close to its quota", human_bytes(size)));
   }
   std::uint64_t term = 0;
   for (const auto& member : *members) {

@@ -30,7 +30,7 @@ constexpr const char* kNewestVersion = "3.8.0";
 constexpr SteadyTime kBegin{1'000h};
 
 const Error kRefused{ErrorCode::kUnavailable, "connect: connection refused", Cause::kRefused};
-const Error kNoAnswer{ErrorCode::kDeadlineExceeded, "no answer in time", Cause::kTimeout};
+const Error kNoAnswer{ErrorCode::kDeadlineExceeded, "no response in time", Cause::kTimeout};
 
 std::string taken_label(promql::Labels& labels, const char* name) {
   const auto found = labels.extract(name);

@@ -77,7 +77,7 @@ struct Occurrence {
   model::CauseKind cause{};
   std::string member;                  ///< name; empty: the cluster
   std::string text;                    ///< "p99 fsync time of m1 rose from 3 ms to 0.26 s"
-  std::size_t rank = 0;                ///< 1: the most likely first cause
+  std::size_t rank = 0;                ///< 1: the most likely root cause
   std::size_t explained_by = 0;        ///< the rank of the finding that led to this one; 0: none
   std::optional<Deviation> deviation;  ///< nullopt: an event
   std::string event_type;              ///< of an event in the event log; else empty

@@ -110,7 +110,7 @@ void rank(std::vector<Evidence>& evidence) {
   for (std::size_t i = 0; i < evidence.size(); ++i) {
     causes[i] = find_cause(evidence, i);
     weight[i] += evidence[i].strength;
-    // What led to more is more likely the first cause.
+    // What led to more is more likely the root cause.
     if (causes[i] != kNone) weight[causes[i]] += evidence[i].strength / 4;
   }
   std::vector<std::size_t> order(evidence.size());

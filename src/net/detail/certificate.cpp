@@ -91,7 +91,7 @@ Result<std::vector<X509Ptr>> parse_certificates(std::string_view pem) {
   }
   const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   ERR_clear_error();
-  if (!at_end) return Error{ErrorCode::kInvalidArgument, "a certificate in it is damaged"};
+  if (!at_end) return Error{ErrorCode::kInvalidArgument, "it contains a corrupt certificate"};
   if (certificates.empty()) {
     return Error{ErrorCode::kInvalidArgument, "there is no PEM certificate in it"};
   }

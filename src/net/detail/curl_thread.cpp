@@ -263,7 +263,7 @@ Error curl_error(const Transfer& transfer, const std::string& doing) {
         return make(ErrorCode::kUnavailable, Cause::kRefused, "connection refused");
       return make(ErrorCode::kUnavailable, Cause::kUnreachable, "cannot connect");
     case CURLE_OPERATION_TIMEDOUT:
-      return make(ErrorCode::kDeadlineExceeded, Cause::kTimeout, "no answer in time");
+      return make(ErrorCode::kDeadlineExceeded, Cause::kTimeout, "no response in time");
     case CURLE_PEER_FAILED_VERIFICATION:
       return make(ErrorCode::kUnavailable, Cause::kTls,
                   fmt::format("its certificate is not accepted ({})", transfer.error));
@@ -278,7 +278,7 @@ Error curl_error(const Transfer& transfer, const std::string& doing) {
     case CURLE_RECV_ERROR:
     case CURLE_SEND_ERROR:
     case CURLE_PARTIAL_FILE:
-      return make(ErrorCode::kUnavailable, Cause::kReset, "the connection broke off");
+      return make(ErrorCode::kUnavailable, Cause::kReset, "the connection was lost");
     case CURLE_LOGIN_DENIED:
       return make(ErrorCode::kUnauthenticated, Cause::kNone, "login refused");
     case CURLE_URL_MALFORMAT:
@@ -286,7 +286,7 @@ Error curl_error(const Transfer& transfer, const std::string& doing) {
       return make(ErrorCode::kInvalidArgument, Cause::kLocal, "not a usable URL");
     case CURLE_WEIRD_SERVER_REPLY:
     case CURLE_HTTP2:
-      return make(ErrorCode::kUnavailable, Cause::kProtocol, "the answer is no HTTP");
+      return make(ErrorCode::kUnavailable, Cause::kProtocol, "the response is not valid HTTP");
     case CURLE_OUT_OF_MEMORY:
       return make(ErrorCode::kResourceExhausted, Cause::kLocal, generic);
     default:

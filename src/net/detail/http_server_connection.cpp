@@ -187,7 +187,7 @@ Task<bool> HttpServerConnection::respond() {
   bool sends_large_body = request.method != "HEAD" && response.bytes().size() > kMaxCopied &&
                           !has_no_body(response.status);
   if (sends_large_body && !reserve_memory(response.bytes())) {
-    response = problem(503, fmt::format("too many large answers at once: the limit is {} bytes",
+    response = problem(503, fmt::format("too many large responses at once: the limit is {} bytes",
                                         server_.options.max_response_memory));
     response.headers.push_back({"Retry-After", "1"});
     sends_large_body = false;
@@ -246,13 +246,13 @@ Task<Response> HttpServerConnection::handle(const Request& request) {
     if (async::is_cancelled(std::current_exception())) throw;
     what = exception.what();
   }
-  server_.logger.error("the handler of a request threw an exception; this is a bug",
+  server_.logger.error("a request handler threw an exception; this is a bug",
                        {{"request_id", request.id},
                         {"method", request.method},
                         {"path", request.path},
                         {"exception", what}});
   co_return problem(500,
-                    "internal error of etcd-monitor; see its log for request id " + request.id);
+                    "internal error in etcd-monitor; see its log for request id " + request.id);
 }
 
 // Only the path, since a query may contain a secret. It may be missing if the request was refused
@@ -443,7 +443,7 @@ void HttpServerConnection::evict() {
       return send_and_close(
           problem(408, fmt::format("the request did not arrive within {}", time)));
     case Phase::kHandling:
-      return send_and_close(problem(504, fmt::format("no answer within {}", time)));
+      return send_and_close(problem(504, fmt::format("no response within {}", time)));
     case Phase::kWriting:
       ++server_.counts.timeouts;
       return close();

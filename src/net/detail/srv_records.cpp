@@ -16,7 +16,7 @@ constexpr std::size_t kFixedPart = 6;  // priority, weight, port
 
 Error bad_answer(std::string_view name) {
   return Error{ErrorCode::kUnavailable,
-               fmt::format("resolve SRV {}: the answer is no valid DNS message", name),
+               fmt::format("resolve SRV {}: the response is not a valid DNS message", name),
                Cause::kDns};
 }
 

@@ -199,7 +199,7 @@ Task<Result<std::unique_ptr<Stream>>> start_tls(Socket socket, asio::ip::tcp::en
   auto permit = co_await handshakes().acquire(deadline);
   if (!permit) {
     co_return Error{ErrorCode::kDeadlineExceeded,
-                    doing + ": TLS: other handshakes took all the time", Cause::kLocal};
+                    doing + ": TLS: timed out waiting for other handshakes", Cause::kLocal};
   }
   const auto executor = socket.get_executor();
   auto context = std::static_pointer_cast<OpensslClientContext>(options.tls);
@@ -219,7 +219,7 @@ Task<Result<std::unique_ptr<Stream>>> start_tls(Socket socket, asio::ip::tcp::en
     } else {
       co_await stream->wait_writable();
     }
-    if (watchdog.fired()) co_return timeout_error(doing, "TLS: no answer to the handshake in time");
+    if (watchdog.fired()) co_return timeout_error(doing, "TLS: the handshake timed out");
     step = stream->shake_hands(doing);
   }
   if (options.received_certificates) *options.received_certificates = stream->peer_certificates();

@@ -28,12 +28,11 @@ constexpr std::size_t kReadBuffer = 32U << 10U;
 
 Result<std::shared_ptr<OpensslClientContext>> OpensslClientContext::make(TlsOptions options) {
   if (options.cert_file.empty() != options.key_file.empty()) {
-    return Error{ErrorCode::kInvalidArgument,
-                 options.cert_file.empty()
-                     ? fmt::format("key {}: the certificate that belongs to it is not given",
-                                   options.key_file)
-                     : fmt::format("certificate {}: the key that belongs to it is not given",
-                                   options.cert_file)};
+    return Error{
+        ErrorCode::kInvalidArgument,
+        options.cert_file.empty()
+            ? fmt::format("key {}: the matching certificate is not set", options.key_file)
+            : fmt::format("certificate {}: the matching key is not set", options.cert_file)};
   }
   std::shared_ptr<OpensslClientContext> context(new OpensslClientContext(std::move(options)));
   if (context->has_files()) {

@@ -47,7 +47,7 @@ std::string wrong_name(const TlsFailure& failure, std::string_view whose) {
         "name IP:{}",
         whose, failure.server_name, failure.server_name);
   }
-  return fmt::format("{} is not for {}; it is for {}", whose, failure.server_name,
+  return fmt::format("{} is not valid for {}; it is valid for {}", whose, failure.server_name,
                      names_of(refused));
 }
 
@@ -60,7 +60,7 @@ std::string refusal(const TlsFailure& failure) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
       return fmt::format("{} expired on {}", whose, to_rfc3339(refused.not_after));
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      return fmt::format("{} is valid only from {} on: is a clock wrong?", whose,
+      return fmt::format("{} is not valid before {}: is a clock wrong?", whose,
                          to_rfc3339(refused.not_before));
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
@@ -78,7 +78,7 @@ std::string refusal(const TlsFailure& failure) {
           system ? std::string("the system's list of authorities") : failure.options->ca_file);
     }
     case X509_V_ERR_INVALID_PURPOSE:
-      return fmt::format("{} may not be used by a server (extended key usage)", whose);
+      return fmt::format("{} is not valid for server authentication (extended key usage)", whose);
     case X509_V_ERR_EE_KEY_TOO_SMALL:
     case X509_V_ERR_CA_KEY_TOO_SMALL:
     case X509_V_ERR_CA_MD_TOO_WEAK:
@@ -92,7 +92,7 @@ std::string refusal(const TlsFailure& failure) {
 
 // The server's TLS alert, and what the client certificate itself shows.
 std::string rejected_own(const TlsFailure& failure, std::string_view why, WallTime now) {
-  if (failure.own == nullptr) return "the server wants a client certificate, and none is set";
+  if (failure.own == nullptr) return "the server requires a client certificate, but none is set";
   if (failure.own->not_after < now) {
     return fmt::format("the server rejected our client certificate ({}), which expired on {}",
                        failure.own->subject, to_rfc3339(failure.own->not_after));
@@ -112,13 +112,14 @@ std::string alert_text(const TlsFailure& failure, WallTime now) {
       return rejected_own(failure, "revoked", now);
     case SSL_AD_CERTIFICATE_UNKNOWN:
     case SSL_AD_UNSUPPORTED_CERTIFICATE:
-      return rejected_own(failure, "not acceptable to it (is it for clients?)", now);
+      return rejected_own(failure, "not accepted (is it valid for client authentication?)", now);
     case SSL_AD_UNKNOWN_CA:
-      return rejected_own(failure, "it does not know the authority that signed it", now);
+      return rejected_own(failure, "the server does not trust the authority that signed it", now);
     case SSL_AD_HANDSHAKE_FAILURE:
       return failure.own == nullptr
-                 ? "the server refused the handshake; perhaps it wants a client certificate"
-                 : "the server refused the handshake: no cipher or certificate suits both sides";
+                 ? "the server refused the handshake; perhaps it requires a client certificate"
+                 : "the server refused the handshake: no cipher or certificate is supported by "
+                   "both sides";
     case SSL_AD_PROTOCOL_VERSION:
       return "the server speaks neither TLS 1.2 nor TLS 1.3";
     case SSL_AD_UNRECOGNIZED_NAME:
@@ -150,7 +151,8 @@ Error explain(std::string_view doing, const TlsFailure& failure, WallTime now) {
     return tls(doing, "the peer does not speak TLS (is it plain http?)");
   }
   const bool unanswered = failure.in_handshake && failure.first_bytes.empty();
-  const auto* const hung_up = "the peer hung up instead of answering (does it speak TLS?)";
+  const auto* const hung_up =
+      "the peer closed the connection without responding (does it speak TLS?)";
   if (failure.socket_error == ECONNRESET && unanswered) {
     auto error = tls(doing, hung_up);
     error.cause = Cause::kReset;
@@ -161,7 +163,7 @@ Error explain(std::string_view doing, const TlsFailure& failure, WallTime now) {
     if (unanswered) return tls(doing, hung_up);
     return Error{ErrorCode::kUnavailable,
                  fmt::format("{}: the connection ended {}", doing,
-                             failure.in_handshake ? "during the TLS handshake" : "without notice"),
+                             failure.in_handshake ? "during the TLS handshake" : "unexpectedly"),
                  Cause::kReset};
   }
   return tls(doing, failure.reason.empty() ? "failed" : failure.reason);

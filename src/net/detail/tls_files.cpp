@@ -172,13 +172,13 @@ Result<Certificate> use_identity(SSL_CTX* context, std::string_view whose,
     const bool encrypted = key_file.view().find("ENCRYPTED") != std::string_view::npos;
     ERR_clear_error();
     return file_error(key_words, key_path,
-                      encrypted ? "it needs a passphrase; give a key without one"
+                      encrypted ? "it requires a passphrase; use a key without one"
                                 : "there is no PEM private key in it");
   }
   if (X509_check_private_key(chain.front().get(), key.get()) != 1) {
     ERR_clear_error();
     return file_error(key_words, key_path,
-                      fmt::format("it does not belong to the certificate {}", cert_path));
+                      fmt::format("it does not match the certificate {}", cert_path));
   }
   if (SSL_CTX_use_certificate(context, chain.front().get()) != 1 ||
       SSL_CTX_use_PrivateKey(context, key.get()) != 1) {

@@ -280,8 +280,8 @@ void Http2Callbacks::end_of_block(Http2Session& session, Exchange& exchange,
 void Http2Callbacks::end_of_stream(Http2Session& session, Exchange& exchange) {
   auto error = call_error(exchange.head_);
   if (!error && !exchange.reader_.between_messages()) {
-    error =
-        Error{ErrorCode::kInternal, "the server ended the call inside a message", Cause::kProtocol};
+    error = Error{ErrorCode::kInternal, "the server ended the call in the middle of a message",
+                  Cause::kProtocol};
   } else if (!error && exchange.kind_ == Exchange::Kind::kUnary &&
              !static_cast<UnaryExchange&>(exchange).has_response_) {
     error = Error{ErrorCode::kInternal, "the server ended the call with OK but without a message",

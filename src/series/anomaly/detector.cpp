@@ -244,7 +244,8 @@ Result<Detector> Detector::restore(std::span<const std::byte> saved, Options opt
   Detector detector(options);
   std::memcpy(&detector.state_, saved.data(), sizeof(State));
   if (detector.state_.version != kStateVersion)
-    return Error{ErrorCode::kDataLoss, "the state of an anomaly detector is of another version"};
+    return Error{ErrorCode::kDataLoss,
+                 "the state of an anomaly detector is from a different version"};
   return detector;
 }
 

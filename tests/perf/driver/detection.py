@@ -142,7 +142,7 @@ class Bench:
         program = self.cluster.programs[name]
         began = time.monotonic()
         program.signal(signal.SIGSTOP)
-        logged = monitor.wait_line(lambda line: re.search(rf"\b{name} (does not answer|hangs)", line) is not None, began, 12)
+        logged = monitor.wait_line(lambda line: re.search(rf"\b{name} (is not responding|is hanging)", line) is not None, began, 12)
         self.note("hung", logged and logged[0] - began)
         program.signal(signal.SIGCONT)
         monitor.await_whole(3)

@@ -1,4 +1,4 @@
-// What was unusual before a time, with the most likely first cause.
+// What was unusual before a time, with the most likely root cause.
 import { address } from "../address";
 import { query } from "../data/client";
 import { useResource } from "../data/page";

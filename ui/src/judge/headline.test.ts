@@ -17,7 +17,7 @@ const NOT_READ = { data: undefined, problem: undefined };
 const FAILED = { ...answerOf(), problem: new Error("the disk is full") };
 
 test.each([
-  ["a healthy cluster", statusOf().headline, answerOf(), "Healthy. One more member can fail."],
+  ["a healthy cluster", statusOf().headline, answerOf(), "Healthy. Tolerates the loss of 1 member."],
   ["alerts that were not read yet", statusOf().headline, NOT_READ, "Loading. The state of prod-eu is not known yet."],
   ["alerts that cannot be read", noticed, FAILED, "Status unknown. The alerts could not be loaded."],
   ["a warning, before the alerts were read", slow, NOT_READ, "Writes are slow. Applications work."],
@@ -32,19 +32,19 @@ test.each([
     "an alert that the server has judged, such as one of a maintenance",
     statusOf().headline,
     answerOf(alertOf({ headline: slow, firing_since: "2026-12-08T14:32:06Z" })),
-    "Healthy. One more member can fail.",
+    "Healthy. Tolerates the loss of 1 member.",
   ],
   [
     "an alert for information",
     statusOf().headline,
     answerOf(alertOf({ headline: slow, severity: "info", firing_since: NEWER })),
-    "Healthy. One more member can fail.",
+    "Healthy. Tolerates the loss of 1 member.",
   ],
   [
     "a pending alert",
     statusOf().headline,
     answerOf(alertOf({ state: "pending" })),
-    "Healthy. One more member can fail.",
+    "Healthy. Tolerates the loss of 1 member.",
   ],
 ])("%s", (_, sent, alerts, text) => {
   const shown = headlineOf(statusOf({ headline: sent }), undefined, alerts, NOW);

@@ -14,7 +14,7 @@ export function statusOf(changes: Partial<ClusterStatus> = {}): ClusterStatus {
   return {
     healthy: true,
     state: "healthy",
-    headline: headline("Healthy.", "ok", { impact: "One more member can fail." }),
+    headline: headline("Healthy.", "ok", { impact: "Tolerates the loss of 1 member." }),
     cluster: "prod-eu",
     view_version: 7,
     timestamp: "2026-12-08T14:32:07Z",
