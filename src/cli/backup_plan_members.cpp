@@ -47,12 +47,17 @@ CurrentMembers members_of(const model::ClusterView& view) {
 // With authentication, a member without a quorum may answer nothing, since a login needs one.
 std::optional<Survivor> find_survivor(Loop& loop, const model::ClusterViewPtr& view) {
   const auto& quorum = view->assessment.quorum;
-  const bool has_majority = quorum.quorum_size > 0 && quorum.available >= quorum.quorum_size;
+  const auto responds = [](const model::MemberAssessment& member) {
+    return member.voter && model::is_alive(member.reach) && member.reach != model::Reach::kSuspect;
+  };
+  // Not `available`: it includes members whose state is undecided after these few seconds.
+  const bool has_majority =
+      quorum.quorum_size > 0 &&
+      std::ranges::count_if(view->assessment.members, responds) >= quorum.quorum_size;
   if (quorum.has_quorum.value_or(has_majority)) return std::nullopt;
   if (auto source = backup::choose_source(*view)) return Survivor{source->name, *source};
   for (const auto& member : view->assessment.members) {
-    const bool is_alive = model::is_alive(member.reach) && member.reach != model::Reach::kSuspect;
-    if (is_alive && member.voter && !member.name.empty()) return Survivor{member.name};
+    if (responds(member) && !member.name.empty()) return Survivor{member.name};
   }
   net::Resolver resolver(loop.get_executor());
   for (const auto& server : run_on(loop, find_silent_servers(resolver, view)))
