@@ -404,6 +404,21 @@ TEST_P(EtcdClient, ChecksTheTokenBeforeTheFirstCallOrStreamOfAConnection) {
   EXPECT_TRUE((*created)->created());
 }
 
+TEST_P(EtcdClient, ALoginThatTimedOutIsNoErrorOnceTheTokenWorks) {
+  EtcdCluster cluster(options(3));
+  cluster.enable_auth("root-password");
+  const auto tokens = make_token_source(login("root", "root-password"));
+  Asker ask(cluster.endpoint(0), tokens);
+  const auto token = ask(ask->token("", soon()));
+  ASSERT_TRUE(token);
+  cluster.kill(1);
+  cluster.kill(2);
+  EXPECT_FALSE(ask(ask->token(*token, std::chrono::steady_clock::now() + 1s)));
+  EXPECT_TRUE(last_login_error(*tokens));
+  EXPECT_TRUE(ask(ask->range(one_key("key", Consistency::kSerializable), soon())));
+  EXPECT_FALSE(last_login_error(*tokens));
+}
+
 TEST_P(EtcdClient, KeepsTheTokenIfCallsTimeOutForLackOfAQuorum) {
   EtcdCluster cluster(options(3));
   cluster.enable_auth("root-password");

@@ -126,6 +126,9 @@ const std::string& TokenSource::current(const rpc::Connection& connection) const
 
 void TokenSource::on_answer(const rpc::Connection& connection, std::string_view method,
                             const std::string& token, const Error* error) {
+  // No further login follows while the token works, so no login would end this error.
+  if (error == nullptr && !token.empty() && last_error_ && !is_not_authorised(*last_error_))
+    is_error_over_ = true;
   const bool is_rejected = error != nullptr && is_unknown_token(*error);
   const bool is_accepted = error == nullptr || error->code == ErrorCode::kPermissionDenied;
   if (!is_rejected && (!is_accepted || rejections_.empty())) return;
@@ -275,6 +278,7 @@ void TokenSource::on_failure(const Error& error, SteadyTime now) {
     return;
   }
   last_error_ = error;
+  is_error_over_ = false;
   // A connection error is no reason to wait: another member may accept the login.
   if (error.cause != Cause::kNone && error.cause != Cause::kTimeout) return;
   ++failures_;

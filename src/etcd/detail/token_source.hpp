@@ -52,7 +52,8 @@ class TokenSource {
   /// time until `deadline`. Returns false if the member still blocks the token.
   Task<bool> check(rpc::Connection& connection, Deadline deadline);
 
-  const std::optional<Error>& last_error() const { return last_error_; }
+  /// Not a login that got no response, if the token has worked since.
+  std::optional<Error> last_error() const { return is_error_over_ ? std::nullopt : last_error_; }
 
  private:
   /// Limits the logins that no member has asked for by rejecting the token.
@@ -73,6 +74,7 @@ class TokenSource {
   std::string token_;
   bool fixed_ = false;  ///< the token cannot be renewed
   std::optional<Error> last_error_;
+  bool is_error_over_ = false;
   SteadyTime not_before_{};
   int failures_ = 0;
   async::Random random_{std::random_device{}()};
