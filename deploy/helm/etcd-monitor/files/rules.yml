@@ -1,9 +1,9 @@
-# Alerts for Prometheus on the series of etcd-monitor; docs/grafana.md says who needs which group.
+# Prometheus alerting rules for etcd-monitor's metrics. See docs/grafana.md for which groups to use.
 #
-# The links lead to the address that Prometheus scrapes. To use another one:
+# The links point to the address that Prometheus scrapes. To use another one:
 #   sed -i 's|http://{{ $labels.instance }}|https://etcd-monitor.example.com|' etcd-monitor-rules.yml
 groups:
-  # Whether etcd-monitor works. Useful beside its own notifications, which it cannot send while it is down.
+  # Whether etcd-monitor works. Useful in addition to its own notifications, which it cannot send while it is down.
   - name: etcd-monitor
     rules:
       - alert: EtcdMonitorMissing
@@ -12,8 +12,8 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: 'Prometheus gets no data from etcd-monitor{{ with $labels.instance }} at {{ . }}{{ end }}.'
-          description: Its etcd clusters are not monitored, or the scrape fails. Run `systemctl status etcd-monitor` on its host, then look at the targets of Prometheus.
+          summary: 'Prometheus is not receiving data from etcd-monitor{{ with $labels.instance }} at {{ . }}{{ end }}.'
+          description: Either its etcd clusters are not being monitored, or the scrape is failing. Run `systemctl status etcd-monitor` on its host, then check the Prometheus targets.
 
       - alert: EtcdMonitorStalled
         expr: time() - etcdmon_cluster_view_timestamp_seconds > 120
@@ -28,7 +28,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: 'etcd-monitor cannot judge {{ $labels.cluster }}: it is delayed or disconnected itself.'
+          summary: 'etcd-monitor cannot evaluate {{ $labels.cluster }}: the monitor itself is delayed or disconnected.'
           runbook_url: 'http://{{ $labels.instance }}/docs/runbooks/MonitorIsolated'
 
       - alert: EtcdMonitorCannotNotify
@@ -36,7 +36,7 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: 'Notifications have waited for the channel {{ $labels.channel }} of etcd-monitor for 15 minutes.'
+          summary: 'Notifications for channel {{ $labels.channel }} have been queued in etcd-monitor for 15 minutes.'
           runbook_url: 'http://{{ $labels.instance }}/docs/runbooks/ChannelBroken'
 
       - alert: EtcdMonitorStateNotSaved
@@ -47,7 +47,7 @@ groups:
           summary: etcd-monitor cannot write its state. A restart would lose notifications.
           runbook_url: 'http://{{ $labels.instance }}/docs/runbooks/StateNotSaved'
 
-  # What etcd-monitor finds. Leave this group out if its own notifications reach you, or you are notified twice.
+  # What etcd-monitor finds. Leave this group out if its own notifications reach you, or you will be notified twice.
   - name: etcd-clusters
     rules:
       - alert: EtcdQuorumLost
@@ -55,7 +55,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.cluster }} has lost quorum and accepts no writes.'
+          summary: '{{ $labels.cluster }} has lost quorum and cannot accept writes.'
           runbook_url: 'http://{{ $labels.instance }}/docs/runbooks/QuorumLost'
 
       - alert: EtcdQuorumAtRisk
@@ -63,7 +63,7 @@ groups:
         for: 1h
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.cluster }} stops if one more member fails.'
+          summary: '{{ $labels.cluster }} will lose quorum if one more member fails.'
           runbook_url: 'http://{{ $labels.instance }}/docs/runbooks/QuorumAtRisk'
 
       - alert: EtcdMemberUnreachable
@@ -96,7 +96,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: 'The database of {{ $labels.member }} in {{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its quota. At 100 % etcd refuses writes.'
+          summary: 'The database of {{ $labels.member }} in {{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its quota. At 100%, etcd rejects writes.'
           runbook_url: 'http://{{ $labels.instance }}/docs/runbooks/QuotaSteps'
 
       - alert: EtcdCertificateExpiry
