@@ -110,7 +110,7 @@ TEST(WrittenLimit, SuggestsThePointUnlessTheCommaMayGroupDigits) {
     const auto limit = config::Codec<WrittenLimit>::parse(config::Node::plain(text));
     return limit ? std::string() : limit.error().message;
   };
-  EXPECT_THAT(error_for("99,5%"), HasSubstr("write 99.5%"));
+  EXPECT_THAT(error_for("99,5%"), HasSubstr("use 99.5%"));
   EXPECT_THAT(error_for("1,000"), HasSubstr("use off, or a number"));
 }
 

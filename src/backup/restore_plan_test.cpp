@@ -243,7 +243,7 @@ TEST(RestorePlan, LeavesOutLearners) {
   backup.members[2].learner = true;
   const auto plan = plan_of(backup);
   EXPECT_EQ(plan.steps[1].commands.size(), 2U);
-  EXPECT_THAT(plan.steps[5].why, HasSubstr("infra3 was a learner: add it again"));
+  EXPECT_THAT(plan.steps[5].why, HasSubstr("infra3 was a learner: add it to the cluster again"));
 }
 
 TEST(RestorePlan, NeedsAMemberAndAKnownDistribution) {

@@ -73,7 +73,7 @@ TEST(RunSpec, WarnsAboutRequestsAboveTheLimitOfEtcd) {
   auto spec = good();
   EXPECT_FALSE(size_warning(spec));
   spec.values.max = 2U << 20U;
-  EXPECT_THAT(size_warning(spec).value_or(""), HasSubstr("have 2097204 bytes"));
+  EXPECT_THAT(size_warning(spec).value_or(""), HasSubstr("are 2097204 bytes"));
   spec.values.max = 100'000;
   EXPECT_FALSE(size_warning(spec));
   spec.workload = "txn";

@@ -37,7 +37,7 @@ Incident 7c1f20-1, since 2026-12-22 00:48:07.
 
 Next step
   Free space.
-  On m1:
+  Run on m1:
     df -h
     du -sh .
   Changes: nothing

@@ -193,7 +193,7 @@ TEST(Codec, ErrorsSayWhatToWrite) {
   EXPECT_THAT(error_of<Bytes>(Node::plain("1,5GiB")), HasSubstr("not a size; use 1.5GiB"));
   EXPECT_THAT(error_of<double>(Node::plain("99,9%")), HasSubstr("not a number; use 99.9"));
   EXPECT_THAT(error_of<double>(Node::plain("1,000")), testing::Not(HasSubstr("write 1.000")));
-  EXPECT_THAT(error_of<Bytes>(Node::plain("4096")), HasSubstr("write 4096B"));
+  EXPECT_THAT(error_of<Bytes>(Node::plain("4096")), HasSubstr("use 4096B"));
   EXPECT_THAT(error_of<std::uint16_t>(Node::plain("65536")),
               HasSubstr("65536 is out of range; use 0 to 65535"));
   EXPECT_THAT(error_of<std::uint16_t>(Node::plain("-1")), HasSubstr("0 or more"));

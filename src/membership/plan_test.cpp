@@ -165,7 +165,7 @@ INSTANTIATE_TEST_SUITE_P(
         PlanCase{"AddWithTheAddressOfAnother",
                  {Kind::kAdd, "m4", {.peer_urls = {url_of(1)}}},
                  {{leader(1)}},
-                 "m1 (a1) has the address http://10.0.0.1:2380 already"},
+                 "m1 (a1) already has the address http://10.0.0.1:2380"},
         PlanCase{"RemoveAFollower", remove_m2(), {{leader(1), voter(2), voter(3)}}, "remove:a2"},
         PlanCase{"RemoveTheLeader",
                  remove_m2(),

@@ -87,10 +87,10 @@ INSTANTIATE_TEST_SUITE_P(
                     "blocks: It is not known whether all members are healthy."},
         UpgradeCase{"Ready", [](Cluster&) {}, ""},
         UpgradeCase{"OldPatchRelease", [](Cluster& c) { c.view = running("3.5.16"); },
-                    "blocks: m1, m2 and m3 run 3.5.16, and 3.6 needs 3.5.32 or newer on all"},
+                    "blocks: m1, m2 and m3 run 3.5.16, but 3.6 requires 3.5.32 or newer on all"},
         UpgradeCase{"OneOldPatchRelease",
                     [](Cluster& c) { c.view.observation.members[1].status->version = "3.5.31"; },
-                    "blocks: m2 runs 3.5.31, and 3.6 needs 3.5.32"},
+                    "blocks: m2 runs 3.5.31, but 3.6 requires 3.5.32"},
         UpgradeCase{
             "TwoMinorVersions",
             [](Cluster& c) {
@@ -104,7 +104,7 @@ INSTANTIATE_TEST_SUITE_P(
                       c.view = running("3.6.10");
                       c.target = "3.7.1";
                     },
-                    "3.7 needs 3.6.11 or newer"},
+                    "3.7 requires 3.6.11 or newer"},
         UpgradeCase{"UnfinishedUpgrade",
                     [](Cluster& c) { c.view.observation.members[0].status->version = "3.6.14"; },
                     "blocks: An earlier upgrade is incomplete: m2 and m3 still run 3.5.33."},
@@ -170,7 +170,7 @@ INSTANTIATE_TEST_SUITE_P(
                       c.target = "3.5.33";
                       c.settings = {{.member = "m1", .flags = {{"logger=capnslog"}}}};
                     },
-                    "blocks: m1 starts with --logger=capnslog, which 3.5 does not have"},
+                    "blocks: m1 starts with --logger=capnslog, which 3.5 does not support"},
         UpgradeCase{"NewLogger",
                     [](Cluster& c) {
                       c.view = running("3.4.45");
@@ -204,7 +204,7 @@ INSTANTIATE_TEST_SUITE_P(
                     },
                     "blocks: With authentication enabled, 3.4 and 3.5 members cannot run"},
         UpgradeCase{"NoBackup", [](Cluster& c) { c.last_backup.reset(); },
-                    "endangers: No backup is known."},
+                    "endangers: There is no known backup."},
         UpgradeCase{"OldBackup", [](Cluster& c) { c.last_backup = kToday - 72h; },
                     "endangers: The last backup is 3 days old."},
         UpgradeCase{"PeerUrlAsEndpoint",

@@ -44,7 +44,7 @@ TEST(KnownFaults, EndWithTheReleaseThatFixesThem) {
        kAlone,
        kPlain},
       {"a permission on one key", {{"3.5.32", "3.5.33"}, {"3.7.0", "3.7.1"}}, kWithUsers, kWithTls},
-      {"TLS handshakes", {{"3.6.13", "3.6.14"}}, kWithTls, kWithUsers},
+      {"unbounded TLS handshakes", {{"3.6.13", "3.6.14"}}, kWithTls, kWithUsers},
       {"revoked certificates",
        {{"3.4.25", "3.4.24"}, {"3.5.8", "3.5.7"}, {"3.6.12", "3.6.13"}},
        kWithTls,

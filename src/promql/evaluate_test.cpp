@@ -47,7 +47,8 @@ std::string text_of(const Value& value) {
   if (value.is_scalar) return fmt::format("{:.6g}", value.scalar);
   std::vector<std::string> out;
   for (const auto& element : value.vector)
-    out.push_back(fmt::format("{} {:.6g}", text_of(element.name, *element.labels), element.value));
+    out.push_back(
+        fmt::format("{} {:.6g}", promql::text_of(element.name, *element.labels), element.value));
   return fmt::format("{}", fmt::join(out, "; "));
 }
 

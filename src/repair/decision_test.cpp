@@ -420,7 +420,7 @@ TEST(RepairDecision, ChoosesTheRepairThatTheClusterNeeds) {
        {"compact the history before revision 400"}},
       {"AnAlarmWhoseCauseIsGone",
        [](Scene& s) { s.facts.state.alarms = {{MemberId{2}, model::AlarmType::kNospace}}; },
-       "disarm: All databases are smaller",
+       "disarm: All databases are below their quota",
        {"disarm the NOSPACE alarm"}},
       {"AFullDatabaseBeforeAllOthers",
        [](Scene& s) {
@@ -539,7 +539,7 @@ TEST(RepairDecision, EndsRepairsWithTheirEffect) {
     const char* why;
   } cases[] = {
       {after(Step::Kind::kMoveLeader, Kind::kMoveLeader, 3), healthy(), Plan::State::kDone,
-       "m1 leads"},
+       "m1 is now the leader"},
       {after(Step::Kind::kMoveLeader, Kind::kMoveLeader, 1), healthy(), Plan::State::kFailed,
        "m1 became the leader again"},
       {after(Step::Kind::kPromote, Kind::kPromote, 3), healthy(), Plan::State::kDone,

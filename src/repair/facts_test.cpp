@@ -35,7 +35,7 @@ TEST(Facts, FindWhateverIsWrongOrUnknown) {
       {"Healthy", [](View&) {}, ""},
       {"NotJudged", [](View& v) { v.assessment.healthy.reset(); }, "not been evaluated"},
       {"Old", [](View& v) { v.assessment.at.steady -= 11s; }, "too old"},
-      {"TheMonitorWasLate", [](View& v) { v.observation.round_void = true; }, "was late"},
+      {"TheMonitorWasLate", [](View& v) { v.observation.round_void = true; }, "was delayed"},
       {"Unhealthy",
        [&](View& v) {
          v.assessment.verdicts = {verdict(model::Check::kMemberHung, "m2 of prod hangs.")};

@@ -74,7 +74,7 @@ TEST(Preview, NamesRepairsThatTheSettingsLeaveOut) {
   const auto compact = preview_of(Kind::kCompact, test::settings(Mode::kAuto),
                                   {.state = test::fragmented(), .compactable = 400});
   EXPECT_TRUE(compact.is_needed);
-  EXPECT_EQ(compact.waits_for, "`remediation.repairs` does not have compact");
+  EXPECT_EQ(compact.waits_for, "`remediation.repairs` does not include compact");
 }
 
 }  // namespace

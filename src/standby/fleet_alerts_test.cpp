@@ -44,7 +44,7 @@ const Case kCases[] = {
     {"OtherConfiguration", [](Members& all) { all[1].report.facts.configuration = "2"; },
      "FleetConfigDiffers", "The monitors on a, b have different configurations."},
     {"OtherClock", [](Members& all) { all[1].clock_ahead = -61s; }, "FleetClockDiffers",
-     "The clock on a is 61 s ahead of the clock on b."},
+     "The clock on a is 1 min 1 s ahead of the clock on b."},
 };
 
 class Problem : public testing::TestWithParam<Case> {};

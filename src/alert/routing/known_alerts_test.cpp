@@ -64,9 +64,8 @@ INSTANTIATE_TEST_SUITE_P(
                       {"severity=critical,severity=warning"},
                       "no alert matches severity=\"critical\" and severity=\"warning\"; to match "
                       "any of them, use severity=~\"critical|warning\""},
-        ConditionCase{"TwoRules",
-                      {"rule=QuorumLost,rule=MemberHung"},
-                      "write rule=~\"QuorumLost|MemberHung\""},
+        ConditionCase{
+            "TwoRules", {"rule=QuorumLost,rule=MemberHung"}, "use rule=~\"QuorumLost|MemberHung\""},
         ConditionCase{"PatternAndValue", {"cluster=~test.*,cluster=prod"}, "no alert matches"},
         ConditionCase{"NothingIsLeft",
                       {"severity!=critical,severity!=warning,severity!=info"},

@@ -51,7 +51,8 @@ TEST(SilenceSet, HasALimitThatExpiredOnesDoNotReach) {
              .created_by = {},
              .comment = {}});
   }
-  EXPECT_THAT(set.make_room(now).error().message, testing::HasSubstr("there are 10000 silences"));
+  EXPECT_THAT(set.make_room(now).error().message,
+              testing::HasSubstr("there are already 10000 silences"));
   ASSERT_TRUE(set.expire("7", now));
   EXPECT_TRUE(set.make_room(now + 1s));
   EXPECT_EQ(set.find("7"), nullptr);

@@ -39,7 +39,7 @@ TEST(AlertRoutes, NameTheChannelsOfAnAlertAndOfAllRoutes) {
 TEST(AlertRoutes, RejectConditionsInPlaceOfLabels) {
   const auto response = ask_for_routes({}, "/api/v1/alerts/routes?labels=cluster%3D~prod.*");
   EXPECT_EQ(response.status, 400);
-  EXPECT_THAT(response.body, testing::HasSubstr("write cluster=VALUE"));
+  EXPECT_THAT(response.body, testing::HasSubstr("use cluster=VALUE"));
 }
 
 }  // namespace

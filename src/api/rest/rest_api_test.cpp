@@ -233,7 +233,7 @@ TEST_F(RestApiTest, StreamsOnlyLargeMetrics) {
   EXPECT_EQ(get("/metrics").stream, nullptr);
   auto view = example_view();
   view.cluster = std::string(2000, 'x');
-  source.set("prod", shared(std::move(view)));
+  source.set("other", shared(std::move(view)));
   const auto response = get("/metrics");
   ASSERT_NE(response.stream, nullptr);
   EXPECT_EQ(response.bytes(), "");

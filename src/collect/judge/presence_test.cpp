@@ -19,7 +19,7 @@ TEST(Presence, PeersDecideAboutAMemberWithoutAnAddress) {
   } table[] = {
       {"stopped, no name", true, false, Presence::kDown, "c of test is down."},
       {"stopped, address reused", true, true, Presence::kDown, "c of test is down."},
-      {"runs, no name", false, false, Presence::kWorks, "c of test works, but"},
+      {"runs, no name", false, false, Presence::kWorks, "c of test is up, but"},
   };
   for (const auto& each : table) {
     SCOPED_TRACE(each.name);

@@ -74,7 +74,7 @@ TEST(PlanToAdd, CountsTheNewVoterAsDownUntilItHasStarted) {
   const ClusterState all_up{{voter(1), voter(2), voter(3)}};
   const auto fourth = plan_to_add(all_up, "m4", false);
   EXPECT_THAT(fourth.danger, IsEmpty());
-  EXPECT_THAT(text_of(fourth), HasSubstr("3 of 4 voters up, quorum is 3: no room"));
+  EXPECT_THAT(text_of(fourth), HasSubstr("3 of 4 voters up, quorum is 3: no redundancy"));
   EXPECT_THAT(text_of(fourth), HasSubstr("--learner"));
 
   const ClusterState one_down{{voter(1), voter(2), voter(3, false)}};

@@ -1,3 +1,3 @@
-# bare_duration.yaml:3: monitoring.pulse_interval: 5 has no unit; write 5s for seconds, or 5ms, 5m, 5h
+# bare_duration.yaml:3: monitoring.pulse_interval: 5 has no unit; use 5s for seconds, or 5ms, 5m, 5h
 monitoring:
   pulse_interval: 5

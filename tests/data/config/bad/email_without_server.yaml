@@ -1,4 +1,4 @@
-# email_without_server.yaml:3: alerts.email.smtp_server: is needed while the channel is enabled
+# email_without_server.yaml:3: alerts.email.smtp_server: is required when the channel is enabled
 alerts:
   email:
     enabled: true

@@ -1,3 +1,3 @@
-# not_a_boolean.yaml:3: monitoring.write_probe: "yes" is not valid; write true or false
+# not_a_boolean.yaml:3: monitoring.write_probe: "yes" is not valid; use true or false
 monitoring:
   write_probe: yes

@@ -1,3 +1,3 @@
-# slack_without_url.yaml:3: alerts.slack.webhook_url: is needed while the channel is enabled
+# slack_without_url.yaml:3: alerts.slack.webhook_url: is required when the channel is enabled
 alerts:
   slack: {enabled: true}

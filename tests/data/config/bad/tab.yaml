@@ -1,3 +1,3 @@
-# tab.yaml:3: invalid YAML: a tab cannot indent; use spaces
+# tab.yaml:3: invalid YAML: tabs are not allowed for indentation; use spaces
 api:
 	port: 8080
