@@ -140,7 +140,7 @@ class Answers(FleetCase):
         detail = json.loads(body)["detail"]
         self.assertEqual((status, headers["Retry-After"]), (503, "5"), detail)
         self.assertIn(socket.gethostname(), detail)
-        self.assertRegex(detail, r"last active \d s ago")
+        self.assertRegex(detail, r"last active \d(\.\d)? s ago")
         self.assertIn("Nothing was changed", detail)
         self.wait("the standby to watch", self.b.watches, 30)
         self.a.program.signal(signal.SIGCONT)

@@ -63,6 +63,22 @@ nlohmann::json by_metric(const std::string& lines) {
 // Members of an incident's page that follow from the running cluster, or from the present time.
 const std::set<std::string> kOfTheCluster = {"charts", "alerts", "next"};
 
+// Headlines are not stored: the program writes them for each request, in today's words.
+nlohmann::json reworded(const nlohmann::json& recorded) {
+  const std::map<std::string, std::string> today{
+      {"Down fires.", "Down is firing."},
+      {"Not all members work.", "Some members are down."},
+      {"The members run a release with known faults.",
+       "The members run a release with known bugs."}};
+  auto answer = recorded;
+  if (answer.is_structured()) {
+    for (auto& part : answer) part = reworded(part);
+  } else if (answer.is_string() && today.contains(answer.get<std::string>())) {
+    answer = today.at(answer.get<std::string>());
+  }
+  return answer;
+}
+
 class ReleasedData : public ReleaseTest {
  protected:
   // The program runs at the time of the recording, so that nothing is too old to be kept or sent.
@@ -78,7 +94,8 @@ class ReleasedData : public ReleaseTest {
                     .curl = std::move(curl)});
   }
   static void expect_kept(const Monitor& monitor, const RecordedAnswer& answer) {
-    EXPECT_THAT(lost_values(json(answer.file), monitor.json(answer.path), answer.ignored),
+    EXPECT_THAT(lost_values(reworded(json(answer.file)), reworded(monitor.json(answer.path)),
+                            answer.ignored),
                 IsEmpty())
         << answer.path << " lacks what " << answer.file << " has";
   }
