@@ -404,21 +404,6 @@ TEST_P(EtcdClient, ChecksTheTokenBeforeTheFirstCallOrStreamOfAConnection) {
   EXPECT_TRUE((*created)->created());
 }
 
-TEST_P(EtcdClient, ALoginThatTimedOutIsNoErrorOnceTheTokenWorks) {
-  EtcdCluster cluster(options(3));
-  cluster.enable_auth("root-password");
-  const auto tokens = make_token_source(login("root", "root-password"));
-  Asker ask(cluster.endpoint(0), tokens);
-  const auto token = ask(ask->token("", soon()));
-  ASSERT_TRUE(token);
-  cluster.kill(1);
-  cluster.kill(2);
-  EXPECT_FALSE(ask(ask->token(*token, std::chrono::steady_clock::now() + 1s)));
-  EXPECT_TRUE(last_login_error(*tokens));
-  EXPECT_TRUE(ask(ask->range(one_key("key", Consistency::kSerializable), soon())));
-  EXPECT_FALSE(last_login_error(*tokens));
-}
-
 TEST_P(EtcdClient, KeepsTheTokenIfCallsTimeOutForLackOfAQuorum) {
   EtcdCluster cluster(options(3));
   cluster.enable_auth("root-password");
@@ -426,13 +411,17 @@ TEST_P(EtcdClient, KeepsTheTokenIfCallsTimeOutForLackOfAQuorum) {
   Asker ask(cluster.endpoint(0), tokens);
   ASSERT_TRUE(ask(ask->range(one_key("key"), soon())));
   const auto logins = calls_handled(cluster.endpoint(0), "Authenticate");
-  cluster.kill(1);
-  cluster.kill(2);
+  for (const std::size_t member : {1U, 2U}) cluster.kill(member);
   for (int n = 0; n < 2; ++n)
     EXPECT_FALSE(ask(ask->range(one_key("key"), std::chrono::steady_clock::now() + 2s)));
   EXPECT_TRUE(ask(ask->range(one_key("key", Consistency::kSerializable), soon())));
   EXPECT_EQ(calls_handled(cluster.endpoint(0), "Authenticate"), logins);
   EXPECT_FALSE(last_login_error(*tokens));
+  const auto token = ask(ask->token("", soon())).value_or("");
+  EXPECT_FALSE(ask(ask->token(token, std::chrono::steady_clock::now() + 1s)));
+  EXPECT_TRUE(last_login_error(*tokens));
+  EXPECT_TRUE(ask(ask->range(one_key("key", Consistency::kSerializable), soon())));
+  EXPECT_FALSE(last_login_error(*tokens)) << "a login timed out, but the token still works";
 }
 
 TEST_P(EtcdClient, AuthSwitchedOnWhileRunning) {

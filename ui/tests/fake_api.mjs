@@ -169,11 +169,7 @@ function headline(each) {
         "critical",
       );
     case "split":
-      return of(
-        "The network is partitioned.",
-        "Requests to infra4 and infra5 have failed since {since}.",
-        "warning",
-      );
+      return of("The network is partitioned.", "Requests to infra4 and infra5 have failed since {since}.", "warning");
     case "slow":
       return of("Writes are slow.", "1 write in 100 has taken over 0.14 s since {since}.", "warning");
     case "unknown":
@@ -186,7 +182,11 @@ function headline(each) {
         ago(-11 * 24 * HOUR),
       );
     default:
-      return of("Healthy.", spare > 1 ? `Tolerates the loss of ${spare} members.` : "Tolerates the loss of 1 member.", "ok");
+      return of(
+        "Healthy.",
+        spare > 1 ? `Tolerates the loss of ${spare} members.` : "Tolerates the loss of 1 member.",
+        "ok",
+      );
   }
 }
 
@@ -273,7 +273,12 @@ function nextStep(each) {
   const start = "sudo systemctl start etcd; journalctl -u etcd -n 50 --no-pager";
   switch (each.kind) {
     case "down":
-      return of(`Start ${last}, and do not restart anything else until it is back.`, "10.20.3.14", start, `${last} only`);
+      return of(
+        `Start ${last}, and do not restart anything else until it is back.`,
+        "10.20.3.14",
+        start,
+        `${last} only`,
+      );
     case "lost":
       return of("Start infra2. With 2 members up, applications can write again.", "10.40.2.12", start, "infra2 only");
     case "slow":

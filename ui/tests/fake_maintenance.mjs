@@ -59,7 +59,11 @@ export class FakeMaintenance {
       ended_at: null,
       ended_by: null,
       headline: busy
-        ? this.headline("Do not stop any other member.", `${current} has not caught up yet. About 20 s left.`, "warning")
+        ? this.headline(
+            "Do not stop any other member.",
+            `${current} has not caught up yet. About 20 s left.`,
+            "warning",
+          )
         : this.headline(
             next ? `Safe to restart ${next}.` : "All members are done.",
             "All members have caught up.",
