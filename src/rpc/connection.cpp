@@ -85,8 +85,10 @@ class Connection::Core final : public Http2ConnectionOwner {
   /// Sends no new calls to a connection that has ended or drains.
   void retire(Http2Connection& connection);
   /// The connection for new calls; connects if there is none.
-  const std::shared_ptr<Http2Connection>& current();
-  void connect();
+  std::shared_ptr<Http2Connection> current();
+  /// The attempt may have failed already, for example for lack of a file descriptor. It is then no
+  /// longer current_, and calls fail with its error.
+  std::shared_ptr<Http2Connection> connect();
   Task<> run(std::shared_ptr<Http2Connection> connection);
   Task<> stay_connected();
   void notify(ConnectionEvent::Kind kind, Error error = {});
@@ -143,16 +145,17 @@ void Connection::Core::reconnect() {
   if (!current_) connect();
 }
 
-const std::shared_ptr<Http2Connection>& Connection::Core::current() {
-  if (!current_) connect();
-  return current_;
+std::shared_ptr<Http2Connection> Connection::Core::current() {
+  return current_ ? current_ : connect();
 }
 
-void Connection::Core::connect() {
+std::shared_ptr<Http2Connection> Connection::Core::connect() {
   current_ = std::make_shared<Http2Connection>(executor_, scope_, session_options(options_), *this);
   up_since_.reset();
   notify(ConnectionEvent::Kind::kConnecting);
-  scope_.spawn("rpc connection", run(current_));
+  auto connection = current_;
+  scope_.spawn("rpc connection", run(connection));
+  return connection;
 }
 
 Task<> Connection::Core::run(std::shared_ptr<Http2Connection> connection) {

@@ -1,7 +1,7 @@
 # Our adapters against the real thing: every version of etcd that is installed, databases, and peers that misbehave.
 # net's own test servers stand beside its unit tests.
 etcdmon_test(integration_test
-             SOURCES etcd_client_test.cpp etcd_operations_test.cpp watch_test.cpp api_server_test.cpp rpc_peer_test.cpp
+             SOURCES etcd_client_test.cpp etcd_operations_test.cpp watch_test.cpp api_server_test.cpp rpc_descriptors_test.cpp rpc_peer_test.cpp
                      outbox_contract_test.cpp state_store_test.cpp redis_outbox_test.cpp redis_locks_test.cpp damaged_files_test.cpp full_disk_test.cpp
                      snapshot_directory_test.cpp
                      postgres_history_test.cpp email_test.cpp alertmanager_test.cpp channels_test.cpp worker_test.cpp
