@@ -5,6 +5,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/digits.hpp"
+
 namespace etcdmon::etcdlog {
 
 namespace {
@@ -16,10 +18,6 @@ using std::chrono::seconds;
 // Nanoseconds since 1970 end in 2262, and differences of times must fit too.
 constexpr std::chrono::year kFirstYear{1970};
 constexpr std::chrono::year kLastYear{2200};
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
 
 bool is_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/ascii_case.hpp"
-#include "base/hex_digit.hpp"
+#include "base/digits.hpp"
 #include "base/json_text.hpp"
 
 namespace etcdmon::net {

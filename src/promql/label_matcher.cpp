@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "base/digits.hpp"
 #include "base/trim.hpp"
 #include "config/lookalikes.hpp"
-#include "promql/detail/digit.hpp"
 
 namespace etcdmon::promql {
 

@@ -8,9 +8,9 @@
 
 #include <fmt/format.h>
 
+#include "base/digits.hpp"
 #include "base/json_text.hpp"
 #include "config/lookalikes.hpp"
-#include "promql/detail/digit.hpp"
 
 namespace etcdmon::promql {
 

@@ -14,6 +14,7 @@
 #include <fmt/printf.h>
 #include <re2/re2.h>
 
+#include "base/ascii_case.hpp"
 #include "base/json_text.hpp"
 #include "promql/replacement.hpp"
 #include "promql/template.hpp"
@@ -168,11 +169,8 @@ TemplateItem print_formatted(const TemplateItems& items) {
 char upper(char c) {
   return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
 }
-char lower_letter(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
 bool in_word(char c) {
-  const auto small = lower_letter(c);
+  const auto small = etcdmon::to_lower(c);
   return (small >= 'a' && small <= 'z') || (c >= '0' && c <= '9') || c == '_' ||
          static_cast<unsigned char>(c) >= 0x80;
 }
@@ -183,9 +181,7 @@ TemplateItem to_upper(const TemplateItems& items) {
   return text;
 }
 TemplateItem to_lower(const TemplateItems& items) {
-  auto text = template_text(items.back());
-  std::ranges::transform(text, text.begin(), lower_letter);
-  return text;
+  return etcdmon::to_lower(template_text(items.back()));
 }
 TemplateItem title(const TemplateItems& items) {
   auto text = template_text(items.back());

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "base/hex_digit.hpp"
+#include "base/digits.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::rpc {

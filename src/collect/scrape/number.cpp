@@ -6,13 +6,11 @@
 #include <string_view>
 #include <system_error>
 
+#include "base/digits.hpp"
+
 namespace etcdmon::collect {
 
 namespace {
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
 
 const char* parse_word(const char* at, const char* end, std::string_view word) {
   for (const char want : word) {
