@@ -74,7 +74,7 @@ Result<std::set<MemberId>> find_members(const std::vector<Candidate>& members,
 }
 
 std::string describe_margin(int failures_tolerated) {
-  if (failures_tolerated == 0) return "Losing one more member stops the cluster.";
+  if (failures_tolerated == 0) return "One more failure stops the cluster.";
   return fmt::format("It tolerates the loss of {} more member{}.", failures_tolerated,
                      failures_tolerated == 1 ? "" : "s");
 }

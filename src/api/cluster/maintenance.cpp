@@ -71,7 +71,7 @@ std::string describe_outlook(const membership::Outlook& outlook) {
     return outlook.linearizable_reads ? "Applications can read, but not write."
                                       : "Applications cannot read or write.";
   const auto margin = outlook.failures_tolerated == 0
-                          ? std::string("Losing one more member stops the cluster.")
+                          ? std::string("One more failure stops the cluster.")
                       : outlook.failures_tolerated == 1
                           ? std::string("The cluster tolerates the loss of 1 more member.")
                           : fmt::format("The cluster tolerates the loss of {} more members.",

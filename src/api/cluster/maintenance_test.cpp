@@ -110,11 +110,10 @@ TEST_F(MaintenanceRoutes, DryRunShowsWhatIsNotSent) {
   EXPECT_EQ(plan["safe"]["reason"],
             "3 of 3 members are up, no alerts are firing, and there is no known backup.");
   EXPECT_EQ(plan["while_stopped"][0]["text"],
-            "Applications keep working. Losing one more member stops the cluster.");
-  EXPECT_EQ(
-      plan["while_stopped"][2]["text"],
-      "Writes pause for about 1 s, until a new leader is elected. Losing one more member stops the "
-      "cluster.");
+            "Applications keep working. One more failure stops the cluster.");
+  EXPECT_EQ(plan["while_stopped"][2]["text"],
+            "Writes pause for about 1 s, until a new leader is elected. One more failure stops the "
+            "cluster.");
   EXPECT_EQ(plan["while_all_stopped"]["text"], "Applications cannot read or write.");
   EXPECT_EQ(plan["still_sent"][0], "Quorum is lost, or there is no leader");
   EXPECT_TRUE(service_.all.empty());
