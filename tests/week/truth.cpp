@@ -72,6 +72,20 @@ std::vector<std::string> Truth::clusters() const {
   return names;
 }
 
+namespace {
+
+// As the runbook of LeaderChanges defines a stable leader.
+Duration calm_after(const std::vector<WallTime>& changes) {
+  Duration calm = 2min;
+  for (std::size_t i = 1; i < changes.size(); ++i) {
+    if (changes.back() - changes[i - 1] <= 1h)
+      calm = std::max<Duration>(calm, 2 * (changes[i] - changes[i - 1]));
+  }
+  return std::min<Duration>(calm, 10min);
+}
+
+}  // namespace
+
 void Truth::observe(Cluster& cluster, WallTime at) {
   auto& known = clusters_[cluster.name()];
   if (cluster.term() != known.term && !cluster.leader().empty() && !known.history.empty()) {
@@ -81,8 +95,8 @@ void Truth::observe(Cluster& cluster, WallTime at) {
     if (cluster.runs(from)) known.own_changes.push_back({at, from});
   }
   known.term = cluster.term();
-  const auto within_hour = [at](const std::vector<WallTime>& changes) {
-    const bool is_stable = changes.empty() || at - changes.back() >= 10min;
+  const auto within_hour = [at](const std::vector<WallTime>& changes, Duration calm) {
+    const bool is_stable = changes.empty() || at - changes.back() >= calm;
     const auto count =
         std::ranges::count_if(changes, [at](WallTime one) { return at - one <= 1h; });
     return is_stable ? 0 : static_cast<int>(count);
@@ -91,11 +105,14 @@ void Truth::observe(Cluster& cluster, WallTime at) {
   for (const auto& change : known.own_changes) {
     if (cluster.runs(change.from)) own_changes.push_back(change.at);
   }
+  // The monitor may not know whether the old leader still ran.
+  const auto [least, most] =
+      std::minmax({calm_after(known.leader_changes), calm_after(own_changes)});
   ClusterState state{
       .members = member_states(cluster),
       .leader = cluster.leader(),
-      .leader_changes = within_hour(known.leader_changes),
-      .own_leader_changes = within_hour(own_changes),
+      .leader_changes = within_hour(known.leader_changes, most),
+      .own_leader_changes = within_hour(own_changes, least),
       .elections = static_cast<int>(known.leader_changes.size()),
       .has_quorum = cluster.has_quorum(),
       .is_full = cluster.is_full(),

@@ -44,7 +44,7 @@ struct MemberState {
 struct ClusterState {
   std::vector<MemberState> members;
   std::string leader;          ///< empty: none
-  int leader_changes = 0;      ///< within an hour, if the last one was within ten minutes
+  int leader_changes = 0;      ///< within an hour, unless the leader is stable again
   int own_leader_changes = 0;  ///< of these, the ones of old leaders that still run
   int elections = 0;           ///< so far
   bool has_quorum = true;

@@ -53,7 +53,7 @@ void say_changes(const RuleInput& input, const Reading& /*reading*/, double /*li
 
 // What both rules on changes have in common.
 Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning) {
-  tuning.keep = 0s;  // a leader that changes often is stable only after ten minutes
+  tuning.keep = 0s;  // current_changes() waits until the leader is stable
   return {.name = name,
           .help = help,
           .tuning = tuning,

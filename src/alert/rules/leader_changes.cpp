@@ -13,8 +13,10 @@ using model::LeaderChange;
 
 namespace {
 
-// A leader that lasts for this long is stable.
-constexpr std::chrono::minutes kStable{10};
+// A leader is stable when it has lasted twice as long as any since the changes began, within these
+// limits.
+constexpr Duration kStableAtLeast = 2min;
+constexpr Duration kStable = 10min;
 // Members hand over their leadership before they stop, and hosts may restart in between.
 constexpr std::chrono::minutes kRestartTakes{10};
 constexpr std::chrono::seconds kClocksDiffer{10};
@@ -52,8 +54,12 @@ std::vector<SteadyTime> unplanned_changes(const RuleInput& input, SteadyTime fro
 std::vector<SteadyTime> current_changes(const RuleInput& input, std::chrono::minutes window) {
   const auto now = input.seen.at.steady;
   auto times = unplanned_changes(input, now - window - kStable);
-  if (times.empty() || now - times.back() >= kStable) return {};
+  if (times.empty()) return {};
   std::erase_if(times, [from = times.back() - window](SteadyTime at) { return at < from; });
+  Duration longest{0};
+  for (std::size_t i = 1; i < times.size(); ++i)
+    longest = std::max(longest, times[i] - times[i - 1]);
+  if (now - times.back() >= std::clamp(2 * longest, kStableAtLeast, kStable)) return {};
   return times;
 }
 

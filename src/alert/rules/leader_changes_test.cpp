@@ -50,6 +50,7 @@ const std::vector<ChangeCase> kChangeCases = {
      {},
      "The leader of prod has changed 6 times within 9 minutes."},
     {"StableForTenMinutes", {20, 18, 16, 14, 12, 10}, {}, {}, ""},
+    {"AShortBurstEndsSooner", {6, 5, 4, 3}, {}, {}, ""},
     {"NotStableYet",
      {55, 30, 20, 9},
      {},

@@ -86,8 +86,8 @@ const std::vector<Case> kMixin = {
     {"Leader", "etcdNoLeader", with(Metric::kHasLeader, 1), kSilent},
     {"FourChanges", "etcdHighNumberOfLeaderChanges",
      [](Scene& s) {
-       for (int i = 0; i < 4; ++i)
-         s.assessment.leader.history.push_back({.at_steady = s.now.steady - 1min});
+       for (const auto ago : {8min, 3min, 2min, 1min})
+         s.assessment.leader.history.push_back({.at_steady = s.now.steady - ago});
      },
      kWarn, 6min},
     {"ThreeChanges", "etcdHighNumberOfLeaderChanges",

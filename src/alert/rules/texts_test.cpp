@@ -46,7 +46,7 @@ void recover(Scene& scene) {
 void change_leader(Scene& scene) {
   for (int i = 0; i < 5; ++i) {
     scene.assessment.leader.history.push_back(
-        {.at_steady = scene.now.steady + 15min + i * 2min, .reason = "re-elected in term 7"});
+        {.at_steady = scene.now.steady + 19min + i * 2min, .reason = "re-elected in term 7"});
   }
 }
 
