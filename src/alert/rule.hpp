@@ -110,6 +110,8 @@ struct Rule {
   /// Reports the monitor's own work. Such alerts have built-in routes (routing/monitor_routes.hpp),
   /// and the cluster is not part of their id: pagers know them by it from earlier releases.
   bool from_monitor = false;
+  /// Waits for an operator's decision, so it is news each time it fires.
+  bool needs_answer = false;
 
   Topic topic = Topic::kOwn;
   Scope scope = Scope::kSubject;

@@ -163,6 +163,8 @@ class NewsFinder {
     if (sent == nullptr || sent->is_firing() || sent->is_implied ||
         entry.alert.impact > Impact::kSlow || entry.alert.severity > sent->severity)
       return false;
+    const auto* const rule = find_rule(entry.alert.rule);
+    if (rule != nullptr && rule->needs_answer) return false;
     return delay(sent->at.steady + view_.dedup_window - view_.now.steady);
   }
 

@@ -100,6 +100,16 @@ TEST(NotificationRouter, SendsFlappingAlertsOnceInTheDedupWindow) {
   EXPECT_THAT(scene.run(3min), ElementsAre("slack firing new: SlowReads/infra1"));
 }
 
+TEST(NotificationRouter, ANewProposalSkipsTheDedupWindow) {
+  RouterScene scene;
+  scene.fire("RepairProposed", "");
+  scene.run(1min);
+  scene.resolve("RepairProposed", "");
+  scene.run(1min);
+  scene.fire("RepairProposed", "");
+  EXPECT_THAT(scene.run(10s), ElementsAre(testing::HasSubstr("firing new: RepairProposed")));
+}
+
 TEST(NotificationRouter, AHigherSeveritySkipsTheDedupWindow) {
   RouterScene scene;
   scene.fire("DiskFull");

@@ -35,6 +35,7 @@ std::vector<Rule> repair_rules() {
        .help = "A repair is waiting for an operator's approval.",
        .tuning = after(0s, 0s),
        .from_monitor = true,
+       .needs_answer = true,
        .scope = Scope::kCluster,
        .meaning = {.headline = "A repair is waiting for approval.",
                    .past = {"A repair was waiting for approval."}},
