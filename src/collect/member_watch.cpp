@@ -29,7 +29,7 @@ constexpr std::size_t kReconnectAfterOthers = 5;
 constexpr std::chrono::seconds kNewConnectionAgain{5};
 constexpr std::uint32_t kMissesOfLostMember = 3;
 // After reads that took this long, one that times out is slow too, and no sign of an outage.
-constexpr double kSlowReadMs = 250;
+constexpr std::chrono::duration<double, std::milli> kSlowRead{250};
 
 model::ProbeOutcome outcome(SteadyTime sent, std::optional<Error> error) {
   return model::ProbeOutcome{sent, steady_clock::now(), std::move(error)};
@@ -112,6 +112,8 @@ void MemberWatch::on_connection_event(const etcd::ConnectionEvent& event) {
   if (event.kind == Kind::kFailed) {
     context_.failed(url(), event.error);
     if (facts_.connection.failures == 1 && scraper_.wanted().wants_any()) scrape_now();
+    // While several URLs are tried in turn, no pulse may end.
+    check_path_if_slow();
   }
   context_.changed(event.kind == Kind::kConnecting ? Urgency::kSoon : Urgency::kNow);
 }
@@ -160,9 +162,13 @@ Task<> MemberWatch::pulse() {
     if (discarded_pulse_) co_return;
     on_missed(status.error(), sent, steady_clock::now());
   }
+  check_path_if_slow();
+  context_.changed(Urgency::kSoon);
+}
+
+void MemberWatch::check_path_if_slow() {
   if (context_.own_delay <= kMaxMeasuredDelay && needs_path_check(facts_, steady_clock::now()))
     context_.scope.spawn("path check", shared_from_this(), check_path(context_.resolver, facts_));
-  context_.changed(Urgency::kSoon);
 }
 
 // Where Status needs the root role, only reads show that another member or cluster answers.
@@ -352,7 +358,11 @@ Duration MemberWatch::read_timeout() const {
 Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency consistency) {
   const bool linearizable = consistency == etcd::Consistency::kLinearizable;
   const auto sent = steady_clock::now();
-  const auto deadline = sent + read_timeout();
+  auto& result = linearizable ? facts_.linearizable_read : facts_.serializable_read;
+  // Applications wait longer than the monitor, so a slow read must not be taken for a failed one.
+  const bool may_be_slow = result && result->rtt() >= kSlowRead && facts_.missed == 0 &&
+                           facts_.status && !facts_.status->leader.none();
+  const auto deadline = sent + (may_be_slow ? 2 : 1) * read_timeout();
   auto request = probe_request(consistency);
   const auto reply = co_await connection->client().range(std::move(request), deadline);
   if (connection != connection_.current()) co_return;
@@ -363,12 +373,12 @@ Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency con
     read_by_other_member_ = true;
     co_return;
   }
-  auto& result = linearizable ? facts_.linearizable_read : facts_.serializable_read;
   const bool was_ok = result && result->ok();
   result = outcome(sent, error_of(reply));
   // Otherwise the slowest member would have no measurement at all.
   const bool is_still_slow = !reply && linearizable && result->finished >= deadline &&
-                             view(SystemClock{}.now()).read_probe_median_1m_ms >= kSlowReadMs;
+                             facts_.missed < kMissesOfLostMember &&
+                             view(SystemClock{}.now()).read_probe_median_1m_ms >= kSlowRead.count();
   if (reply || is_still_slow) {
     add_latency(linearizable ? ProbeKind::kLinearizableRead : ProbeKind::kSerializableRead,
                 result->rtt(), result->finished);

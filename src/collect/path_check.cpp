@@ -40,6 +40,10 @@ bool needs_path_check(model::MemberFacts& facts, SteadyTime now) {
   for (const auto* const request : {&facts.pulse, &facts.scrape}) {
     if (*request) slowest = std::max(slowest, (*request)->rtt());
   }
+  const auto& connection = facts.connection;
+  if (connection.failures > 0 && connection.last_error &&
+      connection.last_error->cause == Cause::kTimeout)
+    slowest = std::max<Duration>(slowest, kHandshakeTimeout);
   const auto since = now - path.tried_at.value_or(now - kBetweenHandshakesIfExplained);
   if (slowest < kSlowAnswer) {
     if (since > 1min) path.round_trip.reset();

@@ -35,5 +35,14 @@ TEST(PathCheck, IsMadeOnlyWhileAMemberIsSlow) {
   }
 }
 
+TEST(PathCheck, IsMadeWhenConnectionsTimeOut) {
+  for (const auto cause : {Cause::kTimeout, Cause::kRefused}) {
+    model::MemberFacts facts;
+    facts.connection.failures = 1;
+    facts.connection.last_error = Error{ErrorCode::kUnavailable, "it failed", cause};
+    EXPECT_EQ(needs_path_check(facts, SteadyTime{24h}), cause == Cause::kTimeout);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

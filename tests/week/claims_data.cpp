@@ -261,6 +261,9 @@ constexpr auto kDataClaims = std::to_array<Claim>({
     Claim{"The members of {shop} have different data, so etcd refuses all writes",
           &all<&has_different_data, kHasCorruptAlarm>, kWritesFail}
         .reporting(News::kWrongData),
+    Claim{"The cluster {shop} refuses all writes until its CORRUPT alarm is disarmed",
+          kHasCorruptAlarm, kWritesFail}
+        .reporting(News::kWrongData),
     // Certificates.
     Claim{"The TLS certificate of {s1} of {shop} expires within {an hour}", kExpiresSoon, kAtRisk}
         .after(kIsOld)

@@ -59,6 +59,10 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
   member.voter = judged.voter;
   member.leader = judged.leader;
   member.runs = model::is_alive(judged.reach) || judged.presence == model::Presence::kWorks;
+  member.is_undecided =
+      !member.runs && std::ranges::any_of(assessment.verdicts, [&member](const auto& verdict) {
+        return verdict.monitor_only && verdict.member == member.id;
+      });
   member.claims_leadership =
       model::is_alive(judged.reach) && facts.status && facts.status->is_leader();
   const bool host_silent = judged.reach == Reach::kUnreachable &&

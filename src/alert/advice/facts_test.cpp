@@ -35,6 +35,18 @@ TEST(AdviceFacts, NameTheConfiguredEndpointsUntilAMemberIsKnown) {
   EXPECT_EQ(answering_urls(advice_facts(seen, {})), std::vector<std::string>{"http://etcd1:2379"});
 }
 
+TEST(AdviceFacts, AMemberThatMayRunIsNotToBeStarted) {
+  auto scene = Scene::of(3);
+  scene.assessment.members[0].reach = model::Reach::kUnreachable;
+  scene.assessment.members[0].presence = model::Presence::kUnknown;
+  scene.verdict(model::Check::kMemberUnreachable, model::Severity::kWarning);
+  scene.assessment.verdicts[0].monitor_only = true;
+  const auto alert = scene.fires("MemberUnreachable", 1h);
+  ASSERT_TRUE(alert);
+  EXPECT_EQ(alert->next->text,
+            "Test the network between this monitor and infra1. Do not restart anything.");
+}
+
 TEST(AdviceFacts, AMemberThatItsPeersReachRuns) {
   auto scene = Scene::of(2);
   auto& lost = scene.assessment.members[1];

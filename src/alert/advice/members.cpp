@@ -60,10 +60,15 @@ std::string test_peer_ports_of(const Members& members) {
   return command;
 }
 
-// Only the monitor cannot reach it.
-Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
+Address client_address(const AdvisedMember& member) {
   auto address = address_of(member.url);
   if (address.port.empty()) address.port = kClientPort;
+  return address;
+}
+
+// Only the monitor cannot reach it.
+Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
+  const auto address = client_address(member);
   const auto advise = [&](std::string_view how, std::string command) {
     return Advice{.text = fmt::format("{} is up: its peers can reach it. {}", member.name, how),
                   .host = access.monitor_host,
@@ -189,6 +194,14 @@ std::string describe_lost_data(const AdviceCase& about, const AdvisedMember& mem
 Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
   const auto& name = member.name;
   if (member.runs) return repair_own_path(member, about.access);
+  if (member.is_undecided) {
+    return {.text = fmt::format("Test the network between this monitor and {}. Do not restart "
+                                "anything.",
+                                name),
+            .host = about.access.monitor_host,
+            .command = test_port(client_address(member)),
+            .touches = "nothing"};
+  }
   if (can_be_replaced(about.facts, member)) return replace_member(about, member);
   auto text = fmt::format("Start {}, and do not restart anything else.", name);
   switch (member.cause) {

@@ -115,8 +115,12 @@ void report_alarms(const CheckContext& context, VerdictCollector& verdicts) {
            Severity::kCritical,
            alarm.member,
            subject,
-           fmt::format("The members of {} have different data, so etcd refuses all writes.",
-                       cluster),
+           has_left(context, alarm.member)
+               ? fmt::format(
+                     "The cluster {} refuses all writes until its CORRUPT alarm is disarmed.",
+                     cluster)
+               : fmt::format("The members of {} have different data, so etcd refuses all writes.",
+                             cluster),
            raised,
            {}});
     }

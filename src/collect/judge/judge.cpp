@@ -4,6 +4,7 @@
 
 #include "collect/judge/checks.hpp"
 #include "collect/judge/steps.hpp"
+#include "etcd/client.hpp"
 
 namespace etcdmon::collect {
 
@@ -79,6 +80,28 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
   return found;
 }
 
+// A fault needs some seconds to be proven. Later, the cluster has been healthy until then. After
+// the start of the monitor, the fault may be hours old.
+bool awaits_first_proof(const CheckContext& context) {
+  constexpr std::chrono::seconds kProofTakes{20};
+  const auto& input = context.input;
+  const auto& members = context.memory.members;
+  const auto is_new = [&](const MemberMemory& member) {
+    return input.now - *member.reach.first_judged < kProofTakes;
+  };
+  if (!std::ranges::all_of(members, is_new)) return false;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const auto& reach = members[i].reach;
+    const auto& read = input.subjects[i].facts->linearizable_read;
+    if (!input.subjects[i].voter || context.reachable_by_peers[i]) continue;
+    if (reach.undecided) return true;
+    const bool has_not_served = read ? read->error && !etcd::is_not_authorised(*read->error)
+                                     : !input.observation.last_health_check;
+    if (reach.reach == Reach::kReachable && has_not_served) return true;
+  }
+  return false;
+}
+
 // nullopt until quorum, leader and every voter are known; false as soon as one verdict counts
 // against health.
 std::optional<bool> cluster_health(const CheckContext& context,
@@ -97,7 +120,7 @@ std::optional<bool> cluster_health(const CheckContext& context,
         (reach == Reach::kUnknown || reach == Reach::kMisAddressed))
       return std::nullopt;
   }
-  return true;
+  return awaits_first_proof(context) ? std::nullopt : std::optional(true);
 }
 
 }  // namespace

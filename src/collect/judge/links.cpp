@@ -223,7 +223,7 @@ bool shows_live_host(Cause cause) {
   return cause != Cause::kTimeout && cause != Cause::kUnreachable;
 }
 
-// Of a member that has never answered this monitor, so that no pages from before can be compared.
+// By their newest pages alone: these prove less than two pages that can be compared.
 bool is_active_for_all(const JudgeInput& input, MemberMemories members, const MemberMemory& lost) {
   bool reported = false;
   for (std::size_t i = 0; i < members.size(); ++i) {
@@ -257,8 +257,13 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
     const auto& isolated = monitor.silent_since;
     if (isolated && members.size() > 1 && *reach.down_since >= *isolated)
       reach.worked_for_peers = !is_proven_dead(reach) || input.now - *isolated < kAllHung;
-    reach.undecided = reach.worked_for_peers && std::ranges::none_of(members, reports) &&
-                      std::ranges::none_of(members, is_back);
+    const bool has_no_witness =
+        std::ranges::none_of(members, reports) && std::ranges::none_of(members, is_back);
+    // Messages may pause for a page, during an election for example.
+    const bool is_still_active = reach.worked_for_peers &&
+                                 !members[i].starts.failed.is_crash_loop() &&
+                                 is_active_for_all(input, members, members[i]);
+    reach.undecided = is_still_active || (reach.worked_for_peers && has_no_witness);
     if (reach.undecided || reach.cause != Cause::kTimeout ||
         input.now - *reach.down_since >= kPeersDecideWithin)
       continue;

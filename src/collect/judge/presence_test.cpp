@@ -55,6 +55,22 @@ TEST(Presence, IsUnknownWhenNoPeerCanReport) {
   EXPECT_EQ(cluster.assessment.quorum.unknown, 2);
 }
 
+// The fault is older than the monitor.
+TEST(Presence, ANewMonitorDoesNotCallAFaultyClusterHealthy) {
+  const std::pair<const char*, void (*)(test::SimMember&)> table[] = {
+      {"it hangs", [](test::SimMember& member) { member.mode = test::Mode::kStopped; }},
+      {"its reads fail", [](test::SimMember& member) { member.reads = false; }}};
+  for (const auto& [name, fault] : table) {
+    test::TestCluster cluster(3);
+    fault(cluster["c"]);
+    for (int second = 0; second < 40; ++second) {
+      cluster.run(1);
+      EXPECT_NE(cluster.assessment.healthy, true) << name << " after " << second << " s";
+    }
+    EXPECT_EQ(cluster.assessment.healthy, false) << name;
+  }
+}
+
 // docker-proxy keeps its connections open, whatever happens behind it.
 TEST(Presence, AnOpenConnectionToAPublishedPortProvesNothing) {
   for (const bool is_forwarded : {false, true}) {
@@ -82,6 +98,22 @@ TEST(Presence, AMemberThatWorkedIsNotDownBecauseItsPeersAreLostToo) {
                 testing::HasSubstr("It is not known yet whether the other members can reach it"));
   }
   EXPECT_EQ(cluster.assessment.healthy, std::nullopt);
+}
+
+// The host completes handshakes at once, while TCP waits before it repeats the monitor's requests.
+TEST(Presence, AMemberWhoseNetworkHasJustReturnedDoesNotHang) {
+  for (const bool was_silent : {false, true}) {
+    test::TestCluster cluster(3);
+    cluster.run(40);
+    cluster["c"].mode = test::Mode::kBlackHoled;
+    cluster.run(40);
+    const auto now = cluster.observation.at.steady;
+    auto& path = cluster.observation.members[2].path;
+    path = {.round_trip = std::chrono::milliseconds(1), .tried_at = now, .silent_at = {}};
+    if (was_silent) path.silent_at = now - std::chrono::seconds(10);
+    cluster.judge_again();
+    EXPECT_EQ(cluster.has(model::Check::kMemberHung, "c"), !was_silent);
+  }
 }
 
 TEST(RemovedMember, LeavesAnInfoAboutItsEndpoint) {

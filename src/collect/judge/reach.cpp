@@ -271,6 +271,9 @@ bool only_host_answers(const JudgeInput& input, const model::MemberFacts& facts,
   if (cause != Cause::kTimeout || !facts.path.round_trip ||
       facts.path.tried_at < input.now - kHandshakeCounts)
     return false;
+  // The network has just returned, and TCP has not retransmitted the requests yet.
+  if (facts.path.silent_at && facts.path.tried_at < *facts.path.silent_at + kHandshakeCounts)
+    return false;
   // At a load balancer, the host of another member may have answered.
   return std::ranges::none_of(input.observation.endpoints, [&facts](const auto& endpoint) {
     return same_authority(endpoint.url, facts.endpoint) &&
@@ -453,7 +456,10 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
           {Check::kNewConnectionsFailing, Severity::kWarning, facts.entry.id, subject.label,
            fmt::format(
                "New connections to {} are failing, although it communicates with its peers.", name),
-           "They are accepted, but get no response.", reach.not_well_since});
+           reach.is_forwarded ? "A published port or a tunnel accepts them, but there is no "
+                                "response. The path behind it may be cut."
+                              : "They are accepted, but get no response.",
+           reach.not_well_since});
       return;
     }
     // A published port or a tunnel says nothing about the way behind it.

@@ -200,6 +200,18 @@ void report_learner(const CheckContext& context, std::size_t i, LearnerMemory& m
        "Its lag behind the leader has not decreased for 10 minutes.", memory.progress_at});
 }
 
+// Of a member that the monitor has lost. One that is starved of CPU still talks to its peers.
+bool fails_clients(const CheckContext& context, std::size_t i) {
+  const auto& member = context.memory.members[i];
+  if (!context.reachable_by_peers[i]) return !member.reach.undecided;
+  return std::ranges::any_of(context.memory.reported.verdicts, [&member](const auto& verdict) {
+    return verdict.member == member.id &&
+           (verdict.check == Check::kMemberHung ||
+            verdict.check == Check::kNewConnectionsFailing) &&
+           !verdict.monitor_only;
+  });
+}
+
 void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& member) {
   const auto now = context.input.now;
   const auto& reach = member.reach;
@@ -209,17 +221,17 @@ void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& 
     if (continues) outages.back().ended = now;
   } else if (now - reach.not_well_since >= kShortOutage) {
     if (continues) outages.pop_back();
-  } else if (!continues && !reach.undecided && !context.reachable_by_peers[i]) {
-    outages.push_back({reach.not_well_since, {}});
+  } else if (!continues && fails_clients(context, i)) {
+    outages.push_back({reach.not_well_since, {}, reach.cause == Cause::kRefused});
   }
   std::erase_if(outages, [now](const ShortOutage& old) { return now - old.began >= kWindow; });
 }
 
-bool are_too_many(const std::vector<ShortOutage>& outages) {
-  if (outages.size() != 2 || !outages.back().ended) return outages.size() >= kFailuresAsLoop;
+bool are_too_many(const std::vector<ShortOutage>& outages, SteadyTime now) {
+  if (outages.size() != 2) return outages.size() >= kFailuresAsLoop;
   const auto pause = outages.back().began - *outages.front().ended;
   return pause <= kShortOutage &&
-         *outages.back().ended - outages.front().began - pause >= kTwoOutages;
+         outages.back().ended.value_or(now) - outages.front().began - pause >= kTwoOutages;
 }
 
 // Between two failures, `keep_firing_for` continues the alert. A verdict that lasted for that time
@@ -263,9 +275,10 @@ void report_failures(const CheckContext& context, const Subject& subject,
         first);
   } else if (is_failing && starts.size() >= std::max(kFailuresAsLoop, outages.size())) {
     add(Check::kCrashLoop, has("restarted", starts.size()), first);
-  } else if (is_failing && are_too_many(outages)) {
+  } else if (is_failing && are_too_many(outages, context.input.now)) {
     // The start after the last outage may not have happened yet.
-    const bool restarts = starts.size() + 1 >= outages.size();
+    const bool restarts =
+        starts.size() + 1 >= outages.size() || std::ranges::all_of(outages, &ShortOutage::refused);
     add(restarts ? Check::kCrashLoop : Check::kMemberFlapping,
         has(restarts ? "gone down" : "stopped responding", outages.size()), first);
   } else if (!starts.empty()) {

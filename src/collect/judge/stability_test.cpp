@@ -43,6 +43,7 @@ TEST(RepeatedFailures, AreOneProblemThatEndsWhenTheMemberWorks) {
       {"longer hangs", Mode::kStopped, 25, 35, 8, Check::kMemberFlapping},
       {"rare hangs", Mode::kStopped, 15, 300, 3, Check::kMemberFlapping, 645},
       {"slow restarts", Mode::kDead, 25, 12, 4, Check::kCrashLoop},
+      {"the second of two long restarts", Mode::kDead, 50, 10, 2, Check::kCrashLoop, 70},
       {"fast restarts", Mode::kDead, 5, 5, 6, Check::kCrashLoop, 25},
       {"one slow restart", Mode::kDead, 55, 60, 1},
       {"two fast restarts", Mode::kDead, 10, 20, 2},
@@ -63,6 +64,21 @@ TEST(RepeatedFailures, AreOneProblemThatEndsWhenTheMemberWorks) {
     cluster.run(20);
     test::expect_healthy(cluster);
   }
+}
+
+TEST(RepeatedFailures, CountAStarvedMemberThatItsPeersStillHear) {
+  TestCluster cluster(3);
+  cluster.run(40);
+  bool flaps = false;
+  for (int second = 0; second < 100; ++second) {
+    cluster["b"].mode = second % 30 < 20 ? Mode::kBlackHoled : Mode::kUp;
+    cluster.observation.members[1].path = {.round_trip = std::chrono::milliseconds(1),
+                                           .tried_at = cluster.observation.at.steady,
+                                           .silent_at = {}};
+    cluster.run(1);
+    flaps = flaps || cluster.has(Check::kMemberFlapping, "b");
+  }
+  EXPECT_TRUE(flaps);
 }
 
 TEST(RepeatedFailures, ContinueWithTheNextFailureAfterARestartOfTheMonitor) {

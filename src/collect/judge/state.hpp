@@ -98,6 +98,7 @@ struct ElectionCounter {
 struct ShortOutage {
   SteadyTime began;
   std::optional<SteadyTime> ended;
+  bool refused = false;  ///< its host refused connections, so its process had ended
 };
 
 /// Progress of a learner.
