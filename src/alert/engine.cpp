@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "alert/headline/headline.hpp"
 #include "alert/rules/dead_rule.hpp"
 #include "alert/rules/ended.hpp"
 
@@ -73,6 +74,13 @@ bool is_busy(const RuleInput& input, const Reading& reading) {
   const auto reach = input.assessment.members[reading.member].reach;
   return reach == model::Reach::kDefragmenting || reach == model::Reach::kBackendBusy ||
          input.members[reading.member].values.get(model::Metric::kDefragInflight) == 1;
+}
+
+// The problem exists now. Milder ones than an outage count as one stretch, with their pauses.
+void note_return(Alert& alert, Now now) {
+  const auto cleared = std::exchange(alert.cleared_at, std::nullopt);
+  if (cleared && impact_of(alert.rule, alert.subject) == model::Impact::kWritesFail)
+    alert.paused += std::max<Duration>(now.wall - *cleared, Duration(0));
 }
 
 // Whether this rule found it.
@@ -309,7 +317,8 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     // The values of the last minutes say nothing about a member that is down now.
     const bool is_dead = reading.member < input.assessment.members.size() &&
                          is_down(input.assessment.members[reading.member].reach);
-    if (is_dead && (known == nullptr || known->alert.state == AlertState::kPending)) continue;
+    const bool is_new = known == nullptr || known->alert.state == AlertState::kPending;
+    if (is_dead && (is_new || rule.topic == Topic::kSymptom)) continue;
     if (known == nullptr && rule.values.not_while_busy && is_busy(input, reading)) continue;
     if (known != nullptr && known->alert.state == AlertState::kFiring && !present &&
         now.steady - known->last_true >= rule.values.recent.pause)
@@ -436,7 +445,7 @@ void Engine::hold(const Slot& slot, AlertRecord& record, Severity severity, Now 
   record.last_found = now.steady;
   if (present) {
     record.last_true = now.steady;
-    record.alert.cleared_at.reset();
+    note_return(record.alert, now);
   }
   for (std::size_t s = 0; s < kSeverities; ++s) {
     auto& since = record.held_since[s];

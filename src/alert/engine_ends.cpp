@@ -19,6 +19,17 @@ namespace {
 // How long an alert keeps firing without data: a restarting member is not healthy yet.
 constexpr std::chrono::minutes kUnread{10};
 
+// The problem of a removed member cannot return, unless the member is only being replaced.
+constexpr std::chrono::seconds kAfterRemoval{30};
+
+bool has_left(const Alert& alert, const RuleInput& input) {
+  const auto id = alert.labels->find("member_id");
+  const auto& listed = input.seen.membership.members;
+  return id != alert.labels->end() && !listed.empty() &&
+         std::ranges::none_of(listed,
+                              [&id](const auto& one) { return to_hex(one.id) == id->second; });
+}
+
 // The rule does not find the problem in this step.
 void note_cleared(AlertRecord& record, Now now) {
   auto& cleared = record.alert.cleared_at;
@@ -27,7 +38,8 @@ void note_cleared(AlertRecord& record, Now now) {
 
 // From the beginning of the problem until its end.
 Duration lasted(const Alert& alert) {
-  return std::max<Duration>(std::chrono::seconds(1), *alert.cleared_at - alert.pending_since);
+  return std::max<Duration>(std::chrono::seconds(1),
+                            *alert.cleared_at - alert.pending_since - alert.paused);
 }
 
 }  // namespace
@@ -123,6 +135,7 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     if (firing && record->remembered) keep = std::max(keep, look_back_of(slot.active));
     const bool unread = firing && slot.active.rule->measures() && is_unread(alert, input);
     if (unread) keep = std::max<std::chrono::seconds>(keep, kUnread);
+    if (firing && !slot.active.user && has_left(alert, input)) keep = std::min(keep, kAfterRemoval);
     const bool is_in_doubt = firing && may_continue(*record, slot, input);
     if (alert.evidence != Evidence::kAssumed) note_cleared(*record, now);
     if (is_in_doubt) {

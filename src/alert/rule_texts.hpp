@@ -30,7 +30,8 @@ enum class ProblemKind : std::uint8_t {
   kOneMoreFailure,
   kMemberDown,
   kMemberUnstarted,
-  kMonitorCutOff,  ///< only the monitor cannot reach a member
+  kFollowersApart,  ///< a link is cut, but every member reaches the leader
+  kMonitorCutOff,   ///< only the monitor cannot reach a member
   kReadsSlow,
   kRequestsSlow,
   kElection,  ///< no leader, but not for long

@@ -53,6 +53,8 @@ struct Alert {
   Evidence evidence = Evidence::kFound;
   /// When its problem was last seen, if it is not seen now. The alert resolves later.
   std::optional<WallTime> cleared_at{};
+  /// Of an outage that returned before its alert resolved: how long writes worked in between.
+  Duration paused{0};
 };
 /// Shared by all views between two changes of the alert.
 using AlertPtr = std::shared_ptr<const Alert>;

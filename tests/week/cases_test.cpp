@@ -39,7 +39,7 @@ const FaultCase kFaultCases[] = {
      {"Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s2 of shop is responding again. It was down for 30 min.",
-      "Resolved: s2 of shop is fast again. It was slow for 4 min 24 s."}},
+      "Resolved: s2 of shop is fast again. It was slow for 4 min."}},
     {"SilenceAfterASlowDisk",
      {{600s, kSlowDisk, 1}, {659s, kRepairDisk, 1}, {959s, kSilence, 8}},
      {"Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
@@ -460,6 +460,7 @@ const FaultCase kFaultCases[] = {
       {2514s, kElect, 1},
       {2634s, kElect, 2},
       {2634s, kStart, 3},
+      {2814s, kElect, 1},
       {2934s, kStop, 3}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "Warning: the leader of shop has changed 4 times within 4 minutes.",
@@ -467,7 +468,7 @@ const FaultCase kFaultCases[] = {
       "leader of "
       "shop has changed 4 times within 4 minutes.",
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: the leader of shop is stable again. It changed 4 times within 4 minutes. Not "
+      "Resolved: the leader of shop is stable again. It changed 5 times within 7 minutes. Not "
       "resolved: s3 of shop is down.",
       "Resolved: s3 of shop is responding again. It was down for 10 min."}},
     {"QuorumIsLostDuringASilence",

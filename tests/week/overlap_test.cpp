@@ -175,7 +175,7 @@ const OverlapCase kOverlapCases[] = {
       "Reminder (5 h): s2 of shop is down. The cluster still works, but stops if one more member "
       "fails.",
       "Resolved: s2 of shop is responding again. It was down for 6 h.",
-      "Resolved: s2 of shop is fast again. It was slow for 5 min 20 s."}},
+      "Resolved: s2 of shop is fast again. It was slow for 5 min."}},
 };
 
 class Overlap : public testing::TestWithParam<OverlapCase> {};

@@ -309,6 +309,12 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
        {{}, {.read = 160, .metrics = 300}, {}},
        [](Scene& s) { s.members[1].recent = {}; },
        ""},
+      {"the monitor's own reads of a full database", second_is_slow,
+       [&](Scene& s) {
+         reads(12)(s);
+         s.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
+       },
+       "cpu likely infra2"},
       {"large reads that slow nothing", kWell, reads(12), ""},
       {"many small reads", kWell, reads(60'000), ""},
       {"many watchers", second_is_slow, reads(12, 50'000), "cpu likely infra2"},

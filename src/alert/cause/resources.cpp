@@ -121,7 +121,11 @@ void add_compaction(const Patient& patient, Candidates& candidates) {
 void add_large_reads(const Patient& patient, Candidates& candidates) {
   const auto sent = patient.highest(
       kMuchSent, [&patient](std::size_t i) { return patient.recent(i).client_sent_bytes; });
-  if (!sent) return;
+  // In a full database, the monitor itself reads all keys to find those that fill it.
+  const auto& verdicts = patient.assessment().verdicts;
+  if (!sent ||
+      std::ranges::count(verdicts, model::Check::kAlarmNospace, &model::Verdict::check) > 0)
+    return;
   const auto& recent = patient.recent(sent->member);
   const double reads = recent.read_requests.value_or(0);
   if (reads <= 0 || sent->value / reads < kLargeRead) return;

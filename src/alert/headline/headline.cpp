@@ -72,6 +72,12 @@ bool is_reached_by_others(const std::string& name, const ClusterView& cluster) {
   });
 }
 
+bool are_only_followers_apart(const ClusterView& cluster) {
+  const auto& assessment = cluster.assessment;
+  return assessment.quorum.has_quorum == true && assessment.leader.leader &&
+         !assessment.partition.cut_links.empty() && assessment.partition.cut_off.empty();
+}
+
 // What the name of the rule does not tell.
 void add_state(std::string_view subject, const ClusterView& cluster, Problem& problem) {
   using enum ProblemKind;
@@ -98,7 +104,10 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
     case kOther:
       if (problem.rule == name_of(model::Check::kPartition)) {
         problem.members = cluster.assessment.partition.cut_off;
-        if (!problem.members.empty()) problem.kind = kNetworkSplit;
+        if (!problem.members.empty())
+          problem.kind = kNetworkSplit;
+        else if (are_only_followers_apart(cluster))
+          problem.kind = kFollowersApart;
       } else if (problem.rule == name_of(model::Check::kCertificateExpiry)) {
         // Applications cannot use one that is not valid yet, so the text of the alert is shown.
         const auto* const found = certificate_of(subject, cluster);
@@ -139,6 +148,7 @@ Problem problem_of(std::string_view rule, std::string_view subject, Severity sev
 Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
   auto problem = problem_of(alert.rule, alert.subject, alert.severity, alert.pending_since);
   problem.limit = alert.threshold;
+  problem.paused = alert.paused;
   problem.summary = alert.summary;
   problem.fires = alert.state != AlertState::kPending;
   if (cluster != nullptr) {
@@ -346,7 +356,9 @@ Headline not_known(const ClusterView& cluster) {
   const bool has_tried = std::ranges::any_of(seen.endpoints, &model::EndpointFacts::tried);
   if (responds || !has_tried) {
     const bool has_members = cluster.assessment.quorum.voters > 0;
+    const bool works = !may_lack_quorum(cluster) && cluster.assessment.leader.leader;
     out.impact = !seen.last_health_check ? "The first health check has not finished."
+                 : works                 ? "The state of some members is not known yet."
                  : has_members           ? "It is not known yet whether writes work."
                                          : "None of the monitor's endpoints lists the members.";
     return out;

@@ -74,7 +74,6 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   }
   // A problem that returns continues: what began before its return may be its consequence.
   part.since = std::min(part.since, alert.pending_since);
-  part.cleared_at = alert.cleared_at;
   part.hidden = alert.evidence == model::Evidence::kHidden;
   count(entry, part, true, alert.severity);
   add_effect(alert, incident.effect);
@@ -90,8 +89,7 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
 void IncidentBook::update(const model::Alert& alert, Now now) {
   const auto known = parts_.find(alert.id);
   if (known != parts_.end()) {
-    auto& part = known->second;
-    part.cleared_at = alert.cleared_at;
+    const auto& part = known->second;
     const auto& incident = entries_.at(part.incident).record.incident;
     const bool has_only_new_texts = part.fires && part.severity == alert.severity &&
                                     part.hidden == (alert.evidence == model::Evidence::kHidden) &&
@@ -292,15 +290,17 @@ IncidentBook::Entry& IncidentBook::open(const model::Alert& alert, Now now) {
   return entry;
 }
 
-void IncidentBook::resolve(std::string_view alert_id, Now now) {
-  const auto found = parts_.find(alert_id);
+void IncidentBook::resolve(const model::Alert& alert, Now now) {
+  const auto found = parts_.find(alert.id);
   if (found == parts_.end()) return;
   auto& part = found->second;
   auto& entry = entries_.at(part.incident);
   auto& incident = entry.record.incident;
   const auto before = incident;
   count(entry, part, false, part.severity);
-  end_effect(part.rule, part.cleared_at.value_or(now.wall), incident.effect);
+  auto& effect = incident.effect;
+  end_effect(alert.rule, alert.cleared_at.value_or(now.wall), effect);
+  if (effect.rule == alert.rule && effect.subject == alert.subject) effect.paused += alert.paused;
   if (entry.firing == decltype(entry.firing){}) {
     end(entry, now);
   } else if (incident != before) {

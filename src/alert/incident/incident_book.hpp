@@ -48,7 +48,7 @@ class IncidentBook {
   const IncidentRecord& put(const model::Alert& alert, Now now);
   /// The same for an alert that has fired before, and usually has only a new value.
   void update(const model::Alert& alert, Now now);
-  void resolve(std::string_view alert_id, Now now);
+  void resolve(const model::Alert& alert, Now now);
   /// Ids of alerts that belong to another incident since the last call: those of which the cause
   /// has ended, and that the alert of the last put() explains.
   std::vector<std::string> take_moved() { return std::exchange(moved_, {}); }
@@ -86,9 +86,8 @@ class IncidentBook {
     std::string subject;
     model::Severity severity = model::Severity::kInfo;
     bool fires = false;
-    bool hidden = false;                   ///< as Evidence::kHidden: it explains no new alert
-    WallTime since{};                      ///< when its condition began
-    std::optional<WallTime> cleared_at{};  ///< as in Alert
+    bool hidden = false;  ///< as Evidence::kHidden: it explains no new alert
+    WallTime since{};     ///< when its condition began
   };
   struct Entry {
     IncidentRecord record;

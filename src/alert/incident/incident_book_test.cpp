@@ -57,7 +57,7 @@ void play(IncidentBook& book, std::string step, Now now) {
   const auto alert = alert_of(cluster, step.substr(0, slash), subject,
                               critical ? Severity::kCritical : Severity::kWarning);
   if (resolves)
-    book.resolve(alert.id, now);
+    book.resolve(alert, now);
   else
     book.put(alert, now);
 }
@@ -162,9 +162,9 @@ TEST(IncidentBook, KeepsTheKeyWhenTheCauseChanges) {
   EXPECT_EQ(incident.key, first.id);
   EXPECT_EQ(incident.cause, cause.id);
   EXPECT_EQ(incident.severity, Severity::kCritical);
-  book.resolve(cause.id, now);
+  book.resolve(cause, now);
   EXPECT_EQ(book.find(incident.id)->severity, Severity::kWarning);
-  book.resolve(first.id, now);
+  book.resolve(first, now);
   EXPECT_EQ(book.find(incident.id)->severity, Severity::kCritical) << "of the whole incident";
   EXPECT_EQ(book.find(incident.id)->ended_at, now.wall);
 }
@@ -265,7 +265,7 @@ TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
       if (second == 120 && row.reloads) engine.restore(engine.state());
       for (const auto& event : engine.step(scene.now, scene.input())) {
         last = event.alert;
-        if (last.resolved_at) book.resolve(last.id, scene.now);
+        if (last.resolved_at) book.resolve(last, scene.now);
       }
       for (const auto& [id, record] : engine.state()) book.update(record.alert, scene.now);
     }
@@ -315,7 +315,7 @@ TEST(IncidentBook, ForgetsTheOldestThatHaveEnded) {
   for (std::size_t i = 0; i < IncidentBook::kMostEnded + 5; ++i) {
     const auto alert = alert_of("shop", "Mine", std::to_string(i), Severity::kWarning);
     book.put(alert, now);
-    book.resolve(alert.id, now);
+    book.resolve(alert, now);
     now.steady += 1min;
     now.wall += 1min;
   }

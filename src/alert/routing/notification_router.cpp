@@ -232,7 +232,7 @@ void NotificationRouter::resolve(const std::string& alert_id, Now now) {
   const auto firing = std::move(found->second);
   firing_.erase(found);
   acknowledgements_.erase(alert_id);
-  incidents_.resolve(alert_id, now);
+  incidents_.resolve(firing.alert, now);
   for (const auto& key : firing.groups) {
     auto& shown = groups_.at(key).entries.at(alert_id).alert;
     const bool has_text = firing.alert.state == AlertState::kResolved;

@@ -42,9 +42,9 @@ std::vector<Rule> network_rules() {
        .scope = Scope::kCluster,
        .meaning = {.headline = "The network is partitioned.",
                    .level = model::Impact::kSomeFail,
-                   .impact = "Requests to some members have failed since {since}.",
+                   .impact = "Requests to some members may have failed since {since}.",
                    .past = {"The network was partitioned.",
-                            "Requests to some members failed for {lasted}."}},
+                            "Some members could not reach each other for {lasted}."}},
        .ended = {Condition::kLinksWork,
                  "The members of {cluster} can reach each other again. The partition lasted "
                  "{duration}."},

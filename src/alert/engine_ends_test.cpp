@@ -1,0 +1,73 @@
+// When alerts end, and how long their problems are said to have lasted.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "alert/engine.hpp"
+#include "alert/headline/headline.hpp"
+#include "alert/incident/incident_book.hpp"
+#include "alert/testing/scene.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using namespace std::chrono_literals;
+using model::AlertEvent;
+using model::Check;
+using model::Severity;
+
+// One rule, whose events are passed to the incidents.
+struct Watched {
+  explicit Watched(std::string_view name) : rule(find_rule(name)) {}
+
+  void run(std::chrono::seconds time) {
+    for (; time > 0s; --time) {
+      scene.advance(1s);
+      for (const auto& event : engine.step(scene.now, scene.input())) {
+        if (event.what == AlertEvent::What::kFiring) book.put(event.alert, scene.now);
+        if (event.what != AlertEvent::What::kResolved) continue;
+        book.resolve(event.alert, scene.now);
+        resolved = event.alert;
+      }
+    }
+  }
+
+  const Rule* rule;
+  Scene scene = Scene::of(3);
+  Engine engine{"prod", {{rule, rule->tuning}}};
+  IncidentBook book;
+  std::optional<model::Alert> resolved;
+};
+
+TEST(EndOfAnOutage, CountsOnlyTheTimeWithoutWrites) {
+  Watched watched("QuorumLost");
+  for (const auto pause : {8s, 120s}) {
+    watched.scene.verdict(Check::kQuorumLost, Severity::kCritical, "", {});
+    watched.run(20s);
+    watched.scene.assessment.verdicts.clear();
+    watched.run(pause);
+  }
+  ASSERT_TRUE(watched.resolved);
+  EXPECT_THAT(watched.resolved->summary, testing::HasSubstr("for 39 s"));
+  EXPECT_EQ(headline_of(*watched.resolved, nullptr).impact,
+            "Applications could not write for 39 s.");
+  ASSERT_EQ(watched.book.all().size(), 1U);
+  EXPECT_EQ(headline_of(*watched.book.all()[0], {}, nullptr, {}).impact,
+            "Applications could not write for 39 s.");
+}
+
+TEST(EndOfAnAlert, ComesSoonAfterItsMemberIsRemoved) {
+  for (const bool is_removed : {false, true}) {
+    Watched watched("DataDivergence");
+    auto& listed = watched.scene.seen.membership.members;
+    for (const auto& member : watched.scene.seen.members) listed.push_back(member.entry);
+    watched.scene.verdict(Check::kDataDivergence, Severity::kCritical);
+    watched.run(60s);
+    watched.scene.assessment.verdicts.clear();
+    if (is_removed) listed.erase(listed.begin());
+    watched.run(40s);
+    EXPECT_EQ(watched.resolved.has_value(), is_removed);
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::alert
