@@ -82,10 +82,10 @@ std::vector<config::FlagSpec> check_flags() {
 }
 
 // What only a running monitor can know.
-constexpr std::array kNotChecked{"data", "history"};
+constexpr std::array kNotChecked{"data", "history", "links"};
 constexpr std::string_view kNotCheckedText =
-    "Not checked: whether the members have the same data, and what happened earlier. Use "
-    "`etcd-monitor status` to get this from a running monitor.";
+    "Not checked: whether the members have the same data, whether followers reach each other, and "
+    "what happened earlier. Use `etcd-monitor status` to get this from a running monitor.";
 
 json to_json(const model::Verdict& verdict) {
   return {{"check", model::name_of(verdict.check)},
@@ -255,7 +255,7 @@ bool is_member_in_doubt(const model::ClusterView& view) {
 // A voter that answers Status may still fail every request. The verdict needs two failed reads.
 // A health check does not wait for the read of a member that names another leader, or none.
 bool is_read_in_doubt(const model::ClusterView& view) {
-  const auto is_in_doubt = [&view](const model::MemberFacts& member) {
+  const auto may_fail = [&view](const model::MemberFacts& member) {
     if (member.entry.learner || !member.pulse || !member.pulse->ok()) return false;
     if (const auto& read = member.linearizable_read)
       return read->error && !etcd::is_not_authorised(*read->error);
@@ -267,7 +267,7 @@ bool is_read_in_doubt(const model::ClusterView& view) {
            verdict.check != model::Check::kLeaderViewDisagreement;
   });
   return view.assessment.healthy && !is_decided &&
-         std::ranges::any_of(view.observation.members, is_in_doubt);
+         std::ranges::any_of(view.observation.members, may_fail);
 }
 
 // A member that sends its metrics but no Status is unhealthy only if that lasts.
@@ -295,6 +295,12 @@ bool is_slowness_unexplained(const model::ClusterView& view) {
          std::ranges::count(view.members, 1U, &model::MemberView::scrapes) > 0;
 }
 
+// A first verdict may be withdrawn when more members have answered.
+bool is_in_doubt(const model::ClusterView& view) {
+  return !view.assessment.healthy || is_quorum_in_doubt(view) || is_member_in_doubt(view) ||
+         is_unchecked(view) || is_read_in_doubt(view) || is_status_in_doubt(view);
+}
+
 // Before the first complete health check, some members may not have answered yet.
 Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
   cluster.start({});
@@ -308,14 +314,7 @@ Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
     while (steady_clock::now() < settled && !cluster.view()->observation.last_health_check) {
       co_await async::sleep_for(std::chrono::milliseconds(50));
     }
-    const auto certain =
-        std::min<Deadline>(deadline, steady_clock::now() + std::chrono::seconds(8));
-    while (steady_clock::now() < certain &&
-           (is_quorum_in_doubt(*cluster.view()) || is_member_in_doubt(*cluster.view())))
-      co_await async::sleep_for(std::chrono::milliseconds(50));
-    while (steady_clock::now() < deadline &&
-           (is_unchecked(*cluster.view()) || is_read_in_doubt(*cluster.view()) ||
-            is_status_in_doubt(*cluster.view())))
+    while (steady_clock::now() < deadline && is_in_doubt(*cluster.view()))
       co_await async::sleep_for(std::chrono::milliseconds(50));
     const auto second_page =
         std::min<Deadline>(deadline, steady_clock::now() + std::chrono::seconds(3));
@@ -461,7 +460,7 @@ std::optional<CheckOptions> parse_check_options(const config::ParsedFlags& flags
   CheckOptions options;
   const auto* format = flags.last("w") != nullptr ? flags.last("w") : flags.last("write-out");
   if (format != nullptr && *format != "simple" && *format != "json") {
-    fmt::print(stderr, "etcd-monitor check: -o: unknown format \"{}\"; use simple or json\n",
+    fmt::print(stderr, "etcd-monitor check: -w: unknown format \"{}\"; use simple or json\n",
                *format);
     return std::nullopt;
   }
