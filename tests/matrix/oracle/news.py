@@ -60,11 +60,12 @@ def facts(record, truth):
     groups = [*episodes(truth.sluggish, 30), *episodes(truth.overloaded, 30)]
     # An election is too short to be news.
     groups += [episode for seconds in (truth.outage, *truth.failing.values()) for episode in episodes(seconds, 2) if len(episode) >= 6]
-    spans = [(group[0], group[-1]) for group in groups] + [(int(fault.began), int(fault.ended)) for fault in record.faults]
 
-    def merged(times):
-        return [group[0] for group in episodes(times, SAME_FACT)]
-    return merged(began for began, _ in spans), merged(ended for _, ended in spans)
+    def merged(seen, injected):
+        """Two faults are two facts, however close together they are."""
+        return [group[0] for group in episodes([*seen, *injected], SAME_FACT) for _ in range(max(1, sum(at in group for at in injected)))]
+    return (merged([group[0] for group in groups], [int(fault.began) for fault in record.faults]),
+            merged([group[-1] for group in groups], [int(fault.ended) for fault in record.faults]))
 
 
 def steps_of(message, at, truth):
@@ -107,6 +108,8 @@ def quiet(record, truth):
             continue  # the monitor may have been slower than the clients
         if not any(truth.explains(alert, last(TOO_LATE, at + 1)) for alert in message["alerts"]):
             yield at, f"{rules} is sent although everything works"
+        elif rules == "RepairProposed":
+            pass  # a question to the operator is a fact of its own
         elif worse and worse[0] <= at:
             worse.pop(0)
         elif not rises:

@@ -8,7 +8,8 @@ from oracle.truth import episodes, last
 # Seconds by which two outputs may differ, and by which the product may differ from the clients.
 ROUNDING, MEASUREMENT = 2, 15
 # The headlines for which `check` would need what it lists under `not_checked`.
-NEEDS = {"data": "Members have different data", "history": "One member keeps (restarting|dropping out)"}
+NEEDS = {"data": "Members have different data", "history": "One member keeps (restarting|dropping out)",
+         "links": "A link between followers is cut"}
 
 
 def state(output):
@@ -18,6 +19,10 @@ def state(output):
 
 def cause(output):
     return (output["cause"] or {}).get("kind")
+
+
+def is_hedged(output):
+    return (output["cause"] or {}).get("certainty") == "possible"
 
 
 def judgement(output):
@@ -48,11 +53,16 @@ def compare_commands(comparison, truth):
     # `check` has no history, so it may lack the notice of a healthy cluster, and a cause.
     elif state(check) != state(api) or (state(api) != "healthy" and check["headline"]["text"] != text):
         yield f'the API says "{text}" ({state(api)}), and `check` says "{check["headline"]["text"]}" ({state(check)})'
-    elif cause(check) not in (None, cause(api)):
+    elif cause(check) not in (None, cause(api)) and not is_hedged(check):
         yield f"`check` has the cause {cause(check)}, and the API has {cause(api) or 'none'}"
     # `top` fills in the times.
     if text.split("{")[0].rstrip(".") not in top:
         yield f'the API says "{text}", and `top` does not'
+
+
+def is_during(episode, page, record):
+    began = min((seconds_of(row["started_at"]) for row in record.report if row["id"] == page["id"]), default=record.ended)
+    return began <= episode[-1] and episode[0] <= (seconds_of(page["ended_at"]) if page["ended_at"] else record.ended)
 
 
 def compare_incident(page, record, truth):
@@ -66,11 +76,15 @@ def compare_incident(page, record, truth):
     if row["resolved_after_seconds"] is None or abs(began + row["resolved_after_seconds"] - ended) > ROUNDING:
         yield "the report and the incident page have different ends"
     stated = page["unavailable_seconds"]
-    outages = [episode for episode in episodes(truth.outage, 2) if episode[0] <= ended and episode[-1] >= began]
+    outages = [episode for episode in episodes(truth.outage, 2) if is_during(episode, page, record)]
+    # An outage during two incidents may count for either.
+    others = [other for other in record.incidents if other is not page and other["unavailable_seconds"]]
+    own = [episode for episode in outages if not any(is_during(episode, other, record) for other in others)]
+    least, most = sum(map(len, own)), sum(map(len, outages))
     if stated and not outages:
         yield "the incident page has an outage that no client saw"
-    elif stated and abs(stated - sum(map(len, outages))) > MEASUREMENT + stated / 5:
-        yield f"the incident page has an outage of {stated:.0f} s, and clients saw {sum(map(len, outages))} s"
+    elif stated and max(stated - most, least - stated) > MEASUREMENT + stated / 5:
+        yield f"the incident page has an outage of {stated:.0f} s, and clients saw {most} s"
 
 
 def check(record, truth):

@@ -39,6 +39,10 @@ def end(process, how=signal.SIGKILL):
     process.wait()
 
 
+def has_argument(pid, argument):
+    return argument is None or Path(f"/proc/{pid}/cmdline").read_text().split("\0")[1:2] == [argument]
+
+
 class Host:
     # Runs in the new namespaces, in the folder of the host.
     setup = f"""
@@ -100,18 +104,18 @@ class Host:
             return subprocess.Popen([*self.enter, *map(str, command)], stdin=subprocess.DEVNULL, stdout=output, stderr=output,
                                     env=self.environment, start_new_session=True)
 
-    def pids(self, program):
-        """The processes of this name that use the network of this host, by their ids in the rig."""
+    def pids(self, program, argument=None):
+        """The processes of this name, and with this first argument, that use the network of this host, by their ids in the rig."""
         own, found = os.readlink(f"/proc/{self.init}/ns/net"), []
         for pid, name, state, _ in processes():
             with suppress(OSError):
-                if name == program and state != "Z" and os.readlink(f"/proc/{pid}/ns/net") == own:
+                if name == program and state != "Z" and os.readlink(f"/proc/{pid}/ns/net") == own and has_argument(pid, argument):
                     found.append(pid)
         return found
 
-    def kill(self, program, how=signal.SIGKILL):
+    def kill(self, program, how=signal.SIGKILL, argument=None):
         """Signals the processes of this name, and waits for their end."""
-        pids = set(self.pids(program))
+        pids = set(self.pids(program, argument))
         for pid in pids:
             with suppress(ProcessLookupError):
                 os.kill(pid, how)

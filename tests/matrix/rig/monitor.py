@@ -12,6 +12,8 @@ from rig.network import PREFIX
 from rig.waiting import require
 
 CONFIG = "/etc/etcd-monitor/config.yaml"
+# Tells the service from the commands that the operator runs beside it.
+SERVICE = f"--config={CONFIG}"
 WEBHOOK_PORT = 9000
 AUTO_REPAIR = {"etcd": {"remediation": {"mode": "auto", "only_monitor": True}}}
 
@@ -72,17 +74,17 @@ class Monitor:
             self._start(host)
 
     def _start(self, host):
-        host.spawn("etcd-monitor", f"--config={CONFIG}", log="/var/log/etcd-monitor.log")
+        host.spawn("etcd-monitor", SERVICE, log="/var/log/etcd-monitor.log")
         require(lambda: self._get(host.address, "/health"), 60, f"the monitor on {host.name}")
 
     def restart(self):
         """Of a pair, the active monitor is killed, and returns as the standby."""
         if len(self.hosts) == 1:
             active = self.host
-            active.kill("etcd-monitor", signal.SIGTERM)
+            active.kill("etcd-monitor", signal.SIGTERM, SERVICE)
         else:
             active = require(self._active, 30, "an active monitor")
-            active.kill("etcd-monitor")
+            active.kill("etcd-monitor", argument=SERVICE)
             require(self._active, 60, "the takeover")
         self._start(active)
 
@@ -91,7 +93,7 @@ class Monitor:
 
     def reload(self):
         for host in self.hosts:
-            run("kill", "-HUP", min(host.pids("etcd-monitor")))
+            run("kill", "-HUP", min(host.pids("etcd-monitor", SERVICE)))
 
     @contextmanager
     def cut_off_from(self, members):

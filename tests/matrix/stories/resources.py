@@ -10,7 +10,7 @@ from functools import partial
 from oracle import news
 from rig.clients import Client, Failed, prefix_range
 from rig.monitor import AUTO_REPAIR
-from rig.waiting import Repeating, RigError, require
+from rig.waiting import Repeating, RigError, poll, require
 from stories import story
 
 MEGABYTE = 1 << 20
@@ -136,10 +136,13 @@ def accepts_writes(stage):
 
 
 def free_space(stage):
+    """After an overlap, a member that missed the repair still has its large file."""
     deployment = stage.deployment
-    if accepts_writes(stage):
+    if accepts_writes(stage) and not stage.overlapping:
         return
-    deployment.call("kv/compaction", revision=deployment.leader().status()["header"]["revision"], physical=True)
+    stage.wait_for_other_story()
+    with suppress(Failed):  # the repair has compacted this revision
+        Client(deployment.leader(), timeout=60).call("kv/compaction", revision=deployment.leader().status()["header"]["revision"], physical=True)
     for member in filter(lambda member: member.works(), stage.members):
         Client(member, timeout=60).call("maintenance/defragment")
     for alarm in deployment.call("maintenance/alarm", action="GET").get("alarms", []):
@@ -154,10 +157,26 @@ def database_full(stage):
         free_space(stage)
 
 
+def approve_repair(stage):
+    """Types the next step of the proposal that the operator was notified of, unless none is needed."""
+    def proposal():
+        newest = {alert["rule"]: alert for _, message in stage.record.messages for alert in message["alerts"]}.get("RepairProposed")
+        return newest["next"] if newest and newest["status"] == "firing" else None
+
+    time.sleep(15)  # the plan changes when the other member works again
+    poll(lambda: accepts_writes(stage) or proposal(), 120)
+    if step := not accepts_writes(stage) and proposal():
+        stage.operator.type(step["host"], step["command"])
+
+
 @story(flags=SMALL_QUOTA, settings=AUTO_REPAIR)
 def database_full_auto(stage):
     with stage.fault("database full"):
         fill_database(stage)
+        # While another member has a fault, the repair waits for an approval.
+        if stage.overlapping and not poll(lambda: accepts_writes(stage), 60):
+            stage.wait_for_other_story()
+            approve_repair(stage)
         stage.expect("mode: auto", lambda: accepts_writes(stage), 180)
         free_space(stage)
 
