@@ -108,7 +108,7 @@ export function storyOf(incident, alerts, next) {
   if (!isOpen) {
     const end = Date.parse(incident.ended_at);
     timeline.push(
-      entry(started + 1_284_000, "event", "info", "infra2 answers again."),
+      entry(started + 1_284_000, "event", "info", "infra2 is responding again."),
       entry(started + 1_298_000, "recovery", "info", "Writes work again."),
       entry(
         started + 43 * MINUTE,
@@ -131,7 +131,7 @@ export function storyOf(incident, alerts, next) {
     notified_at: iso(started + 15_000),
     notified_after_seconds: 15,
     notified: ["PagerDuty", "Slack"],
-    ended_by: isOpen ? null : "infra2 answers again. 14 s later infra1 was elected.",
+    ended_by: isOpen ? null : "infra2 is responding again. 14 s later infra1 was elected.",
     budget_left_seconds: 1200,
     budget_seconds: 2592,
     budget_period_seconds: 2_592_000,
