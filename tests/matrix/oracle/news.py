@@ -83,6 +83,7 @@ def is_very_slow(alert):
 def quiet(record, truth):
     worse, better = facts(record, truth)
     seen, steps, unresolved = set(), set(), 0
+    unnamed = {member for fault in record.faults for member in fault.members}
     for at, message in record.messages:
         # Delivery is at least once, and a receiver drops an id that it has seen.
         if message["id"] in seen:
@@ -100,8 +101,11 @@ def quiet(record, truth):
             continue
         unresolved += 1
         reached = set(steps_of(message, at, truth))
-        rises = bool(reached - steps) and len(seen) > 1
+        # So is the first word about a member that has a fault.
+        named = {member for member in unnamed if re.search(rf"\b{member}\b", message["title"])}
+        rises = bool(reached - steps or named) and len(seen) > 1
         steps |= reached
+        unnamed -= named
         if alerts and all(blames_an_innocent_member(alert, at, record, truth) for alert in alerts):
             continue  # rule 1 reports it
         if all(map(is_about_slowness, alerts)) and last(TOO_LATE, at + 1) & truth.overloaded:

@@ -10,6 +10,7 @@ ROUNDING, MEASUREMENT = 2, 15
 # The headlines for which `check` would need what it lists under `not_checked`.
 NEEDS = {"data": "Members have different data", "history": "One member keeps (restarting|dropping out)",
          "links": "A link between followers is cut"}
+REPEATED_FAILURES = {"CrashLoop", "MemberFlapping"}
 
 
 def state(output):
@@ -34,11 +35,14 @@ def is_beyond_check(check, api, at, truth):
     no_member_connects = all(last(TIMEOUT + 2, at + 1) & truth.unreachable[member] for member in truth.members)
     if check["headline"]["text"] == "Status unknown." and no_member_connects:
         return True
+    problems = {verdict["check"] for verdict in api.get("verdicts", ()) if verdict["severity"] != "info"}
+    if "history" in check.get("not_checked", ()) and problems and problems <= REPEATED_FAILURES:
+        return True
     return any(re.match(NEEDS[part], api["headline"]["text"]) for part in check.get("not_checked", ()))
 
 
-def compare_commands(comparison, truth):
-    at, api, check, top, later, status = comparison
+def compare_commands(comparison, record, truth):
+    at, api, check, top, later, status, until = comparison
     text = api["headline"]["text"]
     if judgement(api) != judgement(later):
         return
@@ -50,6 +54,8 @@ def compare_commands(comparison, truth):
         yield "`check` prints no result"
     elif is_beyond_check(check, api, at, truth):
         pass
+    elif any(at < change < until for fault in record.faults for change in (fault.began, fault.ended)):
+        pass  # the other story changed the cluster, and `check` may have seen that first
     # `check` has no history, so it may lack the notice of a healthy cluster, and a cause.
     elif state(check) != state(api) or (state(api) != "healthy" and check["headline"]["text"] != text):
         yield f'the API says "{text}" ({state(api)}), and `check` says "{check["headline"]["text"]}" ({state(check)})'
@@ -89,7 +95,7 @@ def compare_incident(page, record, truth):
 
 def check(record, truth):
     for comparison in record.comparisons:
-        for difference in compare_commands(comparison, truth):
+        for difference in compare_commands(comparison, record, truth):
             yield comparison.at, difference
     for page in record.incidents:
         for difference in compare_incident(page, record, truth):

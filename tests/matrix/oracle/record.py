@@ -47,6 +47,7 @@ class Comparison(NamedTuple):
     top: str
     after: dict
     status: dict | None = None  # of `etcd-monitor status`
+    until: float = 0
 
 
 class Typed(NamedTuple):

@@ -96,7 +96,7 @@ class Stage:
         after = self.monitor.get("/api/v1/cluster/status")
         # An overlap may restart the monitor at any moment.
         if before and after and not any(restart > at - 20 for restart in self.record.restarts):
-            self.record.comparisons.append(Comparison(at, before, parsed(check), top, after, parsed(status)))
+            self.record.comparisons.append(Comparison(at, before, parsed(check), top, after, parsed(status), time.time()))
 
     def follow_advice(self, fault, ends=None):
         """Waits for the notification, and types its next step. With `ends`, the step has to make that condition true."""
