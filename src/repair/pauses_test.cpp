@@ -27,7 +27,11 @@ TEST(Pauses, GrowAfterEachFailureAndAreShortForAFullDatabase) {
   const std::vector<Plan> many_recoveries(12, past(Kind::kRecoverSpace, kDone, 0h));
   auto requested = past(Kind::kMoveLeader, kDone, 0h);
   requested.requested = true;
+  auto replaced = past(Kind::kRecoverSpace, kDone, 0h);
+  replaced.state = kCancelled;
+  replaced.risks = {Wait{}};
   const PauseCase cases[] = {
+      {"ReplacedWhileItWaitedForApproval", Kind::kRecoverSpace, {replaced}, 0h},
       {"Nothing", Kind::kDefragment, {}, 0h},
       {"FirstFailure", Kind::kDefragment, {failed(Kind::kRecoverSpace, 10min)}, 20min},
       {"SecondFailure", Kind::kDefragment, two_failures, 1h},
