@@ -24,6 +24,11 @@ constexpr std::chrono::seconds kEndTogether{30};
 // How soon it is known whether a problem that has just ended returns.
 constexpr std::chrono::seconds kRecheckEnd{10};
 
+bool needs_answer(const GroupEntry& entry) {
+  const auto* const rule = find_rule(entry.alert.rule);
+  return rule != nullptr && rule->needs_answer;
+}
+
 struct Thread {
   bool is_open = false;  ///< the channel was notified of it, and not of its end
   /// Those that are open or have news. Only pagers tell pages apart.
@@ -160,11 +165,9 @@ class NewsFinder {
   // The same problem again, soon after its end, is news only if it lasts or makes requests fail.
   bool waits_for_dedup_window(const GroupEntry& entry) {
     const auto* const sent = sent_about(entry);
-    if (sent == nullptr || sent->is_firing() || sent->is_implied ||
+    if (sent == nullptr || sent->is_firing() || sent->is_implied || needs_answer(entry) ||
         entry.alert.impact > Impact::kSlow || entry.alert.severity > sent->severity)
       return false;
-    const auto* const rule = find_rule(entry.alert.rule);
-    if (rule != nullptr && rule->needs_answer) return false;
     return delay(sent->at.steady + view_.dedup_window - view_.now.steady);
   }
 
@@ -226,7 +229,7 @@ class NewsFinder {
                           const Thread& thread) const {
     const auto& alert = entry.alert;
     const auto lasted = alert.ends_at.value_or(alert.starts_at) - alert.starts_at;
-    if (!sent.returned || lasted > 2 * view_.dedup_window)
+    if (!sent.returned || needs_answer(entry) || lasted > 2 * view_.dedup_window)
       return thread.has_ending_alert ? kEndTogether : Duration(0);
     return sent.impact > Impact::kSlow ? std::min<Duration>(kEmergencyIsOver, view_.dedup_window)
                                        : view_.dedup_window;

@@ -100,14 +100,15 @@ TEST(NotificationRouter, SendsFlappingAlertsOnceInTheDedupWindow) {
   EXPECT_THAT(scene.run(3min), ElementsAre("slack firing new: SlowReads/infra1"));
 }
 
-TEST(NotificationRouter, ANewProposalSkipsTheDedupWindow) {
+// Each proposal has its own id, which the operator has to type.
+TEST(NotificationRouter, SendsEachProposalOfARepair) {
   RouterScene scene;
-  scene.fire("RepairProposed", "");
-  scene.run(1min);
-  scene.resolve("RepairProposed", "");
-  scene.run(1min);
-  scene.fire("RepairProposed", "");
-  EXPECT_THAT(scene.run(10s), ElementsAre(testing::HasSubstr("firing new: RepairProposed")));
+  for (int proposal = 0; proposal < 3; ++proposal) {
+    scene.fire("RepairProposed", "");
+    EXPECT_THAT(scene.run(1min), ElementsAre(testing::HasSubstr("firing new: RepairProposed")));
+    scene.resolve("RepairProposed", "");
+    EXPECT_THAT(scene.run(5s), ElementsAre(testing::HasSubstr("resolved: RepairProposed")));
+  }
 }
 
 TEST(NotificationRouter, AHigherSeveritySkipsTheDedupWindow) {
