@@ -84,8 +84,8 @@ std::vector<config::FlagSpec> check_flags() {
 // What only a running monitor can know.
 constexpr std::array kNotChecked{"data", "history", "links"};
 constexpr std::string_view kNotCheckedText =
-    "Not checked: whether the members have the same data, whether followers reach each other, and "
-    "what happened earlier. Use `etcd-monitor status` to get this from a running monitor.";
+    "Not checked: whether the members have the same data, the links between them, and what "
+    "happened earlier. Use `etcd-monitor status` to get this from a running monitor.";
 
 json to_json(const model::Verdict& verdict) {
   return {{"check", model::name_of(verdict.check)},
@@ -295,10 +295,11 @@ bool is_slowness_unexplained(const model::ClusterView& view) {
          std::ranges::count(view.members, 1U, &model::MemberView::scrapes) > 0;
 }
 
-// A first verdict may be withdrawn when more members have answered.
+// A first verdict may be withdrawn, or say nothing about writes.
 bool is_in_doubt(const model::ClusterView& view) {
-  return !view.assessment.healthy || is_quorum_in_doubt(view) || is_member_in_doubt(view) ||
-         is_unchecked(view) || is_read_in_doubt(view) || is_status_in_doubt(view);
+  return alert::headline_of(view).tone == model::Tone::kUnknown || is_quorum_in_doubt(view) ||
+         is_member_in_doubt(view) || is_unchecked(view) || is_read_in_doubt(view) ||
+         is_status_in_doubt(view);
 }
 
 // Before the first complete health check, some members may not have answered yet.
