@@ -76,11 +76,11 @@ bool is_busy(const RuleInput& input, const Reading& reading) {
          input.members[reading.member].values.get(model::Metric::kDefragInflight) == 1;
 }
 
-// The problem exists now. Milder ones than an outage count as one stretch, with their pauses.
-void note_return(Alert& alert, Now now) {
+// The problem exists again. Milder ones than an outage count as one stretch, with their pauses.
+void note_return(Alert& alert, WallTime since) {
   const auto cleared = std::exchange(alert.cleared_at, std::nullopt);
   if (cleared && impact_of(alert.rule, alert.subject) == model::Impact::kWritesFail)
-    alert.paused += std::max<Duration>(now.wall - *cleared, Duration(0));
+    alert.paused += std::max<Duration>(since - *cleared, Duration(0));
 }
 
 // Whether this rule found it.
@@ -401,6 +401,8 @@ void Engine::found(Slot& slot, Finding finding, Now now, Events& events) {
   const auto severity = finding.severity;
   auto& record = record_of(slot, finding, now, events);
   const bool may_fire = !finding.stays_pending || record.alert.state == AlertState::kFiring;
+  if (may_fire && finding.since)
+    note_return(record.alert, now.wall - (now.steady - *finding.since));
   record.monitor_only = finding.monitor_only;
   record.has_own_next = finding.next.has_value();
   if (finding.next && *finding.next != *record.alert.next) {
@@ -445,7 +447,7 @@ void Engine::hold(const Slot& slot, AlertRecord& record, Severity severity, Now 
   record.last_found = now.steady;
   if (present) {
     record.last_true = now.steady;
-    note_return(record.alert, now);
+    note_return(record.alert, now.wall);
   }
   for (std::size_t s = 0; s < kSeverities; ++s) {
     auto& since = record.held_since[s];

@@ -47,12 +47,25 @@ TEST(EndOfAnOutage, CountsOnlyTheTimeWithoutWrites) {
     watched.run(pause);
   }
   ASSERT_TRUE(watched.resolved);
-  EXPECT_THAT(watched.resolved->summary, testing::HasSubstr("for 39 s"));
+  EXPECT_THAT(watched.resolved->summary, testing::HasSubstr("for 40 s"));
   EXPECT_EQ(headline_of(*watched.resolved, nullptr).impact,
-            "Applications could not write for 39 s.");
+            "Applications could not write for 40 s.");
   ASSERT_EQ(watched.book.all().size(), 1U);
   EXPECT_EQ(headline_of(*watched.book.all()[0], {}, nullptr, {}).impact,
-            "Applications could not write for 39 s.");
+            "Applications could not write for 40 s.");
+}
+
+TEST(EndOfAnOutage, CountsTheSecondsUntilItsReturnWasProven) {
+  Watched watched("QuorumLost");
+  for (const auto pause : {8s, 120s}) {
+    watched.scene.verdict(Check::kQuorumLost, Severity::kCritical, "", {});
+    watched.scene.assessment.verdicts.back().since -= 3s;
+    watched.run(20s);
+    watched.scene.assessment.verdicts.clear();
+    watched.run(pause);
+  }
+  ASSERT_TRUE(watched.resolved);
+  EXPECT_THAT(watched.resolved->summary, testing::HasSubstr("for 46 s"));
 }
 
 TEST(EndOfAnAlert, ComesSoonAfterItsMemberIsRemoved) {

@@ -71,7 +71,7 @@ const FaultCase kFaultCases[] = {
     {"MemberHangsAfterALostQuorum",
      {{1200s, kStop, 1}, {1200s, kHang, 3}, {1234s, kStart, 1}},
      {"CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
-      "Resolved: the cluster shop is available again. It was down for 34 s.",
+      "Resolved: the cluster shop is available again. It was down for 35 s.",
       "Warning: s3 of shop is hanging: it is running, but not responding. The cluster still works, "
       "but stops "
       "if one more member fails.",
@@ -217,7 +217,8 @@ const FaultCase kFaultCases[] = {
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
-      "Resolved: the cluster shop is available again. It was down for 1 min. Not resolved: s2 of "
+      "Resolved: the cluster shop is available again. It was down for 1 min 1 s. Not resolved: s2 "
+      "of "
       "shop is "
       "down.",
       "Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
@@ -289,7 +290,8 @@ const FaultCase kFaultCases[] = {
      {{1200s, kStop, 3}, {3000s, kStop, 1}, {3180s, kStart, 3}, {3205s, kStop, 3}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
-      "Resolved: the cluster shop is available again. It was down for 3 min. Not resolved: s1 of "
+      "Resolved: the cluster shop is available again. It was down for 3 min 1 s. Not resolved: s1 "
+      "of "
       "shop is "
       "down.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
@@ -306,7 +308,7 @@ const FaultCase kFaultCases[] = {
      {{0s, kStop, 3}, {600s, kStop, 1}, {643s, kStart, 3}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
-      "Resolved: the cluster shop is available again. It was down for 43 s.",
+      "Resolved: the cluster shop is available again. It was down for 44 s.",
       "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s1 of shop is responding again. It was down for 11 min."}},
     {"DatabaseIsFullTwice",

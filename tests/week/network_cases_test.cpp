@@ -58,7 +58,7 @@ const FaultCase kNetworkCases[] = {
       "CRITICAL: the cluster shop has no leader, so writes fail.",
       "CRITICAL: Network fault in shop: s2 and s3 cannot reach each other. The cluster is not "
       "accepting writes.",
-      "Resolved: the cluster shop is available again. It was down for 3 min 11 s."}},
+      "Resolved: the cluster shop is available again. It was down for 3 min 12 s."}},
     {"LinkIsCutWhileTheDatabaseIsFull",
      {{600s, kFill, 100}, {1200s, kCutLink, 1}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",

@@ -94,7 +94,7 @@ bool awaits_first_proof(const CheckContext& context) {
     const auto& reach = members[i].reach;
     const auto& read = input.subjects[i].facts->linearizable_read;
     if (!input.subjects[i].voter || context.reachable_by_peers[i]) continue;
-    if (reach.undecided) return true;
+    if (reach.undecided || reach.reach == Reach::kBackendBusy) return true;
     const bool has_not_served = read ? read->error && !etcd::is_not_authorised(*read->error)
                                      : !input.observation.last_health_check;
     if (reach.reach == Reach::kReachable && has_not_served) return true;

@@ -59,6 +59,7 @@ TEST(Presence, IsUnknownWhenNoPeerCanReport) {
 TEST(Presence, ANewMonitorDoesNotCallAFaultyClusterHealthy) {
   const std::pair<const char*, void (*)(test::SimMember&)> table[] = {
       {"it hangs", [](test::SimMember& member) { member.mode = test::Mode::kStopped; }},
+      {"its disk has stalled", [](test::SimMember& member) { member.mode = test::Mode::kBusy; }},
       {"its reads fail", [](test::SimMember& member) { member.reads = false; }}};
   for (const auto& [name, fault] : table) {
     test::TestCluster cluster(3);
@@ -69,6 +70,18 @@ TEST(Presence, ANewMonitorDoesNotCallAFaultyClusterHealthy) {
     }
     EXPECT_EQ(cluster.assessment.healthy, false) << name;
   }
+}
+
+TEST(Outage, BeginsWithTheFirstFailedRead) {
+  test::TestCluster cluster(3);
+  cluster.run(40);
+  cluster.kill("b");
+  cluster.run(40);
+  const auto began = cluster.observation.at.steady;
+  cluster["c"].mode = test::Mode::kStopped;
+  cluster["a"].reads = false;
+  cluster.run(20);
+  EXPECT_LE(cluster.verdict(model::Check::kQuorumLost).since - began, std::chrono::seconds(2));
 }
 
 // docker-proxy keeps its connections open, whatever happens behind it.

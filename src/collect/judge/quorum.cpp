@@ -193,6 +193,21 @@ std::vector<std::string> missing_voters(const CheckContext& context) {
   return missing;
 }
 
+// Doubt arises only when a silent member is judged. Reads through the others fail seconds earlier.
+SteadyTime start_of_outage(const CheckContext& context) {
+  const auto doubted = context.memory.quorum.doubt_since.value_or(context.input.now);
+  std::optional<SteadyTime> all_fail;
+  for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
+    const auto& member = context.memory.members[i];
+    if (!context.input.subjects[i].voter || member.reach.reach != Reach::kReachable) continue;
+    if (member.linearizable.failures == 0) return doubted;
+    all_fail = std::max(all_fail, std::optional(member.linearizable.failing_since));
+  }
+  // A member that is cut off has failed them for longer.
+  constexpr seconds kJudgedWithin{5};
+  return std::clamp<SteadyTime>(all_fail.value_or(doubted), doubted - kJudgedWithin, doubted);
+}
+
 }  // namespace
 
 model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories members,
@@ -262,7 +277,7 @@ void report_quorum(const CheckContext& context, VerdictCollector& verdicts) {
                 {},
                 std::move(summary),
                 std::move(detail),
-                context.memory.quorum.doubt_since.value_or(context.input.now)});
+                start_of_outage(context)});
 }
 
 }  // namespace etcdmon::collect
