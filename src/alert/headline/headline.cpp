@@ -228,8 +228,9 @@ bool is_over(const model::Alert& alert, const Problem& problem, const ClusterVie
   const bool is_about_health =
       check && definition_of(*check).effect == model::CheckEffect::kUnhealthy;
   const bool is_slowness = level_of(problem) == Impact::kSlow && !check;
-  if (is_slowness && alert.evidence == model::Evidence::kEnding)
-    return cluster->assessment.quorum.has_quorum == true;
+  const bool is_not_found =
+      alert.evidence == model::Evidence::kEnding || alert.evidence == model::Evidence::kHidden;
+  if (is_slowness && is_not_found) return cluster->assessment.quorum.has_quorum == true;
   if (problem.kind == ProblemKind::kOther && !is_about_health)
     return is_within_limit(alert, *cluster);
   const auto& assessment = cluster->assessment;

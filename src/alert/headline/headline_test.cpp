@@ -295,6 +295,13 @@ TEST(ClusterHeadlineOfACutLink, DoesNotSayThatRequestsFailIfAllReachTheLeader) {
   EXPECT_EQ(headline.impact, "Applications work.");
 }
 
+TEST(AlertHeadline, DoesNotRepeatSlownessThatAnOutageHasHidden) {
+  const ClusterState cluster;
+  auto alert = cluster.alert_of("HighLatency", kWarning, "infra2");
+  alert.evidence = model::Evidence::kHidden;
+  EXPECT_EQ(headline_of(alert, &cluster.view).text, "Reads were slow.");
+}
+
 TEST(AlertHeadline, DependsOnTheCluster) {
   ClusterState cluster(3);
   cluster.tolerates(0).finds(Check::kMemberUnreachable, kWarning, "infra3");
