@@ -38,6 +38,9 @@ def is_beyond_check(check, api, at, truth):
     problems = {verdict["check"] for verdict in api.get("verdicts", ()) if verdict["severity"] != "info"}
     if "history" in check.get("not_checked", ()) and problems and problems <= REPEATED_FAILURES:
         return True
+    # It sees the requests that fail, but not why.
+    if "links" in check.get("not_checked", ()) and problems == {"Partition"} and state(check) == "unhealthy":
+        return True
     return any(re.match(NEEDS[part], api["headline"]["text"]) for part in check.get("not_checked", ()))
 
 
@@ -59,7 +62,7 @@ def compare_commands(comparison, record, truth):
     # `check` has no history, so it may lack the notice of a healthy cluster, and a cause.
     elif state(check) != state(api) or (state(api) != "healthy" and check["headline"]["text"] != text):
         yield f'the API says "{text}" ({state(api)}), and `check` says "{check["headline"]["text"]}" ({state(check)})'
-    elif cause(check) not in (None, cause(api)) and not is_hedged(check):
+    elif cause(check) not in (None, cause(api)) and not (is_hedged(check) or is_hedged(api)):
         yield f"`check` has the cause {cause(check)}, and the API has {cause(api) or 'none'}"
     # `top` fills in the times.
     if text.split("{")[0].rstrip(".") not in top:
