@@ -241,7 +241,9 @@ void Collector::check_for_successor() {
   const auto successor = membership_.find_successor(facts_of(watches_.list()), steady_clock::now());
   if (!successor) return;
   logger_.warn(
-      "a different cluster is responding at these endpoints: watching it from now on",
+      successor == membership_.facts().cluster_id
+          ? "other members are responding at these endpoints: reading the member list again"
+          : "a different cluster is responding at these endpoints: watching it from now on",
       {{"cluster_id", to_hex(*successor)}, {"before", to_hex(*membership_.facts().cluster_id)}});
   membership_.start_over();
   alarms_.forget();

@@ -51,6 +51,7 @@ Task<bool> MemberListCheck::run(std::vector<WatchPtr> watches, SteadyTime since)
 
 Task<bool> MemberListCheck::confirm(std::vector<WatchPtr> watches, SteadyTime since) {
   const auto& known = membership_.facts();
+  const auto generation = membership_.generation();
   std::vector<model::MemberListPtr> lists;
   for (const auto& watch : watches) {
     co_await read_since(watch, since);
@@ -58,7 +59,7 @@ Task<bool> MemberListCheck::confirm(std::vector<WatchPtr> watches, SteadyTime si
     const bool refused = is_refused(read) && !watch->id().none();
     if (!read || read->sent < since || (!read->ok() && !refused)) continue;
     const auto reply = co_await watch->quorum_members(steady_clock::now() + seconds(2));
-    if (!reply) continue;
+    if (!reply || generation != membership_.generation()) continue;
     if (known.cluster_id && reply->header.cluster_id != *known.cluster_id) continue;
     // A second cluster with the same id must not take the place of this one.
     if (!have_common_member(reply->members, known.members) &&
@@ -71,6 +72,8 @@ Task<bool> MemberListCheck::confirm(std::vector<WatchPtr> watches, SteadyTime si
     membership_.set_cluster_id(reply->header.cluster_id);
     co_return take(reply->members, watches);
   }
+  // These watches still have the lists of the cluster that was replaced in the meantime.
+  if (generation != membership_.generation()) co_return false;
   // Without permission to read, a majority of equal lists is the next best proof.
   if (const auto list = majority_list(lists)) co_return take(*list, watches);
   if (const auto list = changed_list(known.members, facts_of(watches), since))

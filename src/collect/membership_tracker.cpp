@@ -144,7 +144,9 @@ std::optional<ClusterId> MembershipTracker::find_successor(
   for (const auto* member : members) {
     if (!member->pulse || !member->pulse->ok()) continue;
     const auto found = member->status ? member->status->cluster_id : member->answered_cluster;
-    if (found == facts_.cluster_id || found != successor.value_or(found)) return std::nullopt;
+    const bool is_stranger = !member->answered_by.none() && !is_listed(member->answered_by);
+    if ((found == facts_.cluster_id && !is_stranger) || found != successor.value_or(found))
+      return std::nullopt;
     successor = found;
     if (!member->entry.id.none()) ++replaced;
   }
@@ -160,7 +162,9 @@ std::optional<ClusterId> MembershipTracker::find_successor(
   // A successor answers at least at one configured endpoint.
   const bool configured = std::ranges::any_of(
       endpoints_, [&](const auto& endpoint) { return endpoint.cluster_id == successor; });
-  if (has_restored_data(other_revision_, revision_) &&
+  const bool has_same_id = successor == facts_.cluster_id;
+  if (has_same_id && !most) return std::nullopt;
+  if (!has_same_id && has_restored_data(other_revision_, revision_) &&
       ((most && configured) || now - *only_other_since_ < kMembersStart))
     facts_.restored_as = successor;
   if (replaced == 0 || !configured) return std::nullopt;
@@ -170,6 +174,7 @@ std::optional<ClusterId> MembershipTracker::find_successor(
 }
 
 void MembershipTracker::start_over() {
+  ++generation_;
   successor_since_.reset();
   only_other_since_.reset();
   revision_ = 0;

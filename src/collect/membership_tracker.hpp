@@ -2,6 +2,7 @@
 // configured endpoints.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -50,11 +51,14 @@ class MembershipTracker {
   bool has_members() const { return !facts_.members.empty(); }
 
   /// Another cluster that has taken the place of this one at its endpoints for long enough: it was
-  /// restored from a snapshot, or created again. `members` are the facts of all watches.
+  /// restored from a snapshot, or created again. It is this cluster's own id if only members that
+  /// are not in the list answer. `members` are the facts of all watches.
   std::optional<ClusterId> find_successor(const std::vector<const model::MemberFacts*>& members,
                                           SteadyTime now);
   /// Forgets the old cluster.
   void start_over();
+  /// Changes with start_over(): answers to earlier requests are about the old cluster.
+  std::uint64_t generation() const { return generation_; }
 
   const model::MembershipFacts& facts() const { return facts_; }
   void set_cluster_id(ClusterId id) { facts_.cluster_id = id; }
@@ -72,6 +76,7 @@ class MembershipTracker {
   /// Since then only another cluster has answered, at whichever addresses.
   std::optional<SteadyTime> only_other_since_;
   std::int64_t other_revision_ = 0;  ///< the last one of another cluster at these endpoints
+  std::uint64_t generation_ = 0;
   bool new_answers_ = false;
   bool is_lost_ = false;
 };

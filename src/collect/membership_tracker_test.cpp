@@ -99,6 +99,31 @@ TEST_F(MembershipTrackerTest, ASuccessorMustReplaceMostMembersForTenSeconds) {
   EXPECT_EQ(successor(2, kStart + 10s), kSuccessor);
 }
 
+// No request to a listed member succeeds, so nothing else would correct the list.
+TEST(OutdatedList, IsGivenUpWhenMostAddressesLeadToUnlistedMembers) {
+  const struct {
+    std::vector<std::uint64_t> answered_by;  // at the addresses of the members 1, 2 and 3
+    bool starts_over;
+  } table[] = {{{7, 8, 9}, true}, {{7, 8}, true}, {{7}, false}, {{7, 8, 1}, false}};
+  for (const auto& [answered_by, starts_over] : table) {
+    MembershipTracker tracker({"a:2379"});
+    tracker.on_answer("a:2379", status_of(7));
+    tracker.confirm({entry_of(1), entry_of(2), entry_of(3)}, kStart);
+    std::vector<model::MemberFacts> facts(answered_by.size());
+    std::vector<const model::MemberFacts*> members;
+    for (std::size_t i = 0; i < facts.size(); ++i) {
+      facts[i].entry = entry_of(i + 1);
+      facts[i].pulse = model::ProbeOutcome{};
+      facts[i].answered_by = MemberId{answered_by[i]};
+      facts[i].answered_cluster = kCluster;
+      members.push_back(&facts[i]);
+    }
+    EXPECT_EQ(tracker.find_successor(members, kStart), std::nullopt);
+    EXPECT_EQ(tracker.find_successor(members, kStart + 10s).has_value(), starts_over);
+    EXPECT_EQ(tracker.facts().restored_as, std::nullopt);
+  }
+}
+
 TEST_F(MembershipTrackerTest, ASuccessorWithDataWasRestored) {
   const struct {
     std::int64_t before;
