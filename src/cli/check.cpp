@@ -461,7 +461,7 @@ std::optional<CheckOptions> parse_check_options(const config::ParsedFlags& flags
   CheckOptions options;
   const auto* format = flags.last("w") != nullptr ? flags.last("w") : flags.last("write-out");
   if (format != nullptr && *format != "simple" && *format != "json") {
-    fmt::print(stderr, "etcd-monitor check: -w: unknown format \"{}\"; use simple or json\n",
+    fmt::print(stderr, "etcd-monitor check: -o: unknown format \"{}\"; use simple or json\n",
                *format);
     return std::nullopt;
   }
