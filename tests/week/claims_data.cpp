@@ -299,6 +299,8 @@ constexpr auto kDataClaims = std::to_array<Claim>({
      "automatically",
      kIsNotCompacted},
     {"This command deletes them once", kIsNotCompacted},
+    {"Compare the hashes of the remaining members", kHasCorruptAlarm},
+    {"If they are equal, run `etcdctl alarm disarm`", kHasCorruptAlarm},
     {"Do not disarm the alarm yet", &all<kHasCorruptAlarm, &has_different_data>},
     {"Do not disarm: CORRUPT is active too, and disarming clears both alarms",
      &all<kHasCorruptAlarm, kIsFull>},

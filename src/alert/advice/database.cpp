@@ -169,6 +169,13 @@ Advice free_space(const AdviceCase& about) {
 }
 
 Advice find_corrupt_member(const AdviceCase& about) {
+  const bool has_left =
+      !about.member.none() && !about.facts.members.empty() && member_in(about) == nullptr;
+  if (has_left) {
+    return compare_hashes(about,
+                          "Compare the hashes of the remaining members. If they are equal, run "
+                          "`etcdctl alarm disarm`.");
+  }
   return compare_hashes(about,
                         "Do not disarm the alarm yet. Find the member whose hash differs from the "
                         "others, and replace it as the runbook says.");
