@@ -318,7 +318,11 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     const bool is_dead = reading.member < input.assessment.members.size() &&
                          is_down(input.assessment.members[reading.member].reach);
     const bool is_new = known == nullptr || known->alert.state == AlertState::kPending;
-    if (is_dead && (is_new || rule.topic == Topic::kSymptom)) continue;
+    if (is_dead && is_new) continue;
+    if (is_dead && rule.topic == Topic::kSymptom) {
+      known->end_delay = {};  // it lasted until the member went down
+      continue;
+    }
     if (known == nullptr && rule.values.not_while_busy && is_busy(input, reading)) continue;
     if (known != nullptr && known->alert.state == AlertState::kFiring && !present &&
         now.steady - known->last_true >= rule.values.recent.pause)
