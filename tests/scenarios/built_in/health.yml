@@ -139,10 +139,10 @@ tests:
       - {eval_time: 5m, alertname: HighLatency}
       - {eval_time: 6m, alertname: HighLatency, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
       - {eval_time: 4m, alertname: LeaderChanges}
-      - eval_time: 7m
+      - eval_time: 6m
         alertname: LeaderChanges
         exp_alerts: [{exp_labels: {severity: warning}, exp_annotations: {summary: The leader of test has changed 4 times within 3 minutes.}}]
-      - {eval_time: 16m, alertname: LeaderChanges}
+      - {eval_time: 8m, alertname: LeaderChanges}
 
   - name: heartbeats were late for two minutes, and are late for long
     interval: 1m

@@ -41,13 +41,13 @@ tests:
   - name: the leader changes four times, and three times
     interval: 1m
     input_series:
-      - {series: 'etcd_server_is_leader{instance="infra1"}', values: '1 1 0 1 0 1x30'}
-      - {series: 'etcd_server_is_leader{instance="infra2"}', values: '0 0 1 0 1 0x30'}
+      - {series: 'etcd_server_is_leader{instance="infra1"}', values: '1 1 0 0 0 1 1 1 0 0 0 1x30'}
+      - {series: 'etcd_server_is_leader{instance="infra2"}', values: '0 0 1 1 1 0 0 0 1 1 1 0x30'}
     alert_rule_test:
-      - {eval_time: 9m, alertname: etcdHighNumberOfLeaderChanges}
-      - eval_time: 10m
+      - {eval_time: 15m, alertname: etcdHighNumberOfLeaderChanges}
+      - eval_time: 16m
         alertname: etcdHighNumberOfLeaderChanges
-        exp_alerts: [{exp_labels: {severity: warning}, exp_annotations: {summary: The leader of test has changed 4 times within 3 minutes.}}]
+        exp_alerts: [{exp_labels: {severity: warning}, exp_annotations: {summary: The leader of test has changed 4 times within 9 minutes.}}]
       - {eval_time: 22m, alertname: etcdHighNumberOfLeaderChanges}
 
   - name: a member without a leader
