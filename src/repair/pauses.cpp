@@ -53,9 +53,8 @@ class PauseSearch {
     if (is_recent && ran) recent_.push_back(ended);
     if (past.state == Plan::State::kRejected) add_rejection(ended);
     if (is_urgent_) {
-      // A new risk replaces a proposal, and the new one finishes the same work.
-      const bool was_replaced = past.state == Plan::State::kCancelled && !past.risks.empty();
-      if (is_recent && (failed || (ran && ends_nospace(past.kind) && !was_replaced)))
+      // The successor of a withdrawn proposal finishes the same work.
+      if (is_recent && (failed || (ran && ends_nospace(past.kind) && !past.withdrawn)))
         extend(ended + kWhileFull.after(++attempts_), end_of(failed));
     } else if (failed && is_recent) {
       extend(ended + kAfterFailure.after(++attempts_), end_of(failed));

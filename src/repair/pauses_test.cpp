@@ -27,11 +27,16 @@ TEST(Pauses, GrowAfterEachFailureAndAreShortForAFullDatabase) {
   const std::vector<Plan> many_recoveries(12, past(Kind::kRecoverSpace, kDone, 0h));
   auto requested = past(Kind::kMoveLeader, kDone, 0h);
   requested.requested = true;
-  auto replaced = past(Kind::kRecoverSpace, kDone, 0h);
-  replaced.state = kCancelled;
-  replaced.risks = {Wait{}};
+  const auto cancelled_while = [](Plan::State state) {
+    Memory memory{.current = past(Kind::kRecoverSpace, kDone, 0h)};
+    memory.current->state = state;
+    memory.current->risks = {Wait{}};
+    end_current(memory, kCancelled, "Cancelled.", now());
+    return memory.ended;
+  };
   const PauseCase cases[] = {
-      {"ReplacedWhileItWaitedForApproval", Kind::kRecoverSpace, {replaced}, 0h},
+      {"CancelledWhileItWaitedForApproval", Kind::kRecoverSpace, cancelled_while(kProposed), 0h},
+      {"CancelledAfterItsApproval", Kind::kRecoverSpace, cancelled_while(kRunning), 5min},
       {"Nothing", Kind::kDefragment, {}, 0h},
       {"FirstFailure", Kind::kDefragment, {failed(Kind::kRecoverSpace, 10min)}, 20min},
       {"SecondFailure", Kind::kDefragment, two_failures, 1h},

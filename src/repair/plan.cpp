@@ -117,6 +117,7 @@ ordered_json document_of(const Plan& plan) {
           {"backup", text_or_null(plan.backup)},
           {"requested", plan.requested},
           {"pause_lifted", plan.pause_lifted},
+          {"withdrawn", plan.withdrawn},
           {"risks", std::move(risks)},
           {"silence", text_or_null(plan.silence)}};
 }
@@ -192,7 +193,8 @@ Plan parse_plan(const ordered_json& object) {
             .backup = newer_text(object, "backup"),
             .silence = text_in(object, "silence"),
             .requested = object.value("requested", false),
-            .pause_lifted = object.value("pause_lifted", false)};
+            .pause_lifted = object.value("pause_lifted", false),
+            .withdrawn = object.value("withdrawn", false)};
   for (const auto& member : object.at("member_ids_hex")) plan.members.push_back(member_of(member));
   for (const auto& step : object.at("steps")) plan.steps.push_back(parse_step(step));
   for (const auto& name : object.value("risks", std::vector<std::string>()))
@@ -247,6 +249,7 @@ void end_current(Memory& memory, Plan::State state, std::string result, WallTime
   auto plan = *std::move(memory.current);
   memory.current.reset();
   if (plan.has_open_step()) mark_interrupted(plan.steps.back(), now);
+  plan.withdrawn = plan.state == Plan::State::kProposed && state == Plan::State::kCancelled;
   add_ended(memory, std::move(plan), state, std::move(result), now);
 }
 

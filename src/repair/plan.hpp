@@ -73,6 +73,7 @@ struct Plan {
   std::string silence{};           ///< id of the silence for alerts that it causes; empty: none
   bool requested = false;          ///< by an operator, who waits for it: it needs no approval
   bool pause_lifted = false;       ///< an operator has ended the pause that followed it
+  bool withdrawn = false;          ///< it was cancelled while it waited for an approval
   std::vector<Wait> risks{};       ///< named in `reason`; an approval accepts only these
 
   /// The last step runs, or was interrupted and its outcome is not known yet.
