@@ -275,6 +275,12 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
          s.assessment.members[2].since = s.assessment.at.steady - 59s;
        },
        ""},
+      {"its peers have just hung", third_reads_slowly,
+       [](Scene& s) {
+         slow_links_of_third(s);
+         for (const auto i : {0U, 1U}) s.assessment.members[i].since = s.assessment.at.steady - 5s;
+       },
+       ""},
       {"one link", third_reads_slowly, [](Scene& s) { set_link(s, 2, 0, 45); },
        "network likely infra1", "The link between infra1 and infra3"},
       {"members far apart",

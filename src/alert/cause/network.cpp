@@ -60,10 +60,21 @@ void add_slow_link(const Patient& patient, std::size_t a, std::size_t b, Candida
   }
 }
 
+// A link to a member that is in trouble says nothing about the network.
+bool has_sound_peer(const Patient& patient, std::size_t i) {
+  for (std::size_t other = 0; other < patient.size(); ++other) {
+    if (patient.round_trip(i, other) && answers_steadily(patient, other) &&
+        !patient.slow_answer(other))
+      return true;
+  }
+  return false;
+}
+
 // resources.cpp decides about a member that also answers the monitor slowly.
 void add_slow_links_of_member(const Patient& patient, Candidates& candidates) {
   const auto links = patient.highest(kSlowNetwork, [&patient](std::size_t i) {
-    return answers_steadily(patient, i) ? patient.fastest_link(i) : std::nullopt;
+    return answers_steadily(patient, i) && has_sound_peer(patient, i) ? patient.fastest_link(i)
+                                                                      : std::nullopt;
   });
   if (!links || patient.slow_answer(links->member)) return;
   bool has_effect = false;
