@@ -107,6 +107,8 @@ struct Rule {
   /// Concerns a missing member: never fires before kAbsence. Its wait begins with the problem, not
   /// with the finding, because the finding changes between MemberHung and MemberUnreachable.
   bool absence = false;
+  /// Reports that a member keeps failing, so the member may work at any given moment.
+  bool recurs = false;
   /// Reports the monitor's own work. Such alerts have built-in routes (routing/monitor_routes.hpp),
   /// and the cluster is not part of their id: pagers know them by it from earlier releases.
   bool from_monitor = false;

@@ -52,7 +52,8 @@ bool implies(const Fact& cause, const Fact& effect) {
     case kCutOffMember:
       return concerns_all || (is_same_member && concerns_member);
     case kLostMember:
-      return names_lost_members(cause) && cause.sent_at && effect.since <= *cause.sent_at;
+      return names_lost_members(cause) && cause.sent_at && effect.since <= *cause.sent_at &&
+             !find_rule(effect.rule)->recurs;
     case kDifferentData:
       return cause.topic == kCorruptAlarm;
     case kLittleSpace:

@@ -44,6 +44,7 @@ TEST(Situation, DecidesWhatIsNews) {
       {"the same member", {"MemberHung", "a"}, {"CrashLoop", "a"}, {}},
       {"its requests fail now", {"MemberUnreachable", "a"}, {"MemberHung", "a"}, kImpactRises},
       {"a member that an outage named", outage, {"MemberUnreachable", "a"}, {}},
+      {"a member that kept failing before it", outage, {"MemberFlapping", "a"}, kMemberLost},
       {"a member that a warning named", {"QuorumAtRisk"}, {"MemberUnreachable", "a"}, {}},
       {"a member lost during an outage",
        outage,
