@@ -123,14 +123,15 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
       return false;
     }
     if (alert.evidence != Evidence::kHidden) alert.evidence = Evidence::kEnding;
-    // An alert whose rule cannot be evaluated yet does not resolve.
-    if (patient && record->remembered) {
-      if (alert.state == AlertState::kFiring) (void)may_continue(*record, slot, input);
+    const bool firing = alert.state == AlertState::kFiring;
+    // An alert whose rule cannot be evaluated yet does not resolve. That a member is back shows in
+    // its first answer.
+    if (patient && record->remembered && !(firing && slot.active.rule->absence)) {
+      if (firing) (void)may_continue(*record, slot, input);
       due_.built_in = std::min(due_.built_in, patient_until_);
       return false;
     }
     record->held_since.fill(AlertRecord::kNotHeld);
-    const bool firing = alert.state == AlertState::kFiring;
     auto keep = slot.active.tuning.keep;
     if (firing && record->remembered) keep = std::max(keep, look_back_of(slot.active));
     const bool unread = firing && slot.active.rule->measures() && is_unread(alert, input);

@@ -68,6 +68,36 @@ TEST(EndOfAnOutage, CountsTheSecondsUntilItsReturnWasProven) {
   EXPECT_THAT(watched.resolved->summary, testing::HasSubstr("for 46 s"));
 }
 
+TEST(EndOfAnAlert, NeedsOnlyAnAnswerOfItsMemberAfterARestart) {
+  for (const auto reach : {model::Reach::kReachable, model::Reach::kUnknown}) {
+    Watched watched("MemberUnreachable");
+    watched.scene.verdict(Check::kMemberUnreachable, Severity::kWarning);
+    watched.run(70s);
+    watched.engine.restore(watched.engine.state(), watched.scene.now.steady + 90s);
+    watched.scene.assessment.verdicts.clear();
+    watched.scene.assessment.members[0].reach = reach;
+    watched.run(15s);
+    EXPECT_EQ(watched.resolved.has_value(), reach == model::Reach::kReachable);
+  }
+}
+
+TEST(EndOfAnAlert, KeepsTheNextStepOfItsProblem) {
+  Watched watched("MemberUnreachable");
+  auto& member = watched.scene.assessment.members[0];
+  const auto healthy = member;
+  member.reach = model::Reach::kUnreachable;
+  member.cause = Cause::kRefused;
+  member.presence = model::Presence::kDown;
+  watched.scene.verdict(Check::kMemberUnreachable, Severity::kWarning);
+  watched.run(70s);
+  const auto next_step = [&] { return watched.engine.active()->at(0)->next->text; };
+  ASSERT_THAT(next_step(), testing::StartsWith("Start infra1"));
+  watched.scene.assessment.verdicts.clear();
+  member = healthy;
+  watched.run(5s);
+  EXPECT_THAT(next_step(), testing::StartsWith("Start infra1"));
+}
+
 TEST(EndOfAnAlert, ComesSoonAfterItsMemberIsRemoved) {
   for (const bool is_removed : {false, true}) {
     Watched watched("DataDivergence");

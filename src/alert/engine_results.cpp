@@ -21,7 +21,10 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
     for (const auto& slot : std::span(slots_).first(built_in_)) {
       for (auto* const record : slot.records) {
         auto& alert = record->alert;
-        if (record->has_own_next || (!changed && !alert.next->text.empty())) continue;
+        // Advice for a member that works again would blame something else.
+        const bool is_back =
+            slot.active.rule->absence && alert.evidence == model::Evidence::kEnding;
+        if (record->has_own_next || ((!changed || is_back) && !alert.next->text.empty())) continue;
         auto next = advice_.of(alert);
         if (next == *alert.next) continue;
         alert.next = std::move(next);
