@@ -153,8 +153,14 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
       member && needs != kMemberConnects ? subject_of(input.seen.members[*member]) : alert.subject;
   const bool concerns_member = needs == kMemberWorks || needs == kMemberHasLoad ||
                                subject.ends_with(model::CertificateFacts::kClientUrl);
-  if (concerns_member && !member && !subject.empty())
-    return left_text(subject, alert.cluster, ending.lasted);
+  if (concerns_member && !member && !subject.empty()) {
+    const auto name = member_in(subject);
+    const bool has_successor = std::ranges::any_of(
+        input.seen.members, [&name](const auto& facts) { return facts.entry.name == name; });
+    if (!has_successor) return left_text(subject, alert.cluster, ending.lasted);
+    return fmt::format("{} of {} has been replaced by a new member. This problem lasted {}.", name,
+                       alert.cluster, duration);
+  }
   if (rule->ended.describe_subject != nullptr) subject = rule->ended.describe_subject(subject);
   if (ending.monitor_only) {
     return fmt::format("{} of {} is responding again. This monitor could not reach it for {}.",

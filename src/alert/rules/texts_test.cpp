@@ -429,6 +429,8 @@ TEST(Texts, AMemberThatLeftHasNoProblem) {
   scene.assessment.members.pop_back();
   EXPECT_EQ(ended_text(scene.input(), alert_of("MemberUnreachable", "infra3", "3"), {220s}),
             "infra3 is no longer a member of prod. This problem lasted 3 min 40 s.");
+  EXPECT_EQ(ended_text(scene.input(), alert_of("MemberUnreachable", "infra2", "3"), {220s}),
+            "infra2 of prod has been replaced by a new member. This problem lasted 3 min 40 s.");
 }
 
 TEST(Texts, AnAlertDoesNotResolveWhileSomethingWorseHidesItsProblem) {
