@@ -70,8 +70,8 @@ enum class Condition : std::uint8_t {
 
 struct Ended {
   Condition needs = Condition::kNone;
-  /// "{subject} of {cluster} answers again. It was down for {duration}." Also replaced: {size} of
-  /// the database, and {changes} of the leader.
+  /// "{subject} of {cluster} is responding again. It was down for {duration}." Also replaced:
+  /// {size} of the database, and {changes} of the leader.
   std::string_view text{};
   /// The words for {subject}, if the subject of the alert is no name.
   std::string (*describe_subject)(std::string_view subject) = nullptr;

@@ -16,7 +16,7 @@
 namespace etcdmon::notify {
 
 /// What a phone shows on its lock screen: "CRITICAL: s3 of shop is down. …", "Resolved: s3 of shop
-/// answers again. It was down for 3 min 40 s.", "Worse: …", "Acknowledged by ann: …".
+/// is responding again. It was down for 3 min 40 s.", "Worse: …", "Acknowledged by ann: …".
 std::string title(const model::Notification& notification);
 
 /// No user has to act on acknowledgements and info alerts, so they make no sound.

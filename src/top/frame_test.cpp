@@ -41,7 +41,7 @@ constexpr std::string_view kHealthy80 =
 
  FROM \ TO  infra1  infra2  infra3    EVENTS
  infra1          ·     0.8     1.1    14:14:58    Benchmark ended: no differenc…
- infra2        0.8       ·     1.2    11:42:10  ● infra3 answers again.
+ infra2        0.8       ·     1.2    11:42:10  ● infra3 is responding again.
  infra3        1.1     1.2       ·    Sat 09:41   The leader changed from infra…
 
  ↑↓ member  ↵ open  / filter  s sort  a alerts  c copy command  ? keys  q quit

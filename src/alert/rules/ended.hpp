@@ -27,7 +27,7 @@ struct Doubt {
 /// nullopt: the problem of the alert is over if its rule does not find it.
 std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert& alert);
 
-/// Of a built-in rule: "infra3 of prod answers again. It was down for 3 min 40 s."
+/// Of a built-in rule: "infra3 of prod is responding again. It was down for 3 min 40 s."
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending);
 /// "infra3 is no longer a member of prod. This problem lasted 3 min 40 s."
 std::string left_text(std::string_view subject, std::string_view cluster, Duration lasted);

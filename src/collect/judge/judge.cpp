@@ -80,8 +80,8 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
   return found;
 }
 
-// A fault needs some seconds to be proven. Later, the cluster has been healthy until then. After
-// the start of the monitor, the fault may be hours old.
+// It takes some seconds to confirm a fault, and the cluster usually keeps its last state meanwhile.
+// Just after the monitor has started there is no such state, and the fault may be hours old.
 bool awaits_first_proof(const CheckContext& context) {
   constexpr std::chrono::seconds kProofTakes{20};
   const auto& input = context.input;

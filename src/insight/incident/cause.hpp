@@ -36,7 +36,8 @@ std::optional<model::Diagnosis> find_direct_cause(const IncidentPast& past);
 /// what the alert says. Pure.
 model::Diagnosis find_cause(const IncidentPast& past);
 
-/// "ledger-2 answers again. 14 s later ledger-1 was elected."; empty: no event explains the end.
+/// "ledger-2 is responding again. 14 s later ledger-1 was elected."; empty: no event explains the
+/// end.
 std::string find_end(const model::Incident& incident,
                      const std::vector<store::EventLogEntry>& events);
 

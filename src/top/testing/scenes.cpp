@@ -118,12 +118,13 @@ Scene healthy() {
                              .memory = 1.88 * kGigabyte})};
   cluster.peers = {peers("infra1", {"·", "0.8", "1.1"}), peers("infra2", {"0.8", "·", "1.2"}),
                    peers("infra3", {"1.1", "1.2", "·"})};
-  cluster.events = {
-      {.at = at("2026-12-20T14:14:58Z"), .text = "Benchmark ended: no difference."},
-      {.at = at("2026-12-20T11:42:10Z"), .tone = Tone::kGood, .text = "infra3 answers again."},
-      {.at = at("2026-12-19T09:41:00Z"),
-       .text = "The leader changed from infra1 to infra2.",
-       .mark = "leader changed"}};
+  cluster.events = {{.at = at("2026-12-20T14:14:58Z"), .text = "Benchmark ended: no difference."},
+                    {.at = at("2026-12-20T11:42:10Z"),
+                     .tone = Tone::kGood,
+                     .text = "infra3 is responding again."},
+                    {.at = at("2026-12-19T09:41:00Z"),
+                     .text = "The leader changed from infra1 to infra2.",
+                     .mark = "leader changed"}};
   cluster.history = load(cluster.at);
   return {.clusters = {{.name = "prod-eu",
                         .quorum = cluster.quorum,

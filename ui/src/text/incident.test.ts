@@ -33,10 +33,10 @@ test("a chat gets the problem, the next step, who works on it, and the link", ()
 
 test("after the end, it says what ended it", () => {
   const headline = { ...STORY.headline, text: "Quorum was lost.", impact: "It lasted 3 min.", tone: "ok" as const };
-  const ended = { ...STORY, headline, ended_at: "2026-12-22T00:51:07Z", ended_by: "ledger-2 answers again." };
+  const ended = { ...STORY, headline, ended_at: "2026-12-22T00:51:07Z", ended_by: "ledger-2 is responding again." };
   expect(incidentText(ended, "LINK", NOW).split("\n")).toEqual([
     "ledger: Quorum was lost. It lasted 3 min.",
-    "Resolution: ledger-2 answers again.",
+    "Resolution: ledger-2 is responding again.",
     "LINK",
   ]);
 });
