@@ -71,13 +71,12 @@ def processor() -> str:
 
 
 def machine() -> str:
-    return (f"Machine: {os.cpu_count()} virtual cores of {processor()}, Linux {platform.release().split('-')[0]}, "
-            f"{platform.machine()}; load generators, servers and monitor share them.")
+    return f"{os.cpu_count()} virtual cores of {processor()}"
 
 
 INTRODUCTION = """# Performance
 
-Written by `make perf` (`scripts/perf.sh`) from its own runs on one machine. `scripts/perf.sh fleet` takes one number and keeps the others; `tests/perf/run.py --help` lists them.
+Written by `make perf` (`scripts/perf.sh`) from its own runs, in which load generators, servers and monitor share one machine. `scripts/perf.sh fleet` takes one number and keeps the others; `tests/perf/run.py --help` lists them.
 
 **How to read it.** A virtual machine with neighbours needs twice the time for the same work a minute later, so absolute times say little.
 Whole processes are therefore compared in turn, round by round, and each ratio is taken within one round; a cell is
@@ -93,8 +92,9 @@ def anchor(title: str) -> str:
     return re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-")
 
 
-def section_text(section: Section, date: str) -> str:
-    lines = [f"## {section.title}", "", section.method, "", f"Taken {date} with `scripts/perf.sh {section.name}`, {section.seconds / 60:.1f} minutes."]
+def section_text(section: Section, date: str, where: str) -> str:
+    lines = [f"## {section.title}", "", section.method, "",
+             f"Taken {date} on {where} with `scripts/perf.sh {section.name}`, {section.seconds / 60:.1f} minutes."]
     for table in section.tables:
         lines += ["", f"{table.title}:", ""] + markdown_table(table.head, table.rows)
     if section.notes:
@@ -102,12 +102,12 @@ def section_text(section: Section, date: str) -> str:
     return "\n".join(lines) + "\n"
 
 
-def updated(page: str, section: Section, date: str, machine_line: str) -> str:
+def updated(page: str, section: Section, date: str, where: str) -> str:
     """The page with new results of one section. The rows of the first table link to their section."""
     summary, *texts = re.split(r"^(?=## )", page, flags=re.MULTILINE)
     known = {text.partition("\n")[0].removeprefix("## "): text for text in texts}
     last = known.pop(LAST_SECTION)
-    known[section.title] = section_text(section, date) + "\n"
+    known[section.title] = section_text(section, date, where) + "\n"
     rows = {anchor(title): [] for title in known}
     for line in summary.splitlines():
         link = re.search(r"\]\(#([^)]*)\) \|$", line)
@@ -116,7 +116,7 @@ def updated(page: str, section: Section, date: str, machine_line: str) -> str:
     own = [[row.what, row.goal, row.measured, f"[{verdict(row.met)}](#{anchor(section.title)})"] for row in section.rows]
     rows[anchor(section.title)] = markdown_table([], own)[2:]
     table = markdown_table(["what", "goal", "measured", ""], []) + [line for lines in rows.values() for line in lines]
-    return INTRODUCTION + machine_line + "\n\n" + "\n".join(table) + "\n\n" + "".join(known.values()) + last
+    return INTRODUCTION + "\n".join(table) + "\n\n" + "".join(known.values()) + last
 
 
 def update_page(section: Section) -> None:
