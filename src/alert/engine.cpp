@@ -21,6 +21,9 @@ namespace {
 // hidden until enough members answer.
 constexpr std::chrono::minutes kHidden{1};
 
+// Between steps that have too many events for one. Requests and pulses need the loop meanwhile.
+constexpr std::chrono::milliseconds kBetweenParts{25};
+
 constexpr std::size_t at(Severity severity) {
   return static_cast<std::size_t>(severity);
 }
@@ -76,7 +79,8 @@ bool is_busy(const RuleInput& input, const Reading& reading) {
          input.members[reading.member].values.get(model::Metric::kDefragInflight) == 1;
 }
 
-// The problem exists again. Milder ones than an outage count as one stretch, with their pauses.
+// The problem is back. The time without it is subtracted from the duration of an outage; a milder
+// problem that comes and goes counts as one.
 void note_return(Alert& alert, WallTime since) {
   const auto cleared = std::exchange(alert.cleared_at, std::nullopt);
   if (cleared && impact_of(alert.rule, alert.subject) == model::Impact::kWritesFail)
@@ -188,18 +192,25 @@ std::vector<AlertEvent> Engine::step(Now now, const RuleInput& seen) {
   auto input = seen;
   input.blind = blind_.rules;
   if (has_unknown_rules_) resolve_unknown_rules(now, events);
-  const auto slots = std::span(slots_);
   due_.built_in = SteadyTime::max();
-  for (auto& slot : slots.first(built_in_)) evaluate(slot, now, input, events);
+  for (auto& slot : std::span(slots_).first(built_in_)) evaluate(slot, now, input, events);
   // User rules depend on metrics pages, and most steps have no new one.
-  if (std::exchange(indexed_, false) || news.evaluated || now.steady >= due_.users) {
-    const auto due = std::exchange(due_.built_in, SteadyTime::max());
-    for (auto& slot : slots.subspan(built_in_)) evaluate(slot, now, input, events);
-    due_.users = std::exchange(due_.built_in, due);
-  }
+  if (std::exchange(indexed_, false) || news.evaluated || now.steady >= due_.users)
+    evaluate_user_rules(now, input, events);
   last_step_ = now.steady;
   renew_advice(input, events);
   return events;
+}
+
+void Engine::evaluate_user_rules(Now now, const RuleInput& input, Events& events) {
+  const auto due = std::exchange(due_.built_in, SteadyTime::max());
+  // Each step looks at all alerts, so the number of steps must not grow with theirs.
+  const auto enough = events.size() + kEventsPerStep + state_.size() / kEventsPerStep;
+  auto rest = std::span(slots_).subspan(built_in_);
+  for (; !rest.empty() && events.size() < enough; rest = rest.subspan(1))
+    evaluate(rest.front(), now, input, events);
+  due_.users = std::exchange(due_.built_in, due);
+  if (!rest.empty()) due_.users = now.steady + kBetweenParts;
 }
 
 void Engine::evaluate(Slot& slot, Now now, const RuleInput& input, Events& events) {

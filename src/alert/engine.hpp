@@ -41,6 +41,10 @@ struct RuleStatus {
 // lint: allow(members): two of them are buffers
 class Engine {
  public:
+  /// After about this many events, the remaining user rules are left to the next step, which is due
+  /// soon. Routing and saving them takes a few milliseconds.
+  static constexpr std::size_t kEventsPerStep = 64;
+
   /// `access`: for the commands in next steps.
   explicit Engine(std::string cluster, const std::vector<ActiveRule>& rules = default_rules(),
                   EtcdAccess access = {});
@@ -111,6 +115,7 @@ class Engine {
   void evaluate(Slot& slot, Now now, const RuleInput& input, Events& events);
   void measure(Slot& slot, Now now, const RuleInput& input, Events& events);
   void note_readings(Slot& slot, const RuleInput& input);
+  void evaluate_user_rules(Now now, const RuleInput& input, Events& events);
   bool evaluate_user_rule(Slot& slot, Now now, const RuleInput& input, Events& events);
   void take_evaluation(Slot& slot, Now now, const RuleInput& input, Events& events);
   void found(Slot& slot, Finding finding, Now now, Events& events);

@@ -114,6 +114,26 @@ TEST_F(OwnRules, GoTheWayOfBuiltInOnes) {
   EXPECT_EQ(seen.threshold, 100);
 }
 
+TEST_F(OwnRules, ThatChangeAllAtOnceTakeSeveralSteps) {
+  constexpr std::size_t kRules = 200;
+  std::vector<UserRuleText> texts;
+  for (std::size_t i = 0; i < kRules; ++i)
+    texts.push_back({.alert = fmt::format("Large{}", i), .expr = "size > 100", .wait = 10s});
+  use(texts);
+  for (const auto& [value, what] : {std::pair(200, "pending"), {200, "firing"}, {0, "resolved"}}) {
+    SCOPED_TRACE(what);
+    std::set<std::string> all;
+    for (auto events = page(value, value); !events.empty(); scene_.advance(25ms), events = step()) {
+      EXPECT_LT(events.size(), 2 * Engine::kEventsPerStep);
+      EXPECT_EQ(events.size() % 2, 0U) << "the alerts of a rule stay together";
+      EXPECT_THAT(events, testing::Each(testing::StartsWith(what)));
+      all.insert(events.begin(), events.end());
+      if (all.size() < 2 * kRules) EXPECT_EQ(engine_.next_due(), scene_.now.steady + 25ms);
+    }
+    EXPECT_THAT(all, SizeIs(2 * kRules));
+  }
+}
+
 TEST_F(OwnRules, WithoutATextSayWhatTheyMeasured) {
   struct Row {
     const char* expr;
