@@ -136,6 +136,7 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   const auto found = firing_.find(alert.id);
   if (found == firing_.end()) return;
   auto& firing = found->second;
+  firing.alert.paused = alert.paused;
   const bool turned = std::exchange(firing.alert.evidence, alert.evidence) != alert.evidence;
   if (turned) schedule_cluster(alert.cluster, now);
   const auto shows_same = [&alert](const auto& shown) {

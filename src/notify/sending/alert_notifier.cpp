@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "alert/routing/monitor_routes.hpp"
+#include "alert/rule.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "notify/sending/alert_records.hpp"
 #include "store/json.hpp"
@@ -17,8 +18,8 @@ namespace {
 
 // The router needs events at once, and new values this often.
 constexpr std::chrono::seconds kUpdateValuesEvery{10};
-// In one step without events.
-constexpr std::size_t kMostValuesAtOnce = 1'000;
+// In one step; about two milliseconds.
+constexpr std::size_t kMostValuesAtOnce = 250;
 
 alert::IncidentIds new_incidents(const alert::EngineState& state,
                                  const alert::IncidentBook& incidents) {
@@ -209,8 +210,11 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
   // Pending alerts disappear without an event.
   if (!events.empty() || saved.ids.size() != state.size()) {
     store::Change change;
+    // Both are sorted by id.
+    auto present = state.begin();
     std::erase_if(saved.ids, [&](const std::string& id) {
-      if (state.contains(id)) return false;
+      while (present != state.end() && present->first < id) ++present;
+      if (present != state.end() && present->first == id) return false;
       change.remove.push_back({store::Kind::kAlert, id});
       router_.forget_pending(id);
       return true;
@@ -222,13 +226,20 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
       }
       handle_event(event, now, change);
     }
-    update_values(state, now);
+    // Messages show the present values, and what remains when a problem ends.
+    const bool are_few = state.size() <= kMostValuesAtOnce;
+    for (const auto& [id, record] : state) {
+      if (are_few || alert::find_rule(record.alert.rule) != nullptr)
+        update_values(record.alert, now, change);
+    }
     history_.record(events, change);
     route(std::move(change), now);
   } else if (now.steady - saved.values_updated_at >= kUpdateValuesEvery) {
+    store::Change change;
     auto next = state.lower_bound(saved.next_value);
     for (std::size_t i = 0; next != state.end() && i < kMostValuesAtOnce; ++i, ++next)
-      router_.update(next->second.alert, now);
+      update_values(next->second.alert, now, change);
+    if (!change.empty()) save_(std::move(change));
     saved.next_value = next == state.end() ? std::string() : next->first;
     if (next == state.end()) saved.values_updated_at = now.steady;
     rescheduled_.set();
@@ -236,9 +247,11 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
   return new_incidents(state, router_.incidents());
 }
 
-// Messages show the present values, and what remains when a problem ends.
-void AlertNotifier::update_values(const alert::EngineState& state, Now now) {
-  for (const auto& [id, record] : state) router_.update(record.alert, now);
+void AlertNotifier::update_values(const model::Alert& alert, Now now, store::Change& change) {
+  // A pause of an outage is no event, but the duration of the outage needs it after a restart too.
+  const auto* const known = alert.paused > Duration(0) ? router_.find_firing(alert.id) : nullptr;
+  if (known != nullptr && known->paused != alert.paused) add_record(alert, change);
+  router_.update(alert, now);
 }
 
 void AlertNotifier::handle_event(const model::AlertEvent& event, Now now, store::Change& change) {

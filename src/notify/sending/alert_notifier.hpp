@@ -100,7 +100,7 @@ class AlertNotifier {
   std::vector<model::Alert> find_active(const Saved::Alerts& saved, store::Change& outdated) const;
   void adopt(const std::vector<ReleasedAlert>& released,
              std::vector<alert::NotificationGroup>& groups, store::Change& change) const;
-  void update_values(const alert::EngineState& state, Now now);
+  void update_values(const model::Alert& alert, Now now, store::Change& change);
   void handle_event(const model::AlertEvent& event, Now now, store::Change& change);
   /// Adds the notifications that are due to `change`, and saves it.
   void route(store::Change change, Now now);

@@ -9,6 +9,7 @@
 #include "async/task_scope.hpp"
 #include "async/testing/run.hpp"
 #include "notify/sending/alert_records.hpp"
+#include "store/json.hpp"
 #include "store/run_marks.hpp"
 #include "store/state_writer.hpp"
 
@@ -149,7 +150,7 @@ TEST_F(AlertNotifierTest, AnAlertThatIsNoLongerHiddenDoesNotWaitForTheNextEvent)
 
 // Updating thousands at once would hold up the event loop.
 TEST_F(AlertNotifierTest, NewValuesOfManyAlertsReachMessagesInSeveralSteps) {
-  constexpr std::size_t kAlerts = 2'500;
+  constexpr std::size_t kAlerts = 600;
   const StoppedClock stopped;
   AlertNotifier notifier([](const store::Change&) {}, stopped, {});
   alert::EngineState state;
@@ -172,7 +173,7 @@ TEST_F(AlertNotifierTest, NewValuesOfManyAlertsReachMessagesInSeveralSteps) {
     notifier.handle_step("prod", {}, state);
     after_steps.push_back(updated());
   }
-  EXPECT_THAT(after_steps, ElementsAre(1'000, 2'000, 2'500));
+  EXPECT_THAT(after_steps, ElementsAre(250, 500, 600));
 }
 
 // The engine takes the time since `last_found` out of the wait of a pending alert.
@@ -206,6 +207,29 @@ TEST_F(AlertNotifierTest, ThePauseOfTheMonitorIsNoEvidenceForAPendingAlert) {
     EXPECT_EQ(now.steady - record.last_found, row.unseen) << row.name;
     EXPECT_EQ(now.steady - record.pending_since, 30min) << row.name;
   }
+}
+
+TEST(AlertNotifier, SavesEachPauseOfAnOutageOnce) {
+  StoppedClock clock;
+  std::vector<Duration> saved;
+  AlertNotifier notifier(
+      [&saved](const store::Change& change) {
+        for (const auto& render : change.render) {
+          if (const auto record = render(); record.kind == store::Kind::kAlert)
+            saved.push_back(store::parse_alert(record.body).value().paused);
+        }
+      },
+      clock, {});
+  const auto event = no_leader();
+  alert::EngineState state;
+  auto& alert = state[event.alert.id].alert = event.alert;
+  notifier.handle_step("prod", {event}, state);
+  for (const auto paused : {0s, 6s, 6s, 11s}) {
+    alert.paused = paused;
+    clock.time.steady += 10s;
+    notifier.handle_step("prod", {}, state);
+  }
+  EXPECT_THAT(saved, ElementsAre(0s, 6s, 11s));
 }
 
 }  // namespace
