@@ -93,10 +93,16 @@ void MemberConnection::set_urls(std::vector<std::string> urls) {
   const auto same = std::ranges::find(urls_, present);
   if (same != urls_.end()) {
     url_index_ = static_cast<std::size_t>(same - urls_.begin());
+    if (std::ranges::find(urls_, usual_url_) == urls_.end()) make_usual();
     return;
   }
   url_index_ = 0;
   reopen();
+}
+
+void MemberConnection::make_usual() {
+  usual_url_ = url();
+  if (const auto endpoint = endpoint_of(url())) facts_.endpoint = endpoint->url();
 }
 
 void MemberConnection::try_next_url() {
@@ -132,8 +138,7 @@ void MemberConnection::update_facts(const etcd::ConnectionEvent& event) {
       facts.last_up = event.at;
       facts.failures = 0;
       ++facts.connects;
-      usual_url_ = url();
-      if (const auto endpoint = endpoint_of(url())) facts_.endpoint = endpoint->url();
+      make_usual();
       break;
     case etcd::ConnectionEvent::Kind::kFailed:
       facts.state = State::kDown;

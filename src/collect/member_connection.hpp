@@ -52,6 +52,8 @@ class MemberConnection {
   Ptr make(net::Endpoint endpoint) const;
   void open();
   void reopen();
+  /// The current URL becomes the member's endpoint.
+  void make_usual();
   void update_facts(const etcd::ConnectionEvent& event);
 
   WatchContext& context_;

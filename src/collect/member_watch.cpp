@@ -99,7 +99,13 @@ void MemberWatch::update(WatchTarget target) {
   if (target.urls == connection_.urls()) return;
   const auto before = facts_.endpoint;
   connection_.set_urls(std::move(target.urls));
-  if (facts_.endpoint != before && facts_.scrape && !facts_.metrics) scrape_now();
+  if (facts_.endpoint == before) return;
+  // These were found out about the old endpoint, which may have been a load balancer.
+  facts_.path = {};
+  facts_.fallback = false;
+  facts_.fallback_reason.clear();
+  advertised_.checked.clear();
+  if (facts_.scrape && !facts_.metrics) scrape_now();
 }
 
 void MemberWatch::on_connection_event(const etcd::ConnectionEvent& event) {
@@ -427,7 +433,8 @@ Task<> MemberWatch::check_advertised() {
     problem = co_await problem_with(advertised);
     if (problem.empty()) break;
   }
-  if (retired_) co_return;
+  // update() has replaced the endpoint in the meantime.
+  if (retired_ || advertised_.checked.empty()) co_return;
   facts_.fallback = !problem.empty();
   facts_.fallback_reason = std::move(problem);
   context_.changed(Urgency::kSoon);
