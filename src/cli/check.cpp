@@ -302,6 +302,16 @@ bool is_in_doubt(const model::ClusterView& view) {
          is_status_in_doubt(view);
 }
 
+Task<> wait_while(const app::ClusterMonitor& cluster, bool (*holds)(const model::ClusterView&),
+                  Deadline deadline) {
+  while (steady_clock::now() < deadline && holds(*cluster.view()))
+    co_await async::sleep_for(std::chrono::milliseconds(50));
+}
+
+bool lacks_health_check(const model::ClusterView& view) {
+  return !view.observation.last_health_check;
+}
+
 // Before the first complete health check, some members may not have answered yet.
 Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
   cluster.start({});
@@ -309,21 +319,17 @@ Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
   bool decided = co_await cluster.first_verdict(soon);
   if (!decided && !has_no_member(*cluster.view()))
     decided = co_await cluster.first_verdict(deadline);
-  if (decided) {
-    const auto settled =
-        std::min<Deadline>(deadline, steady_clock::now() + std::chrono::milliseconds(2'500));
-    while (steady_clock::now() < settled && !cluster.view()->observation.last_health_check) {
-      co_await async::sleep_for(std::chrono::milliseconds(50));
-    }
-    while (steady_clock::now() < deadline && is_in_doubt(*cluster.view()))
-      co_await async::sleep_for(std::chrono::milliseconds(50));
-    const auto second_page =
-        std::min<Deadline>(deadline, steady_clock::now() + std::chrono::seconds(3));
-    while (steady_clock::now() < second_page && is_slowness_unexplained(*cluster.view()))
-      co_await async::sleep_for(std::chrono::milliseconds(50));
-    co_await async::sleep_until(
-        std::min<Deadline>(deadline, steady_clock::now() + std::chrono::milliseconds(300)));
-  }
+  if (!decided) co_return;
+  const auto after = [deadline](int milliseconds) {
+    return std::min<Deadline>(deadline,
+                              steady_clock::now() + std::chrono::milliseconds(milliseconds));
+  };
+  co_await wait_while(cluster, lacks_health_check, after(2'500));
+  co_await wait_while(cluster, is_in_doubt, deadline);
+  co_await wait_while(cluster, is_slowness_unexplained, after(3'000));
+  co_await async::sleep_until(after(300));
+  // A request that has failed in the meantime may have raised a new doubt.
+  co_await wait_while(cluster, is_in_doubt, deadline);
 }
 
 // Compacting and defragmenting may free nothing: then the next step names the keys.
