@@ -303,7 +303,8 @@ void KeyCounter::follow_growth(Cluster& cluster, const model::ClusterView& view)
   cluster.sizes.add(now, static_cast<double>(*view.metrics.db_size_in_use));
   const double bytes = cluster.sizes.growth().bytes;
   if (cluster.rapid_growth) {
-    if (is_rapid(2 * bytes, view)) return;
+    // After a compaction, what is left of the growth may be that of other keys.
+    if (is_rapid(2 * bytes, view) && 2 * bytes >= cluster.rapid_growth->bytes) return;
     cluster.rapid_growth.reset();
     judge(cluster);
   }
