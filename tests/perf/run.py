@@ -9,7 +9,8 @@ import argparse
 import sys
 import time
 
-from driver import alerting, bench, calls, check_perf, control, ctl, dashboards, detection, files, fleet, growth, history, honesty, largest, parse, report, rules, scraping, status_api
+from driver import (alerting, bench, burst, calls, check_perf, control, ctl, dashboards, detection, files, fleet, growth, history, honesty, largest,
+                    parse, report, rules, scraping, status_api)
 from driver.machine import Missing
 
 NUMBERS = {
@@ -20,6 +21,7 @@ NUMBERS = {
     "fleet": (fleet.measure, "CPU and memory of watching a thousand simulated members; the API meanwhile"),
     "largest": (largest.measure, "the same for ten thousand"),
     "dashboards": (dashboards.measure, "`/health` and the event loop with 200 clusters, 5 000 alerts and 500 open dashboards"),
+    "burst": (burst.measure, "how long 5 000 alerts that begin at once hold the event loop"),
     "growth": (growth.measure, "what 10 and 100 times as many clusters, alerts and dashboards cost"),
     "scraping": (scraping.measure, "CPU of a scrape, against Prometheus"),
     "cost_to_etcd": (scraping.measure_cost_to_etcd, "what a scrape costs etcd, against Prometheus"),

@@ -59,9 +59,9 @@ def config_file(path: Path, clusters: Sequence[Dict], sections: Optional[Dict] =
 class AlertingMonitor(Monitor):
     """Each rule fires for each member of all clusters, and its value changes with each page."""
 
-    def __init__(self, folder: Path, clusters: Sequence[Dict], members: int, rules: int, name: str = "alerting"):
+    def __init__(self, folder: Path, clusters: Sequence[Dict], members: int, rules: int, name: str = "alerting", wait: str = "0s"):
         self.expected = len(clusters) * members * rules
-        firing = [{"alert": f"Own{i}", "expr": f"etcd_server_proposals_committed_total > {i}", "labels": {"severity": "warning"}}
+        firing = [{"alert": f"Own{i}", "expr": f"etcd_server_proposals_committed_total > {i}", "for": wait, "labels": {"severity": "warning"}}
                   for i in range(rules)]
         config = config_file(Path(folder) / f"{name}.yaml", clusters,
                              {"alerts": {"rules": firing}, "storage": {"directory": str(Path(folder) / f"{name}-state")}})
