@@ -22,6 +22,7 @@
 #include "cli/detail/style.hpp"
 #include "cli/output.hpp"
 #include "cli/start_up.hpp"
+#include "collect/first_read.hpp"
 #include "config/list.hpp"
 #include "etcd/errors.hpp"
 #include "etcd/member_connections.hpp"
@@ -259,7 +260,7 @@ bool is_read_in_doubt(const model::ClusterView& view) {
     if (member.entry.learner || !member.pulse || !member.pulse->ok()) return false;
     if (const auto& read = member.linearizable_read)
       return read->error && !etcd::is_not_authorised(*read->error);
-    return !view.observation.last_health_check ||
+    return !view.observation.last_health_check || collect::awaits_first_read(member) ||
            (member.status && member.status->leader != view.assessment.leader.leader);
   };
   const bool is_decided = std::ranges::any_of(view.assessment.verdicts, [](const auto& verdict) {

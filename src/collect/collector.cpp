@@ -5,6 +5,7 @@
 
 #include "async/when_all.hpp"
 #include "collect/discovery.hpp"
+#include "collect/first_read.hpp"
 #include "distribution/distribution.hpp"
 
 namespace etcdmon::collect {
@@ -192,10 +193,11 @@ void Collector::follow_up() {
   const bool in_doubt = is_quorum_in_doubt();
   // Before the reads in doubt: it needs a read of its own, and a member runs one at a time.
   if (member_list_.is_due(watches)) scope_.spawn("member list", check_members(steady_clock::now()));
-  if (in_doubt) {
-    for (const auto& watch : watches) {
-      if (watch->answering()) scope_.spawn("read in doubt", watch, watch->linearizable_read());
-    }
+  for (const auto& watch : watches) {
+    // The read of the health check may have gone to another member behind a load balancer.
+    const bool was_missed = health_checks_.last_end && awaits_first_read(watch->facts());
+    if ((in_doubt || was_missed) && watch->answering())
+      scope_.spawn("read in doubt", watch, watch->linearizable_read());
   }
   if (in_doubt != pulses_.in_doubt || !membership_.has_members() || !health_checks_.last_start)
     check_health_soon();
