@@ -303,14 +303,14 @@ std::optional<Pair> find_silent_link(const Links& links,
   return Pair(ends[0], ends[1]);
 }
 
-// Probes fail at both ends, and nothing else shows that the link works.
+// Probes fail at both ends, and no heartbeats show that the link works.
 bool is_cut_by_probes(const Links& links, const std::vector<HeartbeatEvidence>& evidence,
                       SteadyTime after, std::size_t a, std::size_t b) {
   const auto fail = [&links, after](std::size_t from, std::size_t to) {
     const auto state = probe_state(links, from, to, after);
     return state != ProbeState::kUnknown && state != ProbeState::kSucceed;
   };
-  if (!fail(a, b) || !fail(b, a) || exchange_raft_messages(links, a, b)) return false;
+  if (!fail(a, b) || !fail(b, a)) return false;
   return std::ranges::none_of(std::array{a, b}, [&](std::size_t end) {
     return evidence[end].complete_until > links.member(end).page.at - kRecentHeartbeats;
   });
@@ -343,7 +343,8 @@ void judge_heartbeats(const Links& links, LinkMemory& memory) {
   std::vector<SilentLink> silent;
   for (std::size_t a = 0; a < links.size(); ++a) {
     for (std::size_t b = a + 1; b < links.size(); ++b) {
-      if (!links.alive[a] || !links.alive[b]) continue;
+      // Raft messages are counted by peer, so they prove more than any estimate.
+      if (!links.alive[a] || !links.alive[b] || exchange_raft_messages(links, a, b)) continue;
       SilentLink link{links.peers.members[a],
                       links.peers.members[b],
                       memory.silence_since.value_or(now),

@@ -238,6 +238,17 @@ bool is_active_for_all(const JudgeInput& input, MemberMemories members, const Me
   return reported;
 }
 
+// Followers exchange no raft messages, so only the leader soon shows that one of them works.
+bool has_only_followers_as_witnesses(const JudgeInput& input, MemberMemories members,
+                                     const MemberMemory& lost) {
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    if (&members[i] == &lost || !reports_peers(input, members[i])) continue;
+    const MemberId leader = members[i].answer.leader;
+    if (leader.none() || leader == lost.id || leader == members[i].id) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
@@ -260,8 +271,10 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
     const bool has_no_witness =
         std::ranges::none_of(members, reports) && std::ranges::none_of(members, is_back);
     // Messages may pause for a page, during an election for example.
-    const bool is_still_active = reach.worked_for_peers &&
-                                 !members[i].starts.failed.is_crash_loop() &&
+    const bool may_work =
+        reach.worked_for_peers || (!shows_live_host(reach.cause) &&
+                                   has_only_followers_as_witnesses(input, members, members[i]));
+    const bool is_still_active = may_work && !members[i].starts.failed.is_crash_loop() &&
                                  is_active_for_all(input, members, members[i]);
     reach.undecided = is_still_active || (reach.worked_for_peers && has_no_witness);
     if (reach.undecided || reach.cause != Cause::kTimeout ||

@@ -331,6 +331,43 @@ TEST_F(Links, PeersReachAMemberInACrashLoopForMomentsOnly) {
   EXPECT_EQ(cluster.assessment.partition.text, "");
 }
 
+// A process that runs for a moment adds heartbeats, so their size may have been overestimated.
+TEST_F(Links, OneThatCarriesRaftMessagesIsNotCut) {
+  cluster.run(40);
+  cluster.kill("c");
+  cluster.run(20);
+  cluster.heartbeat_size = 0;
+  for (int second = 0; second < 40; ++second) {
+    cluster.run(1);
+    ASSERT_EQ(cut_names(cluster), "") << "second " << second;
+  }
+}
+
+TEST(LinksOfAFollower, DoNotShowThatAnotherFollowerIsDown) {
+  TestCluster cluster(3);
+  cluster["a"].mode = cluster["c"].mode = Mode::kBlackHoled;
+  for (int second = 0; second < 40; ++second) {
+    cluster.run(1);
+    if (cluster.assessment.quorum.has_quorum != true) continue;
+    for (const auto& verdict : cluster.assessment.verdicts) {
+      ASSERT_TRUE(verdict.check != Check::kMemberUnreachable || verdict.monitor_only)
+          << "second " << second << ": " << verdict.summary;
+    }
+  }
+  EXPECT_EQ(cluster.assessment.quorum.available, 3);
+}
+
+TEST(LinksOfAFollower, ShowThatAHostIsDownOnceItsProbesFail) {
+  TestCluster cluster(3);
+  cluster.counts_cut_peers_active = true;
+  cluster["a"].mode = cluster["c"].mode = Mode::kBlackHoled;
+  cluster.cut("a", "c");
+  cluster.cut("b", "c");
+  cluster.run(40);
+  EXPECT_FALSE(cluster.verdict(Check::kMemberUnreachable, "c").monitor_only);
+  EXPECT_EQ(cluster.assessment.quorum.available, 2);
+}
+
 // etcd 3.5 counts such a member as active for many minutes.
 TEST_F(Links, NoPeerReachesAHostWithoutPower) {
   cluster.run(40);

@@ -73,10 +73,11 @@ struct Reads {
   int not_allowed = 0;  ///< voters that refuse reads to the monitor's user
 };
 
-// Other errors, such as "too many requests", say nothing about quorum.
+// Other errors, such as "too many requests" or the end of a connection, say nothing about quorum.
 bool is_lack_of_quorum(const Error& error) {
-  return error.cause != Cause::kNone || error.code == ErrorCode::kUnavailable ||
-         error.code == ErrorCode::kDeadlineExceeded || etcd::is_no_leader(error);
+  if (error.cause != Cause::kNone) return error.cause == Cause::kTimeout;
+  return error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kDeadlineExceeded ||
+         etcd::is_no_leader(error);
 }
 
 Reads read_outcomes(const JudgeInput& input, MemberMemories members) {
@@ -137,12 +138,16 @@ Duration patience(const JudgeInput& input, const Count& count) {
 
 // What reads since `doubt_since` prove; the last known state while they prove nothing.
 std::optional<bool> resolve_doubt(const JudgeInput& input, const Count& count, const Reads& reads,
-                                  const QuorumMemory& memory) {
+                                  QuorumMemory& memory) {
   const SteadyTime since = *memory.doubt_since;
   // While in doubt, reads are repeated with every pulse, so that an older success proves nothing.
   const SteadyTime oldest = std::max(
       since, input.now - input.two_election_timeouts() - 2 * input.pulse_interval() - seconds(1));
-  if (reads.ok_sent && *reads.ok_sent >= oldest) return true;
+  if (reads.ok_sent && *reads.ok_sent >= oldest) {
+    // The doubt may last for hours, while the monitor reaches only a minority.
+    memory.doubt_since = reads.ok_sent;
+    return true;
+  }
   if (input.now - since < patience(input, count)) return memory.has_quorum;
   const bool failed = reads.fail_sent && *reads.fail_sent >= since;
   if (failed || count.lacks_majority(input.quorum)) return false;

@@ -312,7 +312,7 @@ void TestCluster::count_traffic() {
       if (link.first == link.second || !runs(to)) continue;
       if (from.mode != Mode::kUnstarted) count_probes(link.first, link.second, runs(from));
       if (!runs(from) || cuts_.contains(link)) continue;
-      heartbeat_bytes_[link.first] += 60 * heartbeats;
+      heartbeat_bytes_[link.first] += heartbeat_size * heartbeats;
       const bool one_leads = to.leader == link.first || from.leader == link.second;
       const bool seeks = from.leader.none() && !from.entry.learner;
       if (!from.disk_stuck && (one_leads || seeks))

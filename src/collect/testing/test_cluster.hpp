@@ -115,6 +115,8 @@ class TestCluster {
   MonitoringOptions options;
   /// As in etcd 3.5: a peer counts as active although its packets are dropped.
   bool counts_cut_peers_active = false;
+  /// What the heartbeats on both streams from one peer add to a member's counter, in bytes.
+  double heartbeat_size = 60;
   /// Of any judgement so far, such as two verdicts with the same check and subject. Tests expect
   /// "".
   std::string broken_invariants;
