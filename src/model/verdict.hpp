@@ -100,7 +100,8 @@ struct LeaderChange {
   std::uint64_t term = 0;
   WallTime at;
   SteadyTime at_steady;
-  std::string reason;  ///< "old leader infra1 unreachable (refused)"; empty: unknown
+  std::string reason;        ///< "old leader infra1 unreachable (refused)"; empty: unknown
+  bool ends_outage = false;  ///< the cluster had no leader for much longer than an election takes
 };
 
 struct LeaderAssessment {

@@ -24,7 +24,8 @@ model::LeaderChange parse_change(const json& change) {
           .to = member_in(change, "to"),
           .term = change.at("term").get<std::uint64_t>(),
           .at = WallTime(Duration(change.at("at").get<std::int64_t>())),
-          .reason = change.value("reason", "")};
+          .reason = change.value("reason", ""),
+          .ends_outage = change.value("ends_outage", false)};
 }
 
 }  // namespace
@@ -38,7 +39,8 @@ Change save_leader_changes(const std::string& cluster,
                        {"to", to_hex(change.to)},
                        {"term", change.term},
                        {"at", change.at.time_since_epoch().count()},
-                       {"reason", change.reason}});
+                       {"reason", change.reason},
+                       {"ends_outage", change.ends_outage}});
   }
   // Names of members may contain invalid UTF-8.
   return {.put = {{Kind::kMonitor, std::string(kFolder) + cluster,

@@ -16,7 +16,8 @@ TEST(LeaderChanges, OfTheLastHourAreReadByTheNextProcess) {
                                .term = term,
                                .at = WallTime(1'000h + at),
                                .at_steady = SteadyTime(at),
-                               .reason = "old leader \xff unreachable"};
+                               .reason = "old leader \xff unreachable",
+                               .ends_outage = term == 4};
   };
   ASSERT_TRUE(store->save(
       save_leader_changes("prod", {change(5min, 2), change(10min, 3), change(70min, 4)})));
@@ -26,6 +27,8 @@ TEST(LeaderChanges, OfTheLastHourAreReadByTheNextProcess) {
   ASSERT_EQ(saved.size(), 2U);
   EXPECT_EQ(saved[0].term, 3U);
   EXPECT_EQ(saved[1].at, WallTime(1'000h + 70min));
+  EXPECT_FALSE(saved[0].ends_outage);
+  EXPECT_TRUE(saved[1].ends_outage);
   EXPECT_EQ(saved[1].from, MemberId{1});
   EXPECT_EQ(saved[1].to, MemberId{0xfedcba9876543210});
 }

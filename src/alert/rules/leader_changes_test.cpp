@@ -83,6 +83,14 @@ TEST(LeaderChange, OfALeaderThatIsDownIsNotCounted) {
   EXPECT_FALSE(scene.fires("LeaderChanges", 1min));
 }
 
+TEST(LeaderChange, ThatEndsAnOutageIsNotCounted) {
+  auto scene = Scene::of(5);
+  scene.assessment.leader.history.assign(4, {.at_steady = scene.now.steady});
+  EXPECT_TRUE(scene.fires("LeaderChanges", 1min));
+  scene.assessment.leader.history.back().ends_outage = true;
+  EXPECT_FALSE(scene.fires("LeaderChanges", 1min));
+}
+
 TEST(LeaderChange, IsNoDetailOfASlowDisk) {
   IncidentBook book;
   const Now now{SteadyTime(10'000s), WallTime(1'760'000'000s)};

@@ -16,6 +16,8 @@ namespace {
 constexpr std::size_t kHistory = 1'000;
 // At most so many changes that only the members' counters show are added to the history at once.
 constexpr std::uint64_t kUnseenAtOnce = 50;
+// A cluster without a leader for this long has an alert of its own.
+constexpr std::chrono::seconds kOutage{20};
 
 struct Candidate {
   MemberId id;
@@ -134,6 +136,7 @@ void record(LeaderMemory& memory, model::LeaderChange change) {
 void accept_leader(const JudgeInput& input, std::span<const MemberMemory> members,
                    const Candidate& winner, LeaderMemory& memory) {
   const auto& at = input.observation.at;
+  const bool ends_outage = input.now - memory.leaderless_since.value_or(input.now) >= kOutage;
   if (memory.last.none()) {
     // The first known leader is not a change. Its start is known only if there was no leader
     // before.
@@ -144,7 +147,7 @@ void accept_leader(const JudgeInput& input, std::span<const MemberMemory> member
     // Status has the term of the last applied entry. Another leader always has a later term.
     const auto term = winner.term == 0 ? 0 : std::max(winner.term, memory.term + 1);
     record(memory, {memory.last, winner.id, term, at.wall, at.steady,
-                    change_reason(input, members, memory.last, memory.loss_reason)});
+                    change_reason(input, members, memory.last, memory.loss_reason), ends_outage});
     memory.since = input.now;
     memory.since_wall = at.wall;
     memory.term = term;
@@ -155,7 +158,7 @@ void accept_leader(const JudgeInput& input, std::span<const MemberMemory> member
       memory.history.back().term = winner.term;
     } else if (!settling) {
       record(memory, {winner.id, winner.id, winner.term, at.wall, at.steady,
-                      fmt::format("re-elected in term {}", winner.term)});
+                      fmt::format("re-elected in term {}", winner.term), ends_outage});
       memory.since = input.now;
       memory.since_wall = at.wall;
     }
