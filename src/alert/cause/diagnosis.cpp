@@ -104,6 +104,8 @@ Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_
   const bool concerns_raft = topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
                              topic == kCutOffMember || topic == kSymptom;
   if (concerns_raft && of_requests.blocks) return of_requests;
+  // A starved leader keeps its role, but commits nothing.
+  if (topic == kNoQuorum && of_requests.kind == CauseKind::kCpu) return of_requests;
 
   Candidates candidates;
   if (concerns_raft) add_cut_links(patient, candidates);

@@ -183,6 +183,16 @@ TEST(Diagnosis, TellsDisksFromCpu) {
        },
        "cpu likely infra3",
        "It sends its heartbeats late"},
+      {"a leader without CPU, which commits nothing",
+       {{.read = 600}, {.read = 600}, {.read = 500, .metrics = 900}},
+       [](Scene& s) {
+         slow_links_of_third(s);
+         s.members[2].recent.failed_heartbeats = 4;
+         s.assessment.quorum = {.voters = 3, .quorum_size = 2, .available = 2, .has_quorum = false};
+       },
+       "cpu likely infra3",
+       "",
+       "QuorumLost"},
       {"a follower without CPU",
        {{}, {}, {.read = 500, .metrics = 900, .handshake = 0.03}},
        slow_links_of_third,

@@ -117,7 +117,10 @@ Task<> IncidentAnalyzer::analyze(Incident incident) {
                            *incident.ended_at - began(incident) > kAnalyzedAfter.back();
   const bool has_new_problem = std::exchange(progress_[incident.id].has_new_problem, false);
   // What was diagnosed while the problem lasted is better than what the history suggests later.
-  if (has_new_problem || (!is_complete && !analysis.cause.is_confident())) {
+  // That a member went down is certain at once, but why it did may only show later.
+  const bool may_explain_loss =
+      analysis.cause.kind == model::CauseKind::kMemberDown && !incident.effect.until;
+  if (has_new_problem || may_explain_loss || (!is_complete && !analysis.cause.is_confident())) {
     auto cause = co_await cause_of(incident);
     const bool is_better = !analysis.cause.is_known() || cause.is_confident() ||
                            (cause.is_known() && !incident.ended_at);

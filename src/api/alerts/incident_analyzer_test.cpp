@@ -66,6 +66,15 @@ TEST_F(IncidentAnalyzerTest, FindsTheCauseSoonAndKeepsIt) {
   EXPECT_EQ(analyzed_after(2min)->cause.text, kStopped);
 }
 
+TEST_F(IncidentAnalyzerTest, LooksAgainForWhyAMemberWentDown) {
+  service_.set_analysis("0a-1760000000", {.cause = {.kind = model::CauseKind::kMemberDown,
+                                                    .text = "s3 went down.",
+                                                    .certainty = model::Certainty::kCertain}});
+  EXPECT_EQ(analyzed_after(1s)->cause.text, "s3 went down.");
+  show_member(model::Reach::kUnreachable, Cause::kRefused);
+  EXPECT_EQ(analyzed_after(30s)->cause.text, kStopped);
+}
+
 TEST_F(IncidentAnalyzerTest, FindsWhatEndedAnIncident) {
   record(-5s, "member_down", "s3 refuses connections.");
   show_member(model::Reach::kUnreachable, Cause::kRefused);
