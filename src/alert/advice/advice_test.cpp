@@ -108,7 +108,7 @@ const std::vector<StepCase> kSteps = {
      "bootstrapped\" or "
      "\"is "
      "out of range\", its data is lost or too old: use `etcd-monitor member remove s3`.\n"
-     "10.0.0.3$ systemctl start kubelet; tail -n 20 \"$(ls -t "
+     "10.0.0.3$ systemctl start kubelet; sleep 10; tail -n 20 \"$(ls -t "
      "/var/log/pods/kube-system_etcd-*/etcd/*.log | head -n 1)\"\n"
      "(s3 only)"},
     {"QuorumAtRisk", "", s3_is_down,

@@ -44,7 +44,10 @@ Advice run_and_read_log(const AdviceFacts& facts, const Members& members, std::s
                         std::string (*command)(const distribution::Member&), bool changes) {
   const auto line = [&](const distribution::Member& member) {
     if (command == nullptr) return std::string();
-    return fmt::format("{}; {}", command(member), facts.run_by->log(member, kLinesAfterStart));
+    const int delay = changes ? facts.run_by->start_delay : 0;
+    return fmt::format("{}; {}{}", command(member),
+                       delay > 0 ? fmt::format("sleep {}; ", delay) : "",
+                       facts.run_by->log(member, kLinesAfterStart));
   };
   return with_command(facts, members, std::move(text), line, changes);
 }
