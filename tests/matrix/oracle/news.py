@@ -101,8 +101,8 @@ def quiet(record, truth):
             continue
         unresolved += 1
         reached = set(steps_of(message, at, truth))
-        # So is the first word about a member that has a fault.
-        named = {member for member in unnamed if re.search(rf"\b{member}\b", message["title"])}
+        # So is the first word about a member that has a fault. A repair may name it for other reasons.
+        named = {member for member in unnamed if re.search(rf"\b{member}\b", message["title"]) and rules != "RepairProposed"}
         rises = bool(reached - steps or named) and len(seen) > 1
         steps |= reached
         unnamed -= named
