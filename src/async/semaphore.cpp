@@ -1,5 +1,7 @@
 #include "async/semaphore.hpp"
 
+#include <optional>
+
 #include <boost/asio/cancellation_state.hpp>
 #include <boost/asio/this_coro.hpp>
 
@@ -7,15 +9,18 @@ namespace etcdmon::async {
 
 struct Semaphore::Waiter {
   Waiter(Semaphore& owner, Executor executor, Deadline deadline)
-      : places(owner), timer(executor, deadline) {
-    places.waiters_.push_back(this);
+      : places(owner),
+        timer(executor, deadline),
+        position(places.waiters_.insert(places.waiters_.end(), this)) {}
+  ~Waiter() {
+    if (position) places.waiters_.erase(*position);
   }
-  ~Waiter() { places.waiters_.remove(this); }
   Waiter(const Waiter&) = delete;
   Waiter& operator=(const Waiter&) = delete;
 
   Semaphore& places;
   Timer timer;
+  std::optional<std::list<Waiter*>::iterator> position;  // nullopt: it has got its permit
   Permit permit;  // stored here when granted, so that cancellation cannot lose it
 };
 
@@ -41,6 +46,7 @@ void Semaphore::return_permit() {
   }
   Waiter* next = waiters_.front();
   waiters_.pop_front();
+  next->position.reset();
   next->permit = Permit(this);
   next->timer.cancel();
 }

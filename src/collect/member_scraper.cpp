@@ -154,7 +154,7 @@ Task<> MemberScraper::scrape(milliseconds timeout) {
   }
   scraping_ = false;
   if (closed_ || (error && is_own_delay(*error, deadline))) co_return;
-  // Without reason for haste, the regular judgement of the next second reads the page.
+  // Without reason for haste, the next regular judgement reads the page.
   const bool awaited = error || !facts_.metrics || facts_.missed != 0 || context_.metrics_awaited;
   facts_.metrics_url = urls_[url_index_];
   facts_.scrape = model::ProbeOutcome{sent, steady_clock::now(), error};

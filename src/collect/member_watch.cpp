@@ -9,6 +9,7 @@
 #include "async/when_all.hpp"
 #include "collect/path_check.hpp"
 #include "net/endpoint.hpp"
+#include "net/handshakes.hpp"
 
 namespace etcdmon::collect {
 
@@ -55,6 +56,12 @@ bool may_lack_descriptors(const model::MemberView& view) {
   const auto open = view.values.get(model::Metric::kOpenFds);
   const auto most = view.values.get(model::Metric::kMaxFds);
   return open && most && 2 * *open > *most;
+}
+
+// Further probes would only add handshakes to the queue in which the first connection waits.
+bool awaits_other_handshakes(const model::MemberFacts& member, const Error& error) {
+  return error.cause == Cause::kTimeout && member.connection.connects == 0 &&
+         net::are_handshakes_busy();
 }
 
 Error no_connection() {
@@ -164,7 +171,8 @@ Task<> MemberWatch::pulse() {
       context_.scope.spawn("new connection", shared_from_this(), check_new_connections());
   } else {
     if (is_cancelled(status.error())) co_return;
-    discarded_pulse_ = is_own_delay(status.error(), deadline);
+    discarded_pulse_ =
+        is_own_delay(status.error(), deadline) || awaits_other_handshakes(facts_, status.error());
     if (discarded_pulse_) co_return;
     on_missed(status.error(), sent, steady_clock::now());
   }
@@ -389,7 +397,7 @@ Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency con
     add_latency(linearizable ? ProbeKind::kLinearizableRead : ProbeKind::kSerializableRead,
                 result->rtt(), result->finished);
   }
-  // The regular judgement of the next second reads another success.
+  // The next regular judgement reads another success.
   if (!was_ok || !reply) context_.changed(Urgency::kSoon);
 }
 

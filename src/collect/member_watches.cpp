@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "net/handshakes.hpp"
+
 namespace etcdmon::collect {
 
 using std::chrono::milliseconds;
@@ -16,6 +18,16 @@ constexpr std::chrono::seconds kShortestScrapeInterval{2};
 // Members of many clusters are scraped in small groups: this saves wake-ups, and the code and data
 // for parsing stay in the processor's cache.
 constexpr milliseconds kScrapeGroup{100};
+// A process that is always busy must read its first pages too.
+constexpr std::chrono::seconds kFirstPageWaits{30};
+
+// The first page of a member needs new connections and is parsed in full. After a start with
+// thousands of members, that would delay the answers which show whether their clusters work.
+bool must_wait(const model::MemberFacts& member, const Timeline::Due& due) {
+  const auto now = steady_clock::now();
+  return !member.scrape && now - member.connection.since < kFirstPageWaits &&
+         (now - due.scheduled > kMaxMeasuredDelay || net::are_handshakes_busy());
+}
 
 }  // namespace
 
@@ -117,6 +129,10 @@ void MemberWatches::on_scrape_due(const WatchPtr& watch, const Timeline::Due& du
   missed_scrapes_ += due.missed;
   if (watch->scraper().scraping()) {
     ++missed_scrapes_;
+    return;
+  }
+  if (must_wait(watch->facts(), due)) {
+    schedule_.run_soon(due.id);
     return;
   }
   context_.scope.spawn("scrape", scrape(watch));

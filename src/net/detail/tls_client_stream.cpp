@@ -15,6 +15,7 @@
 #include "net/detail/certificate.hpp"
 #include "net/detail/socket_error.hpp"
 #include "net/detail/watchdog.hpp"
+#include "net/handshakes.hpp"
 
 namespace etcdmon::net::detail {
 
@@ -235,3 +236,7 @@ Task<Result<std::unique_ptr<Stream>>> start_tls(Socket socket, asio::ip::tcp::en
 }
 
 }  // namespace etcdmon::net::detail
+
+bool etcdmon::net::are_handshakes_busy() {
+  return detail::handshakes().available() == 0;
+}
