@@ -20,8 +20,6 @@ namespace {
 
 // Answers that arrive together are evaluated together.
 constexpr std::chrono::milliseconds kGather{30};
-// Waits of alerts and silences end even if no member answers.
-constexpr std::chrono::seconds kJudgeAtLeast{1};
 // How long alerts wait for the members after the start.
 constexpr std::chrono::seconds kFirstAnswersTimeout{5};
 // After a restart or new connections: until windows of a minute are full again.
@@ -81,6 +79,14 @@ model::ClusterViewPtr empty_view(const std::string& cluster) {
   view->cluster = cluster;
   view->observation.cluster = cluster;
   return view;
+}
+
+// The longest time between two steps: time alone changes some judgements. Each round of pulses ends
+// with a step, so a wait as long as a round would often cause a second one.
+Duration longest_wait(const collect::MonitoringOptions& monitoring) {
+  constexpr std::chrono::milliseconds kSlack{250};
+  const auto round = std::min<Duration>(monitoring.pulse_interval, monitoring.metrics_interval / 2);
+  return std::max<Duration>(round, std::chrono::seconds(1)) + kSlack;
 }
 
 // Waits for the members' names, since an alert would otherwise change its subject, and for the
@@ -199,7 +205,8 @@ Task<> ClusterMonitor::run() {
     const auto now = std::chrono::steady_clock::now();
     // An alert must fire when its wait is over, not at the next pulse.
     const auto due = engine_.next_due().value_or(SteadyTime::max());
-    const auto wait_until = std::min({step_by_, now + kJudgeAtLeast, due});
+    const auto wait_until =
+        std::min({step_by_, now + longest_wait(options_.collect.monitoring), due});
     if (wait_until > now) {
       changed_.reset();
       co_await changed_.wait_until(wait_until);
