@@ -91,6 +91,17 @@ def very_slow_again(record):
     sends(460, "Resolved.", "resolved")(record)
 
 
+def repair_names_b_first(record):
+    sends(105, "Requests fail.")(record)
+    sends(110, "A repair is waiting. The free space of b is unknown.")(record)
+    record.messages[1].body["alerts"][0]["rule"] = "RepairProposed"
+
+
+def ends_in_two_steps(record):
+    record.messages[-1].body["alerts"].append(record.messages[0].body["alerts"][0] | {"id": "2"})
+    sends(260, "Resolved.", "resolved")(record)
+
+
 def incident(**fields):
     return lambda record: record.incidents[0].update(fields)
 
@@ -170,6 +181,8 @@ ALSO_RIGHT = (
      all_but_check_say(B_IS_DOWN | {"verdicts": [{"check": "MemberFlapping", "severity": "warning"}]}, not_checked=["history"])),
     ("two faults begin together", both(lambda record: record.faults.append(Fault("disk", ["b"], DIES + 2, RETURNS, None, 115)),
                                        sends(190, "The disk of b is slow."))),
+    ("a repair names a member before its fault is reported", repair_names_b_first),
+    ("the last alert of an incident ends later", ends_in_two_steps),
     ("a notification is delivered twice", lambda record: record.messages.insert(1, Seen(170, record.messages[0].body))),
     ("a restart delays the notification", both(first_message(215, "b of prod is down."), sets(restarts=[150]))),
     ("a restore loses what it announced", both(lambda record: record.keys.remove("a20"), sets(rollbacks=[(10, 50)]))),

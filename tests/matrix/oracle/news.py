@@ -82,7 +82,7 @@ def is_very_slow(alert):
 
 def quiet(record, truth):
     worse, better = facts(record, truth)
-    seen, steps, unresolved = set(), set(), 0
+    seen, steps, unresolved, open_keys = set(), set(), 0, set()
     unnamed = {member for fault in record.faults for member in fault.members}
     for at, message in record.messages:
         # Delivery is at least once, and a receiver drops an id that it has seen.
@@ -91,11 +91,14 @@ def quiet(record, truth):
         seen.add(message["id"])
         alerts = firing(message)
         rules = ", ".join(sorted({alert["rule"] for alert in alerts or message["alerts"]}))
+        # Rule 2 demands the message that ends the last alert of an incident.
+        closes = not alerts and message["dedup_key"] in open_keys
+        (open_keys.add if alerts else open_keys.discard)(message["dedup_key"])
         # Good news begins with the alert that has ended, and lists those that remain.
         if message["alerts"][0]["status"] == "resolved":
             if better and better[0] <= at:
                 better.pop(0)
-            elif not unresolved:
+            elif not unresolved and not closes:
                 yield at, f"the end of {rules} is sent without a new fact"
             unresolved = max(0, unresolved - 1)
             continue
