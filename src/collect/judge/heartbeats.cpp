@@ -343,8 +343,7 @@ void judge_heartbeats(const Links& links, LinkMemory& memory) {
   std::vector<SilentLink> silent;
   for (std::size_t a = 0; a < links.size(); ++a) {
     for (std::size_t b = a + 1; b < links.size(); ++b) {
-      // Raft messages are counted by peer, so they prove more than any estimate.
-      if (!links.alive[a] || !links.alive[b] || exchange_raft_messages(links, a, b)) continue;
+      if (!links.alive[a] || !links.alive[b]) continue;
       SilentLink link{links.peers.members[a],
                       links.peers.members[b],
                       memory.silence_since.value_or(now),
@@ -353,8 +352,10 @@ void judge_heartbeats(const Links& links, LinkMemory& memory) {
       const auto known = std::ranges::find_if(memory.silent, [&link](const SilentLink& other) {
         return other.a == link.a && other.b == link.b;
       });
+      // Raft messages are counted by peer, so they weigh more than these estimates.
       const bool proven =
-          found == Pair(a, b) || is_cut_by_probes(links, evidence, memory.samples_from, a, b);
+          (found == Pair(a, b) || is_cut_by_probes(links, evidence, memory.samples_from, a, b)) &&
+          !exchange_raft_messages(links, a, b);
       if (known != memory.silent.end()) {
         link = *known;
         if (proven) link.proven = now;
