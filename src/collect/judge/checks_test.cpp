@@ -369,8 +369,16 @@ TEST(MemberWhoseHostAloneAnswers, HangsUnlessItWorksWithItsPeers) {
 }
 
 TEST(StarvedMember, IsNotTakenForACutLinkOfTheMonitor) {
-  for (const bool is_forwarded : {false, true}) {
+  struct Case {
+    bool is_forwarded;
+    double round_trip;
+    bool hangs;
+  };
+  for (const auto& [is_forwarded, round_trip, hangs] :
+       {Case{false, 0.001, true}, Case{true, 0.001, false}, Case{true, 0.7, true}}) {
+    SCOPED_TRACE(testing::Message() << is_forwarded << ", " << round_trip);
     TestCluster cluster(3);
+    cluster["b"].round_trip = round_trip;
     cluster.run(31);
     cluster["b"].mode = Mode::kBlackHoled;
     cluster.run(40);
@@ -378,8 +386,8 @@ TEST(StarvedMember, IsNotTakenForACutLinkOfTheMonitor) {
     facts.fallback = is_forwarded;
     facts.path = {.round_trip = 1ms, .tried_at = cluster.observation.at.steady, .silent_at = {}};
     cluster.judge_again();
-    EXPECT_EQ(cluster.has(Check::kMemberHung, "b"), !is_forwarded);
-    EXPECT_EQ(cluster.assessment.healthy, is_forwarded);
+    EXPECT_EQ(cluster.has(Check::kMemberHung, "b"), hangs);
+    EXPECT_EQ(cluster.assessment.healthy, !hangs);
   }
 }
 

@@ -444,6 +444,18 @@ void report_undecided(const CheckContext& context, std::size_t i, VerdictCollect
                 last_error(reach.reason), reach.not_well_since, true});
 }
 
+// Then the member itself is slow, whatever the path from the monitor to it does.
+bool is_slow_for_all_peers(const CheckContext& context, MemberId id) {
+  constexpr double kSlowMs = 300;
+  bool is_measured = false;
+  for (const auto& peer : context.memory.members) {
+    if (peer.id == id || !reports_peers(context.input, peer)) continue;
+    if (round_trip_ms(peer.page, id).value_or(0) < kSlowMs) return false;
+    is_measured = true;
+  }
+  return is_measured;
+}
+
 void report_unreachable(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {
   const auto& subject = context.input.subjects[i];
   const auto& reach = context.memory.members[i].reach;
@@ -463,12 +475,13 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
       return;
     }
     // A published port or a tunnel says nothing about the way behind it.
-    if (!reach.is_forwarded) {
+    if (!reach.is_forwarded || is_slow_for_all_peers(context, facts.entry.id)) {
       verdicts.add(
           {Check::kMemberHung, Severity::kWarning, facts.entry.id, subject.label,
            fmt::format("{} is not responding to requests in time, although it can reach its peers.",
                        name),
-           "Its host responds to TCP handshakes, so the network to it works.",
+           reach.is_forwarded ? "Its peers also wait for its responses."
+                              : "Its host responds to TCP handshakes, so the network to it works.",
            reach.not_well_since});
       return;
     }

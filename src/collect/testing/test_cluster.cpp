@@ -273,7 +273,7 @@ void TestCluster::scrape(SimMember& member, MemberFacts& facts) {
     const bool active = alive && (counts_cut_peers_active || !cuts_.contains(link));
     if (peer.active.value_or(0) > 0 && !active) ++peer.disconnected_total;
     peer.active = active ? 1 : 0;
-    peer.rtt_sum_seconds = peer.rtt_count.value_or(0) * 0.0005;
+    peer.rtt_sum_seconds = peer.rtt_count.value_or(0) * other.round_trip;
     page.peers.push_back(peer);
   }
   page.link_heartbeat_bytes = heartbeat_bytes_[member.entry.id];

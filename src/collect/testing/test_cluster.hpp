@@ -45,6 +45,7 @@ struct SimMember {
   double watchers = 0;
   bool disk_stuck = false;  ///< it receives raft messages, but answers none
   int silent_steps = 0;
+  double round_trip = 0.0005;                     ///< of the probes from its peers, in seconds
   model::MetricValues values = healthy_values();  ///< what its metrics and the probes measure
   /// The median of the monitor's linearizable reads: MemberView::read_probe_median_1m_ms.
   double read_median_ms = 2;
