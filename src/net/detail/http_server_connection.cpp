@@ -271,12 +271,17 @@ void HttpServerConnection::log_access(const Request& request, const Response& re
 }
 
 Task<bool> HttpServerConnection::send_body(BodyStream& body) {
+  // A turn of a busy loop takes long, so one piece a turn would be slower than clients wait.
+  constexpr std::chrono::milliseconds kSlice{5};
+  auto slice_end = steady_clock::now() + kSlice;
   while (auto piece = body.next()) {
     const bool is_last = piece->empty();
     if (!parser_.http10()) piece = fmt::format("{:x}\r\n{}\r\n", piece->size(), *piece);
     const bool sent = co_await write(*piece);
     if (!sent || is_last) co_return sent;
+    if (steady_clock::now() < slice_end) continue;
     co_await async::yield();
+    slice_end = steady_clock::now() + kSlice;
   }
   co_return false;
 }
