@@ -111,22 +111,6 @@ TEST(Judge, AnElectionOfTwoRoundsIsNotALostQuorum) {
   EXPECT_EQ(cluster.problems(), "MemberUnreachable(a)");
 }
 
-TEST(Judge, OneFailedReadIsNotALostQuorum) {
-  TestCluster cluster(3);
-  cluster.run(40);
-  // The monitor reaches only b, and knows nothing about the others but that reads succeed.
-  cluster["b"].metrics = false;
-  cluster["a"].mode = cluster["c"].mode = Mode::kBlackHoled;
-  cluster.run(30);
-  ASSERT_EQ(cluster.assessment.quorum.has_quorum, true);
-  cluster["b"].reads = false;
-  cluster.run(1);
-  EXPECT_EQ(cluster.assessment.quorum.has_quorum, true);
-  cluster.run(3);
-  EXPECT_EQ(cluster.assessment.quorum.has_quorum, false);
-  EXPECT_LT(cluster.observation.at.steady - cluster.verdict(Check::kQuorumLost).since, 6s);
-}
-
 TEST(Judge, AllMembersDeadIsNotAFaultOfTheMonitor) {
   TestCluster cluster(3);
   cluster.run(30);
@@ -236,21 +220,6 @@ TEST(Judge, NoLeaderWhileAllAreAlive) {
   EXPECT_EQ(cluster.assessment.leader.history.back().from,
             cluster.assessment.leader.history.back().to);
   EXPECT_EQ(cluster.assessment.leader.history.back().reason, "re-elected in term 7");
-}
-
-TEST(Judge, OnlyAnElectionAfterALongTimeEndsAnOutage) {
-  TestCluster cluster(3);
-  cluster.run(10);
-  std::uint64_t term = 5;
-  for (const auto& [leaderless, ends_outage] : {std::pair(3, false), {40, true}, {0, false}}) {
-    cluster.follow({"a", "b", "c"}, "", term);
-    cluster.run(leaderless);
-    cluster.follow({"a", "b", "c"}, "a", ++term);
-    cluster.run(5);
-    const auto& change = cluster.assessment.leader.history.back();
-    EXPECT_EQ(change.term, term);
-    EXPECT_EQ(change.ends_outage, ends_outage) << leaderless;
-  }
 }
 
 TEST(Judge, LeaderMovedTenTimes) {

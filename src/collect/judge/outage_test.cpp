@@ -1,0 +1,46 @@
+// What begins and what ends an outage.
+#include <gtest/gtest.h>
+
+#include "collect/testing/test_cluster.hpp"
+
+namespace etcdmon::collect {
+namespace {
+
+using namespace std::chrono_literals;
+using model::Check;
+using test::Mode;
+using test::TestCluster;
+
+TEST(Outage, OneFailedReadIsNotALostQuorum) {
+  TestCluster cluster(3);
+  cluster.run(40);
+  // The monitor reaches only b, and knows nothing about the others but that reads succeed.
+  cluster["b"].metrics = false;
+  cluster["a"].mode = cluster["c"].mode = Mode::kBlackHoled;
+  cluster.run(30);
+  ASSERT_EQ(cluster.assessment.quorum.has_quorum, true);
+  cluster["b"].reads = false;
+  cluster.run(1);
+  EXPECT_EQ(cluster.assessment.quorum.has_quorum, true);
+  cluster.run(3);
+  EXPECT_EQ(cluster.assessment.quorum.has_quorum, false);
+  EXPECT_LT(cluster.observation.at.steady - cluster.verdict(Check::kQuorumLost).since, 6s);
+}
+
+TEST(Outage, OnlyAnElectionAfterALongTimeEndsAnOutage) {
+  TestCluster cluster(3);
+  cluster.run(10);
+  std::uint64_t term = 5;
+  for (const auto& [leaderless, ends_outage] : {std::pair(3, false), {40, true}, {0, false}}) {
+    cluster.follow({"a", "b", "c"}, "", term);
+    cluster.run(leaderless);
+    cluster.follow({"a", "b", "c"}, "a", ++term);
+    cluster.run(5);
+    const auto& change = cluster.assessment.leader.history.back();
+    EXPECT_EQ(change.term, term);
+    EXPECT_EQ(change.ends_outage, ends_outage) << leaderless;
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::collect
