@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """run.py [--quick] [NUMBER ...]: measures, prints each number against its goal, and writes docs/development/performance.md.
 
-Without a NUMBER all are taken, in about an hour. The page keeps the results of the others. The programs must be
+Without a NUMBER all are taken, in about two hours. The page keeps the results of the others. The programs must be
 built: scripts/perf.sh does that first.
 """
 
@@ -19,7 +19,9 @@ NUMBERS = {
     "control": (control.measure, "alerts while nothing is wrong, under load; CONTROL_MINUTES=60 for an hour"),
     "rules": (rules.measure, "CPU of rules: the engines, and all of it against Prometheus with rules"),
     "fleet": (fleet.measure, "CPU and memory of watching a thousand simulated members; the API meanwhile"),
-    "largest": (largest.measure, "the same for ten thousand"),
+    "largest": (largest.measure, "CPU for ten thousand"),
+    "largest_memory": (largest.measure_memory, "their memory after an hour"),
+    "largest_page": (largest.measure_page, "the memory for reading their /metrics"),
     "dashboards": (dashboards.measure, "`/health` and the event loop with 200 clusters, 5 000 alerts and 500 open dashboards"),
     "burst": (burst.measure, "how long 5 000 alerts that begin at once hold the event loop"),
     "growth": (growth.measure, "what 10 and 100 times as many clusters, alerts and dashboards cost"),
@@ -39,7 +41,7 @@ NUMBERS = {
 
 
 def main() -> int:
-    listing = "\n".join(f"  {name:13} {about}" for name, (_, about) in NUMBERS.items())
+    listing = "\n".join(f"  {name:14} {about}" for name, (_, about) in NUMBERS.items())
     parser = argparse.ArgumentParser(description=__doc__, epilog="numbers:\n" + listing,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("numbers", nargs="*", metavar="NUMBER", help="which to take; all when none is named")

@@ -1,7 +1,10 @@
 """How many members one process can watch."""
 
+import contextlib
+import http.client
 import time
 from pathlib import Path
+from typing import Iterator
 
 from .machine import Spread, scratch, wait_for, window
 from .monitor import Monitor, config_file
@@ -12,31 +15,92 @@ MEMBERS = 5
 CLUSTERS = 1980
 
 
-def measure(quick: bool) -> Section:
-    section = Section(
-        "largest", "Ten thousand members in one process",
-        f"{CLUSTERS} clusters of {MEMBERS} simulated members, default cadences. CPU of the monitor's process over a minute that begins half a minute after "
-        "all are healthy, and its memory at the end of it, which grows for an hour as that of [a thousand members](#a-thousand-members-in-one-process) does. "
-        "The monitor has two connections to each member, and the machine allows 20 000 to a process.",
-        quick=quick)
-    clusters = CLUSTERS // (10 if quick else 1)
+def healthy(monitor: Monitor) -> int:
+    return sum(row["healthy"] is True and row["member_count"] == MEMBERS for row in monitor.clusters())
+
+
+def age(monitor: Monitor) -> float:
+    return time.monotonic() - monitor.began
+
+
+@contextlib.contextmanager
+def watching(clusters: int, **monitoring: str) -> Iterator[Monitor]:
+    """A monitor that has found all clusters healthy."""
     with scratch() as top:
         folder = Path(top)
         half = clusters // 2
         with Sims(folder, half, MEMBERS) as one, Sims(folder, clusters - half, MEMBERS, first=half + 1) as other:
-            config = config_file(folder / "largest.yaml", one.configured() + other.configured())
+            config = config_file(folder / "largest.yaml", one.configured() + other.configured(), None, **monitoring)
             with Monitor([f"--config={config}"], folder, read_stdout=False, name="largest") as monitor:
-                def healthy() -> int:
-                    return sum(row["healthy"] and row["member_count"] == MEMBERS for row in monitor.clusters())
-                wait_for(lambda: healthy() == clusters, 120, "all clusters to be healthy", 0.5)
-                ready = time.monotonic() - monitor.began
-                time.sleep(5 if quick else 30)
-                windows = [window([monitor.pid], 5) for _ in range(2 if quick else 12)]
-                cores = Spread([w.cpu[0] / w.seconds * 100 for w in windows])
-                memory = monitor.memory()["VmRSS"]
-                still = healthy()
-    section.row(f"CPU of a core, {clusters * MEMBERS} members", "≤ 100 %", f"{cores.text(2)} %", cores.median <= 100)
-    section.row("their memory, two minutes after the start", "≤ 1500 MB", f"{memory:.0f} MB", memory <= 1500)
+                wait_for(lambda: healthy(monitor) == clusters, 120, "all clusters to be healthy", 0.5)
+                yield monitor
+
+
+def download_metrics(monitor: Monitor) -> tuple[float, float, float]:
+    """The size of /metrics and the growth of the monitor's memory meanwhile, in MB, and the seconds that it took."""
+    began = time.monotonic()
+    before = most = monitor.memory()["VmRSS"]
+    size = 0
+    connection = http.client.HTTPConnection("127.0.0.1", monitor.port, timeout=60)
+    connection.request("GET", "/metrics")
+    answer = connection.getresponse()
+    while part := answer.read(1 << 20):
+        size += len(part)
+        most = max(most, monitor.memory()["VmRSS"])
+    connection.close()
+    return size / 1e6, most - before, time.monotonic() - began
+
+
+def measure(quick: bool) -> Section:
+    section = Section(
+        "largest", "Ten thousand members in one process",
+        f"{CLUSTERS} clusters of {MEMBERS} simulated members, default cadences. CPU of the monitor's process over a minute that begins half a minute after "
+        "all are healthy. The monitor has two connections to each member, and the machine allows 20 000 to a process.",
+        quick=quick)
+    clusters = CLUSTERS // (10 if quick else 1)
+    with watching(clusters) as monitor:
+        ready = age(monitor)
+        time.sleep(5 if quick else 30)
+        windows = [window([monitor.pid], 5) for _ in range(2 if quick else 12)]
+        still = healthy(monitor)
+    cores = Spread([w.cpu[0] / w.seconds * 100 for w in windows])
+    section.row(f"CPU of a core, {clusters * MEMBERS} members", "≤ 50 %", f"{cores.text(2)} %", cores.median <= 50)
     section.row("clusters that are still shown as healthy", "all", f"{still} of {clusters}", still == clusters)
     section.notes.append(f"All clusters were healthy {ready:.0f} s after the start.")
+    return section
+
+
+def measure_memory(quick: bool) -> Section:
+    section = Section(
+        "largest_memory", "Memory for ten thousand members",
+        f"{CLUSTERS} clusters of {MEMBERS} simulated members. The monitor keeps an hour of each member's metrics, so its memory grows for that long. "
+        "Scrapes have their default interval, and the alerts that the members' page causes are stored in memory too. The pulse interval is 5 s, "
+        "so that a slow core keeps up.",
+        quick=quick)
+    clusters = CLUSTERS // (10 if quick else 1)
+    grown = []
+    with watching(clusters, pulse_interval="5s") as monitor:
+        for minutes in (0.5,) if quick else (2, 10, 20, 30, 40, 50, 60):
+            time.sleep(max(0.0, 60 * minutes - age(monitor)))
+            grown.append((minutes, monitor.memory()["VmRSS"], healthy(monitor)))
+            print(f"  {grown[-1][1]:.0f} MB after {minutes} minutes", flush=True)
+    memory = grown[-1][1]
+    section.row(f"RSS, {clusters * MEMBERS} members, after an hour", "≤ 1000 MB", f"{memory:.0f} MB", memory <= 1000)
+    section.table("While the hour fills", ["after, minutes", "RSS, MB", "healthy clusters"],
+                  [[f"{at}", f"{used:.0f}", f"{count}"] for at, used, count in grown])
+    return section
+
+
+def measure_page(quick: bool) -> Section:
+    section = Section(
+        "largest_page", "The metrics of ten thousand members",
+        f"{CLUSTERS} clusters of {MEMBERS} simulated members, with a pulse interval of 5 s. The monitor's `/metrics` is read three times, from 90 s after "
+        "its start, while its RSS is sampled after each megabyte.",
+        quick=quick)
+    with watching(CLUSTERS // (10 if quick else 1), pulse_interval="5s") as monitor:
+        time.sleep(max(0.0, (15 if quick else 90) - age(monitor)))
+        pages, added, seconds = zip(*(download_metrics(monitor) for _ in range(3)))
+    section.row("additional memory while `/metrics` is read", "less than the page", f"{Spread(list(added)).text(2)} MB for {min(pages):.0f} MB",
+                max(added) < min(pages))
+    section.notes.append(f"Reading it took {Spread(list(seconds)).text(2)} s.")
     return section
