@@ -107,12 +107,16 @@ void MemberWatch::update(WatchTarget target) {
   const auto before = facts_.endpoint;
   connection_.set_urls(std::move(target.urls));
   if (facts_.endpoint == before) return;
-  // These were found out about the old endpoint, which may have been a load balancer.
+  forget_old_endpoint();
+  if (facts_.scrape && !facts_.metrics) scrape_now();
+}
+
+// It may have been a load balancer.
+void MemberWatch::forget_old_endpoint() {
   facts_.path = {};
   facts_.fallback = false;
   facts_.fallback_reason.clear();
   advertised_.checked.clear();
-  if (facts_.scrape && !facts_.metrics) scrape_now();
 }
 
 void MemberWatch::on_connection_event(const etcd::ConnectionEvent& event) {
@@ -120,6 +124,10 @@ void MemberWatch::on_connection_event(const etcd::ConnectionEvent& event) {
   if (event.kind == Kind::kConnected) {
     facts_.new_connection.reset();
     certificates_.on_connected();
+    if (!advertised_.checked.empty() && advertised_.checked_for != facts_.endpoint) {
+      forget_old_endpoint();
+      context_.scope.spawn("advertised url", shared_from_this(), check_advertised());
+    }
     if (facts_.connection.connects > 1 && scraper_.wanted().wants_any()) scrape_now();
   }
   if (event.kind == Kind::kFailed) {
@@ -433,7 +441,7 @@ Task<> MemberWatch::check_advertised() {
   if (advertised_.checked == urls && !again) co_return;
   advertised_.checked = urls;
   advertised_.checked_at = now;
-  const auto used = facts_.endpoint;
+  const auto used = advertised_.checked_for = facts_.endpoint;
   std::string problem;
   for (const auto& advertised : urls) {
     problem.clear();
@@ -441,8 +449,7 @@ Task<> MemberWatch::check_advertised() {
     problem = co_await problem_with(advertised);
     if (problem.empty()) break;
   }
-  // update() has replaced the endpoint in the meantime.
-  if (retired_ || advertised_.checked.empty()) co_return;
+  if (retired_ || facts_.endpoint != used) co_return;
   facts_.fallback = !problem.empty();
   facts_.fallback_reason = std::move(problem);
   context_.changed(Urgency::kSoon);

@@ -91,12 +91,14 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   struct AdvertisedUrls {
     std::vector<std::string> urls;  ///< WatchTarget::own_addresses
     std::vector<std::string> checked;
+    std::string checked_for;  ///< the endpoint at that time
     SteadyTime checked_at;
   };
 
   void on_connection_event(const etcd::ConnectionEvent& event);
   Task<std::optional<model::StatusSample>> find_other_member(MemberConnection::Ptr connection,
                                                              SteadyTime sent, Deadline deadline);
+  void forget_old_endpoint();
   void forget_other_member();
   void on_status(const model::StatusSample& sample);
   void add_latency(ProbeKind kind, Duration took, SteadyTime ended);

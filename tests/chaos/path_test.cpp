@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <optional>
 #include <thread>
 #include <unistd.h>
 
@@ -277,6 +278,31 @@ TEST_P(Addresses, ALoadBalancerIsRecognisedAndAllMembersAreFound) {
     monitor.stays(all_healthy(3), 2s, "remains healthy");
   }
   EXPECT_THAT(monitor.verdicts(), IsEmpty()) << monitor.report();
+}
+
+// The advertised URL is still being tried when the monitor moves to it. If it counted as a
+// forwarded port, a member that accepts no connections would look like a cut link.
+TEST_P(Addresses, WhatWasFoundAboutALoadBalancerDoesNotApplyToTheNextEndpoint) {
+  auto chosen = options();
+  std::optional<FaultProxy> advertised;
+  chosen.advertise_client = [&advertised](const auto& member) {
+    if (advertised) return member.client_url;
+    advertised.emplace(member.client_url).ignore();
+    return "http://" + advertised->address();
+  };
+  const EtcdCluster cluster(chosen);
+  FaultProxy balancer(cluster.endpoint(0));
+  const auto url = "http://" + balancer.address();
+  RecordedMonitor monitor({.endpoints = {url}});
+  monitor.until(all_healthy(3), 10s, "three healthy members");
+  advertised->heal();
+  balancer.set_target(cluster.endpoint(1));
+  balancer.reset_all();
+  monitor.until(has(Check::kLoadBalancer, url), 6s, "recognised");
+  const auto is_not_forwarded = [](const model::ClusterView& view) {
+    return std::ranges::none_of(view.observation.members, &model::MemberFacts::fallback);
+  };
+  monitor.stays(is_not_forwarded, 6s, "all members are asked at their own URLs");
 }
 
 TEST_P(Addresses, TwoEndpointsOfOneMemberAreReported) {
