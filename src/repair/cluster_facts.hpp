@@ -38,7 +38,7 @@ struct ClusterFacts {
   Obstacles obstacles{};
   std::vector<MemberId> down{};  ///< members that are known to be down, not only silent
   /// How long the monitor has tried to continue the current repair since its last step, or since
-  /// the disks had no room for the next one.
+  /// it last lacked disk space or an approval.
   Duration paused{};
   std::int64_t compactable = 0;  ///< see HistoryAge::compactable()
   /// A sentence about the keys that fill the database, if freeing space does not help; else empty.

@@ -33,6 +33,8 @@ constexpr auto kCompactAgain = 30min;
 constexpr auto kMaxPauseOfRequest = 2min;
 // A risk that appears during a repair, such as a member that restarts, may pass by itself.
 constexpr auto kAskAfter = 1min;
+// A risk that has just passed may return. Each new proposal would be another notification.
+constexpr auto kWithoutRisk = 30s;
 // Elections between the steps may make the leader move again.
 constexpr std::ptrdiff_t kMaxLeaderMoves = 3;
 // The steps may be the reason why the monitor is stopped again and again.
@@ -164,6 +166,8 @@ Decision review_proposal(const RemediationSettings& settings, const Memory& memo
     if (std::ranges::find(plan.risks, risk.reason) == plan.risks.end())
       return end(kCancelled, fmt::format("There is a new risk: {}.", risk.text));
   if (settings.mode == Mode::kAuto && risks.empty()) {
+    if (facts.paused < kWithoutRisk)
+      return wait({Wait::kSettling, "its risk has only just passed"});
     if (plan.steps.empty()) return end(kCancelled, "It no longer requires approval.");
     // A new repair would have to wait for the pause after this one.
     plan.risks.clear();

@@ -164,7 +164,7 @@ std::vector<Preview> RepairLoop::preview() const {
 }
 
 Duration RepairLoop::paused() const {
-  return clock_.now().steady - std::max(journal_.progress(), lacked_room_);
+  return clock_.now().steady - std::max(journal_.progress(), needed_operator_);
 }
 
 ClusterFacts RepairLoop::find_facts(const model::ClusterView& view) const {
@@ -231,7 +231,8 @@ void RepairLoop::apply(Decision& decision) {
   }
   if (decision.what == What::kEnd) journal_.end(decision.end, std::move(decision.why));
   const auto now = clock_.now().steady;
-  if (decision.reason == Wait::kNoRoom) lacked_room_ = now;
+  if (decision.reason == Wait::kNoRoom || decision.reason == Wait::kApproval)
+    needed_operator_ = now;
   if (decision.what == What::kWait && now - journal_.progress() > kAfterEffects &&
       journal_.expire_silence())
     journal_.save();

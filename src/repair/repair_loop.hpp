@@ -150,7 +150,7 @@ class RepairLoop {
   std::optional<Client> client_{};
   std::vector<std::string> next_steps_{};
   bool step_runs_ = false;
-  SteadyTime lacked_room_{};  ///< when the disks last had no room for the next step
+  SteadyTime needed_operator_{};  ///< when the repair last lacked disk space or an approval
   std::optional<SteadyTime> delayed_since_{};  ///< by other work, while the database is full
   async::Event changed_{};                     ///< settings, or a decision of an operator
 };

@@ -356,6 +356,21 @@ TEST(FullDatabase, IsRepairedWithALearnerAfterAnApproval) {
   EXPECT_THAT(site.cluster.harms(), IsEmpty());
 }
 
+TEST(FullDatabase, KeepsItsProposalWhileTheRiskComesAndGoes) {
+  Site site;
+  site.member(3).up = false;
+  site.need(Kind::kRecoverSpace);
+  ASSERT_TRUE(site.run_until([&site] { return site.is_proposed(); }));
+  const auto id = site.memory().current->id;
+  int ticks = 0;
+  site.each_tick = [&] { site.member(3).up = ++ticks % 6 < 4; };
+  site.run_until([&] { return !site.is_proposed() || ticks == 60; });
+  ASSERT_TRUE(site.is_proposed());
+  EXPECT_EQ(site.memory().current->id, id);
+  site.each_tick = [&site] { site.member(3).up = true; };
+  EXPECT_TRUE(site.run_until_repaired());
+}
+
 TEST(FullDatabase, AsksIfASecondMemberOfFiveDies) {
   for (const bool comes_back : {false, true}) {
     Site site;
