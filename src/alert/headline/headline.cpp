@@ -220,6 +220,14 @@ bool is_within_limit(const model::Alert& alert, const ClusterView& cluster) {
   return value && limit && !rule->passes(*value, *limit);
 }
 
+// The same rule finds another member, whose alert is still waiting to fire.
+bool has_moved(const model::Alert& alert, const ClusterView& cluster) {
+  return std::ranges::any_of(*cluster.alerts, [&alert](const model::AlertPtr& other) {
+    return other->state == AlertState::kPending && other->evidence == model::Evidence::kFound &&
+           other->rule == alert.rule;
+  });
+}
+
 // An alert fires for some time after its problem has ended. Without a quorum, nothing proves that
 // it has.
 bool is_over(const model::Alert& alert, const Problem& problem, const ClusterView* cluster) {
@@ -230,7 +238,8 @@ bool is_over(const model::Alert& alert, const Problem& problem, const ClusterVie
   const bool is_slowness = level_of(problem) == Impact::kSlow && !check;
   const bool is_not_found =
       alert.evidence == model::Evidence::kEnding || alert.evidence == model::Evidence::kHidden;
-  if (is_slowness && is_not_found) return cluster->assessment.quorum.has_quorum == true;
+  if (is_slowness && is_not_found)
+    return cluster->assessment.quorum.has_quorum == true && !has_moved(alert, *cluster);
   if (problem.kind == ProblemKind::kOther && !is_about_health)
     return is_within_limit(alert, *cluster);
   const auto& assessment = cluster->assessment;

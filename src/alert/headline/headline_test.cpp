@@ -302,6 +302,17 @@ TEST(AlertHeadline, DoesNotRepeatSlownessThatAnOutageHasHidden) {
   EXPECT_EQ(headline_of(alert, &cluster.view).text, "Reads were slow.");
 }
 
+TEST(AlertHeadline, DoesNotSayThatSlownessIsOverWhileAnotherMemberIsSlow) {
+  ClusterState cluster;
+  auto other = cluster.alert_of("HighLatency", kWarning, "infra3");
+  other.state = model::AlertState::kPending;
+  cluster.view.alerts = std::vector{std::make_shared<const model::Alert>(other)};
+  auto alert = cluster.alert_of("HighLatency", kWarning, "infra2");
+  const auto while_slow = headline_of(alert, &cluster.view).text;
+  alert.evidence = model::Evidence::kEnding;
+  EXPECT_EQ(headline_of(alert, &cluster.view).text, while_slow);
+}
+
 TEST(AlertHeadline, DependsOnTheCluster) {
   ClusterState cluster(3);
   cluster.tolerates(0).finds(Check::kMemberUnreachable, kWarning, "infra3");
