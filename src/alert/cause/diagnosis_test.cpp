@@ -47,6 +47,7 @@ Scene scene_of(const std::vector<Times>& times) {
     if (handshake > 0) facts.path.round_trip = of_ms(handshake);
     scene.members[i].read_probe_median_1m_ms = read;
     scene.members[i].metrics_time_1m = metrics / 1e3;
+    scene.members[i].scrapes = 6;
     scene.members[i].recent.cpu_cores = 0.02;
     scene.members[i].recent.syncs = recent_times(60, usual_sync > 0 ? usual_sync : sync, sync);
     scene.assessment.members[i].since = now - 1h;
@@ -264,6 +265,13 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
        },
        "cpu|network possible infra3",
        "Either infra3 is not getting enough CPU, or the network of infra3 is slow."},
+      {"only two pages were read, as by `check`",
+       {{}, {}, {.read = 400, .metrics = 600, .handshake = 0.03}},
+       [](Scene& s) {
+         slow_links_of_third(s);
+         s.members[2].scrapes = 2;
+       },
+       "cpu possible infra3"},
       {"its link has just been down",
        {{}, {}, {.read = 400, .metrics = 600, .handshake = 0.03}},
        [](Scene& s) {

@@ -245,8 +245,10 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
               human_seconds(*status)));
   }
   cpu.weigh(0, fmt::format("etcd on {} is using {:.2f} cores", name, *patient.recent(i).cpu_cores));
-  // The monitor itself may be slow.
-  if (!is_one) cpu.cause.certainty = Certainty::kPossible;
+  // The monitor itself may be slow. Of only a few pages, a single slow one decides the time.
+  constexpr std::uint64_t kPagesForConfidence = 4;
+  if (!is_one || patient.view(i).scrapes < kPagesForConfidence)
+    cpu.cause.certainty = Certainty::kPossible;
 }
 
 // A commit also waits for long reads and snapshots, so it proves less than a sync.
