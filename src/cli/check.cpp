@@ -67,8 +67,9 @@ std::vector<config::FlagSpec> check_flags() {
       {"timeout", "duration", "Maximum time for the check. restore: 5m.", "15s", "", "Check"},
       {"cluster", "name", "Only this cluster. Default: all configured clusters.", "", "", "Check"},
       {"down", "members",
-       "Print what would still work without these members (names or ids, separated by commas).", "",
-       "", "Check"},
+       "Without a subcommand: print what would still work if these members were down (names or "
+       "ids, separated by commas).",
+       "", "", "Check"},
       {"revision", "number", "restore: the revision at which the restored cluster started.", "", "",
        "Check"},
       {"keys", "number", "restore: the number of keys in the backup.", "", "", "Check"},

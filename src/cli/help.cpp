@@ -88,7 +88,7 @@ class SubcommandHelp {
   }
 
   bool uses(const config::FlagSpec& flag) const {
-    if (label_of(flag.doc).empty()) return true;
+    if (label_of(flag.doc).empty()) return !flag.doc.starts_with("Without a subcommand: ");
     return std::ranges::any_of(split_help_text(flag.doc, ". "),
                                [this](const std::string& sentence) { return is_own(sentence); });
   }

@@ -16,6 +16,7 @@ TEST(SubcommandHelp, LeavesOutTheOtherSubcommands) {
       .words = {"pour", "boil", "stop"}};
   const std::vector<config::FlagSpec> flags{
       {"heat", "number", "boil: degrees.", "", "", "Tea"},
+      {"count", "", "Without a subcommand: counts the cups.", "", "", "Tea"},
       {"reason", "text", "stop: why. pour, boil: for whom.", "", "", "Tea"},
       output_flag("Tea"),
       {"write-out", "format", "Same as -w.", "", "", "Tea"}};

@@ -238,10 +238,29 @@ int print_status(const MonitorClient& monitor, const config::ParsedFlags& flags)
     fmt::print("{}\n", status->dump(2));
     return kOk;
   }
+  if (!status->value("kept", false)) {
+    fmt::print("This monitor keeps no history.\n");
+    return kOk;
+  }
+  constexpr std::array<std::pair<const char*, const char*>, 11> kLabels{
+      {{"type", "Database"},
+       {"version", "Version"},
+       {"layout", "Layout"},
+       {"in", "Location"},
+       {"failing_since", "Writes began to fail"},
+       {"why", "Last error"},
+       {"begun_anew", "Started again"},
+       {"written", "Rows written"},
+       {"waiting", "Rows waiting"},
+       {"waiting_on_disk", "Rows waiting on disk"},
+       {"dropped", "Rows dropped"}}};
   std::vector<std::vector<std::string>> rows;
-  for (const auto& [name, value] : status->items())
+  for (const auto& [field, label] : kLabels) {
+    const auto value = status->find(field);
+    if (value == status->end() || value->is_null()) continue;
     rows.push_back(
-        {name, value.is_string() ? relative_time(value.get<std::string>()) : value.dump()});
+        {label, value->is_string() ? relative_time(value->get<std::string>()) : value->dump()});
+  }
   fmt::print("{}", columns(rows));
   return kOk;
 }
