@@ -85,7 +85,7 @@ def measure_memory(quick: bool) -> Section:
             grown.append((minutes, monitor.memory()["VmRSS"], healthy(monitor)))
             print(f"  {grown[-1][1]:.0f} MB after {minutes} minutes", flush=True)
     memory = grown[-1][1]
-    section.row(f"RSS, {clusters * MEMBERS} members, after an hour", "≤ 1000 MB", f"{memory:.0f} MB", memory <= 1000)
+    section.row(f"RSS, {clusters * MEMBERS} members, after {'30 s' if quick else 'an hour'}", "≤ 1000 MB", f"{memory:.0f} MB", memory <= 1000)
     section.table("While the hour fills", ["after, minutes", "RSS, MB", "healthy clusters"],
                   [[f"{at}", f"{used:.0f}", f"{count}"] for at, used, count in grown])
     return section
