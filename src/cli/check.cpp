@@ -39,11 +39,10 @@ const Usage& check_usage() {
   static const Usage kUsage{
       .line = "etcd-monitor check [permissions|restore|upgrade] [flags]",
       .about =
-          "Checks each configured cluster once and prints the result. With --down, prints what "
-          "would still work without the given members.\n\npermissions: calls every RPC that the "
-          "monitor uses, and prints which ones its etcd users are allowed to call and how to allow "
-          "the "
-          "others.\nrestore: the last step of `backup restore-plan`. Waits for all members, and "
+          "Checks each configured cluster once and prints the result.\n\npermissions: calls every "
+          "RPC that the monitor uses, and prints which ones its etcd users are allowed to call and "
+          "how to allow the others.\nrestore: the last step of `backup restore-plan`. Waits for "
+          "all members, and "
           "compares the revision and keys with the backup before the usual check.\nupgrade: prints "
           "anything that blocks an etcd upgrade or puts it at risk, and how to fix it.\n\nExit "
           "code 0: healthy (--down: writes would work; permissions: all are allowed; "
