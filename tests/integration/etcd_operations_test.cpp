@@ -265,6 +265,19 @@ std::int64_t put_batch_at_last(BlockingClient& etcd, const std::string& prefix) 
   throw std::runtime_error("no transaction was possible");
 }
 
+TEST_P(EtcdOperations, ALoginThatTimesOutIsRepeatedAtTheNextEndpoint) {
+  EtcdCluster cluster(options(3));
+  cluster.enable_auth("secret");
+  const auto hung = cluster.follower();
+  auto channel = logged_in(cluster, "root", "secret");
+  std::swap(channel.endpoints[0], channel.endpoints[hung]);
+  cluster.stop(hung);
+  BlockingClient etcd(std::move(channel));
+  const auto list = etcd(Membership(etcd.connection()).list(Consistency::kLinearizable, in_time()));
+  EXPECT_TRUE(list) << list.error().message;
+  cluster.cont(hung);
+}
+
 TEST_P(EtcdOperations, WatchLosesAndRepeatsNothingAcrossLeaderKills) {
   constexpr int kKills = 5;
   constexpr int kBatches = 100;  // before each kill, and after it

@@ -153,7 +153,8 @@ Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::s
   if (!present.empty() && present != refused && needs_own == has_own) co_return present;
   if (fixed_) co_return Error{ErrorCode::kUnauthenticated, "etcdserver: invalid auth token"};
   const auto now = std::chrono::steady_clock::now();
-  if (now < not_before_ && last_error_) co_return *last_error_;
+  const bool must_wait = timed_out_.empty() || timed_out_.contains(address);
+  if (must_wait && now < not_before_ && last_error_) co_return *last_error_;
 
   const LoginInProgress login(busy_, idle_);
   // The members may have the same key again.
@@ -167,7 +168,7 @@ Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::s
   }
   auto token = co_await authenticate(connection, deadline);
   if (!token) {
-    on_failure(token.error(), std::chrono::steady_clock::now());
+    on_failure(address, token.error(), std::chrono::steady_clock::now());
     co_return token.error();
   }
   on_login(connection, *token);
@@ -218,7 +219,7 @@ Task<bool> TokenSource::replace(rpc::Connection& connection, std::string token, 
   // The password has changed, or the restored cluster has an older one.
   if (!renewed && is_not_authorised(renewed.error())) {
     token_.clear();
-    on_failure(renewed.error(), now);
+    on_failure(address_of(connection), renewed.error(), now);
     co_return true;
   }
   co_return renewed.has_value();
@@ -235,6 +236,7 @@ Task<bool> TokenSource::wait_for_login(Deadline deadline) {
 
 void TokenSource::on_login(const rpc::Connection& connection, std::string token) {
   failures_ = 0;
+  timed_out_.clear();
   last_error_.reset();
   replacements_.learner_waits = false;
   const auto address = address_of(connection);
@@ -271,7 +273,7 @@ Task<Result<std::string>> TokenSource::authenticate(rpc::Connection& connection,
   co_return response.token();
 }
 
-void TokenSource::on_failure(const Error& error, SteadyTime now) {
+void TokenSource::on_failure(const std::string& address, const Error& error, SteadyTime now) {
   // Learners reject all logins. One that joined from a snapshot does not know older tokens.
   if (is_unsupported_for_learner(error)) {
     replacements_.learner_waits = !token_.empty();
@@ -281,6 +283,10 @@ void TokenSource::on_failure(const Error& error, SteadyTime now) {
   is_error_over_ = false;
   // A connection error is no reason to wait: another member may accept the login.
   if (error.cause != Cause::kNone && error.cause != Cause::kTimeout) return;
+  if (error.cause == Cause::kTimeout)
+    timed_out_.insert(address);
+  else
+    timed_out_.clear();
   ++failures_;
   const bool refused = error.cause == Cause::kNone && !is_retryable(error.code);
   not_before_ = now + (refused ? std::chrono::milliseconds(kRefusedWait)

@@ -68,7 +68,7 @@ class TokenSource {
   /// False: another login is still in progress at `deadline`.
   Task<bool> wait_for_login(Deadline deadline);
   void on_login(const rpc::Connection& connection, std::string token);
-  void on_failure(const Error& error, SteadyTime now);
+  void on_failure(const std::string& address, const Error& error, SteadyTime now);
 
   Credentials credentials_;
   std::string token_;
@@ -76,6 +76,8 @@ class TokenSource {
   std::optional<Error> last_error_;
   bool is_error_over_ = false;
   SteadyTime not_before_{};
+  /// If there are any, only these addresses wait until `not_before_`: other members may respond.
+  std::set<std::string> timed_out_;
   int failures_ = 0;
   async::Random random_{std::random_device{}()};
   bool busy_ = false;
