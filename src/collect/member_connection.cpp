@@ -97,6 +97,8 @@ void MemberConnection::set_urls(std::vector<std::string> urls) {
     return;
   }
   url_index_ = 0;
+  // A connection through a load balancer does not show that the member's own URL accepts any.
+  facts_.connection.last_up.reset();
   reopen();
 }
 

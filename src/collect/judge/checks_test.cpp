@@ -355,7 +355,9 @@ TEST(MemberWhoseHostAloneAnswers, HangsUnlessItWorksWithItsPeers) {
     cluster.run(40);
     auto& facts = cluster.observation.members[1];
     facts.connection.state = model::ConnectionFacts::State::kDown;
-    facts.answers = facts.connection.connects = 0;
+    facts.answers = 0;
+    facts.connection.connects = 1;  // through a load balancer
+    facts.connection.last_up.reset();
     facts.connection.failures = 1;
     facts.connection.last_error = Error{ErrorCode::kUnavailable, "no answer", Cause::kTimeout};
     facts.path = {.round_trip = 1ms, .tried_at = cluster.observation.at.steady, .silent_at = {}};

@@ -463,7 +463,7 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
   const bool runs = context.reachable_by_peers[i];
   const auto& facts = *subject.facts;
   if (runs && only_host_answers(context.input, facts, reach.cause)) {
-    if (facts.connection.connects == 0) {
+    if (!facts.connection.last_up) {
       verdicts.add(
           {Check::kNewConnectionsFailing, Severity::kWarning, facts.entry.id, subject.label,
            fmt::format(
