@@ -97,6 +97,21 @@ TEST_P(CtlCommands, NamesTheLimitThatARequestExceeds) {
   EXPECT_THAT(larger.err, AllOf(HasSubstr("larger than max"), HasSubstr("for this command")));
 }
 
+TEST_P(CtlCommands, ALoginAtAHungMemberDoesNotMakeTheOthersUnhealthy) {
+  EtcdCluster cluster(members(3));
+  cluster.enable_auth("secret");
+  const auto hung = cluster.follower();
+  const auto leader = cluster.endpoint(cluster.leader());
+  cluster.stop(hung);
+  const auto health =
+      kit::run_command({kit::monitor_binary(), "ctl", "endpoint", "health", "--user=root:secret",
+                        fmt::format("--endpoints={},{}", cluster.endpoint(hung), leader),
+                        "--dial-timeout=10s"});
+  cluster.cont(hung);
+  EXPECT_THAT(health.out + health.err, HasSubstr(leader + " is healthy"));
+  EXPECT_EQ(health.status.code, 1);
+}
+
 TEST_P(CtlCommands, DiffListsTheDifferencesOfTwoClusters) {
   EtcdCluster here(members(1));
   EtcdCluster there(members(1));

@@ -121,6 +121,11 @@ Task<Result<std::vector<NamedConnection>>> CommandContext::connect_to_each(bool 
     names.clear();
     for (const auto& member : members->members())
       names.insert(names.end(), member.client_urls().begin(), member.client_urls().end());
+  } else if (names.size() > 1 && !target_.credentials.user.empty()) {
+    // All connections wait for one login, so it must happen at a member that responds. If none
+    // does, each of them reports its own error.
+    etcd::Membership membership(*cluster_);
+    static_cast<void>(co_await membership.list(etcd::Consistency::kSerializable, deadline()));
   }
   std::vector<NamedConnection> connections;
   for (const auto& name : names) {
