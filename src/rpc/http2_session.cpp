@@ -291,10 +291,10 @@ void Http2Session::expire(SteadyTime now) {
   if (preface_.deadline() <= now) {
     preface_.set_deadline(SteadyTime::max());
     auto error = preface_.error("did not send HTTP/2 SETTINGS in time");
-    if (preface_.header().empty()) {
-      error.code = ErrorCode::kDeadlineExceeded;
-      error.cause = Cause::kTimeout;
-    }
+    // A TLS port would have closed the connection, so silence is no sign of one.
+    if (preface_.header().empty())
+      error = {ErrorCode::kDeadlineExceeded, "the server did not send HTTP/2 SETTINGS in time",
+               Cause::kTimeout};
     fail(std::move(error));
     return;
   }
