@@ -20,16 +20,18 @@ class TakeOver(FleetCase):
     rules = [{"alert": f"Keys{i:04}", "expr": f"etcd_debugging_mvcc_keys_total > {i}"} for i in range(ALERTS)]
 
     def test_killed_during_a_thousand_alerts(self) -> None:
-        self.rules.append({"alert": "Later", "expr": "etcd_debugging_mvcc_keys_total > 0", "for": "30s"})
+        self.rules.append({"alert": "Later", "expr": "etcd_debugging_mvcc_keys_total >= 0", "for": "30s"})
         self.configure()
         self.start_pair()
+        pending = self.wait("the pending alert", lambda: any(each["rule"] == "Later" for each in self.a.get("/api/v1/alerts")["alerts"]))
         self.add_user("ann", "operator")
         silence = self.a.post("/api/v1/silences", {"matchers": ["alertname=NoLeader"], "for": "1h", "created_by": "ann"})["id"]
         refused = self.b.command("user", "add", "bob", "--role=operator", text="correct horse battery")
         self.assertIn("standby", refused.stderr)
 
+        # The time that the standby takes over must be much longer than an evaluation and a delivery.
+        time.sleep(max(0.0, pending + 16 - time.monotonic()))
         self.put(0, ALERTS)
-        pending = time.monotonic()
         self.wait("half of the pages", lambda: len(self.receiver.pages()) >= ALERTS // 2, 60)
         alert = next(alert for alert in self.a.get("/api/v1/alerts?limit=1000")["alerts"] if alert["state"] == "firing")
         self.a.post(f"/api/v1/alerts/{alert['id']}/ack", {"by": "ann", "comment": "known"})
