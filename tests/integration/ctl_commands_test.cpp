@@ -103,10 +103,9 @@ TEST_P(CtlCommands, ALoginAtAHungMemberDoesNotMakeTheOthersUnhealthy) {
   const auto hung = cluster.follower();
   const auto leader = cluster.endpoint(cluster.leader());
   cluster.stop(hung);
-  const auto health =
-      kit::run_command({kit::monitor_binary(), "ctl", "endpoint", "health", "--user=root:secret",
-                        fmt::format("--endpoints={},{}", cluster.endpoint(hung), leader),
-                        "--dial-timeout=10s"});
+  const auto health = kit::run_command(
+      {kit::monitor_binary(), "ctl", "endpoint", "health", "--user=root:secret",
+       fmt::format("--endpoints={},{}", cluster.endpoint(hung), leader), "--dial-timeout=10s"});
   cluster.cont(hung);
   EXPECT_THAT(health.out + health.err, HasSubstr(leader + " is healthy"));
   EXPECT_EQ(health.status.code, 1);
