@@ -23,6 +23,12 @@ SteadyTime steady_now() {
   return std::chrono::steady_clock::now();
 }
 
+// Half of the time is left to the other endpoints, in case this member does not respond.
+Deadline share_of(Deadline deadline, std::size_t endpoints_left) {
+  if (endpoints_left == 1 || deadline == Deadline::max()) return deadline;
+  return steady_now() + (deadline - steady_now()) / 2;
+}
+
 bool is_transport(const Error& error) {
   return error.cause != Cause::kNone;
 }
@@ -123,9 +129,9 @@ Task<Result<bool>> ClusterConnection::log_in(rpc::Connection& connection, Deadli
 
 Task<Result<std::string>> ClusterConnection::attempt(Endpoint& endpoint,
                                                      const UnaryRequest& request, Deadline deadline,
-                                                     bool& sent) {
+                                                     Deadline login_deadline, bool& sent) {
   sent = false;
-  const auto logged_in = co_await log_in(endpoint.connection, deadline);
+  const auto logged_in = co_await log_in(endpoint.connection, login_deadline);
   if (!logged_in) co_return logged_in.error();
   const auto begun = steady_now();
   const UnaryOutputs outputs{&sent, request.rest};
@@ -167,18 +173,17 @@ Task<Result<std::string>> ClusterConnection::call(UnaryRequest request) {
     std::string failures;
     bool temporary = false;
     for (std::size_t left = endpoints_.size(); left > 0; --left) {
-      auto deadline = request.deadline;
-      // Half of the time is left to the other endpoints, in case this member does not respond.
-      if (idempotent && left > 1 && deadline != Deadline::max())
-        deadline = steady_now() + (deadline - steady_now()) / 2;
+      // A login can be repeated at the next endpoint even if the call cannot.
+      const auto login_deadline = share_of(request.deadline, left);
+      const auto deadline = idempotent ? login_deadline : request.deadline;
       bool sent = false;
       auto& endpoint = *endpoints_[current_];
       const bool was_up = endpoint.connection.up();
-      auto response = co_await attempt(endpoint, request, deadline, sent);
+      auto response = co_await attempt(endpoint, request, deadline, login_deadline, sent);
       // An idle connection may have broken unnoticed; the second attempt opens a new one.
       if (!response && was_up && is_transport(response.error()) && (idempotent || !sent) &&
-          steady_now() < deadline) {
-        response = co_await attempt(endpoint, request, deadline, sent);
+          steady_now() < login_deadline) {
+        response = co_await attempt(endpoint, request, deadline, login_deadline, sent);
       }
       if (response) co_return response;
       last = std::move(response).error();
@@ -207,7 +212,7 @@ Task<Result<std::unique_ptr<rpc::MessageStream>>> ClusterConnection::open(Stream
   std::string failures;
   for (std::size_t left = endpoints_.size(); left > 0; --left) {
     auto& connection = endpoints_[current_]->connection;
-    auto logged_in = co_await log_in(connection, options.deadline);
+    auto logged_in = co_await log_in(connection, share_of(options.deadline, left));
     if (logged_in && !*logged_in)
       logged_in = Error{ErrorCode::kUnavailable, "the member does not accept the auth token yet"};
     if (logged_in) {

@@ -107,7 +107,7 @@ class ClusterConnection {
   /// False: the member blocks calls with the token, which could not be replaced.
   Task<Result<bool>> log_in(rpc::Connection& connection, Deadline deadline);
   Task<Result<std::string>> attempt(Endpoint& endpoint, const UnaryRequest& request,
-                                    Deadline deadline, bool& sent);
+                                    Deadline deadline, Deadline login_deadline, bool& sent);
   void log_call(std::string_view path, const net::Endpoint& endpoint,
                 const Result<std::string>& response, Duration took) const;
   /// `failures`: the error of each endpoint.

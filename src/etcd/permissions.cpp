@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "etcd/errors.hpp"
+
 namespace etcdmon::etcd {
 
 namespace {
@@ -66,7 +68,9 @@ class PermissionReport {
         denied && login_.tokens ? last_login_error(*login_.tokens) : std::nullopt;
     const auto& reason = failed_login ? *failed_login : error;
     row.message = fmt::format("{}: {}", name_of(reason.code), reason.message);
-    if (failed_login && failed_login->cause != Cause::kNone) return;  // no response to the login
+    // A login that was not completed says nothing about the user.
+    if (failed_login && (failed_login->cause != Cause::kNone || is_temporary(*failed_login)))
+      return;
     if (denied) {
       row.verdict = Permission::Verdict::kDenied;
       if (row.needed) row.remedy = failed_login ? login_remedy() : remedy_for(row.rpc, login_.user);

@@ -7,6 +7,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "kit/command.hpp"
+#include "kit/monitor.hpp"
 #include "kit/netns_cluster.hpp"
 #include "kit/recorded_monitor.hpp"
 #include "kit/versions.hpp"
@@ -134,6 +136,29 @@ TEST_P(Network, AFollowerWithoutPeersIsIsolated) {
   EXPECT_THAT(monitor().verdicts_except({"Partition", "ReadFailing"}), IsEmpty())
       << monitor().report();
   heal();
+}
+
+// The isolated member accepts the connection, and does not respond to the login.
+TEST_P(Network, CommandsLogInAtAnotherMemberIfTheFirstIsIsolated) {
+  cluster_.emplace(kit::EtcdCluster::Options{.version = GetParam()});
+  etcd().enable_auth("secret");
+  const auto [leader, one, other] = roles();
+  cluster_->isolate(one);
+  const auto endpoints = fmt::format("--endpoints={},{},{}", etcd().endpoint(one),
+                                     etcd().endpoint(leader), etcd().endpoint(other));
+  const auto run = [&endpoints](std::vector<std::string> words) {
+    words.insert(words.begin(), kit::monitor_binary());
+    words.insert(words.end(), {endpoints, "--user=root:secret"});
+    return kit::run_command(words, {}, 60s);
+  };
+  const auto put = run({"ctl", "put", "key", "value", "--command-timeout=10s"});
+  EXPECT_EQ(put.status.code, 0) << put.err;
+  const auto check = run({"check"});
+  EXPECT_NE(check.status.code, 0) << check.out;
+  for (const auto* const untrue : {"has no credentials", "lacks permissions"})
+    EXPECT_THAT(check.out, testing::Not(testing::HasSubstr(untrue)));
+  const auto permissions = run({"check", "permissions"});
+  EXPECT_THAT(permissions.out, testing::Not(testing::HasSubstr("DENIED")));
 }
 
 TEST_P(Network, AnIsolatedLeaderIsReplacedWithoutASecondLeader) {

@@ -168,12 +168,13 @@ void report_authorisation(const CheckContext& context, VerdictCollector& verdict
   const auto& login = context.input.observation.login_error;
   if (names.empty() && !login) return;
   if (login) why = login->message;
+  const bool login_failed = login || etcd::login_failure({ErrorCode::kUnauthenticated, why});
   const bool monitored = std::ranges::any_of(context.input.subjects, &Subject::identified);
   verdicts.add({Check::kNotAuthorised,
                 monitored ? Severity::kWarning : Severity::kCritical,
                 {},
                 {},
-                describe_refusal(context.input.cluster(), monitored, login.has_value(), why),
+                describe_refusal(context.input.cluster(), monitored, login_failed, why),
                 fmt::format("{}{}. The members are running; /metrics shows part of their state.",
                             names.empty() ? "" : join_names(names) + ": ", why),
                 {}});

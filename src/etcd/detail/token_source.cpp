@@ -25,6 +25,8 @@ constexpr async::RetryPolicy kLoginBackoff{.base = std::chrono::seconds(2),
 constexpr async::RetryPolicy kReplacementBackoff{.base = std::chrono::seconds(1),
                                                  .cap = std::chrono::seconds(30),
                                                  .floor = std::chrono::seconds(1)};
+// A member without a leader does not respond to a login, so the next one begins after this time.
+constexpr std::chrono::seconds kLoginTurn{2};
 constexpr std::chrono::minutes kReplacementsForgotten{1};
 constexpr std::chrono::seconds kProbeTimeout{1};
 constexpr std::chrono::seconds kReplacementTimeout{5};
@@ -67,23 +69,26 @@ std::string address_of(const rpc::Connection& connection) {
   return connection.options().endpoint.authority();
 }
 
+}  // namespace
+
 // Marks a login as in progress, until it ends or is cancelled.
-class LoginInProgress {
+class TokenSource::Login {
  public:
-  LoginInProgress(bool& busy, async::Event& idle) : busy_(busy), idle_(idle) { busy_ = true; }
-  ~LoginInProgress() {
-    busy_ = false;
-    idle_.set();
+  Login(TokenSource& source, const std::string& address)
+      : source_(source), entry_(source.logging_in_.insert(address)) {
+    source_.login_began_ = std::chrono::steady_clock::now();
   }
-  LoginInProgress(const LoginInProgress&) = delete;
-  LoginInProgress& operator=(const LoginInProgress&) = delete;
+  ~Login() {
+    source_.logging_in_.erase(entry_);
+    source_.login_ended_.set();
+  }
+  Login(const Login&) = delete;
+  Login& operator=(const Login&) = delete;
 
  private:
-  bool& busy_;
-  async::Event& idle_;
+  TokenSource& source_;
+  std::multiset<std::string>::iterator entry_;
 };
-
-}  // namespace
 
 // When the deadline that it was sent has passed, etcd ends a blocked call with "invalid auth
 // token", which may arrive just before the client's own timeout.
@@ -141,24 +146,30 @@ void TokenSource::on_answer(const rpc::Connection& connection, std::string_view 
 
 Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::string refused,
                                              Deadline deadline) {
-  const bool is_idle = co_await wait_for_login(deadline);
-  if (!is_idle) {
-    co_return Error{ErrorCode::kDeadlineExceeded, "timed out while another login was in progress",
-                    Cause::kTimeout};
-  }
   const auto address = address_of(connection);
-  const bool needs_own = rejections_.needs_own_token(address);
-  const bool has_own = own_tokens_.contains(address);
-  const auto& present = current(connection);
-  if (!present.empty() && present != refused && needs_own == has_own) co_return present;
+  const auto has_token = [&] {
+    const auto& present = current(connection);
+    return !present.empty() && present != refused &&
+           rejections_.needs_own_token(address) == own_tokens_.contains(address);
+  };
+  if (has_token()) co_return current(connection);
+  const bool may_log_in = co_await wait_for_turn(address, deadline);
+  if (has_token()) co_return current(connection);
+  if (!may_log_in) {
+    const auto error = with_context(
+        {ErrorCode::kDeadlineExceeded, "an earlier attempt is still in progress", Cause::kTimeout},
+        std::string(kLoggingIn) + credentials_.user);
+    if (token_.empty() && !last_error_) last_error_ = error;
+    co_return error;
+  }
   if (fixed_) co_return Error{ErrorCode::kUnauthenticated, "etcdserver: invalid auth token"};
   const auto now = std::chrono::steady_clock::now();
-  const bool must_wait = timed_out_.empty() || timed_out_.contains(address);
+  const bool must_wait = failed_at_.empty() || failed_at_.contains(address);
   if (must_wait && now < not_before_ && last_error_) co_return *last_error_;
 
-  const LoginInProgress login(busy_, idle_);
+  const Login login(*this, address);
   // The members may have the same key again.
-  if (has_own && !token_.empty()) {
+  if (own_tokens_.contains(address) && !token_.empty()) {
     const auto common = co_await probe(connection, token_, part_of(deadline, 3, kProbeTimeout));
     if (common == Probe::kAnswered) {
       rejections_.forget(address);
@@ -166,9 +177,11 @@ Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::s
       co_return token_;
     }
   }
+  const auto before = token_;
   auto token = co_await authenticate(connection, deadline);
   if (!token) {
-    on_failure(address, token.error(), std::chrono::steady_clock::now());
+    // Otherwise another member has accepted the login in the meantime.
+    if (token_ == before) on_failure(address, token.error(), std::chrono::steady_clock::now());
     co_return token.error();
   }
   on_login(connection, *token);
@@ -202,11 +215,12 @@ Task<bool> TokenSource::check(rpc::Connection& connection, Deadline deadline) {
 // A failure is no login error: the old token may still work, for example if the member was only
 // busy with a defragmentation.
 Task<bool> TokenSource::replace(rpc::Connection& connection, std::string token, Deadline deadline) {
-  const bool is_idle = co_await wait_for_login(deadline);
+  const auto address = address_of(connection);
+  const bool may_log_in = co_await wait_for_turn(address, deadline);
   if (token_ != token) co_return true;
   const auto now = std::chrono::steady_clock::now();
-  if (!is_idle || now < std::max(not_before_, replacements_.not_before)) co_return false;
-  const LoginInProgress login(busy_, idle_);
+  if (!may_log_in || now < std::max(not_before_, replacements_.not_before)) co_return false;
+  const Login login(*this, address);
   const auto renewed = co_await authenticate(connection, deadline);
   if (!renewed && is_unsupported_for_learner(renewed.error())) {
     replacements_.learner_waits = true;
@@ -219,24 +233,28 @@ Task<bool> TokenSource::replace(rpc::Connection& connection, std::string token, 
   // The password has changed, or the restored cluster has an older one.
   if (!renewed && is_not_authorised(renewed.error())) {
     token_.clear();
-    on_failure(address_of(connection), renewed.error(), now);
+    on_failure(address, renewed.error(), now);
     co_return true;
   }
   co_return renewed.has_value();
 }
 
-Task<bool> TokenSource::wait_for_login(Deadline deadline) {
-  while (busy_) {
-    idle_.reset();
-    const bool woken = co_await idle_.wait_until(deadline);
-    if (!woken) co_return false;
+Task<bool> TokenSource::wait_for_turn(std::string address, Deadline deadline) {
+  const auto before = token_;
+  while (!logging_in_.empty() && token_ == before) {
+    const auto now = std::chrono::steady_clock::now();
+    const auto turn = logging_in_.contains(address) ? Deadline::max() : login_began_ + kLoginTurn;
+    if (now >= deadline) co_return false;
+    if (now >= turn) break;
+    login_ended_.reset();
+    static_cast<void>(co_await login_ended_.wait_until(std::min(turn, deadline)));
   }
   co_return true;
 }
 
 void TokenSource::on_login(const rpc::Connection& connection, std::string token) {
   failures_ = 0;
-  timed_out_.clear();
+  failed_at_.clear();
   last_error_.reset();
   replacements_.learner_waits = false;
   const auto address = address_of(connection);
@@ -283,12 +301,12 @@ void TokenSource::on_failure(const std::string& address, const Error& error, Ste
   is_error_over_ = false;
   // A connection error is no reason to wait: another member may accept the login.
   if (error.cause != Cause::kNone && error.cause != Cause::kTimeout) return;
-  if (error.cause == Cause::kTimeout)
-    timed_out_.insert(address);
-  else
-    timed_out_.clear();
-  ++failures_;
   const bool refused = error.cause == Cause::kNone && !is_retryable(error.code);
+  if (refused)
+    failed_at_.clear();
+  else
+    failed_at_.insert(address);
+  ++failures_;
   not_before_ = now + (refused ? std::chrono::milliseconds(kRefusedWait)
                                : *kLoginBackoff.next(failures_, random_));
 }

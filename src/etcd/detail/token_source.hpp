@@ -17,7 +17,8 @@ namespace etcdmon::etcd {
 bool has_expired(const Error& error, Deadline deadline);
 
 /// Authenticate is a raft proposal. So a token is requested only after a member rejected a call, by
-/// one coroutine at a time, and not again until a back-off has passed after a failure.
+/// one coroutine at a time, and not again until a back-off has passed after a failure. Only a
+/// member that does not complete its login lets another one try earlier.
 ///
 /// A member does not reject every token that it cannot use. A simple token contains the raft index
 /// of its login, and the member waits until it has applied that index. After a restore, the indexes
@@ -56,6 +57,8 @@ class TokenSource {
   std::optional<Error> last_error() const { return is_error_over_ ? std::nullopt : last_error_; }
 
  private:
+  class Login;
+
   /// Limits the logins that no member has asked for by rejecting the token.
   struct Replacements {
     SteadyTime not_before{};
@@ -65,8 +68,8 @@ class TokenSource {
 
   Task<bool> replace(rpc::Connection& connection, std::string token, Deadline deadline);
   Task<Result<std::string>> authenticate(rpc::Connection& connection, Deadline deadline) const;
-  /// False: another login is still in progress at `deadline`.
-  Task<bool> wait_for_login(Deadline deadline);
+  /// Until there is a new token, or a login at `address` may begin. False: not before `deadline`.
+  Task<bool> wait_for_turn(std::string address, Deadline deadline);
   void on_login(const rpc::Connection& connection, std::string token);
   void on_failure(const std::string& address, const Error& error, SteadyTime now);
 
@@ -77,11 +80,12 @@ class TokenSource {
   bool is_error_over_ = false;
   SteadyTime not_before_{};
   /// If there are any, only these addresses wait until `not_before_`: other members may respond.
-  std::set<std::string> timed_out_;
+  std::set<std::string> failed_at_;
   int failures_ = 0;
   async::Random random_{std::random_device{}()};
-  bool busy_ = false;
-  async::Event idle_;
+  std::multiset<std::string> logging_in_;  ///< addresses of members
+  SteadyTime login_began_{};               ///< the last one
+  async::Event login_ended_;
   std::set<std::string> suspects_;  ///< addresses of members
   Replacements replacements_;
   TokenRejections rejections_;

@@ -47,6 +47,26 @@ Task<Result<std::string>> call_and_check(rpc::Connection& connection, TokenSourc
   co_return *std::move(response);
 }
 
+struct SentCall {
+  std::string_view method;
+  const std::string& token;
+  Deadline deadline;
+};
+
+// A member that blocks a token until the deadline calls it invalid. That is a timeout, not a
+// refusal.
+void note_response(TokenSource& tokens, const rpc::Connection& connection, const SentCall& call,
+                   Result<std::string>& response) {
+  if (response || !has_expired(response.error(), call.deadline)) {
+    tokens.on_answer(connection, call.method, call.token, response ? nullptr : &response.error());
+    return;
+  }
+  if (call.token == tokens.current()) tokens.suspect(connection);
+  if (is_unknown_token(response.error()))
+    response = Error{ErrorCode::kDeadlineExceeded,
+                     "the member did not check the auth token in time", Cause::kTimeout};
+}
+
 }  // namespace
 
 Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
@@ -67,27 +87,23 @@ Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
                      ? call_and_check(connection, *tokens, std::move(first), outputs)
                      : call_once(connection, std::move(first), outputs);
   auto response = co_await std::move(attempt);
-  if (!response && has_expired(response.error(), deadline)) {
-    if (token == tokens->current()) tokens->suspect(connection);
-    if (!is_unknown_token(response.error())) co_return response;
-    co_return Error{ErrorCode::kDeadlineExceeded, "the member did not check the auth token in time",
-                    Cause::kTimeout};
-  }
-  tokens->on_answer(connection, method, token, response ? nullptr : &response.error());
+  note_response(*tokens, connection, {method, token, deadline}, response);
   if (response || !is_not_authorised(response.error())) co_return response;
   // The token was accepted: the user lacks the permission, and a new token would not add it.
   if (response.error().code == ErrorCode::kPermissionDenied && !token.empty()) co_return response;
 
   auto renewed = co_await tokens->renew(connection, token, deadline);
   if (!renewed && is_unsupported_for_learner(renewed.error())) co_return renewed;
+  // The member's "user name is empty" would suggest that no user is configured.
+  if (!renewed && token.empty() && !is_not_authorised(renewed.error()))
+    co_return Error{ErrorCode::kUnauthenticated, renewed.error().message};
   if (!renewed || *renewed == token) co_return response;
   // Empty if authentication was turned off meanwhile: etcd 3.4 then rejects any token.
   metadata.clear();
   if (!renewed->empty()) metadata.emplace_back("token", *renewed);
   rpc::Call second{method, std::move(request), deadline, &metadata};
   response = co_await call_once(connection, std::move(second), outputs);
-  if (response || !has_expired(response.error(), deadline))
-    tokens->on_answer(connection, method, *renewed, response ? nullptr : &response.error());
+  note_response(*tokens, connection, {method, *renewed, deadline}, response);
   co_return response;
 }
 
