@@ -25,8 +25,6 @@ constexpr async::RetryPolicy kLoginBackoff{.base = std::chrono::seconds(2),
 constexpr async::RetryPolicy kReplacementBackoff{.base = std::chrono::seconds(1),
                                                  .cap = std::chrono::seconds(30),
                                                  .floor = std::chrono::seconds(1)};
-// A member without a leader does not respond to a login, so the next one begins after this time.
-constexpr std::chrono::seconds kLoginTurn{2};
 constexpr std::chrono::minutes kReplacementsForgotten{1};
 constexpr std::chrono::seconds kProbeTimeout{1};
 constexpr std::chrono::seconds kReplacementTimeout{5};
@@ -70,25 +68,6 @@ std::string address_of(const rpc::Connection& connection) {
 }
 
 }  // namespace
-
-// Marks a login as in progress, until it ends or is cancelled.
-class TokenSource::Login {
- public:
-  Login(TokenSource& source, const std::string& address)
-      : source_(source), entry_(source.logging_in_.insert(address)) {
-    source_.login_began_ = std::chrono::steady_clock::now();
-  }
-  ~Login() {
-    source_.logging_in_.erase(entry_);
-    source_.login_ended_.set();
-  }
-  Login(const Login&) = delete;
-  Login& operator=(const Login&) = delete;
-
- private:
-  TokenSource& source_;
-  std::multiset<std::string>::iterator entry_;
-};
 
 // When the deadline that it was sent has passed, etcd ends a blocked call with "invalid auth
 // token", which may arrive just before the client's own timeout.
@@ -153,7 +132,7 @@ Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::s
            rejections_.needs_own_token(address) == own_tokens_.contains(address);
   };
   if (has_token()) co_return current(connection);
-  const bool may_log_in = co_await wait_for_turn(address, deadline);
+  const bool may_log_in = co_await turns_.wait(address, token_, deadline);
   if (has_token()) co_return current(connection);
   if (!may_log_in) {
     const auto error = with_context(
@@ -167,7 +146,7 @@ Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::s
   const bool must_wait = failed_at_.empty() || failed_at_.contains(address);
   if (must_wait && now < not_before_ && last_error_) co_return *last_error_;
 
-  const Login login(*this, address);
+  const LoginTurns::Turn turn(turns_, address);
   // The members may have the same key again.
   if (own_tokens_.contains(address) && !token_.empty()) {
     const auto common = co_await probe(connection, token_, part_of(deadline, 3, kProbeTimeout));
@@ -216,11 +195,11 @@ Task<bool> TokenSource::check(rpc::Connection& connection, Deadline deadline) {
 // busy with a defragmentation.
 Task<bool> TokenSource::replace(rpc::Connection& connection, std::string token, Deadline deadline) {
   const auto address = address_of(connection);
-  const bool may_log_in = co_await wait_for_turn(address, deadline);
+  const bool may_log_in = co_await turns_.wait(address, token_, deadline);
   if (token_ != token) co_return true;
   const auto now = std::chrono::steady_clock::now();
   if (!may_log_in || now < std::max(not_before_, replacements_.not_before)) co_return false;
-  const Login login(*this, address);
+  const LoginTurns::Turn turn(turns_, address);
   const auto renewed = co_await authenticate(connection, deadline);
   if (!renewed && is_unsupported_for_learner(renewed.error())) {
     replacements_.learner_waits = true;
@@ -237,19 +216,6 @@ Task<bool> TokenSource::replace(rpc::Connection& connection, std::string token, 
     co_return true;
   }
   co_return renewed.has_value();
-}
-
-Task<bool> TokenSource::wait_for_turn(std::string address, Deadline deadline) {
-  const auto before = token_;
-  while (!logging_in_.empty() && token_ == before) {
-    const auto now = std::chrono::steady_clock::now();
-    const auto turn = logging_in_.contains(address) ? Deadline::max() : login_began_ + kLoginTurn;
-    if (now >= deadline) co_return false;
-    if (now >= turn) break;
-    login_ended_.reset();
-    static_cast<void>(co_await login_ended_.wait_until(std::min(turn, deadline)));
-  }
-  co_return true;
 }
 
 void TokenSource::on_login(const rpc::Connection& connection, std::string token) {

@@ -6,9 +6,9 @@
 #include <set>
 #include <string>
 
-#include "async/event.hpp"
 #include "async/retry.hpp"
 #include "etcd/client.hpp"
+#include "etcd/detail/login_turns.hpp"
 #include "etcd/token_rejections.hpp"
 
 namespace etcdmon::etcd {
@@ -57,8 +57,6 @@ class TokenSource {
   std::optional<Error> last_error() const { return is_error_over_ ? std::nullopt : last_error_; }
 
  private:
-  class Login;
-
   /// Limits the logins that no member has asked for by rejecting the token.
   struct Replacements {
     SteadyTime not_before{};
@@ -68,8 +66,6 @@ class TokenSource {
 
   Task<bool> replace(rpc::Connection& connection, std::string token, Deadline deadline);
   Task<Result<std::string>> authenticate(rpc::Connection& connection, Deadline deadline) const;
-  /// Until there is a new token, or a login at `address` may begin. False: not before `deadline`.
-  Task<bool> wait_for_turn(std::string address, Deadline deadline);
   void on_login(const rpc::Connection& connection, std::string token);
   void on_failure(const std::string& address, const Error& error, SteadyTime now);
 
@@ -83,9 +79,7 @@ class TokenSource {
   std::set<std::string> failed_at_;
   int failures_ = 0;
   async::Random random_{std::random_device{}()};
-  std::multiset<std::string> logging_in_;  ///< addresses of members
-  SteadyTime login_began_{};               ///< the last one
-  async::Event login_ended_;
+  LoginTurns turns_;
   std::set<std::string> suspects_;  ///< addresses of members
   Replacements replacements_;
   TokenRejections rejections_;
