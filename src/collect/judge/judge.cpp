@@ -150,7 +150,7 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   assessment.at = observation.at;
   find_undecided(input, state->monitor, state->members);
   const auto reachable = find_reachable_by_peers(input, state->members);
-  assessment.leader = judge_leader(input, state->members, state->leader);
+  assessment.leader = judge_leader(input, state->members, state->quorum, state->leader);
   assessment.quorum =
       judge_quorum(input, state->members, reachable, state->monitor, state->leader, state->quorum);
   assessment.peers = peer_matrix(input, state->members, reachable, state->leader, state->links);

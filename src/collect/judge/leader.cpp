@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kHistory = 1'000;
 // At most so many changes that only the members' counters show are added to the history at once.
 constexpr std::uint64_t kUnseenAtOnce = 50;
-// A cluster without a leader for this long has an alert of its own.
+// A cluster without a leader or without quorum for this long has an alert of its own.
 constexpr std::chrono::seconds kOutage{20};
 
 struct Candidate {
@@ -133,10 +133,22 @@ void record(LeaderMemory& memory, model::LeaderChange change) {
   memory.history.push_back(std::move(change));
 }
 
+// Leaders that commit nothing may come and go during an outage.
+void note_outage(const JudgeInput& input, const QuorumMemory& quorum, LeaderMemory& memory) {
+  const auto is_long = [&](std::optional<SteadyTime> since) {
+    return since && input.now - *since >= kOutage;
+  };
+  if (is_long(memory.leaderless_since) ||
+      (quorum.has_quorum == false && is_long(quorum.doubt_since)))
+    memory.outage_at = input.now;
+}
+
 void accept_leader(const JudgeInput& input, std::span<const MemberMemory> members,
                    const Candidate& winner, LeaderMemory& memory) {
   const auto& at = input.observation.at;
-  const bool ends_outage = input.now - memory.leaderless_since.value_or(input.now) >= kOutage;
+  // A read may succeed before Status shows the new term.
+  const bool ends_outage =
+      memory.outage_at && input.now - *memory.outage_at <= 2 * input.pulse_interval();
   if (memory.last.none()) {
     // The first known leader is not a change. Its start is known only if there was no leader
     // before.
@@ -279,7 +291,8 @@ std::uint64_t unseen_changes(const JudgeInput& input, std::span<MemberMemory> me
 }  // namespace
 
 model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMemory> members,
-                                     LeaderMemory& memory) {
+                                     const QuorumMemory& quorum, LeaderMemory& memory) {
+  note_outage(input, quorum, memory);
   Views views = read_views(input, members);
   if (views.fresh == 0) views = read_views_from_metrics(input, members);
   memory.reported_leaderless = views.reported_leaderless;
@@ -292,11 +305,13 @@ model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMe
   } else if (2 * views.leaderless > views.fresh || (views.fresh == 0 && leader_died)) {
     lose_leader(input, members, memory);
   }
+  // The counters are read later: their changes happened before the last one that Status showed.
+  const bool in_outage = !memory.history.empty() && memory.history.back().ends_outage;
   for (auto unseen = std::min(unseen_changes(input, members, memory), kUnseenAtOnce); unseen > 0;
        --unseen) {
-    record(memory,
-           {MemberId{}, memory.current, memory.term, input.observation.at.wall,
-            input.observation.at.steady, "seen only in etcd_server_leader_changes_seen_total"});
+    record(memory, {MemberId{}, memory.current, memory.term, input.observation.at.wall,
+                    input.observation.at.steady,
+                    "seen only in etcd_server_leader_changes_seen_total", in_outage});
   }
 
   model::LeaderAssessment assessment;

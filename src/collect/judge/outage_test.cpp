@@ -42,5 +42,20 @@ TEST(Outage, OnlyAnElectionAfterALongTimeEndsAnOutage) {
   }
 }
 
+// If large packets are lost, leaders are elected but commit nothing. Status keeps the old term.
+TEST(Outage, IncludesTheElectionsWhileQuorumIsLost) {
+  TestCluster cluster(3);
+  cluster.run(10);
+  for (const auto* name : {"a", "b", "c"}) cluster[name].reads = false;
+  cluster.run(60);
+  ASSERT_EQ(cluster.assessment.quorum.has_quorum, false);
+  for (const auto* name : {"a", "b", "c"}) cluster[name].reads = true;
+  cluster.run(1);
+  cluster.follow({"a", "b", "c"}, "a", 10);
+  cluster.run(1);
+  ASSERT_EQ(cluster.assessment.leader.history.size(), 1U);
+  EXPECT_TRUE(cluster.assessment.leader.history.back().ends_outage);
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

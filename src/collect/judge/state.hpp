@@ -163,6 +163,7 @@ struct LeaderMemory {
   SteadyTime since;
   std::optional<WallTime> since_wall;
   std::optional<SteadyTime> leaderless_since;
+  std::optional<SteadyTime> outage_at;  ///< the last moment of an outage that was not brief
   std::string loss_reason;
   bool reported_leaderless = false;  ///< the last answer of some voter names no leader
   std::uint64_t changes = 0;

@@ -35,7 +35,7 @@ model::Presence judge_presence(const JudgeInput& input, MemberMemories members, 
                                bool reachable_by_peers);
 
 model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMemory> members,
-                                     LeaderMemory& memory);
+                                     const QuorumMemory& quorum, LeaderMemory& memory);
 model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories members,
                                      const std::vector<bool>& reachable_by_peers,
                                      const MonitorMemory& monitor, const LeaderMemory& leader,

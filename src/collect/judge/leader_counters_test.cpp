@@ -1,0 +1,86 @@
+// Leader changes that only the members' counters show.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "collect/testing/test_cluster.hpp"
+
+namespace etcdmon::collect {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Pages of /metrics and answers to Status, without a pulse.
+class LeaderCounters : public testing::Test {
+ public:
+  LeaderCounters() : cluster(3) {
+    cluster.run(31);
+    for (std::size_t i = 0; i < 3; ++i) facts(i).metrics->leader_changes_seen = 1;
+    pages(4);
+  }
+  ~LeaderCounters() override { EXPECT_EQ(cluster.broken_invariants, ""); }
+
+  model::MemberFacts& facts(std::size_t i) { return cluster.observation.members[i]; }
+  void pages(int count) {
+    for (; count > 0; --count) {
+      for (std::size_t i = 0; i < 3; ++i) facts(i).metrics->at += 1s;
+      cluster.judge_again();
+    }
+  }
+  void count(std::size_t i, double changes) { *facts(i).metrics->leader_changes_seen += changes; }
+  void set_term(std::uint64_t term) {
+    for (std::size_t i = 0; i < 3; ++i) facts(i).status->raft_term = term;
+  }
+  std::uint64_t changes() const { return cluster.assessment.leader.changes; }
+
+  test::TestCluster cluster;
+};
+
+// Within a second "b" was elected in term 6, and "a" again in term 7.
+TEST_F(LeaderCounters, ShowChangesBetweenTwoPulses) {
+  EXPECT_EQ(changes(), 0U);
+  set_term(7);
+  count(0, 2), count(1, 2);
+  pages(3);
+  EXPECT_EQ(changes(), 2U);
+  EXPECT_EQ(cluster.assessment.leader.changes_1h, 2U);
+}
+
+TEST_F(LeaderCounters, OfOneMemberProveNoChange) {
+  set_term(7);
+  count(0, 2);
+  pages(3);
+  EXPECT_EQ(changes(), 1U) << "which the new term shows";
+}
+
+// If packets are lost, followers lose their leader and find it again in the same term.
+TEST_F(LeaderCounters, FindingTheSameLeaderAgainIsNoChange) {
+  for (int i = 0; i < 5; ++i) {
+    for (std::size_t member = 0; member < 3; ++member) count(member, 1);
+    pages(2);
+  }
+  EXPECT_EQ(changes(), 0U) << cluster.event_texts();
+}
+
+TEST_F(LeaderCounters, NoChangeIsReportedWhileThereIsNoLeader) {
+  cluster.follow({"a", "b", "c"}, "", 5);
+  cluster.run(5);
+  set_term(7);
+  for (std::size_t i = 0; i < 3; ++i) count(i, 2);
+  pages(4);
+  EXPECT_EQ(changes(), 0U) << cluster.event_texts();
+}
+
+TEST_F(LeaderCounters, ChangesDuringAnOutageBelongToIt) {
+  cluster.follow({"a", "b", "c"}, "", 5);
+  cluster.run(30);
+  cluster.follow({"a", "b", "c"}, "a", 9);
+  cluster.run(5);
+  for (std::size_t i = 0; i < 3; ++i) facts(i).metrics->leader_changes_seen = 5;
+  pages(4);
+  EXPECT_THAT(cluster.assessment.leader.history,
+              testing::AllOf(testing::SizeIs(4), testing::Each(testing::Field(
+                                                     &model::LeaderChange::ends_outage, true))));
+}
+
+}  // namespace
+}  // namespace etcdmon::collect
