@@ -27,6 +27,8 @@ constexpr Duration kFirstWindow = seconds(5);
 constexpr Duration kPeersDecideWithin = seconds(6);
 // A page that arrives this soon after a process ended may still count its last messages.
 constexpr Duration kLastMessages = seconds(1);
+// During a shutdown, etcd refuses its clients, and then sends messages for up to this long.
+constexpr Duration kShutdownTakes = seconds(10);
 // A process that ends right after its start shows on the pages of its peers for less than this.
 constexpr Duration kRunsAgainAfter = seconds(30);
 // If the pages of this time do not decide, more pages do not help.
@@ -209,11 +211,16 @@ PeerReports reports_of_peers(const JudgeInput& input, MemberMemories members,
     // Ignore pages that were scraped before the monitor lost the member.
     if (&peer == &lost || !reports_peers(input, peer)) continue;
     if (!page.previous_at || *page.previous_at < since) continue;
-    reports.active = reports.active && is_active(find_peer(page.peers, lost.id));
+    const bool active = is_active(find_peer(page.peers, lost.id));
+    reports.active = reports.active && active;
     reports.answers_probes =
         reports.answers_probes || probes_succeeded_since(page, lost.id, *lost.reach.down_since);
+    const bool may_have_stopped =
+        lost.reach.cause == Cause::kRefused &&
+        (!active || (lost.reach.closed_at && page.at < *lost.reach.closed_at + kShutdownTakes));
     reports.sends_messages =
-        reports.sends_messages || grew(page, lost.id, &Peer::received_bytes_total);
+        reports.sends_messages ||
+        (!may_have_stopped && grew(page, lost.id, &Peer::received_bytes_total));
   }
   return reports;
 }

@@ -57,5 +57,31 @@ TEST(Outage, IncludesTheElectionsWhileQuorumIsLost) {
   EXPECT_TRUE(cluster.assessment.leader.history.back().ends_outage);
 }
 
+// During a shutdown, etcd closes its client port some seconds before it stops sending messages.
+TEST(Outage, AMemberThatShutsDownIsNoFaultOfTheNetwork) {
+  TestCluster cluster(5);
+  cluster.run(40);
+  cluster["e"].mode = Mode::kStopped;  // so that the metrics are read more often
+  cluster.run(4);
+  for (int second = 0; second < 30; ++second) {
+    cluster["b"].mode = second < 9 ? Mode::kRefusing : Mode::kDead;
+    cluster.run(1);
+    EXPECT_NE(cluster.assessment.members[1].presence, model::Presence::kWorks) << second;
+  }
+}
+
+TEST(Outage, TheLastMessagesOfAMemberDoNotShowThatItStillRuns) {
+  for (int shutdown = 1; shutdown <= 25; ++shutdown) {
+    TestCluster cluster(3);
+    cluster.run(40);
+    cluster["b"].mode = Mode::kRefusing;
+    cluster.run(shutdown);
+    cluster["b"].mode = Mode::kDead;
+    const auto& leader = cluster.observation.members[0];
+    for (const auto before = leader.metrics->at; leader.metrics->at == before;) cluster.run(1);
+    EXPECT_EQ(cluster.assessment.members[1].presence, model::Presence::kDown) << shutdown;
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect
