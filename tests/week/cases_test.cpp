@@ -452,6 +452,7 @@ const FaultCase kFaultCases[] = {
      {"Warning: s1 of shop is hanging: it is running, but not responding. The cluster still works, "
       "but stops "
       "if one more member fails.",
+      "Warning: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s1 of shop is responding again. It hung for 32 min."}},
     {"MemberStopsAgainDuringLeaderChanges",

@@ -143,14 +143,13 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
   if (is_emergency && !known->second.named.contains(subject_of(first))) return true;
   if (paragraph.level() > known->second.level) return true;
   if (reports_own_problem(first) && !known->second.known.contains(subject_of(first))) return true;
-  // That a member was slow says nothing about the others once it is down.
+  // A member that is down does not explain that another one is slow.
   const auto& members = truth_.history(paragraph.cluster).back().state.members;
-  const bool is_another_member = std::ranges::none_of(
-      subjects_of(first), [&](const auto& name) { return known->second.members.contains(name); });
-  if (is_another_member &&
+  if (!known->second.named.contains(subject_of(first)) &&
       std::ranges::any_of(members,
                           [&](const MemberState& member) {
-                            return !member.runs && known->second.members.contains(member.name);
+                            return !member.runs && known->second.members.contains(member.name) &&
+                                   std::ranges::count(first.details.members, member.name) == 0;
                           }) &&
       first.claim != nullptr && first.claim->level == Level::kSlow)
     return true;

@@ -33,12 +33,25 @@ bool names_lost_members(const Fact& fact) {
          fact.rule == "QuorumAtRisk";
 }
 
+bool is_about_one_member(const Fact& fact) {
+  return is_one_of(fact.topic, {Topic::kLostMember, Topic::kCutOffMember});
+}
+
+// How much of the effect a reader expects who knows the cause. A member that fails delays some
+// requests to the others, but not most of their reads.
+Impact expected_impact(const Fact& cause, const Fact& effect) {
+  const auto* const rule = find_rule(effect.rule);
+  const bool slows_most_reads = rule != nullptr && rule->meaning.problem == ProblemKind::kReadsSlow;
+  const bool is_elsewhere = is_about_one_member(cause) && effect.subject != cause.subject;
+  return slows_most_reads && is_elsewhere ? Impact::kNone : cause.impact;
+}
+
 // Whether the effect is no problem of its own beside the cause.
 bool implies(const Fact& cause, const Fact& effect) {
   using enum Topic;
   if (is_same_problem(cause, effect)) return true;
   const bool concerns_all = is_one_of(cause.topic, {kNoQuorum, kNetwork, kMonitorIsolated});
-  const bool concerns_member = is_one_of(cause.topic, {kLostMember, kCutOffMember});
+  const bool concerns_member = is_about_one_member(cause);
   const bool is_same_member = effect.subject.empty() || effect.subject == cause.subject;
   switch (effect.topic) {
     case kSymptom:
@@ -107,7 +120,7 @@ std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
     if (is_consequence(fact)) worst.severity = std::max(worst.severity, cause.severity);
     if (!implies(cause, fact)) continue;
     is_expected = true;
-    worst.impact = std::max(worst.impact, cause.impact);
+    worst.impact = std::max(worst.impact, expected_impact(cause, fact));
     worst.severity = std::max(worst.severity, cause.severity);
     worst.is_very_slow = worst.is_very_slow || cause.is_very_slow;
   }
@@ -121,7 +134,7 @@ std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
 }
 
 bool accounts_for(const Fact& cause, const Fact& effect) {
-  return implies(cause, effect) && cause.impact >= effect.impact &&
+  return implies(cause, effect) && expected_impact(cause, effect) >= effect.impact &&
          (cause.severity > Severity::kInfo || effect.severity == Severity::kInfo);
 }
 

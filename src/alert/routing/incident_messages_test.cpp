@@ -248,15 +248,15 @@ TEST(IncidentMessages, AnAlertThatJoinedSilentlyEndsSilently) {
   scene.fire("MemberHung", "a", Severity::kCritical);
   scene.step();
   scene.advance(1min);
-  scene.fire("HighLatency", "b");
-  scene.fire("HighLatency", "c");
+  scene.fire("etcdGRPCRequestsSlow", "b");
+  scene.fire("etcdGRPCRequestsSlow", "c");
   EXPECT_THAT(scene.run(10min), IsEmpty());
-  scene.resolve("HighLatency", "b");
+  scene.resolve("etcdGRPCRequestsSlow", "b");
   EXPECT_THAT(scene.run(10min), IsEmpty());
   // It lasts for long, but is not known to be a problem of its own.
   scene.resolve("MemberHung", "a");
   EXPECT_THAT(scene.run(1min), ElementsAre("slack resolved resolved: MemberHung/a-"));
-  EXPECT_THAT(scene.run(2min), ElementsAre("slack firing new: HighLatency/c"));
+  EXPECT_THAT(scene.run(2min), ElementsAre("slack firing new: etcdGRPCRequestsSlow/c"));
 }
 
 TEST(IncidentMessages, TheEndOfAProblemThatReturnedIsSentWhenItLasts) {
