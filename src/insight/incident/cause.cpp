@@ -131,6 +131,15 @@ CauseEvidence evidence_of(const Occurrence& occurrence) {
       .at = occurrence.at};
 }
 
+// A member does not fail because of the disk, the CPU or the load of another one.
+bool is_elsewhere(const Occurrence& occurrence, const model::IncidentEffect& effect) {
+  if (effect.subject.empty() || occurrence.member.empty() || occurrence.member == effect.subject)
+    return false;
+  const auto* const rule = alert::find_rule(effect.rule);
+  return rule != nullptr && occurrence.cause != CauseKind::kNetwork &&
+         (rule->topic == alert::Topic::kLostMember || rule->topic == alert::Topic::kFewerMembers);
+}
+
 // A cause precedes its effect, and is not the effect itself.
 bool can_be_cause(const Occurrence& occurrence, const IncidentPast& past) {
   // Values are read only once in a while, and a diagnosis needs a minute of them.
@@ -139,7 +148,7 @@ bool can_be_cause(const Occurrence& occurrence, const IncidentPast& past) {
   const bool is_outage = occurrence.cause == CauseKind::kMember;
   return occurrence.at <= past.recorded.at + seen_late && !is_outage &&
          !is_of_monitor(occurrence) && !model::is_symptom(occurrence.cause) &&
-         occurrence.event_type != "alert_firing";
+         occurrence.event_type != "alert_firing" && !is_elsewhere(occurrence, past.incident.effect);
 }
 
 std::optional<Diagnosis> first_change_as_cause(const IncidentPast& past) {
@@ -191,6 +200,8 @@ std::vector<std::string> outage_events() {
 }
 
 bool can_be_measured(const model::IncidentEffect& effect) {
+  // The data may have differed long before a check compared it.
+  if (effect.level == model::Impact::kWrongData) return false;
   if (effect.level >= model::Impact::kSlow) return true;
   if (alert::kind_of(effect.rule, effect.subject) != ProblemKind::kOther) return true;
   const auto* const rule = alert::find_rule(effect.rule);

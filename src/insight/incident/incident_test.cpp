@@ -123,6 +123,28 @@ TEST(IncidentCause, IsTheValueThatChangedFirst) {
   EXPECT_EQ(scene.cause().text, "It expires in 9 days.");
 }
 
+TEST(IncidentCause, IsNoValueThatCannotExplainIt) {
+  using enum model::Impact;
+  const struct {
+    const char* rule;
+    const char* subject;
+    model::Impact level;
+    bool is_explained;
+  } table[] = {{"HighLatency", "m2", kSlow, true},
+               {"CrashLoop", "m1", kSomeFail, true},
+               {"CrashLoop", "m2", kSomeFail, false},
+               {"DataDivergence", "m1", kWrongData, false}};
+  RecordedSeries disk{.metric = Metric::kWalFsyncP99, .member = "m1", .step = 10s, .values = {}};
+  for (int i = 0; i < 1080; ++i) disk.values.push_back(i < 1030 ? 0.003 + 0.0001 * (i % 7) : 0.26);
+  for (const auto& row : table) {
+    Scene scene;
+    scene.incident.effect = {
+        .level = row.level, .rule = row.rule, .subject = row.subject, .since = kOutageBegan};
+    scene.recorded.series = {disk};
+    EXPECT_EQ(scene.cause().is_known(), row.is_explained) << row.rule << ' ' << row.subject;
+  }
+}
+
 TEST(IncidentCause, IsNotAMemberThatIsDownUnlessThatExplainsIt) {
   struct Case {
     const char* rule;
