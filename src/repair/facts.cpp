@@ -39,9 +39,10 @@ bool is_busy_leader(const model::ClusterView& view, const model::MemberAssessmen
 
 // Linearizable reads through all members wait for the leader.
 bool is_about_busy_leader(const model::ClusterView& view, const model::Verdict& verdict) {
+  const bool stalls =
+      verdict.check == Check::kBackendBusy || verdict.check == Check::kMemberFlapping;
   return verdict.check == Check::kReadFailing ||
-         (verdict.check == Check::kBackendBusy && !verdict.member.none() &&
-          view.assessment.leader.leader == verdict.member);
+         (stalls && !verdict.member.none() && view.assessment.leader.leader == verdict.member);
 }
 
 bool is_down(const model::MemberAssessment& member) {

@@ -109,6 +109,18 @@ TEST(Facts, TellABusyLeaderFromABusyFollower) {
   EXPECT_THAT(find_obstacle(hung, kCheckedAt), HasSubstr("m1 is hung"));
 }
 
+TEST(Facts, OnlyALeaderThatKeepsStallingCanBeRelievedOfItsRole) {
+  for (const std::size_t stalls : {0U, 1U}) {
+    auto view = healthy_view();
+    view.assessment.verdicts = {{.check = model::Check::kMemberFlapping,
+                                 .severity = model::Severity::kWarning,
+                                 .member = view.assessment.members[stalls].id,
+                                 .summary = "It has stalled."}};
+    EXPECT_EQ(find_obstacles(view, kCheckedAt).front().reason,
+              stalls == 0 ? Wait::kBusyLeader : Wait::kFault);
+  }
+}
+
 TEST(Facts, IgnoreTheLastAnswerOfADeadMember) {
   auto state = test::fragmented(5);
   state.members[0].up = false;

@@ -401,7 +401,10 @@ TEST(FailingReads, AreNotForgottenWhenTheMemberMissesAPulse) {
     for (int second = 0; second < 30; ++second) {
       cluster["b"].mode = second % 4 == 0 ? mode : Mode::kUp;
       cluster.run(1);
-      ASSERT_EQ(cluster.problems(), "ReadFailing(b)") << second;
+      const bool keeps_stalling = mode == Mode::kBusy && second >= 12;
+      ASSERT_EQ(cluster.problems(),
+                keeps_stalling ? "MemberFlapping(b) ReadFailing(b)" : "ReadFailing(b)")
+          << second;
     }
   }
 }

@@ -22,6 +22,9 @@ constexpr std::size_t kFailuresAsLoop = 3;
 constexpr minutes kShortOutage{1};
 // Two short outages, at most kShortOutage apart, are enough if they last this long together.
 constexpr std::chrono::seconds kTwoOutages{45};
+// A compaction or a backup may block a member once. So many stalls in so short a time are a fault.
+constexpr std::size_t kManyStalls = 4;
+constexpr minutes kStallWindow{2};
 // Seconds. process_start_time is computed from the host's wall clock, whose corrections move it
 // slightly without a restart.
 constexpr double kSameStart = 2.0;
@@ -227,6 +230,19 @@ void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& 
   std::erase_if(outages, [now](const ShortOutage& old) { return now - old.began >= kWindow; });
 }
 
+// A member with a slow disk or too little CPU stalls for seconds, and answers in between.
+void remember_stalls(SteadyTime now, MemberMemory& member) {
+  auto& stalls = member.stalls;
+  const auto since = member.reach.since;
+  if (member.reach.reach == Reach::kBackendBusy && (stalls.empty() || stalls.back() != since))
+    stalls.push_back(since);
+  std::erase_if(stalls, [now](SteadyTime at) { return now - at >= kStallWindow; });
+}
+
+bool keeps_stalling(const MemberMemory& member, SteadyTime now) {
+  return member.stalls.size() >= kManyStalls && now - member.stalls.back() < kLinksSettle;
+}
+
 bool are_too_many(const std::vector<ShortOutage>& outages, SteadyTime now) {
   if (outages.size() != 2) return outages.size() >= kFailuresAsLoop;
   const auto pause = outages.back().began - *outages.front().ended;
@@ -251,7 +267,8 @@ void report_failures(const CheckContext& context, const Subject& subject,
                      const MemberMemory& member, VerdictCollector& verdicts) {
   const auto& starts = member.starts.recent;
   const auto& outages = member.outages;
-  if (starts.empty() && outages.empty()) return;
+  const bool stalls = keeps_stalling(member, context.input.now);
+  if (starts.empty() && outages.empty() && !stalls) return;
   const auto name = context.input.name_of(subject);
   const auto add = [&](Check check, std::string summary, SteadyTime since) {
     verdicts.add({check,
@@ -281,6 +298,14 @@ void report_failures(const CheckContext& context, const Subject& subject,
         starts.size() + 1 >= outages.size() || std::ranges::all_of(outages, &ShortOutage::refused);
     add(restarts ? Check::kCrashLoop : Check::kMemberFlapping,
         has(restarts ? "gone down" : "stopped responding", outages.size()), first);
+  } else if (stalls) {
+    verdicts.add({Check::kMemberFlapping, Severity::kWarning, subject.facts->entry.id,
+                  subject.label,
+                  fmt::format("{} has stalled {} within {} minutes.", name,
+                              how_often(member.stalls.size()), kStallWindow.count()),
+                  "Each time, /metrics responded but Status did not. The usual causes are a slow "
+                  "disk and too little CPU.",
+                  member.stalls.front()});
   } else if (!starts.empty()) {
     add(Check::kMemberRestarted, has("restarted", starts.size()), starts.front());
   }
@@ -295,6 +320,7 @@ void report_stability(const CheckContext& context, VerdictCollector& verdicts) {
     report_learner(context, i, members[i].learner, verdicts);
     if (!subject.listed) continue;
     remember_outages(context, i, members[i]);
+    remember_stalls(context.input.now, members[i]);
     report_failures(context, subject, members[i], verdicts);
   }
 }

@@ -151,5 +151,37 @@ TEST(CutLink, SaysWhichRequestsFail) {
   }
 }
 
+TEST(Stability, AMemberThatStallsAgainAndAgainIsFlapping) {
+  const struct {
+    const char* name;
+    int stalls;
+    int pause;  ///< seconds
+    bool defragments;
+    bool flaps;
+  } table[] = {{"a slow disk", 4, 10, false, true},
+               {"a backup and a hash check", 3, 10, false, false},
+               {"compactions", 6, 60, false, false},
+               {"defragmentations", 4, 10, true, false}};
+  for (const auto& row : table) {
+    TestCluster cluster(3);
+    cluster.run(30);
+    cluster["b"].defragmenting = row.defragments;
+    for (int i = 0; i < row.stalls; ++i) {
+      cluster["b"].mode = Mode::kUp;
+      cluster.run(row.pause);
+      cluster["b"].mode = Mode::kBusy;
+      cluster.run(3);
+    }
+    cluster["b"].mode = Mode::kUp;
+    cluster.run(2);
+    ASSERT_EQ(cluster.has(Check::kMemberFlapping, "b"), row.flaps) << row.name;
+    if (!row.flaps) continue;
+    EXPECT_THAT(cluster.verdict(Check::kMemberFlapping, "b").summary,
+                testing::EndsWith("has stalled 4 times within 2 minutes."));
+    cluster.run(10);
+    EXPECT_EQ(cluster.problems(), "");
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

@@ -135,6 +135,7 @@ struct MemberMemory {
   PageMemory page;
   StartMemory starts;
   std::vector<ShortOutage> outages;  ///< of the last 15 minutes, oldest first (stability.cpp)
+  std::vector<SteadyTime> stalls;    ///< when its database became busy recently (stability.cpp)
   ElectionCounter elections;
   LearnerMemory learner;
   std::optional<EarlierDivergence> earlier_divergence;
