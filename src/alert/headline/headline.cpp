@@ -484,7 +484,8 @@ void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {
   const auto problem = problem_of(alert, nullptr);
   effect.level = std::max(effect.level, level_of(problem));
   const auto before = kind_of(effect.rule, effect.subject);
-  if (!effect.rule.empty() && problem.kind >= before) {
+  const bool is_only_slow = level_of(problem) == Impact::kSlow && effect.level > Impact::kSlow;
+  if (!effect.rule.empty() && (problem.kind >= before || is_only_slow)) {
     if (effect.rule == alert.rule) continue_effect(alert.pending_since, effect);
     return;
   }

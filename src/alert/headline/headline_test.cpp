@@ -436,6 +436,17 @@ TEST(IncidentHeadline, IsThatOfItsOwnAlerts) {
   EXPECT_EQ(headline_of(model::Incident{}, firing, &cluster.view).text, "Requests are slow.");
 }
 
+TEST(IncidentHeadline, SlowRequestsDoNotHideFailedOnes) {
+  const ClusterState cluster;
+  for (const auto& [first, shown] :
+       {std::pair("MemberFlapping", "MemberFlapping"), {"etcdHighFsyncDurations", "HighLatency"}}) {
+    model::IncidentEffect effect;
+    add_effect(cluster.alert_of(first, kWarning, "infra1", 9min), effect);
+    add_effect(cluster.alert_of("HighLatency", kWarning, "infra2", 3min), effect);
+    EXPECT_EQ(effect.rule, shown);
+  }
+}
+
 TEST(IncidentHeadline, DoesNotCountTheTimeBetweenTwoOutages) {
   const ClusterState cluster;
   const auto now = cluster.scene.now.wall;
