@@ -46,7 +46,11 @@ LinkState reported_state(const JudgeInput& input, const MemberMemory& from,
     return LinkState::kUnknown;
   const bool comparable = from.page.previous_at && settled_at(from.reach, *from.page.previous_at) &&
                           settled_at(to.reach, *from.page.previous_at);
-  if (is_active(find_peer(from.page.peers, to.id))) {
+  // After a late failure of one request, etcd counts the peer as inactive until it opens a new
+  // stream, although the present ones work.
+  const bool receives = comparable && grew(from.page, to.id, &Peer::received_bytes_total) &&
+                        !failures_grew(from.page, to.id);
+  if (receives || is_active(find_peer(from.page.peers, to.id))) {
     return comparable && failures_grew(from.page, to.id) ? LinkState::kSuspect : LinkState::kUp;
   }
   const auto quiet = std::ranges::find(from.page.inactive, to.id, &InactivePeer::id);

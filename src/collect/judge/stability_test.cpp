@@ -131,6 +131,19 @@ TEST(CutLink, IsNotTheSilenceOfStreamsAfterANetworkOutage) {
   EXPECT_EQ(cluster.problems(), "Partition()") << "TCP has retransmitted by now";
 }
 
+// After a late failure of one request, etcd counts the peer as inactive until it opens a new
+// stream.
+TEST(CutLink, IsNoLinkThatCarriesRaftMessages) {
+  TestCluster cluster(3);
+  cluster.run(40);
+  cluster["c"].counted_inactive = TestCluster::id("a");
+  for (int second = 0; second < 60; ++second) {
+    cluster.run(1);
+    ASSERT_EQ(cluster.problems(), "") << second;
+  }
+  EXPECT_FALSE(cluster.assessment.partition.suspected);
+}
+
 TEST(CutLink, SaysWhichRequestsFail) {
   const struct {
     const char* from;

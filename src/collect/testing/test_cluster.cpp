@@ -270,7 +270,8 @@ void TestCluster::scrape(SimMember& member, MemberFacts& facts) {
     peer.id = other.entry.id;
     const bool alive =
         other.mode != Mode::kDead && (counts_cut_peers_active || other.mode != Mode::kStopped);
-    const bool active = alive && (counts_cut_peers_active || !cuts_.contains(link));
+    const bool active = alive && other.entry.id != member.counted_inactive &&
+                        (counts_cut_peers_active || !cuts_.contains(link));
     if (peer.active.value_or(0) > 0 && !active) ++peer.disconnected_total;
     peer.active = active ? 1 : 0;
     peer.rtt_sum_seconds = peer.rtt_count.value_or(0) * other.round_trip;

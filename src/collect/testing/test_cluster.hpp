@@ -43,7 +43,8 @@ struct SimMember {
   std::pair<MemberId, ClusterId> other_member;  ///< answers at its address instead
   bool metrics = true;                          ///< /metrics can be read
   double watchers = 0;
-  bool disk_stuck = false;  ///< it receives raft messages, but answers none
+  bool disk_stuck = false;      ///< it receives raft messages, but answers none
+  MemberId counted_inactive{};  ///< a peer that its /metrics always shows as inactive
   int silent_steps = 0;
   double round_trip = 0.0005;                     ///< of the probes from its peers, in seconds
   model::MetricValues values = healthy_values();  ///< what its metrics and the probes measure
