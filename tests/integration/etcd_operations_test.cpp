@@ -272,7 +272,7 @@ TEST_P(EtcdOperations, ALoginThatTimesOutIsRepeatedAtTheNextEndpoint) {
   auto channel = logged_in(cluster, "root", "secret");
   std::swap(channel.endpoints[0], channel.endpoints[hung]);
   cluster.stop(hung);
-  BlockingClient etcd(std::move(channel));
+  BlockingClient etcd(channel);
   const auto list = etcd(Membership(etcd.connection()).list(Consistency::kLinearizable, in_time()));
   EXPECT_TRUE(list) << list.error().message;
   cluster.cont(hung);

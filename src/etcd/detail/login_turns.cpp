@@ -21,6 +21,7 @@ LoginTurns::Turn::~Turn() {
 }
 
 Task<bool> LoginTurns::wait(std::string address, const std::string& token, Deadline deadline) {
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): another login changes `token`
   const auto before = token;
   while (!in_progress_.empty() && token == before) {
     const auto now = std::chrono::steady_clock::now();
