@@ -313,7 +313,7 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
      kDefragments},
     {"Wait until it has finished", kDefragments},
     {"Check the log of {s3} to see why etcd keeps exiting", &restarts},
-    {"Check whether the network link of {s3} keeps going down, or its host is pausing or "
+    {"Check whether the network link of {s3} keeps going down, its disk stalls, or its host is "
      "overloaded",
      &has_failed},
     {"Bring {s3} back first if you can", kIsDown},

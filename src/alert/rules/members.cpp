@@ -87,8 +87,8 @@ std::vector<Rule> member_rules() {
                             "Requests to it failed repeatedly for {lasted}."}},
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} is stable again. It was flapping for {duration}."},
-       .next = on_member("Check whether the network link of {member} keeps going down, or its host "
-                         "is pausing or overloaded. Do not restart any other member.",
+       .next = on_member("Check whether the network link of {member} keeps going down, its disk "
+                         "stalls, or its host is overloaded. Do not restart any other member.",
                          "ip -s link; vmstat 1 3"),
        .chart = only(Metric::kUp),
        .relations = {.sign = Sign::kMissing,

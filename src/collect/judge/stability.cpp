@@ -1,6 +1,7 @@
 // Restarts, members that fail repeatedly, and learners that do not catch up.
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -25,6 +26,8 @@ constexpr std::chrono::seconds kTwoOutages{45};
 // A compaction or a backup may block a member once. So many stalls in so short a time are a fault.
 constexpr std::size_t kManyStalls = 4;
 constexpr minutes kStallWindow{2};
+// A member that lacks changes and applies none of them for this long has stalled: two pulses.
+constexpr std::chrono::milliseconds kNoProgress{1'500};
 // Seconds. process_start_time is computed from the host's wall clock, whose corrections move it
 // slightly without a restart.
 constexpr double kSameStart = 2.0;
@@ -230,17 +233,46 @@ void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& 
   std::erase_if(outages, [now](const ShortOutage& old) { return now - old.began >= kWindow; });
 }
 
-// A member with a slow disk or too little CPU stalls for seconds, and answers in between.
-void remember_stalls(SteadyTime now, MemberMemory& member) {
-  auto& stalls = member.stalls;
-  const auto since = member.reach.since;
-  if (member.reach.reach == Reach::kBackendBusy && (stalls.empty() || stalls.back() != since))
-    stalls.push_back(since);
-  std::erase_if(stalls, [now](SteadyTime at) { return now - at >= kStallWindow; });
+// While a member waits for its write-ahead log, it still answers Status, but applies nothing.
+void remember_progress(const CheckContext& context, std::size_t i, StallMemory& stalls) {
+  const auto& input = context.input;
+  const auto applied = input.subjects[i].facts->status->raft_applied_index;
+  if (std::exchange(stalls.applied, applied) != applied) {
+    stalls.behind_since.reset();
+    stalls.continues = false;
+  }
+  bool is_behind = false;
+  for (std::size_t other = 0; other < input.subjects.size(); ++other) {
+    const auto& subject = input.subjects[other];
+    is_behind |= subject.listed &&
+                 has_fresh_status(input, subject, context.memory.members[other]) &&
+                 subject.facts->status->raft_applied_index > applied;
+  }
+  if (is_behind) {
+    stalls.behind_since = stalls.behind_since.value_or(input.now);
+  } else {
+    stalls.behind_since.reset();
+    stalls.continues = false;
+  }
 }
 
-bool keeps_stalling(const MemberMemory& member, SteadyTime now) {
-  return member.stalls.size() >= kManyStalls && now - member.stalls.back() < kLinksSettle;
+// A member with a slow disk or too little CPU stalls for seconds, and works in between.
+void remember_stalls(const CheckContext& context, std::size_t i, MemberMemory& member) {
+  const auto now = context.input.now;
+  const auto& subject = context.input.subjects[i];
+  auto& stalls = member.stalls;
+  bool is_stalled = member.reach.reach == Reach::kBackendBusy;
+  if (has_fresh_status(context.input, subject, member)) {
+    remember_progress(context, i, stalls);
+    is_stalled = subject.voter && stalls.behind_since &&
+                 subject.facts->status->sent - *stalls.behind_since >= kNoProgress;
+  }
+  if (is_stalled && !std::exchange(stalls.continues, true)) stalls.recent.push_back(now);
+  std::erase_if(stalls.recent, [now](SteadyTime at) { return now - at >= kStallWindow; });
+}
+
+bool keeps_stalling(const StallMemory& stalls, SteadyTime now) {
+  return stalls.recent.size() >= kManyStalls && now - stalls.recent.back() < kLinksSettle;
 }
 
 bool are_too_many(const std::vector<ShortOutage>& outages, SteadyTime now) {
@@ -267,7 +299,7 @@ void report_failures(const CheckContext& context, const Subject& subject,
                      const MemberMemory& member, VerdictCollector& verdicts) {
   const auto& starts = member.starts.recent;
   const auto& outages = member.outages;
-  const bool stalls = keeps_stalling(member, context.input.now);
+  const bool stalls = keeps_stalling(member.stalls, context.input.now);
   if (starts.empty() && outages.empty() && !stalls) return;
   const auto name = context.input.name_of(subject);
   const auto add = [&](Check check, std::string summary, SteadyTime since) {
@@ -302,10 +334,10 @@ void report_failures(const CheckContext& context, const Subject& subject,
     verdicts.add({Check::kMemberFlapping, Severity::kWarning, subject.facts->entry.id,
                   subject.label,
                   fmt::format("{} has stalled {} within {} minutes.", name,
-                              how_often(member.stalls.size()), kStallWindow.count()),
-                  "Each time, /metrics responded but Status did not. The usual causes are a slow "
-                  "disk and too little CPU.",
-                  member.stalls.front()});
+                              how_often(member.stalls.recent.size()), kStallWindow.count()),
+                  "Each time, it was running, but did not answer Status or apply changes. The "
+                  "usual causes are a slow disk, too little CPU and packet loss.",
+                  member.stalls.recent.front()});
   } else if (!starts.empty()) {
     add(Check::kMemberRestarted, has("restarted", starts.size()), starts.front());
   }
@@ -320,7 +352,7 @@ void report_stability(const CheckContext& context, VerdictCollector& verdicts) {
     report_learner(context, i, members[i].learner, verdicts);
     if (!subject.listed) continue;
     remember_outages(context, i, members[i]);
-    remember_stalls(context.input.now, members[i]);
+    remember_stalls(context, i, members[i]);
     report_failures(context, subject, members[i], verdicts);
   }
 }

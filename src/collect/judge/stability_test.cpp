@@ -196,5 +196,37 @@ TEST(Stability, AMemberThatStallsAgainAndAgainIsFlapping) {
   }
 }
 
+TEST(Stability, AMemberThatAnswersButAppliesNothingHasStalled) {
+  const struct {
+    const char* name;
+    int seconds;  ///< of each of the four stalls
+    bool has_writes;
+    bool then_busy;
+    const char* stalls;
+  } table[] = {{"a slow write-ahead log", 4, true, false, "4 times"},
+               {"the commit of the database waits too", 4, true, true, "4 times"},
+               {"it is behind for a moment", 2, true, false, nullptr},
+               {"an idle cluster", 4, false, false, nullptr}};
+  for (const auto& row : table) {
+    TestCluster cluster(3);
+    cluster.run(30);
+    for (int i = 0; i < 4; ++i) {
+      cluster.run(5);
+      for (const auto* name : {"a", "c"}) cluster[name].applied += row.has_writes ? 1U : 0U;
+      cluster.run(row.seconds);
+      for (const auto mode : {Mode::kBusy, Mode::kUp}) {
+        cluster["b"].mode = mode;
+        if (row.then_busy) cluster.run(2);
+      }
+      cluster["b"].applied = cluster["a"].applied;
+    }
+    ASSERT_EQ(cluster.has(Check::kMemberFlapping, "b"), row.stalls != nullptr) << row.name;
+    if (row.stalls == nullptr) continue;
+    EXPECT_THAT(cluster.verdict(Check::kMemberFlapping, "b").summary,
+                testing::HasSubstr(row.stalls))
+        << row.name;
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

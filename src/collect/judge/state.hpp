@@ -10,6 +10,7 @@
 
 #include "collect/judge/judge.hpp"
 #include "collect/judge/link_memory.hpp"
+#include "collect/judge/outage_memory.hpp"
 #include "collect/judge/pending_verdicts.hpp"
 #include "collect/judge/start_memory.hpp"
 #include "model/event.hpp"
@@ -94,13 +95,6 @@ struct ElectionCounter {
   std::uint32_t pages = 0;
 };
 
-/// A time of less than a minute in which a member did not work.
-struct ShortOutage {
-  SteadyTime began;
-  std::optional<SteadyTime> ended;
-  bool refused = false;  ///< its host refused connections, so its process had ended
-};
-
 /// Progress of a learner.
 struct LearnerMemory {
   std::optional<SteadyTime> caught_up_since;
@@ -135,7 +129,7 @@ struct MemberMemory {
   PageMemory page;
   StartMemory starts;
   std::vector<ShortOutage> outages;  ///< of the last 15 minutes, oldest first (stability.cpp)
-  std::vector<SteadyTime> stalls;    ///< when its database became busy recently (stability.cpp)
+  StallMemory stalls;
   ElectionCounter elections;
   LearnerMemory learner;
   std::optional<EarlierDivergence> earlier_divergence;

@@ -60,6 +60,16 @@ def stalled_disk(stage):
         stage.follow_advice(fault)
 
 
+@story()
+def disk_keeps_stalling(stage):
+    member = stage.follower()
+    with stage.fault("disk", member, news=member.name):
+        for _ in range(10):
+            with delayed_syncs(member, 1000):
+                time.sleep(5)
+            time.sleep(7)
+
+
 @story(overlaps=True)
 def little_cpu(stage):
     """As a CPU limit throttles a container: the process runs for a small part of each period."""

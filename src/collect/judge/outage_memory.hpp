@@ -1,0 +1,27 @@
+// collect/judge/outage_memory.hpp: the short failures of a member (stability.cpp).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/clock.hpp"
+
+namespace etcdmon::collect {
+
+/// A time of less than a minute in which a member did not work.
+struct ShortOutage {
+  SteadyTime began;
+  std::optional<SteadyTime> ended;
+  bool refused = false;  ///< its host refused connections, so its process had ended
+};
+
+/// Times of some seconds in which a member ran, but could not serve requests.
+struct StallMemory {
+  std::vector<SteadyTime> recent;  ///< when they were noticed, oldest first
+  bool continues = false;          ///< the last one has not ended
+  std::uint64_t applied = 0;
+  std::optional<SteadyTime> behind_since;  ///< when another member had applied more than that
+};
+
+}  // namespace etcdmon::collect
