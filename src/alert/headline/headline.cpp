@@ -271,8 +271,14 @@ class Problems {
   bool is_critical_ = false;
 };
 
+// The lowest one decides a headline.
+auto place_of(ProblemKind kind, Impact level) {
+  return std::tuple(std::min(kind, ProblemKind::kReadsSlow), level <= Impact::kSlow, kind);
+}
+
 bool comes_before(const Problem& a, const Problem& b) {
-  if (a.kind != b.kind) return a.kind < b.kind;
+  const auto place = [](const Problem& one) { return place_of(one.kind, level_of(one)); };
+  if (place(a) != place(b)) return place(a) < place(b);
   const auto rank = [](const Problem& problem) {
     const auto until = problem.until.value_or(WallTime::max());
     return std::tuple(problem.severity, level_of(problem), problem.fires,
@@ -484,8 +490,8 @@ void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {
   const auto problem = problem_of(alert, nullptr);
   effect.level = std::max(effect.level, level_of(problem));
   const auto before = kind_of(effect.rule, effect.subject);
-  const bool is_only_slow = level_of(problem) == Impact::kSlow && effect.level > Impact::kSlow;
-  if (!effect.rule.empty() && (problem.kind >= before || is_only_slow)) {
+  if (!effect.rule.empty() && place_of(problem.kind, level_of(problem)) >=
+                                  place_of(before, impact_of(effect.rule, effect.subject))) {
     if (effect.rule == alert.rule) continue_effect(alert.pending_since, effect);
     return;
   }

@@ -436,14 +436,26 @@ TEST(IncidentHeadline, IsThatOfItsOwnAlerts) {
   EXPECT_EQ(headline_of(model::Incident{}, firing, &cluster.view).text, "Requests are slow.");
 }
 
-TEST(IncidentHeadline, SlowRequestsDoNotHideFailedOnes) {
-  const ClusterState cluster;
-  for (const auto& [first, shown] :
-       {std::pair("MemberFlapping", "MemberFlapping"), {"etcdHighFsyncDurations", "HighLatency"}}) {
-    model::IncidentEffect effect;
-    add_effect(cluster.alert_of(first, kWarning, "infra1", 9min), effect);
-    add_effect(cluster.alert_of("HighLatency", kWarning, "infra2", 3min), effect);
-    EXPECT_EQ(effect.rule, shown);
+TEST(Headline, SlowRequestsDoNotHideFailedOnes) {
+  const struct {
+    const char* first;
+    const char* second;
+    const char* shown;
+  } table[] = {{"MemberFlapping", "HighLatency", "MemberFlapping"},
+               {"HighLatency", "MemberFlapping", "MemberFlapping"},
+               {"etcdHighFsyncDurations", "HighLatency", "HighLatency"}};
+  for (const auto& [first, second, shown] : table) {
+    SCOPED_TRACE(std::string(first) + ", then " + second);
+    const ClusterState cluster;
+    model::Incident incident;
+    std::vector<model::AlertPtr> firing;
+    for (const auto* rule : {first, second}) {
+      firing.push_back(std::make_shared<const model::Alert>(cluster.alert_of(rule, kWarning, "a")));
+      add_effect(*firing.back(), incident.effect);
+    }
+    EXPECT_EQ(incident.effect.rule, shown);
+    EXPECT_EQ(headline_of(incident, firing, nullptr).text,
+              headline_of(cluster.alert_of(shown, kWarning, "a"), nullptr).text);
   }
 }
 
