@@ -240,7 +240,11 @@ bool has_no_member(const model::ClusterView& view) {
 bool is_quorum_in_doubt(const model::ClusterView& view) {
   const auto& quorum = view.assessment.quorum;
   const bool has_leader = view.assessment.leader.leader.has_value();
-  return !quorum.has_quorum && (quorum.available < quorum.quorum_size || !has_leader);
+  // A read that succeeded before the leader was lost proves nothing.
+  const bool has_lost_leader = std::ranges::count(view.assessment.verdicts, model::Check::kNoLeader,
+                                                  &model::Verdict::check) > 0;
+  if (quorum.has_quorum) return *quorum.has_quorum && has_lost_leader;
+  return quorum.available < quorum.quorum_size || !has_leader;
 }
 
 // The other members need so long to show whether a silent one works.
