@@ -218,7 +218,7 @@ std::optional<Diagnosis> find_direct_cause(const IncidentPast& past) {
     return diagnosis;
   const auto& last = missing.front();
   Diagnosis cause{.kind = CauseKind::kMemberDown,
-                  .text = fmt::format("{} went down.", last.subject),
+                  .text = fmt::format("{} stopped responding.", last.subject),
                   .certainty = Certainty::kCertain};
   const auto disk = change_until(past, model::Metric::kDiskFree, last.subject, last.at);
   if (disk && disk->now < kFullDisk) {
@@ -241,7 +241,7 @@ std::optional<Diagnosis> find_direct_cause(const IncidentPast& past) {
                                 .unit = "bytes",
                                 .at = {}});
   } else if (!effect.subject.empty() || (missing.size() == 1 && diagnosis)) {
-    // That a member went down does not explain why it is down.
+    // That a member stopped responding does not explain why it did.
     return diagnosis;
   }
   std::vector<std::string> earlier;
@@ -256,8 +256,7 @@ std::optional<Diagnosis> find_direct_cause(const IncidentPast& past) {
   }
   if (!earlier.empty()) {
     std::ranges::sort(earlier);
-    cause.text += fmt::format(" {} {} already down.", model::join_names(earlier),
-                              earlier.size() == 1 ? "was" : "were");
+    cause.text += fmt::format(" {} had stopped responding earlier.", model::join_names(earlier));
   }
   return cause;
 }

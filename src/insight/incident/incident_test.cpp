@@ -77,7 +77,7 @@ TEST(IncidentCause, NamesTheMembersThatAreDown) {
                    event(20s, "member_down", "m4", "m4 does not answer.")};
   const auto cause = scene.cause();
   EXPECT_EQ(name_of(cause.kind), "member_down");
-  EXPECT_EQ(cause.text, "m3 went down. m2 was already down.");
+  EXPECT_EQ(cause.text, "m3 stopped responding. m2 had stopped responding earlier.");
   ASSERT_EQ(cause.evidence.size(), 2U);
   EXPECT_EQ(cause.evidence[0].text, "m3 refuses connections");
   EXPECT_EQ(cause.evidence[1].at, kOutageBegan - 24h);
@@ -152,7 +152,7 @@ TEST(IncidentCause, IsNotAMemberThatIsDownUnlessThatExplainsIt) {
     const char* text;
   };
   for (const auto& [rule, subject, text] :
-       {Case{"QuorumLost", "", "m3 went down."}, Case{"MemberUnreachable", "m3", ""},
+       {Case{"QuorumLost", "", "m3 stopped responding."}, Case{"MemberUnreachable", "m3", ""},
         Case{"HighLatency", "m1", ""}, Case{"AlarmNospace", "m1", ""}}) {
     Scene scene;
     scene.outages = {event(-3s, "member_down", "m3", "m3 refuses connections.")};
