@@ -182,6 +182,8 @@ TEST_P(Members, ALearnerIsAddedAndPromotedWithoutVerdicts) {
 
 TEST_P(Members, ARemovedMemberIsNoLongerMonitored) {
   EtcdCluster cluster(options());
+  // The others go on naming a removed leader until they notice that it has stopped.
+  if (cluster.leader() != 2) cluster.move_leader(2);
   RecordedMonitor monitor({.endpoints = {cluster.endpoint(0)}});
   monitor.until(all_healthy(3), 10s, "healthy before");
   monitor.clear();

@@ -25,7 +25,7 @@ Condition all_healthy(std::size_t members) {
   return [members](const model::ClusterView& view) {
     const auto& assessment = view.assessment;
     return assessment.healthy.value_or(false) && assessment.members.size() == members &&
-           assessment.leader.leader &&
+           std::ranges::any_of(assessment.members, &model::MemberAssessment::leader) &&
            std::ranges::all_of(
                assessment.members,
                [](const auto& member) { return member.reach == model::Reach::kReachable; }) &&
