@@ -17,8 +17,8 @@ class KnownFailure:
     sometimes: tuple = ()    # fail in this way depending on timing or on the version of etcd
 
     def allows(self, cell, violation):
-        # Another story or another option may lead to the same fault.
-        listed = cell.variant or any(fnmatch(cell.name, pattern) for pattern in (*self.cells, *self.sometimes))
+        names = [cell.name] if cell.seed is None else [cell.name, f"{cell.deployment.name}/{cell.overlap()[0].name}"]
+        listed = any(fnmatch(name, pattern) for name in names for pattern in (*self.cells, *self.sometimes))
         return bool(listed and re.search(self.violation, str(violation)))
 
     def demands(self, cell):

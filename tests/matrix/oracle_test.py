@@ -224,7 +224,9 @@ class KnownFailures(unittest.TestCase):
                 ("plain/member-flaps", {}, [same], []),
                 ("plain/member-flaps", {}, [], []),
                 ("plain/quiet", {}, [same], [str(same)]),
-                ("plain/quiet", {"seed": 1}, [same, other], ["lost: a write"]),
+                ("plain/quiet", {"seed": 6}, [same, other], ["lost: a write"]),  # during member-flaps
+                ("plain/quiet", {"seed": 1}, [same], [str(same)]),
+                ("plain/quiet", {"pair": True}, [same], [str(same)]),
                 ("plain/crash-loop", {"pair": True}, [], [])):
             with self.subTest(name, options=options, violations=violations):
                 self.assertEqual(known.surprises(Cell(name, "3.5", Path(), **options), violations, listed), expected)
