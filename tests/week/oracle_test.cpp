@@ -312,6 +312,15 @@ TEST(Oracle, RequiresAMessageAboutACutLink) {
       IsEmpty());
 }
 
+TEST(Oracle, AcceptsASlowMemberBesideADeadOneOnlyOnce) {
+  const Steps steps{{0s, kStop, 3}, {100s, kSlowDisk, 1}};
+  const std::string slow = "s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).";
+  std::vector<Message> messages{{60s, "s3 of shop is down."}, {300s, slow}};
+  EXPECT_THAT(judge(steps, messages, 500s), Not(Contains(StartsWith("nothing new"))));
+  messages.push_back({400s, slow});
+  EXPECT_THAT(judge(steps, messages, 500s), Contains(StartsWith("nothing new")));
+}
+
 TEST(Oracle, RequiresSeparateMessagesAboutWrongDataAndFailingWrites) {
   const Message differs{600s,
                         "The data of s3 of shop differs from the other members, so its clients may "
