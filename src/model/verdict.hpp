@@ -101,7 +101,7 @@ struct LeaderChange {
   WallTime at;
   SteadyTime at_steady;
   std::string reason;        ///< "old leader infra1 unreachable (refused)"; empty: unknown
-  bool ends_outage = false;  ///< the cluster had no leader for much longer than an election takes
+  bool ends_outage = false;  ///< a leader or quorum was missing for longer than an election takes
 };
 
 struct LeaderAssessment {

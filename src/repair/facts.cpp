@@ -37,7 +37,8 @@ bool is_busy_leader(const model::ClusterView& view, const model::MemberAssessmen
          (member.reach == Reach::kSuspect || member.reach == Reach::kBackendBusy);
 }
 
-// Linearizable reads through all members wait for the leader.
+// Linearizable reads through all members wait for the leader. Whatever makes a leader flap, another
+// one is better.
 bool is_about_busy_leader(const model::ClusterView& view, const model::Verdict& verdict) {
   const bool stalls =
       verdict.check == Check::kBackendBusy || verdict.check == Check::kMemberFlapping;

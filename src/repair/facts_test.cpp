@@ -109,7 +109,7 @@ TEST(Facts, TellABusyLeaderFromABusyFollower) {
   EXPECT_THAT(find_obstacle(hung, kCheckedAt), HasSubstr("m1 is hung"));
 }
 
-TEST(Facts, OnlyALeaderThatKeepsStallingCanBeRelievedOfItsRole) {
+TEST(Facts, AFlappingFollowerIsAFaultButAFlappingLeaderIsBusy) {
   for (const std::size_t stalls : {0U, 1U}) {
     auto view = healthy_view();
     view.assessment.verdicts = {{.check = model::Check::kMemberFlapping,
