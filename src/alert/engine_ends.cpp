@@ -30,6 +30,14 @@ bool has_left(const Alert& alert, const RuleInput& input) {
                               [&id](const auto& one) { return to_hex(one.id) == id->second; });
 }
 
+// After a restart, most rules need some pages of /metrics to find their problem again. A member's
+// first answer shows that it is back, and the first read that the quorum is.
+bool can_judge_at_once(const Rule& rule, const RuleInput& input) {
+  const auto& assessment = input.assessment;
+  return rule.absence || (rule.topic == Topic::kNoQuorum && assessment.quorum.has_quorum == true &&
+                          assessment.leader.leader);
+}
+
 // The rule does not find the problem in this step.
 void note_cleared(AlertRecord& record, Now now) {
   auto& cleared = record.alert.cleared_at;
@@ -124,9 +132,8 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     }
     if (alert.evidence != Evidence::kHidden) alert.evidence = Evidence::kEnding;
     const bool firing = alert.state == AlertState::kFiring;
-    // An alert whose rule cannot be evaluated yet does not resolve. That a member is back shows in
-    // its first answer.
-    if (patient && record->remembered && !(firing && slot.active.rule->absence)) {
+    // An alert whose rule cannot be evaluated yet does not resolve.
+    if (patient && record->remembered && !(firing && can_judge_at_once(*slot.active.rule, input))) {
       if (firing) (void)may_continue(*record, slot, input);
       due_.built_in = std::min(due_.built_in, patient_until_);
       return false;
