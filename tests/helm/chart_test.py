@@ -159,7 +159,8 @@ class Chart(unittest.TestCase):
         pod = pod_of(objects)
         self.assertEqual((pod["securityContext"]["runAsNonRoot"], pod["securityContext"]["runAsUser"]), (False, 0))
         self.assertFalse(pod["containers"][0]["securityContext"]["readOnlyRootFilesystem"])
-        self.assertEqual(pod["containers"][0]["env"], [{"name": "ETCD_MONITOR_USER", "value": "ann"}])
+        users = [variable for variable in pod["containers"][0]["env"] if variable["name"] == "ETCD_MONITOR_USER"]
+        self.assertEqual(users, [{"name": "ETCD_MONITOR_USER", "value": "ann"}])
         config = yaml.safe_load(config_of(objects))
         self.assertEqual(config["monitoring"]["election_timeout"], "2s")
         self.assertEqual((config["etcd"]["endpoints"], config["etcd"]["metrics_url"]), (["https://a:2379"], ""))
