@@ -26,6 +26,7 @@ constexpr std::chrono::seconds kTwoOutages{45};
 // A compaction or a backup may block a member once. So many stalls in so short a time are a fault.
 constexpr std::size_t kManyStalls = 4;
 constexpr minutes kStallWindow{2};
+constexpr std::chrono::seconds kLongestCalm{30};
 // A member that lacks changes and applies none of them for this long has stalled: two pulses.
 constexpr std::chrono::milliseconds kNoProgress{1'500};
 // Seconds. process_start_time is computed from the host's wall clock, whose corrections move it
@@ -271,8 +272,12 @@ void remember_stalls(const CheckContext& context, std::size_t i, MemberMemory& m
   std::erase_if(stalls.recent, [now](SteadyTime at) { return now - at >= kStallWindow; });
 }
 
+// Until the next stall is overdue, so that the headline does not change between two of them.
 bool keeps_stalling(const StallMemory& stalls, SteadyTime now) {
-  return stalls.recent.size() >= kManyStalls && now - stalls.recent.back() < kLinksSettle;
+  const auto& recent = stalls.recent;
+  if (recent.size() < kManyStalls) return false;
+  const auto interval = (recent.back() - recent.front()) / (std::ssize(recent) - 1);
+  return now - recent.back() < std::clamp<Duration>(interval * 3 / 2, kLinksSettle, kLongestCalm);
 }
 
 bool are_too_many(const std::vector<ShortOutage>& outages, SteadyTime now) {

@@ -192,6 +192,8 @@ TEST(Stability, AMemberThatStallsAgainAndAgainIsFlapping) {
     EXPECT_THAT(cluster.verdict(Check::kMemberFlapping, "b").summary,
                 testing::EndsWith("has stalled 4 times within 2 minutes."));
     cluster.run(10);
+    EXPECT_EQ(cluster.problems(), "MemberFlapping(b)") << "the next stall is only just due";
+    cluster.run(10);
     EXPECT_EQ(cluster.problems(), "");
   }
 }
