@@ -89,6 +89,7 @@ class Patient {
 
 // resources.cpp: disks, CPU, and what keeps them busy.
 void add_stalled_disks(const Patient& patient, Candidates& candidates);
+void add_disk_pause(const Patient& patient, std::size_t member, Candidates& candidates);
 void add_slow_resources(const Patient& patient, Candidates& candidates);
 // network.cpp
 void add_slow_network(const Patient& patient, Candidates& candidates);

@@ -73,6 +73,10 @@ void lose_third(Scene& scene, Reach reach, Cause cause) {
   scene.assessment.members[2].presence = model::Presence::kDown;
 }
 
+void pause_disk_of_second(Scene& scene) {
+  scene.members[1].recent.syncs->p99 = 4.5;
+}
+
 void stall_first(Scene& scene) {
   scene.members[0].recent.since_last_sync = {
       .lasted = 10s, .received_bytes = 6000, .sent_bytes = 700};
@@ -128,6 +132,17 @@ TEST(Diagnosis, TellsDisksFromCpu) {
        {{}, {.sync = 480}, {}},
        [](Scene& s) { s.members[1].recent.syncs->count = 1; },
        ""},
+      {"a few syncs take seconds", kWell, &pause_disk_of_second, "disk possible infra2",
+       "The p99 fsync latency is 4.5 s on infra2"},
+      {"they explain that a member keeps stalling", kWell,
+       [](Scene& s) {
+         pause_disk_of_second(s);
+         s.verdict(model::Check::kMemberFlapping, model::Severity::kWarning, "infra2");
+         s.assessment.verdicts.back().member = s.assessment.members[1].id;
+       },
+       "disk possible infra2", "stalls at times", "MemberFlapping", "infra2"},
+      {"but not that another one is down", kWell, &pause_disk_of_second, "", "",
+       "MemberUnreachable", "infra3"},
       {"a slow disk does not explain that the majority is gone",
        {{}, {.sync = 480}, {}},
        [](Scene& s) {

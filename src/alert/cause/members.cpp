@@ -39,6 +39,7 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
         "restarted");
     return;
   }
+  if (is_flapping(patient, member)) add_disk_pause(patient, member, candidates);
   if (judged.reach != model::Reach::kUnreachable && judged.reach != model::Reach::kHung) return;
   const bool is_silent = judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable;
   if (judged.presence == model::Presence::kWorks) {

@@ -40,6 +40,8 @@ constexpr double kBusyCores = 0.7;
 // The work of clients explains a slow disk or process, and so must outweigh them.
 constexpr int kExplainsOthers = 6;
 
+// Seconds. Longer than an election timeout, and than most clients wait.
+constexpr double kPausedSync = 2;
 constexpr auto kStalledSync = 5s;
 // Longer than an election timeout, after which a member without its peers knows no leader.
 constexpr auto kStalledWithoutMessages = 15s;
@@ -319,6 +321,19 @@ void add_stalled_disks(const Patient& patient, Candidates& candidates) {
                                    human_duration(patient.recent(i).since_last_sync.lasted)));
     found.weigh(2, sign_of_waiting(patient, i));
   }
+}
+
+// A process that was stopped during a sync measures the same, so this is never more than possible.
+void add_disk_pause(const Patient& patient, std::size_t member, Candidates& candidates) {
+  const auto slowest = patient.highest(kPausedSync, [&patient](std::size_t i) {
+    const auto& syncs = patient.recent(i).syncs;
+    return syncs ? std::optional(syncs->p99) : std::nullopt;
+  });
+  if (!slowest || slowest->member != member || patient.slow_answer(member)) return;
+  const auto name = patient.name(member);
+  add_candidate(candidates, CauseKind::kDisk, name,
+                fmt::format("The disk of {} stalls at times.", name))
+      .weigh(kSign, patient.compare("The p99 fsync latency", *slowest));
 }
 
 void add_slow_resources(const Patient& patient, Candidates& candidates) {
