@@ -381,6 +381,18 @@ TEST_F(Links, NoPeerReachesAHostWithoutPower) {
   EXPECT_EQ(cluster.problems(), "MemberUnreachable(c)");
 }
 
+// It still claims to lead, because its raft loop waits for the disk.
+TEST_F(Links, AStalledLeaderBesideADeadMemberIsNoPartition) {
+  cluster.run(40);
+  cluster.kill("c");
+  cluster.run(20);
+  cluster.follow({"b"}, "", 5);
+  for (int i = 0; i < 5; ++i) {
+    cluster.run(1);
+    ASSERT_EQ(cluster.assessment.partition.text, "") << "second " << i;
+  }
+}
+
 TEST_F(Links, NoPeerReachesASuspendedMember) {
   cluster.run(40);
   cluster["c"].mode = Mode::kStopped;

@@ -152,6 +152,18 @@ bool has_lost_leader(const Links& links, const LinkMemory& memory, std::size_t r
                                       std::ranges::count(memory.cut_off, member.id) > 0);
 }
 
+// Whether enough voters are left to follow the leader. Without them it steps down at once, unless
+// it has stalled: then it is the leader that fails, and not the network.
+bool may_have_majority(const Links& links, const std::vector<std::size_t>& cut_off) {
+  int left = links.input.voters;
+  for (std::size_t row = 0; row < links.size(); ++row) {
+    const bool is_lost = !links.alive[row] && is_down(links.member(row).reach.reach);
+    left -= links.input.subjects[links.rows[row]].voter &&
+            (is_lost || std::ranges::count(cut_off, row) > 0);
+  }
+  return left >= links.input.quorum;
+}
+
 void suspect(const Links& links, const LinkMemory& memory, model::PartitionAssessment& partition) {
   std::vector<std::size_t> cut_off;
   std::size_t leader_row = links.size();
@@ -159,7 +171,7 @@ void suspect(const Links& links, const LinkMemory& memory, model::PartitionAsses
     if (links.peers.members[row] == links.leader.current) leader_row = row;
     if (row != leader_row && has_lost_leader(links, memory, row)) cut_off.push_back(row);
   }
-  if (leader_row == links.size() || cut_off.empty()) return;
+  if (leader_row == links.size() || cut_off.empty() || !may_have_majority(links, cut_off)) return;
   for (const auto row : cut_off) {
     for (auto* cell : {&links.cell(row, leader_row), &links.cell(leader_row, row)}) {
       if (*cell != LinkState::kCut) *cell = LinkState::kSuspect;
