@@ -253,8 +253,8 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
     return from_failed_pulse(input, facts, memory);
   }
   if (disconnected && connection.last_ended) {
-    return {Reach::kSuspect, connection.last_error ? connection.last_error->cause : Cause::kReset,
-            "the connection ended", false};
+    const auto cause = connection.last_error ? connection.last_error->cause : Cause::kReset;
+    return {Reach::kSuspect, cause, "the connection ended", is_host_silent(cause)};
   }
   // Reconnected without a pulse since; or the pulse is off, and the health check got an answer.
   const bool reconnected =

@@ -300,5 +300,20 @@ TEST(JudgeReachAtFirst, WaitsForTheFirstPagesOfTheOtherMembers) {
 INSTANTIATE_TEST_SUITE_P(Table, JudgeReach, testing::ValuesIn(kCases),
                          [](const auto& param) { return std::string(param.param.name); });
 
+TEST(OwnIsolation, DoesNotEndWhenASilentConnectionTimesOut) {
+  TestCluster cluster(3);
+  cluster.run(30);
+  for (const auto* name : {"a", "b", "c"}) cluster[name].mode = Mode::kBlackHoled;
+  cluster.run(8);
+  auto& facts = cluster.observation.members[0];
+  facts.connection.state = model::ConnectionFacts::State::kDown;
+  facts.connection.last_ended = facts.pulse->finished + std::chrono::milliseconds(1);
+  facts.connection.last_error = facts.pulse->error;
+  cluster.judge_again();
+  cluster.run(10);
+  EXPECT_TRUE(cluster.has(model::Check::kMonitorIsolated));
+  EXPECT_EQ(cluster.assessment.healthy, std::nullopt);
+}
+
 }  // namespace
 }  // namespace etcdmon::collect
