@@ -113,6 +113,23 @@ TEST(Presence, AMemberThatWorkedIsNotDownBecauseItsPeersAreLostToo) {
   EXPECT_EQ(cluster.assessment.healthy, std::nullopt);
 }
 
+TEST(Presence, ASilentMemberIsNotDeadBecauseItsOnlyWitnessHasDied) {
+  test::TestCluster cluster(3);
+  cluster.run(40);
+  cluster["c"].mode = test::Mode::kBlackHoled;
+  cluster.run(60);
+  cluster["a"].mode = test::Mode::kBlackHoled;
+  cluster.run(9);
+  ASSERT_EQ(cluster.reach("a"), model::Reach::kHung);
+  ASSERT_NE(cluster.assessment.members[0].presence, Presence::kDown);
+  cluster.kill("b");
+  for (int second = 0; second < 20; ++second) {
+    cluster["a"].silent_steps = 5;  // its connection stays open
+    cluster.run(1);
+    ASSERT_FALSE(cluster.has(model::Check::kQuorumLost)) << second;
+  }
+}
+
 // The host completes handshakes at once, while TCP waits before it repeats the monitor's requests.
 TEST(Presence, AMemberWhoseNetworkHasJustReturnedDoesNotHang) {
   for (const bool was_silent : {false, true}) {

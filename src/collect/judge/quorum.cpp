@@ -40,7 +40,7 @@ Count count_voters(const JudgeInput& input, MemberMemories members,
       ++count.alive;
     } else if (reach.reach == Reach::kUnstarted) {
       ++count.unstarted;
-    } else if (is_proven_dead(reach)) {
+    } else if (is_proven_dead(reach) && !reach.undecided) {
       ++count.dead;
     } else {
       ++count.unknown;
