@@ -28,7 +28,7 @@ void MemberCertificates::add_metrics_certificate(const net::Certificate* shown,
     if (known != before.end()) facts_.certificates.push_back(*known);
     return;
   }
-  const auto* found = scraper_.peer_certificate();
+  const auto* found = scraper_.separate_certificate();
   const bool differs =
       found && (!shown || found->subject != shown->subject || found->not_after != shown->not_after);
   if (differs) add(CertificateFacts::kMetricsUrl, *found);

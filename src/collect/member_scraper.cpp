@@ -182,8 +182,9 @@ Task<> MemberScraper::scrape_node(milliseconds timeout) {
   metrics_.on_node_page(answer->body, steady_clock::now());
 }
 
-const net::Certificate* MemberScraper::peer_certificate() const {
+const net::Certificate* MemberScraper::separate_certificate() const {
   if (!page_.client || page_.client->peer_certificates().empty()) return nullptr;
+  if (urls_.size() < 2 || page_.url != urls_.back()) return nullptr;
   return &page_.client->peer_certificates().front();
 }
 

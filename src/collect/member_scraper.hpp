@@ -37,8 +37,8 @@ class MemberScraper {
   WantedSeries& wanted() { return wanted_; }
   const WantedSeries& wanted() const { return wanted_; }
 
-  /// Of the server that the last page came from; nullptr: none without TLS.
-  const net::Certificate* peer_certificate() const;
+  /// Of the server that the last page came from; nullptr: it has no TLS, or is the client URL.
+  const net::Certificate* separate_certificate() const;
   /// The next page comes over a new connection, so that the server shows its present certificate.
   void drop_connection();
   /// Whether new connections may resume a TLS session, which hides a renewed certificate.

@@ -179,13 +179,10 @@ TEST_P(Tls, AnInvalidServerCertificateIsExplained) {
     ASSERT_NE(verdict, nullptr);
     for (const auto& part : says)
       EXPECT_THAT(verdict->summary + "; " + verdict->detail, HasSubstr(part));
-    // /metrics has the same certificate, whose expiry may also be reported.
-    const auto expiry = "CertificateExpiry " + name + " metrics url";
     // The third outage is also reported as a repeated failure.
-    for (const auto& other_verdict :
-         monitor.verdicts_except({"MemberUnreachable", "CrashLoop", "MemberFlapping"}))
-      EXPECT_TRUE(title == std::string_view("Expired") && other_verdict == expiry)
-          << monitor.report();
+    EXPECT_THAT(monitor.verdicts_except({"MemberUnreachable", "CrashLoop", "MemberFlapping"}),
+                testing::IsEmpty())
+        << monitor.report();
 
     authority_.renew(own, {});
     // A repeated failure is reported until the member has answered for 10 s.
