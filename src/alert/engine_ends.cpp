@@ -31,11 +31,12 @@ bool has_left(const Alert& alert, const RuleInput& input) {
 }
 
 // After a restart, most rules need some pages of /metrics to find their problem again. A member's
-// first answer shows that it is back, and the first read that the quorum is.
+// first answer shows that it is back, and the first health check that an outage is over.
 bool can_judge_at_once(const Rule& rule, const RuleInput& input) {
   const auto& assessment = input.assessment;
-  return rule.absence || (rule.topic == Topic::kNoQuorum && assessment.quorum.has_quorum == true &&
-                          assessment.leader.leader);
+  if (rule.topic == Topic::kNoQuorum)
+    return assessment.quorum.has_quorum == true && assessment.leader.leader;
+  return rule.absence || (rule.check == model::Check::kAlarmNospace && input.seen.alarms);
 }
 
 // The rule does not find the problem in this step.

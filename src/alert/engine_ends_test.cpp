@@ -68,18 +68,23 @@ TEST(EndOfAnOutage, CountsTheSecondsUntilItsReturnWasProven) {
   EXPECT_THAT(watched.resolved->summary, testing::HasSubstr("for 46 s"));
 }
 
-TEST(EndOfAnOutage, NeedsOnlyOneReadAfterARestart) {
-  for (const bool has_read : {true, false}) {
-    Watched watched("QuorumLost");
-    auto& assessment = watched.scene.assessment;
-    watched.scene.verdict(Check::kQuorumLost, Severity::kCritical, "", {});
-    watched.run(20s);
-    watched.engine.restore(watched.engine.state(), watched.scene.now.steady + 90s);
-    assessment.verdicts.clear();
-    assessment.leader.leader = assessment.members[0].id;
-    if (!has_read) assessment.quorum.has_quorum.reset();
-    watched.run(15s);
-    EXPECT_EQ(watched.resolved.has_value(), has_read);
+TEST(EndOfAnOutage, NeedsOnlyOneHealthCheckAfterARestart) {
+  for (const auto check : {Check::kQuorumLost, Check::kAlarmNospace}) {
+    for (const bool is_checked : {true, false}) {
+      Watched watched(name_of(check));
+      auto& assessment = watched.scene.assessment;
+      watched.scene.verdict(check, Severity::kCritical, "", {});
+      watched.run(20s);
+      watched.engine.restore(watched.engine.state(), watched.scene.now.steady + 90s);
+      assessment.verdicts.clear();
+      assessment.leader.leader = assessment.members[0].id;
+      if (is_checked)
+        watched.scene.seen.alarms.emplace();
+      else
+        assessment.quorum.has_quorum.reset();
+      watched.run(45s);
+      EXPECT_EQ(watched.resolved.has_value(), is_checked) << name_of(check);
+    }
   }
 }
 

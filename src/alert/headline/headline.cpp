@@ -506,7 +506,8 @@ void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {
 }
 
 void end_effect(std::string_view rule, WallTime cleared_at, model::IncidentEffect& effect) {
-  if (effect.rule == rule) effect.until = std::max(effect.since, cleared_at);
+  // Alerts of one rule need not resolve in the order in which their problems ended.
+  if (effect.rule == rule) effect.until = std::max(effect.until.value_or(effect.since), cleared_at);
 }
 
 }  // namespace etcdmon::alert

@@ -459,6 +459,16 @@ TEST(Headline, SlowRequestsDoNotHideFailedOnes) {
   }
 }
 
+TEST(IncidentHeadline, AnOutageEndsWithTheLastOfItsProblems) {
+  const ClusterState cluster;
+  const auto now = cluster.scene.now.wall;
+  model::Incident incident{.ended_at = now};
+  for (const auto* member : {"infra1", "infra2"})
+    add_effect(cluster.alert_of("AlarmNospace", kCritical, member, 9min), incident.effect);
+  for (const auto ago : {2min, 5min}) end_effect("AlarmNospace", now - ago, incident.effect);
+  EXPECT_EQ(headline_of(incident, {}, nullptr).impact, "Applications could not write for 7 min.");
+}
+
 TEST(IncidentHeadline, DoesNotCountTheTimeBetweenTwoOutages) {
   const ClusterState cluster;
   const auto now = cluster.scene.now.wall;
