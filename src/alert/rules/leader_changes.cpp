@@ -29,7 +29,11 @@ bool has_stopped(const RuleInput& input, const LeaderChange& change) {
       members, change.from, [](const model::MemberFacts& facts) { return facts.entry.id; });
   if (old == members.end()) return true;
   const auto& judged = input.assessment.members[static_cast<std::size_t>(old - members.begin())];
-  if (!model::is_alive(judged.reach)) return true;
+  // A member that only answers too late at times must not change the count each time.
+  const bool was_lost_then = judged.since <= change.at_steady + kClocksDiffer;
+  if (!model::is_alive(judged.reach) &&
+      (was_lost_then || judged.presence == model::Presence::kDown))
+    return true;
   if (!old->metrics || !old->metrics->process_start_time) return false;
   const WallTime started{std::chrono::seconds(std::llround(*old->metrics->process_start_time))};
   return started + kClocksDiffer >= change.at && started <= change.at + kRestartTakes;

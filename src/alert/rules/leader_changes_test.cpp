@@ -110,5 +110,22 @@ TEST(LeaderChange, IsNoDetailOfASlowDisk) {
       << "the older of two causes";
 }
 
+TEST(ChangeOfLeader, CountsWhileTheOldLeaderAnswersLate) {
+  for (const auto presence : {model::Presence::kWorks, model::Presence::kDown}) {
+    auto scene = Scene::of(3);
+    auto ago = 60s;
+    for (const auto old : {3U, 1U, 2U, 1U}) {
+      scene.assessment.leader.history.push_back(
+          {.from = MemberId{old}, .at = scene.now.wall - ago, .at_steady = scene.now.steady - ago});
+      ago -= 10s;
+    }
+    auto& third = scene.assessment.members[2];
+    third.reach = model::Reach::kHung;
+    third.since = scene.now.steady;
+    third.presence = presence;
+    EXPECT_EQ(scene.fires("LeaderChanges", 30s).has_value(), presence == model::Presence::kWorks);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::alert
