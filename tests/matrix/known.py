@@ -15,10 +15,14 @@ class KnownFailure:
     violation: str           # a pattern for "rule: text"
     cells: tuple = ()        # always fail in this way
     sometimes: tuple = ()    # fail in this way depending on timing or on the version of etcd
+    overlapping: tuple = ()  # the same, but only during another story
 
     def allows(self, cell, violation):
-        names = [cell.name] if cell.seed is None else [cell.name, f"{cell.deployment.name}/{cell.overlap()[0].name}"]
-        listed = any(fnmatch(name, pattern) for name in names for pattern in (*self.cells, *self.sometimes))
+        names, patterns = [cell.name], [*self.cells, *self.sometimes]
+        if cell.seed is not None:
+            names.append(f"{cell.deployment.name}/{cell.overlap()[0].name}")
+            patterns += self.overlapping
+        listed = any(fnmatch(name, pattern) for name in names for pattern in patterns)
         return bool(listed and re.search(self.violation, str(violation)))
 
     def demands(self, cell):

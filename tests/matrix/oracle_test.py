@@ -215,7 +215,8 @@ class Oracle(unittest.TestCase):
 
 class KnownFailures(unittest.TestCase):
     def test_only_listed_violations_of_listed_cells_are_expected(self):
-        listed = [known.KnownFailure("the reason", "^quiet: CrashLoop", cells=["*/crash-loop"], sometimes=["plain/member-flaps"])]
+        listed = [known.KnownFailure("the reason", "^quiet: CrashLoop", cells=["*/crash-loop"], sometimes=["plain/member-flaps"],
+                                     overlapping=["*/link-cut"])]
         same, other = Violation(0, "quiet", "CrashLoop is open"), Violation(0, "lost", "a write")
         for name, options, violations, expected in (
                 ("plain/crash-loop", {}, [same], []),
@@ -226,6 +227,8 @@ class KnownFailures(unittest.TestCase):
                 ("plain/quiet", {}, [same], [str(same)]),
                 ("plain/quiet", {"seed": 6}, [same, other], ["lost: a write"]),  # during member-flaps
                 ("plain/quiet", {"seed": 1}, [same], [str(same)]),
+                ("plain/link-cut", {}, [same], [str(same)]),
+                ("plain/link-cut", {"seed": 1}, [same], []),
                 ("plain/quiet", {"pair": True}, [same], [str(same)]),
                 ("plain/crash-loop", {"pair": True}, [], [])):
             with self.subTest(name, options=options, violations=violations):
@@ -236,8 +239,8 @@ class KnownFailures(unittest.TestCase):
         for failure in known.load():
             with self.subTest(failure.reason):
                 self.assertIn(re.match(r"\^(\w+): ", failure.violation)[1], RULES)
-                self.assertTrue(failure.cells or failure.sometimes)
-                for pattern in (*failure.cells, *failure.sometimes):
+                self.assertTrue(failure.cells or failure.sometimes or failure.overlapping)
+                for pattern in (*failure.cells, *failure.sometimes, *failure.overlapping):
                     self.assertTrue(any(fnmatch(name, pattern) for name in names), pattern)
 
 
