@@ -34,7 +34,7 @@ function open(name, headline, alerts, isAcknowledged) {
       headline.tone === "critical"
         ? {
             kind: "disk_full",
-            text: "The disk of infra3 was full, so etcd stopped there. infra2 was already down.",
+            text: "The disk of infra3 was full, so etcd stopped there. infra2 had stopped responding earlier.",
             certainty: "likely",
             evidence: [
               {

@@ -59,7 +59,7 @@ test("an operator approves a defragmentation on the page and sees its result", a
   await page.getByRole("button", { name: "Start the repair" }).click();
   await page.getByText("Defragmentation is in progress.").waitFor();
   await openMore(page, "Repairs");
-  await page.getByRole("cell", { name: /All members are defragmented/ }).waitFor({ timeout: 120_000 });
+  await page.getByRole("cell", { name: /All members were defragmented/ }).waitFor({ timeout: 120_000 });
   await page.getByText("4 steps").click();
   await page
     .getByText(/^defragment infra/)
