@@ -239,6 +239,8 @@ int EtcdCluster::fill_quota() {
 void EtcdCluster::corrupt(std::size_t i) {
   const std::string value = fmt::format("{}{:016x}", kMark, std::random_device{}());
   put("kit/corrupt", value);
+  // A put needs only a majority. A linearizable read waits until this member has applied it too.
+  etcdctl_at(i, {"get", "kit/corrupt"});
   terminate(i);
   const auto path = fs::path(member(i).data_dir) / "member/snap/db";
   std::ifstream in(path, std::ios::binary);
