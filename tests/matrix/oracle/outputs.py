@@ -47,8 +47,7 @@ def is_beyond_check(check, api, at, truth):
 def compare_commands(comparison, record, truth):
     at, api, check, top, later, status, until = comparison
     text = api["headline"]["text"]
-    between = [seen.body for seen in record.statuses if at < seen.at < until]
-    if judgement(api) != judgement(later) or any(each["headline"]["text"] != text for each in between):
+    if judgement(api) != judgement(later):
         return
     if status is None:
         yield "`status` prints no result"
