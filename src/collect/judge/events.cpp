@@ -174,13 +174,19 @@ void add_leader_events(const JudgeInput& input, const model::LeaderAssessment& l
   reported.leader_lost = lost || (reported.leader_lost && memory.leaderless_since);
   const auto news =
       std::min<std::uint64_t>(leader.changes - reported.leader_changes, leader.history.size());
-  for (auto change = leader.history.end() - static_cast<std::ptrdiff_t>(news);
-       change != leader.history.end(); ++change) {
+  const auto end = leader.history.end();
+  for (auto change = end - static_cast<std::ptrdiff_t>(news); change != end; ++change) {
+    // Changes that only the counters show cannot be told apart.
+    const auto first = change;
+    while (change->from.none() && std::next(change) != end && std::next(change)->from.none())
+      ++change;
     const auto to = input.label_of(change->to);
-    std::string text = change->from == change->to ? fmt::format("{} was re-elected leader", to)
-                       : change->from.none()      ? fmt::format("The leader changed to {}", to)
-                                                  : fmt::format("The leader changed from {} to {}",
-                                                                input.label_of(change->from), to);
+    std::string text = change != first ? fmt::format("The leader changed {} times, last to {}",
+                                                     std::distance(first, change) + 1, to)
+                       : change->from == change->to ? fmt::format("{} was re-elected leader", to)
+                       : change->from.none()        ? fmt::format("The leader changed to {}", to)
+                                             : fmt::format("The leader changed from {} to {}",
+                                                           input.label_of(change->from), to);
     text += fmt::format(" (term {})", change->term);
     if (!change->reason.empty() && change->from != change->to) text += ": " + change->reason;
     text += '.';

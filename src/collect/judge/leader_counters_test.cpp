@@ -45,6 +45,21 @@ TEST_F(LeaderCounters, ShowChangesBetweenTwoPulses) {
   EXPECT_EQ(cluster.assessment.leader.changes_1h, 2U);
 }
 
+TEST_F(LeaderCounters, SeveralChangesAtOnceAreOneEvent) {
+  (void)cluster.take_events();
+  set_term(9);
+  count(0, 4), count(1, 4);
+  pages(3);
+  std::string texts;
+  for (const auto& event : cluster.take_events()) {
+    if (event.kind == model::EventKind::kLeaderChanged) texts += event.text + '\n';
+  }
+  EXPECT_EQ(texts,
+            "a was re-elected leader (term 9).\n"
+            "The leader changed 3 times, last to a (term 9): seen only in "
+            "etcd_server_leader_changes_seen_total.\n");
+}
+
 TEST_F(LeaderCounters, OfOneMemberProveNoChange) {
   set_term(7);
   count(0, 2);
