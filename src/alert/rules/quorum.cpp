@@ -31,7 +31,7 @@ std::vector<Rule> quorum_rules() {
                           "The cluster {cluster} is available again. It was down for {duration}."};
   return {
       {.name = "QuorumLost",
-       .help = "No voter can complete a linearizable read: the cluster is not accepting writes.",
+       .help = "A majority of the voters cannot agree: the cluster is not accepting writes.",
        .tuning = after(5s, 10s),
        .check = model::Check::kQuorumLost,
        .topic = Topic::kNoQuorum,

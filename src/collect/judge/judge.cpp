@@ -151,6 +151,8 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   find_undecided(input, state->monitor, state->members);
   const auto reachable = find_reachable_by_peers(input, state->members);
   assessment.leader = judge_leader(input, state->members, state->quorum, state->leader);
+  auto& commits = state->quorum.commits;
+  remember_commits(input, state->members, state->leader, commits);
   assessment.quorum =
       judge_quorum(input, state->members, reachable, state->monitor, state->leader, state->quorum);
   assessment.peers = peer_matrix(input, state->members, reachable, state->leader, state->links);
@@ -164,7 +166,8 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   discount_cut_off_voters(input, assessment.leader.leader.value_or(MemberId{}),
                           assessment.partition, assessment.quorum);
   result.needs_metrics_soon =
-      needs_metrics_soon(input, state->members, reachable, assessment.partition, state->links);
+      needs_metrics_soon(input, state->members, reachable, assessment.partition, state->links) ||
+      commits.waiting;
 
   const CheckContext context{
       input, reachable, assessment.quorum, assessment.leader, assessment.partition, *state};

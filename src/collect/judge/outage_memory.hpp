@@ -22,6 +22,8 @@ struct StallMemory {
   bool continues = false;          ///< the last one has not ended
   std::uint64_t applied = 0;
   std::optional<SteadyTime> behind_since;  ///< when another member had applied more than that
+  std::optional<double> long_syncs_total;  ///< on its last page
+  std::vector<SteadyTime> long_syncs;      ///< the pages that counted them, oldest first
 };
 
 }  // namespace etcdmon::collect

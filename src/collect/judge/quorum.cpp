@@ -157,6 +157,10 @@ std::optional<bool> resolve_doubt(const JudgeInput& input, const Count& count, c
 
 std::optional<bool> find_quorum(const JudgeInput& input, MemberMemories members, const Count& count,
                                 const LeaderMemory& leader, QuorumMemory& memory) {
+  if (const auto& commits = memory.commits; commits.are_writes_stuck() || commits.have_resumed) {
+    memory.doubt_since = commits.waiting ? std::optional(commits.waiting->since) : std::nullopt;
+    return commits.have_resumed;
+  }
   const Reads reads = read_outcomes(input, members);
   const bool too_few = count.alive + count.unknown < input.quorum ||
                        (count.unknown > 0 && memory.has_quorum && count.alive < input.quorum);
@@ -274,15 +278,20 @@ void report_quorum(const CheckContext& context, VerdictCollector& verdicts) {
         "The cluster {} is not accepting writes, although {} of its {} members are running.",
         cluster, quorum.available, quorum.voters);
   }
-  std::string detail = "Quorum is lost: writes and linearizable reads fail.";
+  const auto& commits = context.memory.quorum.commits;
+  std::string detail = commits.are_writes_stuck()
+                           ? "Quorum is lost: writes are pending, but none is committed."
+                           : "Quorum is lost: writes and linearizable reads fail.";
   if (!missing.empty()) detail += fmt::format(" Missing: {}.", join_names(missing));
+  auto since = start_of_outage(context);
+  if (commits.waiting) since = std::min(since, commits.waiting->since);
   verdicts.add({Check::kQuorumLost,
                 Severity::kCritical,
                 {},
                 {},
                 std::move(summary),
                 std::move(detail),
-                start_of_outage(context)});
+                since});
 }
 
 }  // namespace etcdmon::collect

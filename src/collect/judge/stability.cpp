@@ -272,12 +272,37 @@ void remember_stalls(const CheckContext& context, std::size_t i, MemberMemory& m
   std::erase_if(stalls.recent, [now](SteadyTime at) { return now - at >= kStallWindow; });
 }
 
+// If the quorum needs the member, no other one gets ahead of it. Only its own counter shows then
+// that it has stalled.
+void remember_long_syncs(const model::MemberFacts& facts, SteadyTime now, StallMemory& stalls) {
+  std::erase_if(stalls.long_syncs, [now](SteadyTime at) { return now - at >= kStallWindow; });
+  if (!facts.metrics || !facts.metrics->long_syncs) return;
+  const double total = *facts.metrics->long_syncs;
+  const double added = total - std::exchange(stalls.long_syncs_total, total).value_or(total);
+  // No more fit into the window.
+  constexpr double kMost = 60;
+  stalls.long_syncs.insert(stalls.long_syncs.end(),
+                           static_cast<std::size_t>(added > 0 ? std::min(added, kMost) : 0),
+                           facts.metrics->at);
+}
+
 // Until the next stall is overdue, so that the headline does not change between two of them.
-bool keeps_stalling(const StallMemory& stalls, SteadyTime now) {
-  const auto& recent = stalls.recent;
-  if (recent.size() < kManyStalls) return false;
-  const auto interval = (recent.back() - recent.front()) / (std::ssize(recent) - 1);
-  return now - recent.back() < std::clamp<Duration>(interval * 3 / 2, kLinksSettle, kLongestCalm);
+bool keeps_stalling(std::span<const SteadyTime> stalls, SteadyTime known_until) {
+  if (stalls.size() < kManyStalls) return false;
+  const auto interval = (stalls.back() - stalls.front()) / (std::ssize(stalls) - 1);
+  return known_until - stalls.back() <
+         std::clamp<Duration>(interval * 3 / 2, kLinksSettle, kLongestCalm);
+}
+
+// Empty unless it keeps stalling. The monitor and etcd may count the same stall, so the higher
+// count applies.
+std::span<const SteadyTime> repeated_stalls(const JudgeInput& input, const MemberMemory& member) {
+  const auto& stalls = member.stalls;
+  const auto counted_until = std::max<SteadyTime>(member.page.at, input.now - input.max_page_age());
+  if (!keeps_stalling(stalls.recent, input.now) &&
+      !keeps_stalling(stalls.long_syncs, counted_until))
+    return {};
+  return stalls.long_syncs.size() > stalls.recent.size() ? stalls.long_syncs : stalls.recent;
 }
 
 bool are_too_many(const std::vector<ShortOutage>& outages, SteadyTime now) {
@@ -304,8 +329,8 @@ void report_failures(const CheckContext& context, const Subject& subject,
                      const MemberMemory& member, VerdictCollector& verdicts) {
   const auto& starts = member.starts.recent;
   const auto& outages = member.outages;
-  const bool stalls = keeps_stalling(member.stalls, context.input.now);
-  if (starts.empty() && outages.empty() && !stalls) return;
+  const auto stalls = repeated_stalls(context.input, member);
+  if (starts.empty() && outages.empty() && stalls.empty()) return;
   const auto name = context.input.name_of(subject);
   const auto add = [&](Check check, std::string summary, SteadyTime since) {
     verdicts.add({check,
@@ -335,14 +360,14 @@ void report_failures(const CheckContext& context, const Subject& subject,
         starts.size() + 1 >= outages.size() || std::ranges::all_of(outages, &ShortOutage::refused);
     add(restarts ? Check::kCrashLoop : Check::kMemberFlapping,
         has(restarts ? "gone down" : "stopped responding", outages.size()), first);
-  } else if (stalls) {
+  } else if (!stalls.empty()) {
     verdicts.add({Check::kMemberFlapping, Severity::kWarning, subject.facts->entry.id,
                   subject.label,
                   fmt::format("{} has stalled {} within {} minutes.", name,
-                              how_often(member.stalls.recent.size()), kStallWindow.count()),
+                              how_often(stalls.size()), kStallWindow.count()),
                   "Each time, it was running, but did not answer Status or apply changes. The "
                   "usual causes are a slow disk, too little CPU and packet loss.",
-                  member.stalls.recent.front()});
+                  stalls.front()});
   } else if (!starts.empty()) {
     add(Check::kMemberRestarted, has("restarted", starts.size()), starts.front());
   }
@@ -358,6 +383,7 @@ void report_stability(const CheckContext& context, VerdictCollector& verdicts) {
     if (!subject.listed) continue;
     remember_outages(context, i, members[i]);
     remember_stalls(context, i, members[i]);
+    remember_long_syncs(*subject.facts, context.input.now, members[i].stalls);
     report_failures(context, subject, members[i], verdicts);
   }
 }

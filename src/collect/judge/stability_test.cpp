@@ -230,5 +230,23 @@ TEST(Stability, AMemberThatAnswersButAppliesNothingHasStalled) {
   }
 }
 
+TEST(Stability, LongSyncsAreStallsAlsoIfNoMemberGetsAhead) {
+  TestCluster cluster(3);
+  cluster["b"].long_syncs = 50;
+  cluster.run(30);
+  EXPECT_EQ(cluster.problems(), "") << "these happened before the monitor started";
+  std::optional<int> found;
+  for (int second = 0; second < 120; ++second) {
+    if (second % 12 == 0) ++cluster["b"].long_syncs;
+    cluster.run(1);
+    if (!found && cluster.has(Check::kMemberFlapping, "b")) found = second;
+    ASSERT_EQ(cluster.problems(), found ? "MemberFlapping(b)" : "") << second;
+  }
+  EXPECT_THAT(found, testing::Optional(testing::AllOf(testing::Ge(36), testing::Le(46))));
+  cluster["b"].long_syncs = 0;  // a new process
+  cluster.run(30);
+  test::expect_healthy(cluster);
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

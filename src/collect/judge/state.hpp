@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "collect/judge/commit_memory.hpp"
 #include "collect/judge/judge.hpp"
 #include "collect/judge/link_memory.hpp"
 #include "collect/judge/outage_memory.hpp"
@@ -149,6 +150,7 @@ struct MonitorMemory {
 struct QuorumMemory {
   std::optional<SteadyTime> doubt_since;
   std::optional<bool> has_quorum;
+  CommitMemory commits;
 };
 
 struct LeaderMemory {

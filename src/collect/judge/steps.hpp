@@ -36,6 +36,8 @@ model::Presence judge_presence(const JudgeInput& input, MemberMemories members, 
 
 model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMemory> members,
                                      const QuorumMemory& quorum, LeaderMemory& memory);
+void remember_commits(const JudgeInput& input, MemberMemories members, const LeaderMemory& leader,
+                      CommitMemory& memory);
 model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories members,
                                      const std::vector<bool>& reachable_by_peers,
                                      const MonitorMemory& monitor, const LeaderMemory& leader,

@@ -30,6 +30,18 @@ double to_microseconds(double seconds) {
   return std::abs(scaled) < 9e15 ? std::nearbyint(scaled) / kMillion : seconds;
 }
 
+std::optional<double> count_long_syncs(const Digest& digest, std::span<const double> row) {
+  constexpr double kLongSync = 2;  // seconds; etcd's nearest bound is 2.048
+  const auto histograms = digest.histograms();
+  const auto syncs = std::ranges::find(histograms, Family::kWalFsync, &HistogramColumns::family);
+  if (syncs == histograms.end()) return std::nullopt;
+  double count = 0;
+  for (std::size_t i = 1; i < syncs->buckets.size(); ++i) {
+    if (digest.bound_of(syncs->buckets[i - 1]) >= kLongSync) count += row[syncs->buckets[i]];
+  }
+  return known(count);
+}
+
 }  // namespace
 
 void Digest::bind(const PageReader& reader, series::MemberSeries& series, SteadyTime now) {
@@ -172,6 +184,8 @@ model::MetricsFacts Digest::facts(SteadyTime at, std::span<const double> row) co
   facts.compact_revision = known(value(Family::kCompactRevision));
   facts.auth_revision = known(value(Family::kAuthRevision));
   facts.watchers = known(value(Family::kWatchers));
+  facts.proposals_pending = known(value(Family::kProposalsPending));
+  facts.long_syncs = count_long_syncs(*this, row);
   facts.link_heartbeat_bytes = known(value(Family::kPeerReceived));
 
   std::vector<model::MetricsFacts::Peer> peers;

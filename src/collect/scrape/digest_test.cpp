@@ -51,6 +51,7 @@ TEST_F(DigestTest, FactsOfAThreeMemberCluster) {
   EXPECT_EQ(facts_.quota, 2147483648U);
   EXPECT_EQ(facts_.compact_revision, -1);
   EXPECT_EQ(facts_.auth_revision, 1);
+  EXPECT_EQ(facts_.proposals_pending, 0);
   ASSERT_EQ(facts_.peers.size(), 2U);
   EXPECT_EQ(facts_.peers.front().id, MemberId{0x1d99cc495b4af2c4});
   EXPECT_EQ(facts_.peers.front().active, 1);
@@ -93,8 +94,18 @@ TEST_F(DigestTest, FactsOfPeersWithFailures) {
   EXPECT_EQ(facts_.peers.back().active, std::nullopt);
 }
 
+TEST_F(DigestTest, CountsSyncsOfOverTwoSeconds) {
+  read(
+      "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"1.024\"} 100\n"
+      "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"2.048\"} 110\n"
+      "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"4.096\"} 112\n"
+      "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"+Inf\"} 113\n");
+  EXPECT_EQ(facts_.long_syncs, 3);
+}
+
 TEST_F(DigestTest, AbsentFactsAreUnknown) {
   read("etcd_server_has_leader 0\netcd_server_quota_backend_bytes -1\n");
+  EXPECT_EQ(facts_.long_syncs, std::nullopt);
   EXPECT_EQ(facts_.has_leader, false);
   EXPECT_EQ(facts_.is_leader, std::nullopt);
   EXPECT_EQ(facts_.quota, std::nullopt);

@@ -263,6 +263,8 @@ void TestCluster::scrape(SimMember& member, MemberFacts& facts) {
   page.is_leader = member.leader == member.entry.id;
   page.defrag_inflight = member.defragmenting;
   page.watchers = member.watchers;
+  page.proposals_pending = member.pending_writes;
+  page.long_syncs = member.long_syncs;
   for (const auto& other : members_) {
     if (other.entry.id == member.entry.id || other.mode == Mode::kUnstarted) continue;
     const std::pair link{member.entry.id, other.entry.id};

@@ -43,6 +43,8 @@ struct SimMember {
   std::pair<MemberId, ClusterId> other_member;  ///< answers at its address instead
   bool metrics = true;                          ///< /metrics can be read
   double watchers = 0;
+  double pending_writes = 0;
+  double long_syncs = 0;
   bool disk_stuck = false;      ///< it receives raft messages, but answers none
   MemberId counted_inactive{};  ///< a peer that its /metrics always shows as inactive
   int silent_steps = 0;

@@ -1,0 +1,30 @@
+// collect/judge/commit_memory.hpp: whether the cluster commits the writes of its clients
+// (commits.cpp).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "base/clock.hpp"
+
+namespace etcdmon::collect {
+
+/// Pages of the leader with pending writes, while the commit index has not changed.
+struct WaitingWrites {
+  SteadyTime since;  ///< when they began to wait
+  SteadyTime first_page;
+  SteadyTime last_page;
+  bool are_stuck = false;  ///< the pages are at least two election timeouts apart
+};
+
+struct CommitMemory {
+  std::uint64_t index = 0;  ///< the commit index of the leader
+  SteadyTime index_since;
+  bool was_busy = false;      ///< the index before it lasted for a pulse or two only
+  bool have_resumed = false;  ///< this judgement found the first commit after stuck writes
+  std::optional<WaitingWrites> waiting;
+
+  bool are_writes_stuck() const { return waiting && waiting->are_stuck; }
+};
+
+}  // namespace etcdmon::collect

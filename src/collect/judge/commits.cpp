@@ -1,0 +1,66 @@
+// Writes that the leader cannot commit.
+//
+// A linearizable read needs only heartbeats, so it may succeed while no write does: if large
+// packets are lost, for example. The monitor does not have to write to see that, because the leader
+// counts the writes that are pending, and Status has the commit index.
+#include <algorithm>
+
+#include "collect/judge/steps.hpp"
+
+namespace etcdmon::collect {
+
+namespace {
+
+// etcd gives up on a write after this time and two election timeouts.
+constexpr std::chrono::seconds kRequestTimeout{5};
+
+void remember_index(const JudgeInput& input, std::uint64_t index, CommitMemory& memory) {
+  if (index == memory.index) return;
+  memory = {.index = index,
+            .index_since = input.now,
+            .was_busy = input.now - memory.index_since <= input.max_status_age(),
+            .have_resumed = memory.are_writes_stuck() && index > memory.index,
+            .waiting = {}};
+}
+
+// Whether its last page has a pending write, and it has committed nothing from before that page
+// until after it.
+bool has_waiting_write(const JudgeInput& input, const model::MemberFacts& facts,
+                       const LeaderMemory& leader, const CommitMemory& memory) {
+  const auto& page = facts.metrics;
+  if (!page || page->is_leader != true || page->proposals_pending.value_or(0) <= 0) return false;
+  if (!facts.scrape || !facts.scrape->ok()) return false;
+  // A write that it forwarded to the last leader may be lost, and is pending until its timeout.
+  const auto is_own_from = leader.since + kRequestTimeout + input.two_election_timeouts();
+  const auto& status = *facts.status;
+  return facts.scrape->sent >= std::max(memory.index_since, is_own_from) &&
+         status.sent >= page->at && status.raft_applied_index == memory.index;
+}
+
+}  // namespace
+
+void remember_commits(const JudgeInput& input, MemberMemories members, const LeaderMemory& leader,
+                      CommitMemory& memory) {
+  memory.have_resumed = false;
+  auto& waiting = memory.waiting;
+  // If clients stop writing, only reads can test the quorum.
+  if (waiting && input.now - waiting->last_page > input.max_page_age()) waiting.reset();
+  const auto i = input.index_of(leader.current);
+  if (leader.current.none() || !i || !has_fresh_status(input, input.subjects[*i], members[*i]))
+    return;
+  const auto& facts = *input.subjects[*i].facts;
+  remember_index(input, facts.status->raft_index, memory);
+  if (!has_waiting_write(input, facts, leader, memory)) return;
+  const auto& page = members[*i].page;
+  if (!waiting) {
+    // Of a cluster with few writes, the index may have stood still for a long time before.
+    const auto since = memory.was_busy
+                           ? std::max(memory.index_since, page.previous_at.value_or(page.at))
+                           : page.at;
+    waiting = WaitingWrites{.since = since, .first_page = page.at, .last_page = page.at};
+  }
+  waiting->last_page = page.at;
+  waiting->are_stuck = page.at - waiting->first_page >= input.two_election_timeouts();
+}
+
+}  // namespace etcdmon::collect
