@@ -46,6 +46,7 @@ void count_failures(const std::optional<model::ProbeOutcome>& probe, const Reach
   }
   if (!probe || probe->sent == memory.sent) return;
   memory.sent = probe->sent;
+  if (probe->ok()) memory.ok_sent = probe->sent;
   memory.refusals = is_not_allowed(probe) ? memory.refusals + 1 : 0;
   const bool failed = probe->error && !etcd::is_not_authorised(*probe->error) &&
                       !etcd::is_unsupported_for_learner(*probe->error);

@@ -80,6 +80,12 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
   return found;
 }
 
+// A read that ends with its connection, for example, does not undo an earlier success.
+bool has_failed(const model::ProbeOutcome& read, const ReadMemory& memory) {
+  if (read.ok() || etcd::is_not_authorised(*read.error)) return false;
+  return !memory.ok_sent || is_lack_of_quorum(*read.error);
+}
+
 // It takes some seconds to confirm a fault, and the cluster usually keeps its last state meanwhile.
 // Just after the monitor has started there is no such state, and the fault may be hours old.
 bool awaits_first_proof(const CheckContext& context) {
@@ -95,8 +101,8 @@ bool awaits_first_proof(const CheckContext& context) {
     const auto& read = input.subjects[i].facts->linearizable_read;
     if (!input.subjects[i].voter || context.reachable_by_peers[i]) continue;
     if (reach.undecided || reach.reach == Reach::kBackendBusy) return true;
-    const bool has_not_served = read ? read->error && !etcd::is_not_authorised(*read->error)
-                                     : !input.observation.last_health_check;
+    const bool has_not_served =
+        read ? has_failed(*read, members[i].linearizable) : !input.observation.last_health_check;
     if (reach.reach == Reach::kReachable && has_not_served) return true;
   }
   return false;

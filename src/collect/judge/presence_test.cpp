@@ -72,6 +72,23 @@ TEST(Presence, ANewMonitorDoesNotCallAFaultyClusterHealthy) {
   }
 }
 
+// A proxy that closes idle connections may close all of them just as the reads are sent.
+TEST(Presence, AReadThatEndsWithItsConnectionDoesNotUndoTheLastOne) {
+  for (const int monitor_age : {5, 60}) {
+    for (const std::size_t members : {1U, 3U}) {
+      test::TestCluster cluster(3);
+      cluster.run(monitor_age);
+      const auto now = cluster.observation.at.steady;
+      for (std::size_t i = 0; i < members; ++i) {
+        cluster.observation.members[i].linearizable_read = model::ProbeOutcome{
+            now, now, Error{ErrorCode::kUnavailable, "connection reset by peer", Cause::kReset}};
+      }
+      cluster.judge_again();
+      EXPECT_EQ(cluster.assessment.healthy, true) << monitor_age << " s, " << members;
+    }
+  }
+}
+
 TEST(Outage, BeginsWithTheFirstFailedRead) {
   test::TestCluster cluster(3);
   cluster.run(40);

@@ -73,13 +73,6 @@ struct Reads {
   int not_allowed = 0;  ///< voters that refuse reads to the monitor's user
 };
 
-// Other errors, such as "too many requests" or the end of a connection, say nothing about quorum.
-bool is_lack_of_quorum(const Error& error) {
-  if (error.cause != Cause::kNone) return error.cause == Cause::kTimeout;
-  return error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kDeadlineExceeded ||
-         etcd::is_no_leader(error);
-}
-
 Reads read_outcomes(const JudgeInput& input, MemberMemories members) {
   Reads reads;
   for (std::size_t i = 0; i < members.size(); ++i) {
@@ -92,7 +85,10 @@ Reads read_outcomes(const JudgeInput& input, MemberMemories members) {
       ++reads.not_allowed;
       continue;
     }
-    if (!read->ok() && !is_lack_of_quorum(*read->error)) continue;
+    if (!read->ok() && !is_lack_of_quorum(*read->error)) {
+      reads.ok_sent = std::max(reads.ok_sent, members[i].linearizable.ok_sent);
+      continue;
+    }
     ++reads.asked;
     auto& latest = read->ok() ? reads.ok_sent : reads.fail_sent;
     latest = std::max(latest.value_or(read->sent), read->sent);
@@ -218,6 +214,12 @@ SteadyTime start_of_outage(const CheckContext& context) {
 }
 
 }  // namespace
+
+bool is_lack_of_quorum(const Error& error) {
+  if (error.cause != Cause::kNone) return error.cause == Cause::kTimeout;
+  return error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kDeadlineExceeded ||
+         etcd::is_no_leader(error);
+}
 
 model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories members,
                                      const std::vector<bool>& reachable_by_peers,

@@ -77,7 +77,8 @@ struct AnswerMemory {
 /// One kind of request to a member.
 struct ReadMemory {
   SteadyTime sent;
-  std::uint32_t failures = 0;  ///< consecutive
+  std::optional<SteadyTime> ok_sent;  ///< of the last one that succeeded
+  std::uint32_t failures = 0;         ///< consecutive
   SteadyTime failing_since;
   SteadyTime counts_from;      ///< the member was down or busy until then, which explains failures
   std::uint32_t refusals = 0;  ///< consecutive, for lack of permission

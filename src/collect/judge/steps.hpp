@@ -38,6 +38,9 @@ model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMe
                                      const QuorumMemory& quorum, LeaderMemory& memory);
 void remember_commits(const JudgeInput& input, MemberMemories members, const LeaderMemory& leader,
                       CommitMemory& memory);
+/// Of a linearizable read. Other errors, such as "too many requests" or the end of a connection,
+/// say nothing about the quorum.
+bool is_lack_of_quorum(const Error& error);
 model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories members,
                                      const std::vector<bool>& reachable_by_peers,
                                      const MonitorMemory& monitor, const LeaderMemory& leader,
