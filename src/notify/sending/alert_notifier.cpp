@@ -81,6 +81,8 @@ Result<AlertNotifier::Saved::Alerts> AlertNotifier::Saved::parse_alerts(
   Alerts alerts;
   for (const auto& record : records) {
     ETCDMON_TRY(auto alert, store::parse_alert(record.body));
+    // Its problem may have ended since it was saved.
+    alert.evidence = model::Evidence::kAssumed;
     alerts[owner_of(alert)].push_back(std::move(alert));
   }
   return alerts;
@@ -234,7 +236,7 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
     }
     history_.record(events, change);
     route(std::move(change), now);
-  } else if (now.steady - saved.values_updated_at >= kUpdateValuesEvery) {
+  } else if (now.steady - saved.values_updated_at >= kUpdateValuesEvery || has_turned(state)) {
     store::Change change;
     auto next = state.lower_bound(saved.next_value);
     for (std::size_t i = 0; next != state.end() && i < kMostValuesAtOnce; ++i, ++next)
@@ -245,6 +247,13 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
     rescheduled_.set();
   }
   return new_incidents(state, router_.incidents());
+}
+
+bool AlertNotifier::has_turned(const alert::EngineState& state) const {
+  return state.size() <= kMostValuesAtOnce && std::ranges::any_of(state, [this](const auto& item) {
+           const auto* const known = router_.find_firing(item.first);
+           return known != nullptr && known->evidence != item.second.alert.evidence;
+         });
 }
 
 void AlertNotifier::update_values(const model::Alert& alert, Now now, store::Change& change) {

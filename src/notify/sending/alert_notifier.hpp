@@ -100,6 +100,8 @@ class AlertNotifier {
   std::vector<model::Alert> find_active(const Saved::Alerts& saved, store::Change& outdated) const;
   void adopt(const std::vector<ReleasedAlert>& released,
              std::vector<alert::NotificationGroup>& groups, store::Change& change) const;
+  /// Whether the problem of an alert has gone or returned since the router last received it.
+  bool has_turned(const alert::EngineState& state) const;
   void update_values(const model::Alert& alert, Now now, store::Change& change);
   void handle_event(const model::AlertEvent& event, Now now, store::Change& change);
   /// Adds the notifications that are due to `change`, and saves it.

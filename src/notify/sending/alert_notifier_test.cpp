@@ -148,6 +148,28 @@ TEST_F(AlertNotifierTest, AnAlertThatIsNoLongerHiddenDoesNotWaitForTheNextEvent)
   EXPECT_THAT(async::test::run(loop_, reveal(no_leader())), ElementsAre("NoLeader"));
 }
 
+// A notification that falls due between two updates of the values must not report it as present.
+TEST_F(AlertNotifierTest, TheEndOfAProblemIsKnownAtOnce) {
+  const StoppedClock stopped;
+  AlertNotifier notifier([](const store::Change&) {}, stopped, {});
+  const auto event = no_leader();
+  alert::EngineState state;
+  auto& alert = state[event.alert.id].alert = event.alert;
+  notifier.handle_step("prod", {event}, state);
+  for (const auto evidence :
+       {model::Evidence::kFound, model::Evidence::kEnding, model::Evidence::kFound}) {
+    alert.evidence = evidence;
+    notifier.handle_step("prod", {}, state);
+    EXPECT_EQ(notifier.router().find_firing(alert.id)->evidence, evidence);
+  }
+}
+
+TEST_F(AlertNotifierTest, ASavedAlertIsNotSentBeforeItsProblemIsFoundAgain) {
+  ASSERT_TRUE(store_->save({.put = {record_of(no_leader().alert)}}));
+  EXPECT_THAT(async::test::run(loop_, run_notifier({})), IsEmpty());
+  EXPECT_THAT(async::test::run(loop_, run_notifier({no_leader()})), ElementsAre("NoLeader"));
+}
+
 // Updating thousands at once would hold up the event loop.
 TEST_F(AlertNotifierTest, NewValuesOfManyAlertsReachMessagesInSeveralSteps) {
   constexpr std::size_t kAlerts = 600;
