@@ -57,6 +57,7 @@ struct Event {
   std::string subject;  ///< the member's name, or the subject of the verdict
   std::string text;     ///< one line
   WallTime at;
+  std::string caused_by{};  ///< of kCauseFound: the name of a member; empty: none
 };
 
 }  // namespace etcdmon::model

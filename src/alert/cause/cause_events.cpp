@@ -22,7 +22,8 @@ std::optional<model::Event> CauseEvents::note(const std::string& cluster,
                       .cluster = cluster,
                       .subject = std::string(name_of(cause.kind)),
                       .text = std::move(text),
-                      .at = now.wall};
+                      .at = now.wall,
+                      .caused_by = cause.member};
 }
 
 }  // namespace etcdmon::alert

@@ -455,7 +455,8 @@ TEST(CauseEvents, RecordEachLastingCauseOnce) {
   const model::Diagnosis disk{.kind = CauseKind::kDisk,
                               .text = "The disk of m1 is slow.",
                               .certainty = model::Certainty::kLikely,
-                              .evidence = {{.text = "The p90 fsync latency is 0.4 s on m1"}}};
+                              .evidence = {{.text = "The p90 fsync latency is 0.4 s on m1"}},
+                              .member = "m1"};
   auto possible = disk;
   possible.certainty = model::Certainty::kPossible;
   struct Step {
@@ -479,6 +480,7 @@ TEST(CauseEvents, RecordEachLastingCauseOnce) {
     ASSERT_EQ(event.has_value(), is_recorded) << at.count();
     if (!event) continue;
     EXPECT_EQ(event->subject, "disk");
+    EXPECT_EQ(event->caused_by, "m1");
     EXPECT_EQ(event->text, "The disk of m1 is slow. The p90 fsync latency is 0.4 s on m1.");
   }
 }

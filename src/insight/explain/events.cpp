@@ -58,6 +58,7 @@ constexpr double kFirstCompaction = 6;
 std::string repetition_key(const EventLogEntry& event) {
   // Elections are one finding for the cluster, other events one for each member.
   if (event.type == "leader_changed") return {};
+  if (event.type == kCauseFound) return event.subject + event.detail;
   return event.type == kConfigurationChanged ? event.text : event.subject;
 }
 
@@ -106,6 +107,11 @@ std::string text_in_detail(const EventLogEntry& event, const char* field) {
   const auto detail = nlohmann::json::parse(event.detail, nullptr, false);
   const auto value = detail.is_object() ? detail.value(field, nlohmann::json()) : nlohmann::json();
   return value.is_string() ? value.get<std::string>() : std::string();
+}
+
+std::string member_of(const EventLogEntry& event) {
+  if (event.type == kCauseFound) return text_in_detail(event, "member");
+  return event.member.none() || event.type == "leader_changed" ? std::string() : event.subject;
 }
 
 // The event of a benchmark is logged when it ends.
@@ -163,7 +169,6 @@ class EventSearch {
     auto& repeated = repeated_[{event.type, repetition_key(event)}];
     if (repeated.count++ > 0) return;
     const bool is_unusual = event.type == "compacted" && is_first_compaction();
-    const bool concerns_member = !event.member.none() && event.type != "leader_changed";
     const auto sentence = first_sentence(event.text);
     // The rest of a diagnosis is its evidence.
     const auto& text = event.type == kCauseFound ? event.text : sentence;
@@ -171,7 +176,7 @@ class EventSearch {
                                         .cause = row.cause == CauseKind::kUnknown
                                                      ? model::parse_cause_kind(event.subject)
                                                      : row.cause,
-                                        .member = concerns_member ? event.subject : std::string(),
+                                        .member = member_of(event),
                                         .text = phrase(text),
                                         .deviation = {},
                                         .event_type = event.type,

@@ -173,6 +173,21 @@ TEST(IncidentCause, IsTheDiagnosisThatWasRecordedAtItsStart) {
   EXPECT_TRUE(scene.cause().is_confident());
 }
 
+TEST(IncidentCause, OfAMemberIsNotTheDiagnosisOfAnotherOne) {
+  const auto starved = [](Duration after, const std::string& member) {
+    auto found = event(after, "cause_found", "cpu", member + " is not getting enough CPU.");
+    found.detail = R"({"member":")" + member + R"("})";
+    return found;
+  };
+  Scene scene;
+  scene.incident.effect.rule = "MemberFlapping";
+  scene.incident.effect.subject = "m2";
+  scene.recorded.events = {starved(-40s, "m1")};
+  EXPECT_FALSE(scene.cause().is_known());
+  scene.recorded.events.push_back(starved(20s, "m2"));
+  EXPECT_EQ(scene.cause().text, "m2 is not getting enough CPU.");
+}
+
 TEST(IncidentCause, IsUnknownWithoutHistory) {
   EXPECT_EQ(Scene().cause(), model::Diagnosis{});
 }

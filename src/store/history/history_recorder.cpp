@@ -4,6 +4,8 @@
 #include <filesystem>
 #include <utility>
 
+#include <nlohmann/json.hpp>
+
 #include "store/history/open_history.hpp"
 
 namespace etcdmon::store {
@@ -24,13 +26,19 @@ HistoryStore::Options log_options(const StorageSettings& settings) {
 }
 
 EventLogEntry to_log_entry(const model::Event& event) {
+  std::string detail;
+  if (!event.caused_by.empty()) {
+    detail = nlohmann::json{{"member", event.caused_by}}.dump(
+        -1, ' ', false, nlohmann::json::error_handler_t::replace);
+  }
   return {.at = event.at,
           .type = std::string(name_of(event.kind)),
           .severity = event.severity,
           .cluster = event.cluster,
           .member = event.member,
           .subject = event.subject,
-          .text = event.text};
+          .text = event.text,
+          .detail = std::move(detail)};
 }
 
 // Null: no metrics are kept.
