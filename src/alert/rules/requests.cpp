@@ -5,6 +5,7 @@
 
 #include "alert/rules/declare.hpp"
 #include "alert/rules/subjects.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::alert {
 
@@ -74,6 +75,17 @@ void say_slow_reads(const RuleInput& input, const Reading& reading, double limit
       fmt::format("{} is slow: median read latency is {} (limit {}).", full_name(input, reading),
                   human_duration(Seconds(reading.value)), human_duration(Seconds(limit)));
   out.detail = "Measured by this monitor's own linearizable reads, over one minute.";
+  // Their own alerts may fire later, and are no news then.
+  std::vector<std::string> others;
+  for (std::size_t i = 0; i < input.members.size(); ++i) {
+    const Seconds median(input.members[i].read_probe_median_1m_ms.value_or(0) / 1e3);
+    if (i == reading.member || median.count() <= limit ||
+        input.assessment.members[i].presence == model::Presence::kDown)
+      continue;
+    others.push_back(
+        fmt::format("{} ({})", subject_of(input.seen.members[i]), human_duration(median)));
+  }
+  if (!others.empty()) out.detail += fmt::format(" Also slow: {}.", model::join_names(others));
 }
 
 // etcd smooths its round trips, so a probe that waited during an outage keeps them high for two

@@ -39,6 +39,21 @@ TEST(SlowRequests, EndsSoonAfterTheMemberIsFastAgain) {
   EXPECT_EQ(run(3min), "infra1 of prod is fast again. It was slow for 19 min.");
 }
 
+// The alerts of the other members are no news once a channel knows of slow reads.
+TEST(SlowReads, NameEveryMemberThatIsSlow) {
+  auto scene = Scene::of(4);
+  scene.members[0].read_probe_median_1m_ms = 150;
+  scene.members[1].read_probe_median_1m_ms = 2;
+  scene.members[2].read_probe_median_1m_ms = 900;
+  scene.stop(2);
+  EXPECT_EQ(scene.fires("HighLatency", 2min).value().detail,
+            "Measured by this monitor's own linearizable reads, over one minute.");
+  scene.members[3].read_probe_median_1m_ms = 2'800;
+  EXPECT_EQ(scene.fires("HighLatency", 2min).value().detail,
+            "Measured by this monitor's own linearizable reads, over one minute. Also slow: "
+            "infra4 (2.8 s).");
+}
+
 TEST(SlowRoundTrips, AreNotReportedForWhatAnOutageLeavesBehind) {
   const auto* const rule = find_rule("etcdMemberCommunicationSlow");
   auto scene = Scene::of(3);
