@@ -36,6 +36,21 @@ TEST(Advice, EveryRuleAndCheckHasANextStep) {
   EXPECT_EQ(advise({.facts = facts, .access = access, .rule = "RuleOfAUser"}), model::Advice{});
 }
 
+TEST(Advice, ALoginWithoutAnAnswerNeedsNoPermissions) {
+  const std::pair<Error, bool> table[] = {
+      {{ErrorCode::kDeadlineExceeded, "no response in time", Cause::kTimeout}, true},
+      {{ErrorCode::kUnavailable, "etcdserver: request timed out"}, true},
+      {{ErrorCode::kPermissionDenied, "etcdserver: permission denied"}, false}};
+  for (const auto& [error, waits] : table) {
+    model::Observation seen;
+    seen.login_error = error;
+    const auto facts = advice_facts(seen, {});
+    const EtcdAccess access;
+    const auto text = advise({.facts = facts, .access = access, .rule = "NotAuthorised"}).text;
+    EXPECT_EQ(text.starts_with("Fix the other problems"), waits) << text;
+  }
+}
+
 void as_it_is(AdvisedCluster&) {}
 void s3_is_down(AdvisedCluster& cluster) {
   cluster.down("s3");

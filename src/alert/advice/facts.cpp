@@ -72,6 +72,16 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
   return member;
 }
 
+std::string_view fix_of_login(const Error& error) {
+  const bool has_no_answer =
+      error.cause == Cause::kTimeout ||
+      (error.cause == Cause::kNone &&
+       (error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kDeadlineExceeded));
+  if (!has_no_answer) return connection_fix(error.message);
+  return "Fix the other problems of the cluster first. etcd did not reject the login, but did not "
+         "complete it in time: a login needs a quorum.";
+}
+
 }  // namespace
 
 AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment& assessment) {
@@ -100,7 +110,7 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
       facts.endpoint_fixes.emplace_back(endpoint.url, fix);
     if (endpoint.last_error->cause == Cause::kTls) facts.tls_faults.push_back(endpoint.url);
   }
-  if (seen.login_error) facts.login_fix = connection_fix(seen.login_error->message);
+  if (seen.login_error) facts.login_fix = fix_of_login(*seen.login_error);
   facts.run_by = &distribution::find(seen.distribution);
   facts.never_compacted = was_never_compacted(seen);
   facts.voters = assessment.quorum.voters;

@@ -79,7 +79,7 @@ struct AdviceFacts {
   std::vector<std::string> grpc_proxies;  ///< endpoints at which etcd's gRPC proxy answers
   /// Endpoints that fail because of a setting of the monitor, each with its connection_fix().
   std::vector<std::pair<std::string, std::string>> endpoint_fixes{};
-  std::string login_fix{};  ///< the same for a login that etcd rejects
+  std::string login_fix{};  ///< the same for a login that fails
   /// One server of each second cluster that has the id of this one; only name and URL are known.
   std::vector<AdvisedMember> rivals{};
   Filling filling{};
