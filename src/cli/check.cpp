@@ -247,6 +247,17 @@ bool is_quorum_in_doubt(const model::ClusterView& view) {
   return quorum.available < quorum.quorum_size || !has_leader;
 }
 
+// The leader has committed nothing since it reported a pending write. Reads may still succeed.
+bool is_write_in_doubt(const model::ClusterView& view) {
+  const auto waits = [](const model::MemberFacts& member) {
+    const auto& page = member.metrics;
+    return member.status && member.status->is_leader() && page && page->proposals_pending > 0 &&
+           page->commit_index >= static_cast<double>(member.status->raft_index);
+  };
+  return view.assessment.quorum.has_quorum == true &&
+         std::ranges::any_of(view.observation.members, waits);
+}
+
 // The other members need so long to show whether a silent one works.
 constexpr std::chrono::seconds kPeersDecideWithin{7};
 
@@ -304,7 +315,7 @@ bool is_slowness_unexplained(const model::ClusterView& view) {
 bool is_in_doubt(const model::ClusterView& view) {
   return alert::headline_of(view).tone == model::Tone::kUnknown || is_quorum_in_doubt(view) ||
          is_member_in_doubt(view) || is_unchecked(view) || is_read_in_doubt(view) ||
-         is_status_in_doubt(view);
+         is_status_in_doubt(view) || is_write_in_doubt(view);
 }
 
 Task<> wait_while(const app::ClusterMonitor& cluster, bool (*holds)(const model::ClusterView&),

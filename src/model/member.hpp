@@ -96,6 +96,7 @@ struct MetricsFacts {
   std::optional<double> auth_revision;
   std::optional<double> watchers;
   std::optional<double> proposals_pending;  ///< writes of its own clients that wait for raft
+  std::optional<double> commit_index;
   std::optional<double> long_syncs;  ///< counter of fsyncs of the log that took over two seconds
 
   /// A peer, as this member reports it.

@@ -185,6 +185,7 @@ model::MetricsFacts Digest::facts(SteadyTime at, std::span<const double> row) co
   facts.auth_revision = known(value(Family::kAuthRevision));
   facts.watchers = known(value(Family::kWatchers));
   facts.proposals_pending = known(value(Family::kProposalsPending));
+  facts.commit_index = known(value(Family::kProposalsCommitted));
   facts.long_syncs = count_long_syncs(*this, row);
   facts.link_heartbeat_bytes = known(value(Family::kPeerReceived));
 
