@@ -84,6 +84,10 @@ def all_but_check_say(answer, **check):
     return outputs(before=answer, after=answer, status=answer, top=answer["headline"]["text"], check=status() | check)
 
 
+def b_runs_for_a_moment(record):
+    record.processes = [sample._replace(absent=[]) if int(sample.at) == 188 else sample for sample in record.processes]
+
+
 def very_slow_again(record):
     for at, value in ((360, 0.2), (380, 1.5)):
         sends(at, "Slow.")(record)
@@ -177,6 +181,7 @@ ALSO_RIGHT = (
     ("slowness reaches ten times the limit", both(clients_see(300, 400, seconds=1.5), very_slow_again)),
     ("check says what it has not checked", all_but_check_say(DATA_DIFFERS, not_checked=["data"])),
     ("a fault ends during a comparison", outputs(check=status(), at=RETURNS - 5, until=RETURNS + 5)),
+    ("a member starts during a comparison", both(outputs(check=status(), at=180, until=190), b_runs_for_a_moment)),
     ("only the monitor knows that a member flaps",
      all_but_check_say(B_IS_DOWN | {"verdicts": [{"check": "MemberFlapping", "severity": "warning"}]}, not_checked=["history"])),
     ("two faults begin together", both(lambda record: record.faults.append(Fault("disk", ["b"], DIES + 2, RETURNS, None, 115)),

@@ -44,6 +44,12 @@ def is_beyond_check(check, api, at, truth):
     return any(re.match(NEEDS[part], api["headline"]["text"]) for part in check.get("not_checked", ()))
 
 
+def has_changed(at, until, record):
+    """Whether a fault began or ended in this time, or a member stopped or started."""
+    absent = {frozenset(sample.absent) for sample in record.processes if at <= sample.at <= until}
+    return len(absent) > 1 or any(at < change < until for fault in record.faults for change in (fault.began, fault.ended))
+
+
 def compare_commands(comparison, record, truth):
     at, api, check, top, later, status, until = comparison
     text = api["headline"]["text"]
@@ -57,7 +63,7 @@ def compare_commands(comparison, record, truth):
         yield "`check` prints no result"
     elif is_beyond_check(check, api, at, truth):
         pass
-    elif any(at < change < until for fault in record.faults for change in (fault.began, fault.ended)):
+    elif has_changed(at, until, record):
         pass  # the other story changed the cluster, and `check` may have seen that first
     # `check` has no history, so it may lack the notice of a healthy cluster, and a cause.
     elif state(check) != state(api) or (state(api) != "healthy" and check["headline"]["text"] != text):
