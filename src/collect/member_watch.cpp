@@ -68,6 +68,11 @@ Error no_connection() {
   return {ErrorCode::kUnavailable, "no connection", Cause::kLocal};
 }
 
+bool is_tls_failing(const model::ConnectionFacts& connection) {
+  return connection.state != model::ConnectionFacts::State::kUp && connection.last_error &&
+         connection.last_error->cause == Cause::kTls;
+}
+
 }  // namespace
 
 Task<bool> reads_with_quorum(etcd::Client& client, Deadline deadline) {
@@ -299,6 +304,14 @@ Task<> MemberWatch::health_check() {
   co_await check_advertised();
   certificates_.update();
   context_.scope.spawn("new connection", shared_from_this(), check_new_connections());
+  if (!facts_.entry.id.none() && is_tls_failing(facts_.connection))
+    context_.scope.spawn("rejected certificate", shared_from_this(), read_rejected_certificate());
+}
+
+// Without a connection, only a handshake of its own shows that the certificate has expired.
+Task<> MemberWatch::read_rejected_certificate() {
+  (void)co_await try_new_connection(read_timeout());
+  context_.changed(Urgency::kSoon);
 }
 
 // The monitor's connections last for months, while applications need new ones all the time.

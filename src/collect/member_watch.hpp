@@ -106,6 +106,7 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   void on_missed(const Error& error, SteadyTime sent, SteadyTime now);
   Task<> second_probe();
   Task<> check_new_connections();
+  Task<> read_rejected_certificate();
   Task<model::ProbeOutcome> try_new_connection(Duration timeout);
   void scrape_now();
   Task<> read_local_members(MemberConnection::Ptr connection);

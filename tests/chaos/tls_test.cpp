@@ -150,7 +150,7 @@ TEST_P(Tls, AnInvalidServerCertificateIsExplained) {
   monitor.until(all_healthy(3), 10s, "healthy before");
   const auto name = cluster.member(2).name;
   const BadCertificate cases[] = {
-      {"Expired", {.begins = -2 * kDay, .ends = -kDay}, false, {"expired on 2"}},
+      {"Expired", {.begins = -2 * kDay, .ends = -kDay}, false, {"has expired", "valid from 2"}},
       {"WrongName",
        {.names = {"elsewhere.example", "10.9.8.7"}},
        false,
@@ -171,16 +171,19 @@ TEST_P(Tls, AnInvalidServerCertificateIsExplained) {
                member.cause == Cause::kTls;
       });
     };
-    monitor.until(both(failed_by_tls, has(Check::kMemberUnreachable, name)), 10s,
-                  "unreachable (tls)");
+    const bool has_expired = request.ends < 0s;
+    const auto check = has_expired ? Check::kCertificateExpiry : Check::kMemberUnreachable;
+    const auto subject = has_expired ? name + " client url" : name;
+    monitor.until(both(failed_by_tls, has(check, subject)), 10s, "unreachable (tls)");
     monitor.stays(both(failed_by_tls, not_met(has(Check::kQuorumLost))), 2s, "quorum holds");
     const auto view = monitor.view();
-    const auto* verdict = find(*view, Check::kMemberUnreachable, name);
+    const auto* verdict = find(*view, check, subject);
     ASSERT_NE(verdict, nullptr);
     for (const auto& part : says)
       EXPECT_THAT(verdict->summary + "; " + verdict->detail, HasSubstr(part));
     // The third outage is also reported as a repeated failure.
-    EXPECT_THAT(monitor.verdicts_except({"MemberUnreachable", "CrashLoop", "MemberFlapping"}),
+    EXPECT_THAT(monitor.verdicts_except({"MemberUnreachable", std::string(name_of(check)),
+                                         "CrashLoop", "MemberFlapping"}),
                 testing::IsEmpty())
         << monitor.report();
 
@@ -284,6 +287,26 @@ TEST_P(Tls, AnExpiredCertificateIsNoticedWithoutReconnecting) {
   monitor.until(not_met(has(Check::kCertificateExpiry)), 15s, "the new certificate is noticed");
   EXPECT_THAT(monitor.verdicts_except({"CertificateExpiry"}), IsEmpty()) << monitor.report();
   EXPECT_EQ(monitor.view()->observation.members[0].connection.connects, 1U);
+}
+
+// As after a restart of the monitor: it knows the member, but has no connection that still works.
+TEST_P(Tls, AMemberWhoseCertificateExpiredWhileDisconnectedIsNotReportedAsDown) {
+  auto made = options(ClientAuth::kNo);
+  made.members = 1;
+  const auto files = authority_.issue({.begins = -kDay, .ends = kYear});
+  made.tls->cert = files.cert;
+  made.tls->key = files.key;
+  EtcdCluster cluster(std::move(made));
+  RecordedMonitor monitor(watch({cluster.endpoint(0)}, trusting()));
+  monitor.until(all_healthy(1), 10s, "healthy before");
+  cluster.kill(0);
+  authority_.renew(files, {.begins = -2 * kDay, .ends = -kDay});
+  cluster.launch(0);
+  monitor.until(both(has(Check::kCertificateExpiry, cluster.member(0).name + " client url"),
+                     not_met(has(Check::kMemberUnreachable))),
+                20s, "only the certificate is reported");
+  authority_.renew(files, {});
+  monitor.until(all_healthy(1), 30s, "healthy with the new certificate");
 }
 
 // The monitor's other connection, to /metrics, still knows the old certificate.

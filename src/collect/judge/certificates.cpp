@@ -32,6 +32,12 @@ std::string describe_expiry(Duration left) {
 
 }  // namespace
 
+bool has_expired_certificate(const Subject& subject, WallTime now) {
+  return std::ranges::any_of(subject.facts->certificates, [now](const auto& certificate) {
+    return certificate.where == CertificateFacts::kClientUrl && certificate.not_after <= now;
+  });
+}
+
 void report_certificates(const CheckContext& context, VerdictCollector& verdicts) {
   const WallTime now = context.input.observation.at.wall;
   for (const auto& subject : context.input.subjects) {

@@ -51,6 +51,9 @@ class VerdictCollector {
 /// etcd refuses writes: its database is full or damaged.
 bool has_alarm(const CheckContext& context);
 
+/// No client can connect to it, although an old connection of the monitor may still work.
+bool has_expired_certificate(const Subject& subject, WallTime now);
+
 /// The watches of all clients. nullopt: a member that may have some has not reported them.
 std::optional<double> count_watches(const CheckContext& context);
 

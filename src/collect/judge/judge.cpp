@@ -13,13 +13,6 @@ using model::Severity;
 
 namespace {
 
-// No client can connect to it, although the monitor's old connection works.
-bool has_expired_certificate(const Subject& subject, WallTime now) {
-  return std::ranges::any_of(subject.facts->certificates, [now](const auto& certificate) {
-    return certificate.where == model::CertificateFacts::kClientUrl && certificate.not_after <= now;
-  });
-}
-
 std::optional<bool> member_health(const Subject& subject, const MemberMemory& memory,
                                   bool reachable_by_peers, WallTime now,
                                   const std::vector<model::Verdict>& verdicts) {

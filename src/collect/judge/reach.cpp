@@ -512,6 +512,11 @@ void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
     const MemberId id = subject.facts->entry.id;
     // addressing.cpp reports endpoints without a known member.
     if (!subject.listed) continue;
+    // CertificateExpiry reports that clients cannot connect, but not that the cluster has lost it.
+    if (reach.cause == Cause::kTls &&
+        has_expired_certificate(subject, context.input.observation.at.wall) &&
+        !is_lost_by_peers(context.input, context.memory.members, id))
+      continue;
     const auto name = context.input.name_of(subject);
     if (reach.undecided && !context.reachable_by_peers[i]) {
       report_undecided(context, i, verdicts);
