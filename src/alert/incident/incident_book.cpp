@@ -205,8 +205,10 @@ IncidentBook::Entry* IncidentBook::with_same_problem(const model::Alert& alert) 
         continue;
       auto& entry = entries_.at(part.incident);
       auto& cause = entry.record.incident.cause;
-      if (cause == id && alert.rule != part.rule && explains(alert.rule, part.rule))
-        cause = alert.id;
+      // The title must not say that one member flaps if all writes fail.
+      const bool is_outage_now = fact.topic == Topic::kNoQuorum && rule.topic == Topic::kLostMember;
+      const bool names_incident = is_outage_now || explains(alert.rule, part.rule);
+      if (cause == id && alert.rule != part.rule && names_incident) cause = alert.id;
       return &entry;
     }
   }

@@ -116,6 +116,8 @@ INSTANTIATE_TEST_SUITE_P(
         BookCase{"ALostQuorumContinuesTheIncidentOfADeadMember",
                  "MemberUnreachable/a QuorumLost! MemberUnreachable/b NoLeader! EndpointUnusable",
                  "+QuorumLost  5"},
+        BookCase{"ALostQuorumNamesTheIncidentOfAMemberThatFlaps", "MemberFlapping/a QuorumLost!",
+                 "+QuorumLost  2"},
         BookCase{"ALostQuorumExplainsTheMissingLeader", "NoLeader! QuorumLost!", "+QuorumLost  2"},
         BookCase{"OnOneClusterOnly", "MemberUnreachable/a users:AvailableNodes",
                  "+MemberUnreachable a 1, +AvailableNodes  1"},
