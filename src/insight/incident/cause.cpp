@@ -140,6 +140,15 @@ bool is_elsewhere(const Occurrence& occurrence, const model::IncidentEffect& eff
          (rule->topic == alert::Topic::kLostMember || rule->topic == alert::Topic::kFewerMembers);
 }
 
+// A database does not fill up because something is slow.
+bool only_slows(const Occurrence& occurrence, const model::IncidentEffect& effect) {
+  using enum CauseKind;
+  constexpr std::array kResources{kCpu, kMemory, kNetwork, kDisk};
+  const auto* const rule = alert::find_rule(effect.rule);
+  return rule != nullptr && std::ranges::count(kResources, occurrence.cause) > 0 &&
+         (rule->topic == alert::Topic::kFullDatabase || rule->topic == alert::Topic::kLittleSpace);
+}
+
 // A cause precedes its effect, and is not the effect itself.
 bool can_be_cause(const Occurrence& occurrence, const IncidentPast& past) {
   // Values are read only once in a while, and a diagnosis needs a minute of them.
@@ -148,7 +157,9 @@ bool can_be_cause(const Occurrence& occurrence, const IncidentPast& past) {
   const bool is_outage = occurrence.cause == CauseKind::kMember;
   return occurrence.at <= past.recorded.at + seen_late && !is_outage &&
          !is_of_monitor(occurrence) && !model::is_symptom(occurrence.cause) &&
-         occurrence.event_type != "alert_firing" && !is_elsewhere(occurrence, past.incident.effect);
+         occurrence.event_type != "alert_firing" &&
+         !is_elsewhere(occurrence, past.incident.effect) &&
+         !only_slows(occurrence, past.incident.effect);
 }
 
 std::optional<Diagnosis> first_change_as_cause(const IncidentPast& past) {

@@ -133,6 +133,7 @@ TEST(IncidentCause, IsNoValueThatCannotExplainIt) {
   } table[] = {{"HighLatency", "m2", kSlow, true},
                {"CrashLoop", "m1", kSomeFail, true},
                {"CrashLoop", "m2", kSomeFail, false},
+               {"AlarmNospace", "m1", kWritesFail, false},
                {"DataDivergence", "m1", kWrongData, false}};
   RecordedSeries disk{.metric = Metric::kWalFsyncP99, .member = "m1", .step = 10s, .values = {}};
   for (int i = 0; i < 1080; ++i) disk.values.push_back(i < 1030 ? 0.003 + 0.0001 * (i % 7) : 0.26);
