@@ -287,6 +287,17 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
          s.members[2].scrapes = 2;
        },
        "cpu possible infra3"},
+      {"no other member is left to compare it with",
+       {{.read = 400, .metrics = 210, .handshake = 0.03}, {}, {}},
+       [](Scene& s) {
+         s.members[0].recent.failed_heartbeats = 1;
+         for (const auto i : {1U, 2U}) s.members[i].metrics_time_1m.reset();
+       },
+       "cpu possible infra1"},
+      {"it answers the monitor neither promptly nor slowly",
+       {{}, {}, {.read = 200, .metrics = 85}},
+       slow_links_of_third,
+       "network possible infra3"},
       {"its link has just been down",
        {{}, {}, {.read = 400, .metrics = 600, .handshake = 0.03}},
        [](Scene& s) {
@@ -496,6 +507,38 @@ TEST(SlowDisk, IsInTheHeadlineBeforeItsAlertFires) {
     for (auto& member : view.members) member.recent.syncs = {{50, 0.002, 0.003}};
     view.members[1].recent.syncs = {{50, seconds, seconds}};
     EXPECT_EQ(headline_of(view).text, text);
+  }
+}
+
+TEST(VerySlowReads, AreInTheHeadlineBeforeAnyAlertFires) {
+  const struct {
+    const char* name;
+    double last_ms;
+    std::optional<double> median_ms;
+    bool has_failed;
+    Reach reach;
+    bool is_shown;
+  } table[] = {{"most reads are slow", 1'500, 400, false, Reach::kSuspect, true},
+               {"the first reads are slow", 1'500, std::nullopt, false, Reach::kReachable, true},
+               {"only reads time out", 2'000, 2, true, Reach::kReachable, true},
+               {"a distant monitor", 400, 400, false, Reach::kReachable, false},
+               {"a single slow read", 1'500, 2, false, Reach::kReachable, false},
+               {"it is down", 2'000, 2, true, Reach::kUnreachable, false}};
+  for (const auto& row : table) {
+    const auto scene = scene_of({{.read = row.last_ms}, {}, {}});
+    model::ClusterView view;
+    view.observation = scene.seen;
+    view.assessment = scene.assessment;
+    view.assessment.healthy = true;
+    view.assessment.members[0].reach = row.reach;
+    view.members = scene.members;
+    view.members[0].read_probe_median_1m_ms = row.median_ms;
+    if (row.has_failed) view.observation.members[0].linearizable_read->error = Error{};
+    EXPECT_EQ(headline_of(view).text, row.is_shown ? "A member is slow." : "Healthy.") << row.name;
+    view.assessment.quorum.failures_tolerated = 0;
+    EXPECT_EQ(headline_of(view).impact,
+              row.is_shown ? "Some reads take over a second." : "Applications work.")
+        << row.name;
   }
 }
 

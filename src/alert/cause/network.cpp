@@ -20,6 +20,8 @@ using model::CauseKind;
 constexpr double kSlowLink = 0.03;
 constexpr double kSlowNetwork = 0.1;
 constexpr double kDetourIsFaster = 5;
+// A member that serves its metrics within these seconds has enough CPU.
+constexpr double kPromptAnswer = 0.05;
 
 bool answers_steadily(const Patient& patient, std::size_t i) {
   const auto& member = patient.judged(i);
@@ -88,7 +90,7 @@ void add_slow_links_of_member(const Patient& patient, Candidates& candidates) {
                                     "The network between the members is slow.");
   found.weigh(kSign, patient.compare("The round-trip time to the nearest peer", *links));
   const auto answer = patient.view(links->member).metrics_time_1m;
-  if (answer && patient.reads_slowly(links->member))
+  if (answer && *answer < kPromptAnswer && patient.reads_slowly(links->member))
     found.weigh(2, fmt::format("{} responds to this monitor in {}, so it has enough CPU", name,
                                human_seconds(*answer)));
 }

@@ -191,6 +191,14 @@ std::string own_delay(const Patient& patient, const Highest& answer) {
   return {};
 }
 
+// The monitor itself may be slow, which only the other members can show. Of a few pages, a single
+// slow one decides the time.
+bool is_comparable(const Patient& patient, const Highest& answer) {
+  constexpr std::uint64_t kPagesForConfidence = 4;
+  return (answer.next || patient.size() == 1) &&
+         patient.view(answer.member).scrapes >= kPagesForConfidence;
+}
+
 // A member whose answers are slow lacks CPU, or the way to it is slow.
 void add_slow_process(const Patient& patient, Candidates& candidates) {
   const auto answer =
@@ -247,10 +255,7 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
               human_seconds(*status)));
   }
   cpu.weigh(0, fmt::format("etcd on {} is using {:.2f} cores", name, *patient.recent(i).cpu_cores));
-  // The monitor itself may be slow. Of only a few pages, a single slow one decides the time.
-  constexpr std::uint64_t kPagesForConfidence = 4;
-  if (!is_one || patient.view(i).scrapes < kPagesForConfidence)
-    cpu.cause.certainty = Certainty::kPossible;
+  if (!is_one || !is_comparable(patient, *answer)) cpu.cause.certainty = Certainty::kPossible;
 }
 
 // A commit also waits for long reads and snapshots, so it proves less than a sync.

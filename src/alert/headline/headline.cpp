@@ -120,6 +120,24 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
   }
 }
 
+constexpr std::string_view kVerySlowReads = "Some reads take over a second.";
+
+// An overloaded member has no finding while it happens to answer, and its alert needs a minute.
+bool has_very_slow_reads(const ClusterView& cluster) {
+  constexpr double kSlowMedianMs = 100;
+  const auto& judged = cluster.assessment.members;
+  const auto count = std::min(judged.size(), cluster.members.size());
+  for (std::size_t i = 0; i < std::min(count, cluster.observation.members.size()); ++i) {
+    const auto& read = cluster.observation.members[i].linearizable_read;
+    if (!read || read->rtt() <= std::chrono::seconds(1) || !model::is_alive(judged[i].reach))
+      continue;
+    // A single slow read means little.
+    const auto& median = cluster.members[i].read_probe_median_1m_ms;
+    if (!read->ok() || !median || *median >= kSlowMedianMs) return true;
+  }
+  return false;
+}
+
 // What applications notice although a problem does not affect them.
 std::string_view effect_of_others(const ClusterView& cluster) {
   const auto& assessment = cluster.assessment;
@@ -130,7 +148,8 @@ std::string_view effect_of_others(const ClusterView& cluster) {
   };
   if (std::ranges::any_of(assessment.verdicts, affects) || !assessment.partition.cut_off.empty())
     return kOthersAffect;
-  return may_lack_quorum(cluster) ? "Applications may not be working." : kApplicationsWork;
+  if (may_lack_quorum(cluster)) return "Applications may not be working.";
+  return has_very_slow_reads(cluster) ? kVerySlowReads : kApplicationsWork;
 }
 
 Problem problem_of(std::string_view rule, std::string_view subject, Severity severity,
@@ -403,6 +422,10 @@ bool has_slow_disk(const ClusterView& cluster) {
 Headline healthy(const ClusterView& cluster) {
   if (has_slow_disk(cluster)) {
     return {.text = "A disk is slow.", .impact = "Writes may be slow.", .tone = Tone::kNotice};
+  }
+  if (has_very_slow_reads(cluster)) {
+    return {
+        .text = "A member is slow.", .impact = std::string(kVerySlowReads), .tone = Tone::kNotice};
   }
   const int spare = cluster.assessment.quorum.failures_tolerated;
   return {.text = "Healthy.",
