@@ -39,6 +39,7 @@ class Stage:
         self.operator = Operator(deployment, record)
         self.overlapping = None  # the thread of a second story
         self._taken, self._choosing = set(), threading.Lock()
+        self._typing = threading.Lock()  # two stories may follow the same step, which writes the same files
 
     def note(self, text):
         self.record.notes.append((time.time(), text))
@@ -107,7 +108,8 @@ class Stage:
             return
         self.note(f"next step: {step['text']}")
         if step["command"]:
-            self.operator.type(step["host"], step["command"], changes=step["touches"] != "nothing")
+            with self._typing:
+                self.operator.type(step["host"], step["command"], changes=step["touches"] != "nothing")
         # During two faults, the first step may be about the other one.
         if ends and not (self.overlapping and self.overlapping.is_alive()):
             self.expect(step["text"], ends, self.deployment.start_seconds)
