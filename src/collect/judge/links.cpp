@@ -283,7 +283,7 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
         std::ranges::none_of(members, reports) && std::ranges::none_of(members, is_back);
     // Messages may pause for a page, during an election for example.
     const bool may_work =
-        reach.worked_for_peers || (!shows_live_host(reach.cause) &&
+        reach.worked_for_peers || (!shows_live_host(reach.cause) && !reach.lost_by_peers_at &&
                                    has_only_followers_as_witnesses(input, members, members[i]));
     const bool is_still_active = may_work && !members[i].starts.failed.is_crash_loop() &&
                                  is_active_for_all(input, members, members[i]);
@@ -303,7 +303,7 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
   std::vector<bool> reachable(members.size(), false);
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& reach = members[i].reach;
-    if (!reach.down_since) reach.stopped_at.reset();
+    if (!reach.down_since) reach.lost_by_peers_at.reset();
     if (!is_down(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
     // Its peers reach it after each start.
     if (members[i].starts.failed.is_crash_loop()) continue;
@@ -314,10 +314,11 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
         (reach.reach == Reach::kUnreachable && reports.active && reports.answers_probes) ||
         (input.subjects[i].facts->answers == 0 && shows_live_host(reach.cause) &&
          is_active_for_all(input, members, members[i]));
-    if (!reachable[i] && reach.cause == Cause::kRefused && input.subjects[i].facts->answers > 0 &&
+    if (!reachable[i] && input.subjects[i].facts->answers > 0 &&
         is_lost_by_peers(input, members, members[i].id))
-      reach.stopped_at = input.now;
-    if (reach.stopped_at && input.now - *reach.stopped_at < kRunsAgainAfter) reachable[i] = false;
+      reach.lost_by_peers_at = input.now;
+    if (reach.lost_by_peers_at && input.now - *reach.lost_by_peers_at < kRunsAgainAfter)
+      reachable[i] = false;
     if (reachable[i] || !reach.undecided) reach.worked_for_peers = reachable[i];
     // When it starts again, its peers may notice that before the monitor does.
     if (!reachable[i] && (reach.cause == Cause::kRefused || reach.is_gone))

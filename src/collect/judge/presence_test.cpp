@@ -55,6 +55,38 @@ TEST(Presence, IsUnknownWhenNoPeerCanReport) {
   EXPECT_EQ(cluster.assessment.quorum.unknown, 2);
 }
 
+// Its peers reach a member that starts before it serves clients.
+TEST(Presence, AMemberThatHungDoesNotWorkAsSoonAsItsPeersReachIt) {
+  test::TestCluster cluster(3);
+  cluster.run(40);
+  cluster["c"].mode = test::Mode::kStopped;
+  cluster.run(40);
+  ASSERT_EQ(cluster.assessment.members[2].presence, Presence::kDown);
+  cluster["c"].mode = test::Mode::kBlackHoled;
+  for (int second = 0; second < 8; ++second) {
+    cluster.run(1);
+    EXPECT_NE(cluster.assessment.members[2].presence, Presence::kWorks) << second;
+  }
+  cluster.run(40);
+  EXPECT_EQ(cluster.assessment.members[2].presence, Presence::kWorks);
+}
+
+TEST(Presence, AMemberThatHangsStaysDownWhenTheMonitorLosesTheLeader) {
+  for (int hung_for = 12; hung_for < 60; hung_for += 4) {
+    test::TestCluster cluster(3);
+    cluster.counts_cut_peers_active = true;
+    cluster.run(40);
+    cluster["c"].mode = test::Mode::kStopped;
+    cluster.run(hung_for);
+    ASSERT_FALSE(cluster.verdict(model::Check::kMemberHung, "c").monitor_only) << hung_for;
+    cluster["a"].mode = test::Mode::kBlackHoled;
+    for (int second = 0; second < 20; ++second) {
+      cluster.run(1);
+      EXPECT_EQ(cluster.assessment.members[2].healthy, false) << hung_for << " + " << second;
+    }
+  }
+}
+
 // The fault is older than the monitor.
 TEST(Presence, ANewMonitorDoesNotCallAFaultyClusterHealthy) {
   const std::pair<const char*, void (*)(test::SimMember&)> table[] = {

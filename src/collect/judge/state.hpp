@@ -37,8 +37,8 @@ struct ReachMemory {
   /// It is silent, and only the next pages of its peers show whether it works.
   bool undecided = false;
   bool worked_for_peers = false;  ///< their last word, since the monitor lost it
-  /// Since it went down: when it last refused connections while its peers had lost it too.
-  std::optional<SteadyTime> stopped_at;
+  /// Since it went down: the last time at which its peers had lost it too.
+  std::optional<SteadyTime> lost_by_peers_at;
   /// The monitor uses a published port or a tunnel, which accepts connections on its own.
   bool is_forwarded = false;
   /// Of a member that is down: when the first sign of it appeared.
