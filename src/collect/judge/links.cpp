@@ -314,7 +314,9 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
         (reach.reach == Reach::kUnreachable && reports.active && reports.answers_probes) ||
         (input.subjects[i].facts->answers == 0 && shows_live_host(reach.cause) &&
          is_active_for_all(input, members, members[i]));
-    if (!reachable[i] && input.subjects[i].facts->answers > 0 &&
+    // A failed lookup or handshake says nothing about its process.
+    const bool may_have_stopped = reach.cause == Cause::kRefused || reach.cause == Cause::kTimeout;
+    if (!reachable[i] && may_have_stopped && input.subjects[i].facts->answers > 0 &&
         is_lost_by_peers(input, members, members[i].id))
       reach.lost_by_peers_at = input.now;
     if (reach.lost_by_peers_at && input.now - *reach.lost_by_peers_at < kRunsAgainAfter)
