@@ -36,6 +36,13 @@ std::optional<Duration> round_trip_of(const net::Stream& stream) {
 
 bool needs_path_check(model::MemberFacts& facts, SteadyTime now) {
   auto& path = facts.path;
+  // The network may have failed since the last handshake.
+  const auto& pulse = facts.pulse;
+  if (facts.missed == 1 && pulse && pulse->error && pulse->error->cause == Cause::kTimeout &&
+      path.tried_at < pulse->finished) {
+    path.round_trip.reset();
+    return true;
+  }
   Duration slowest{0};
   for (const auto* const request : {&facts.pulse, &facts.scrape}) {
     if (*request) slowest = std::max(slowest, (*request)->rtt());

@@ -8,7 +8,7 @@
 namespace etcdmon::collect {
 
 /// Whether the member answers so slowly, or not at all, that a handshake is worth its cost. Forgets
-/// the last round trip once the member is fast again.
+/// the last round trip once the member is fast again, or falls silent.
 bool needs_path_check(model::MemberFacts& facts, SteadyTime now);
 
 /// Opens and closes one TCP connection, and updates `facts.path`.

@@ -44,5 +44,17 @@ TEST(PathCheck, IsMadeWhenConnectionsTimeOut) {
   }
 }
 
+TEST(PathCheck, AHandshakeFromBeforeASilenceDoesNotCount) {
+  const SteadyTime now{24h};
+  for (const std::uint32_t missed : {1U, 2U}) {
+    model::MemberFacts facts;
+    facts.path = {.round_trip = 1ms, .tried_at = now - 1s, .silent_at = {}};
+    facts.missed = missed;
+    facts.pulse = {now - 900ms, now, Error{ErrorCode::kDeadlineExceeded, "late", Cause::kTimeout}};
+    EXPECT_EQ(needs_path_check(facts, now), missed == 1);
+    EXPECT_EQ(facts.path.round_trip.has_value(), missed == 2);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect
