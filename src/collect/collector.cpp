@@ -229,12 +229,16 @@ bool Collector::is_quorum_in_doubt() const {
     const auto& status = watch->facts().status;
     return status && status->is_leader();
   });
-  return leaders > 1 || std::ranges::any_of(watches_.list(), [](const WatchPtr& watch) {
+  return leaders > 1 || std::ranges::any_of(watches_.list(), [this](const WatchPtr& watch) {
            const auto& facts = watch->facts();
            if (facts.entry.id.none() || facts.entry.learner || !watch->has_url()) return false;
            if (!facts.pulse || !facts.pulse->ok() || !facts.answered_by.none()) return true;
            if (facts.status && facts.status->leader.none()) return true;
-           return facts.linearizable_read && !facts.linearizable_read->ok();
+           const auto& read = facts.linearizable_read;
+           // A slow read raises no doubt, but does not end one either.
+           return read &&
+                  (!read->ok() || (pulses_.in_doubt &&
+                                   read->rtt() >= context_.options.monitoring.election_timeout));
          });
 }
 

@@ -8,6 +8,7 @@
 
 #include "async/when_all.hpp"
 #include "collect/path_check.hpp"
+#include "model/slow_answer.hpp"
 #include "net/endpoint.hpp"
 #include "net/handshakes.hpp"
 
@@ -29,8 +30,6 @@ constexpr std::size_t kReconnectAfterOthers = 5;
 // The pause between two attempts while new connections fail.
 constexpr std::chrono::seconds kNewConnectionAgain{5};
 constexpr std::uint32_t kMissesOfLostMember = 3;
-// After reads that took this long, one that times out is slow too, and no sign of an outage.
-constexpr std::chrono::duration<double, std::milli> kSlowRead{250};
 
 model::ProbeOutcome outcome(SteadyTime sent, std::optional<Error> error) {
   return model::ProbeOutcome{sent, steady_clock::now(), std::move(error)};
@@ -395,7 +394,7 @@ Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency con
   const auto sent = steady_clock::now();
   auto& result = linearizable ? facts_.linearizable_read : facts_.serializable_read;
   // Applications wait longer than the monitor, so a slow read must not be taken for a failed one.
-  const bool may_be_slow = result && result->rtt() >= kSlowRead && facts_.missed == 0 &&
+  const bool may_be_slow = result && result->rtt() >= model::kSlowAnswer && facts_.missed == 0 &&
                            facts_.status && !facts_.status->leader.none();
   const auto deadline = sent + (may_be_slow ? 2 : 1) * read_timeout();
   auto request = probe_request(consistency);
@@ -411,9 +410,10 @@ Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency con
   const bool was_ok = result && result->ok();
   result = outcome(sent, error_of(reply));
   // Otherwise the slowest member would have no measurement at all.
-  const bool is_still_slow = !reply && linearizable && result->finished >= deadline &&
-                             facts_.missed < kMissesOfLostMember &&
-                             view(SystemClock{}.now()).read_probe_median_1m_ms >= kSlowRead.count();
+  const bool is_still_slow =
+      !reply && linearizable && result->finished >= deadline &&
+      facts_.missed < kMissesOfLostMember &&
+      view(SystemClock{}.now()).read_probe_median_1m_ms >= model::kSlowAnswer.count();
   if (reply || is_still_slow) {
     add_latency(linearizable ? ProbeKind::kLinearizableRead : ProbeKind::kSerializableRead,
                 result->rtt(), result->finished);

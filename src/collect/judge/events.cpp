@@ -91,9 +91,8 @@ void add_membership_events(const JudgeInput& input, EventMemory& reported,
   reported.members = now;
 }
 
-std::string describe_down(const Subject& subject, const ReachMemory& reach,
-                          bool reachable_by_peers) {
-  if (reachable_by_peers)
+std::string describe_down(const Subject& subject, const ReachMemory& reach, bool only_for_monitor) {
+  if (only_for_monitor)
     return fmt::format("This monitor cannot reach {}, but the other members can.", subject.label);
   // Only later pages of its peers show whether it hangs.
   const auto what = reach.reach == Reach::kHung ? "is not responding" : describe(reach);
@@ -107,12 +106,13 @@ void add_reach_events(const Subject& subject, bool reachable_by_peers, MemberMem
   const auto connects = subject.facts->connection.connects;
   const bool reconnected = connects > member.reported.connects && member.reported.connects > 0 &&
                            subject.facts->connection.last_ended;
-  const bool news = !member.reported.down || (reachable_by_peers && !member.reported.peers_see_it);
+  const bool only_for_monitor = reachable_by_peers && !reach.is_own_silence;
+  const bool news = !member.reported.down || (only_for_monitor && !member.reported.peers_see_it);
   if (down && news) {
     recorder.add_for(EventKind::kMemberDown, Severity::kWarning, subject,
-                     describe_down(subject, reach, reachable_by_peers));
+                     describe_down(subject, reach, only_for_monitor));
     member.reported.down = true;
-    member.reported.peers_see_it = reachable_by_peers;
+    member.reported.peers_see_it = only_for_monitor;
   } else if (!down && member.reported.down && model::is_alive(reach.reach)) {
     recorder.add_for(EventKind::kMemberUp, Severity::kInfo, subject,
                      fmt::format("{} is responding again.", subject.label));
@@ -304,7 +304,10 @@ std::vector<Event> find_events(const JudgeInput& input, const std::vector<bool>&
     add_reach_events(input.subjects[i], reachable_by_peers[i], state.members[i], recorder);
     add_member_events(input.subjects[i], state.members[i], recorder);
   }
-  if (input.observation.auth_required && !reported.auth_required) {
+  // While a login times out, requests are refused although nothing has changed.
+  const auto& login = input.observation.login_error;
+  if (input.observation.auth_required && !reported.auth_required &&
+      !(login && is_lack_of_quorum(*login))) {
     recorder.add(EventKind::kAuthRequired, Severity::kInfo, {}, {},
                  "The cluster requires authentication.");
   }

@@ -157,7 +157,8 @@ bool has_lost_leader(const Links& links, const LinkMemory& memory, std::size_t r
 bool may_have_majority(const Links& links, const std::vector<std::size_t>& cut_off) {
   int left = links.input.voters;
   for (std::size_t row = 0; row < links.size(); ++row) {
-    const bool is_lost = !links.alive[row] && is_down(links.member(row).reach.reach);
+    const auto& reach = links.member(row).reach;
+    const bool is_lost = reach.is_own_silence || (!links.alive[row] && is_down(reach.reach));
     left -= links.input.subjects[links.rows[row]].voter &&
             (is_lost || std::ranges::count(cut_off, row) > 0);
   }
@@ -238,11 +239,13 @@ std::string describe_effect(const CheckContext& context, bool serving) {
       cut_off.size() > 2 ? fmt::format("{} members", cut_off.size()) : join_names(cut_off));
 }
 
-void name_unreachable_from_us(const JudgeInput& input, const std::vector<bool>& reachable_by_peers,
+void name_unreachable_from_us(const JudgeInput& input, MemberMemories members,
+                              const std::vector<bool>& reachable_by_peers,
                               model::PartitionAssessment& partition) {
   std::vector<std::string> names;
   for (std::size_t i = 0; i < reachable_by_peers.size(); ++i) {
-    if (reachable_by_peers[i]) names.push_back(input.subjects[i].label);
+    if (reachable_by_peers[i] && !members[i].reach.is_own_silence)
+      names.push_back(input.subjects[i].label);
   }
   if (names.empty()) return;
   auto text =
@@ -285,7 +288,7 @@ model::PartitionAssessment judge_partition(const JudgeInput& input, MemberMemori
   partition.cut_off = names_of(links, cut_off);
   memory.cut_off.clear();
   for (const auto row : cut_off) memory.cut_off.push_back(peers.members[row]);
-  name_unreachable_from_us(input, reachable_by_peers, partition);
+  name_unreachable_from_us(input, members, reachable_by_peers, partition);
   return partition;
 }
 

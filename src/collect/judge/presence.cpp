@@ -1,7 +1,37 @@
 // Presence: whether a member works. The monitor's path to it does not show that, but its peers do.
+#include <algorithm>
+
 #include "collect/judge/links.hpp"
+#include "collect/membership.hpp"
 
 namespace etcdmon::collect {
+
+bool only_host_answers(const JudgeInput& input, const model::MemberFacts& facts, Cause cause) {
+  // A silent member gets a TCP handshake more often than this.
+  constexpr std::chrono::seconds kHandshakeCounts{15};
+  if (cause != Cause::kTimeout || !facts.path.round_trip ||
+      facts.path.tried_at < input.now - kHandshakeCounts)
+    return false;
+  // The network has just returned, and TCP has not retransmitted the requests yet.
+  if (facts.path.silent_at && facts.path.tried_at < *facts.path.silent_at + kHandshakeCounts)
+    return false;
+  // At a load balancer, the host of another member may have answered.
+  return std::ranges::none_of(input.observation.endpoints, [&facts](const auto& endpoint) {
+    return same_authority(endpoint.url, facts.endpoint) &&
+           std::ranges::count(endpoint.answered, facts.entry.id) < std::ssize(endpoint.answered);
+  });
+}
+
+bool is_slow_for_all_peers(const JudgeInput& input, MemberMemories members, MemberId id) {
+  constexpr double kSlowMs = 300;
+  bool is_measured = false;
+  for (const auto& peer : members) {
+    if (peer.id == id || !reports_peers(input, peer)) continue;
+    if (round_trip_ms(peer.page, id).value_or(0) < kSlowMs) return false;
+    is_measured = true;
+  }
+  return is_measured;
+}
 
 // A member without a leader may itself be the one that is cut off.
 bool is_lost_by_peers(const JudgeInput& input, MemberMemories members, MemberId id) {

@@ -67,6 +67,7 @@ int count_undecided(const JudgeInput& input, MemberMemories members,
 // Results of linearizable reads from the voters.
 struct Reads {
   std::optional<SteadyTime> ok_sent;    ///< when the last successful one was sent
+  std::optional<SteadyTime> fast_sent;  ///< the same, within an election timeout
   std::optional<SteadyTime> fail_sent;  ///< when the last failed one was sent
   int asked = 0;
   int failing = 0;      ///< voters whose last read failed for lack of quorum
@@ -93,6 +94,8 @@ Reads read_outcomes(const JudgeInput& input, MemberMemories members) {
     auto& latest = read->ok() ? reads.ok_sent : reads.fail_sent;
     latest = std::max(latest.value_or(read->sent), read->sent);
     if (!read->ok()) ++reads.failing;
+    if (read->ok() && read->rtt() < input.options.election_timeout)
+      reads.fast_sent = std::max(reads.fast_sent, std::optional(read->sent));
   }
   return reads;
 }
@@ -132,6 +135,14 @@ Duration patience(const JudgeInput& input, const Count& count) {
   return 2 * input.two_election_timeouts() + input.pulse_interval();
 }
 
+// An overloaded cluster completes a read now and then, so slow ones must continue for a while.
+bool ends_outage(const JudgeInput& input, const Reads& reads, SteadyTime oldest,
+                 QuorumMemory& memory) {
+  if (!memory.slow_since) memory.slow_since = input.now;
+  return reads.fast_sent >= oldest ||
+         reads.ok_sent >= *memory.slow_since + input.two_election_timeouts();
+}
+
 // What reads since `doubt_since` prove; the last known state while they prove nothing.
 std::optional<bool> resolve_doubt(const JudgeInput& input, const Count& count, const Reads& reads,
                                   QuorumMemory& memory) {
@@ -140,6 +151,7 @@ std::optional<bool> resolve_doubt(const JudgeInput& input, const Count& count, c
   const SteadyTime oldest = std::max(
       since, input.now - input.two_election_timeouts() - 2 * input.pulse_interval() - seconds(1));
   if (reads.ok_sent && *reads.ok_sent >= oldest) {
+    if (memory.has_quorum == false && !ends_outage(input, reads, oldest, memory)) return false;
     // The doubt may last for hours, while the monitor reaches only a minority.
     memory.doubt_since = reads.ok_sent;
     return true;
@@ -161,6 +173,7 @@ std::optional<bool> find_quorum(const JudgeInput& input, MemberMemories members,
   const bool too_few = count.alive + count.unknown < input.quorum ||
                        (count.unknown > 0 && memory.has_quorum && count.alive < input.quorum);
   const bool all_fail = reads.asked > 0 && reads.failing == reads.asked;
+  if (all_fail || memory.has_quorum != false) memory.slow_since.reset();
   // Lost quorum counts as restored only after a successful read.
   const bool doubt = too_few || all_fail || leader.leaderless_since || memory.has_quorum == false;
   if (!doubt) {

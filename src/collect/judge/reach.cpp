@@ -3,18 +3,16 @@
 
 #include <fmt/format.h>
 
-#include "collect/judge/checks.hpp"
 #include "collect/judge/links.hpp"
 #include "collect/judge/steps.hpp"
 #include "collect/membership.hpp"
 #include "etcd/client.hpp"
+#include "model/slow_answer.hpp"
 
 namespace etcdmon::collect {
 
-using model::Check;
 using model::ConnectionFacts;
 using model::Reach;
-using model::Severity;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
@@ -32,12 +30,8 @@ constexpr std::uint64_t kRoundsHeldBack = 3;
 constexpr seconds kEndpointPatience{5};
 // After a member accepts connections again, it may need this long to answer.
 constexpr seconds kStartTakes{10};
-// A silent member gets a TCP handshake more often than this.
-constexpr seconds kHandshakeCounts{15};
 // Members that are stopped together are all down after this long.
 constexpr seconds kStopTakes{10};
-// After this long, BackendBusy is a warning.
-constexpr seconds kBusyTooLong{10};
 // TCP doubles the pause between two retransmissions up to this time.
 constexpr seconds kLongestBackoff{120};
 
@@ -71,6 +65,7 @@ void count_misses(const model::MemberFacts& facts, ReachMemory& memory) {
   }
   memory.missed_before_connect = std::min(memory.missed_before_connect, facts.missed);
   const bool missing = facts.missed > memory.missed_before_connect;
+  if (facts.missed > 0) memory.answers_at_miss = facts.answers;
   if (!missing) memory.first_miss.reset();
   if (missing && !memory.first_miss && facts.pulse) memory.first_miss = facts.pulse->sent;
 
@@ -265,22 +260,6 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
   return as_before(memory);
 }
 
-// The kernel completes a TCP handshake also for a process that is starved or accepts no
-// connections.
-bool only_host_answers(const JudgeInput& input, const model::MemberFacts& facts, Cause cause) {
-  if (cause != Cause::kTimeout || !facts.path.round_trip ||
-      facts.path.tried_at < input.now - kHandshakeCounts)
-    return false;
-  // The network has just returned, and TCP has not retransmitted the requests yet.
-  if (facts.path.silent_at && facts.path.tried_at < *facts.path.silent_at + kHandshakeCounts)
-    return false;
-  // At a load balancer, the host of another member may have answered.
-  return std::ranges::none_of(input.observation.endpoints, [&facts](const auto& endpoint) {
-    return same_authority(endpoint.url, facts.endpoint) &&
-           std::ranges::count(endpoint.answered, facts.entry.id) < std::ssize(endpoint.answered);
-  });
-}
-
 // A container that stops loses its name, and another one may get its address. Its peers can tell
 // this from a wrong address. If they have stopped too, the end of its connection does.
 void recognise_stopped_container(const JudgeInput& input, MemberMemories members,
@@ -351,6 +330,28 @@ Duration backoff_of_streams(const ReachMemory& lost, SteadyTime now) {
   return std::min<Duration>(now - lost.not_well_since, kLongestBackoff);
 }
 
+// An overloaded member answers a request now and then, which does not end its failure.
+bool is_chance_answer(const model::MemberFacts& facts, Reach found, const ReachMemory& memory) {
+  if (!memory.is_own_silence) return false;
+  if (found == Reach::kBackendBusy)
+    return facts.scrape && facts.scrape->rtt() >= model::kSlowAnswer;
+  return found == Reach::kReachable && facts.pulse && facts.pulse->rtt() >= model::kSlowAnswer &&
+         facts.answers - memory.answers_at_miss < kFailuresAsProof;
+}
+
+// A published port or a tunnel says nothing about the path behind it.
+void attribute_silence(const JudgeInput& input, std::span<MemberMemory> members) {
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    auto& reach = members[i].reach;
+    const auto& facts = *input.subjects[i].facts;
+    // Each new silence begins with a handshake, whose result may not be there yet.
+    if (reach.reach == Reach::kHung && facts.missed == 1) continue;
+    reach.is_own_silence =
+        is_down(reach.reach) && only_host_answers(input, facts, reach.cause) &&
+        (!reach.is_forwarded || is_slow_for_all_peers(input, members, members[i].id));
+  }
+}
+
 void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memory) {
   const bool was_down = is_down(memory.reach);
   const auto backoff = backoff_of_streams(memory, input.now);
@@ -417,152 +418,14 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     if (found.silent && proves_nothing) continue;
     if (found.silent && monitor.held_back) found.reach = Reach::kSuspect;
     // A member that was down, or never answered, counts as alive only after an answer.
-    if (found.reach == Reach::kSuspect && !model::is_alive(memory.reach)) {
+    if ((found.reach == Reach::kSuspect && !model::is_alive(memory.reach)) ||
+        is_chance_answer(*input.subjects[i].facts, found.reach, memory)) {
       memory.silent = found.silent;
       continue;
     }
     update_memory(input, std::move(found), memory);
   }
-}
-
-namespace {
-
-std::string last_error(const std::string& reason) {
-  return reason.empty() ? std::string() : fmt::format("Last error: {}.", reason);
-}
-
-// The next pages of its peers show whether it works.
-void report_undecided(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {
-  const auto& subject = context.input.subjects[i];
-  const auto& reach = context.memory.members[i].reach;
-  const bool hangs = reach.reach == Reach::kHung && !reach.worked_for_peers;
-  verdicts.add({hangs ? Check::kMemberHung : Check::kMemberUnreachable, Severity::kWarning,
-                subject.facts->entry.id, subject.label,
-                fmt::format("{} is not responding to this monitor. It is not known yet whether the "
-                            "other members can reach it.",
-                            context.input.name_of(subject)),
-                last_error(reach.reason), reach.not_well_since, true});
-}
-
-// Then the member itself is slow, whatever the path from the monitor to it does.
-bool is_slow_for_all_peers(const CheckContext& context, MemberId id) {
-  constexpr double kSlowMs = 300;
-  bool is_measured = false;
-  for (const auto& peer : context.memory.members) {
-    if (peer.id == id || !reports_peers(context.input, peer)) continue;
-    if (round_trip_ms(peer.page, id).value_or(0) < kSlowMs) return false;
-    is_measured = true;
-  }
-  return is_measured;
-}
-
-void report_unreachable(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {
-  const auto& subject = context.input.subjects[i];
-  const auto& reach = context.memory.members[i].reach;
-  const auto name = context.input.name_of(subject);
-  const bool runs = context.reachable_by_peers[i];
-  const auto& facts = *subject.facts;
-  if (runs && only_host_answers(context.input, facts, reach.cause)) {
-    if (!facts.connection.last_up) {
-      verdicts.add(
-          {Check::kNewConnectionsFailing, Severity::kWarning, facts.entry.id, subject.label,
-           fmt::format(
-               "New connections to {} are failing, although it communicates with its peers.", name),
-           reach.is_forwarded ? "A published port or a tunnel accepts them, but there is no "
-                                "response. The path behind it may be cut."
-                              : "They are accepted, but get no response.",
-           reach.not_well_since});
-      return;
-    }
-    // A published port or a tunnel says nothing about the way behind it.
-    if (!reach.is_forwarded || is_slow_for_all_peers(context, facts.entry.id)) {
-      verdicts.add(
-          {Check::kMemberHung, Severity::kWarning, facts.entry.id, subject.label,
-           fmt::format("{} is not responding to requests in time, although it can reach its peers.",
-                       name),
-           reach.is_forwarded ? "Its peers also wait for its responses."
-                              : "Its host responds to TCP handshakes, so the network to it works.",
-           reach.not_well_since});
-      return;
-    }
-  }
-  auto summary =
-      runs ? fmt::format("{} is up, but this monitor cannot reach it.", name)
-           : with_effect_of_loss(context, subject, fmt::format("{} {}.", name, describe(reach)));
-  verdicts.add({Check::kMemberUnreachable, Severity::kWarning, subject.facts->entry.id,
-                subject.label, std::move(summary), last_error(reach.reason), reach.not_well_since,
-                runs});
-}
-
-}  // namespace
-
-std::string with_effect_of_loss(const CheckContext& context, const Subject& subject,
-                                std::string sentence) {
-  // Another finding says that all writes fail.
-  if (has_alarm(context) || context.quorum.has_quorum == false) return sentence;
-  const auto effect = subject.voter ? model::describe_margin(context.quorum)
-                                    : std::string("It is a learner: the cluster works without it.");
-  return effect.empty() ? sentence : fmt::format("{} {}", sentence, effect);
-}
-
-void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
-  for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
-    const auto& subject = context.input.subjects[i];
-    const auto& reach = context.memory.members[i].reach;
-    const MemberId id = subject.facts->entry.id;
-    // addressing.cpp reports endpoints without a known member.
-    if (!subject.listed) continue;
-    // CertificateExpiry reports that clients cannot connect, but not that the cluster has lost it.
-    if (reach.cause == Cause::kTls &&
-        has_expired_certificate(subject, context.input.observation.at.wall) &&
-        !is_lost_by_peers(context.input, context.memory.members, id))
-      continue;
-    const auto name = context.input.name_of(subject);
-    if (reach.undecided && !context.reachable_by_peers[i]) {
-      report_undecided(context, i, verdicts);
-      continue;
-    }
-    switch (reach.reach) {
-      case Reach::kUnreachable:
-        report_unreachable(context, i, verdicts);
-        break;
-      case Reach::kHung:
-        if (context.reachable_by_peers[i]) {
-          report_unreachable(context, i, verdicts);
-          break;
-        }
-        verdicts.add({Check::kMemberHung, Severity::kWarning, id, subject.label,
-                      with_effect_of_loss(
-                          context, subject,
-                          fmt::format("{} is hanging: it is running, but not responding.", name)),
-                      last_error(reach.reason), reach.not_well_since});
-        break;
-      case Reach::kBackendBusy: {
-        const bool long_busy = context.input.now - reach.since >= kBusyTooLong;
-        verdicts.add({Check::kBackendBusy, long_busy ? Severity::kWarning : Severity::kInfo, id,
-                      subject.label,
-                      fmt::format("{} is not serving requests: its database is busy.", name),
-                      "/metrics responds, but Status does not. A hash check, a defragmentation or "
-                      "a slow disk is blocking the database.",
-                      reach.since});
-        break;
-      }
-      case Reach::kDefragmenting:
-        verdicts.add(
-            {Check::kDefragmenting,
-             Severity::kInfo,
-             id,
-             subject.label,
-             fmt::format(
-                 "{} is defragmenting its database and cannot serve requests until it is done.",
-                 name),
-             {},
-             reach.since});
-        break;
-      default:
-        break;
-    }
-  }
+  attribute_silence(input, members);
 }
 
 }  // namespace etcdmon::collect

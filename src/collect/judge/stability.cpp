@@ -209,14 +209,8 @@ void report_learner(const CheckContext& context, std::size_t i, LearnerMemory& m
 
 // Of a member that the monitor has lost. One that is starved of CPU still talks to its peers.
 bool fails_clients(const CheckContext& context, std::size_t i) {
-  const auto& member = context.memory.members[i];
-  if (!context.reachable_by_peers[i]) return !member.reach.undecided;
-  return std::ranges::any_of(context.memory.reported.verdicts, [&member](const auto& verdict) {
-    return verdict.member == member.id &&
-           (verdict.check == Check::kMemberHung ||
-            verdict.check == Check::kNewConnectionsFailing) &&
-           !verdict.monitor_only;
-  });
+  const auto& reach = context.memory.members[i].reach;
+  return reach.is_own_silence || (!context.reachable_by_peers[i] && !reach.undecided);
 }
 
 void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& member) {

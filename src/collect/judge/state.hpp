@@ -31,6 +31,7 @@ struct ReachMemory {
   bool runs_by_peers = false;  ///< its client URL is unknown, but other members report it as alive
   bool silent_for_leader = false;  ///< the leader no longer receives answers from it
   bool silent = false;             ///< no answer, and no sign that the path to it works
+  bool is_own_silence = false;     ///< it does not answer, although the path to it works
   /// Its name is gone or leads to another member, and its peers have lost it: a stopped container.
   bool is_gone = false;
   std::optional<SteadyTime> down_since;  ///< unreachable or hung since then
@@ -52,6 +53,7 @@ struct ReachMemory {
   std::optional<SteadyTime> first_miss;  ///< when this connection's first unanswered pulse was sent
   std::uint64_t connects = 0;
   std::uint32_t missed_before_connect = 0;
+  std::uint64_t answers_at_miss = 0;  ///< MemberFacts::answers when it last missed a pulse
   SteadyTime last_pulse;
   std::uint32_t error_answers = 0;  ///< consecutive pulses answered with a gRPC error
 };
@@ -151,6 +153,7 @@ struct MonitorMemory {
 struct QuorumMemory {
   std::optional<SteadyTime> doubt_since;
   std::optional<bool> has_quorum;
+  std::optional<SteadyTime> slow_since;  ///< during an outage: reads succeed again, but slowly
   CommitMemory commits;
 };
 

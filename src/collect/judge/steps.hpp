@@ -28,6 +28,11 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
                     std::span<MemberMemory> members);
 /// By subject: the monitor cannot reach it, but its peers exchange messages with it.
 std::vector<bool> find_reachable_by_peers(const JudgeInput& input, std::span<MemberMemory> members);
+/// The kernel completes a TCP handshake also for a process that is starved or accepts no
+/// connections.
+bool only_host_answers(const JudgeInput& input, const model::MemberFacts& facts, Cause cause);
+/// Then the member itself is slow, whatever the path from the monitor to it does.
+bool is_slow_for_all_peers(const JudgeInput& input, MemberMemories members, MemberId id);
 /// True if a member that has a leader reports that it has no contact with this one.
 bool is_lost_by_peers(const JudgeInput& input, MemberMemories members, MemberId id);
 /// The only function that calls a member down.

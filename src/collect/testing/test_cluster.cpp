@@ -179,7 +179,7 @@ void TestCluster::answer(SimMember& member, MemberFacts& facts) {
   set_connected(facts);
   member.silent_steps = 0;
   facts.missed = 0;
-  facts.pulse = model::ProbeOutcome{now_, now_ + 2ms, {}};
+  facts.pulse = model::ProbeOutcome{now_, now_ + member.answer_time, {}};
   facts.answered_by = member.other_member.first;
   facts.answered_cluster = member.other_member.second;
   if (!member.other_member.first.none()) {
@@ -188,7 +188,7 @@ void TestCluster::answer(SimMember& member, MemberFacts& facts) {
   }
   model::StatusSample status;
   status.sent = now_;
-  status.received = now_ + 2ms;
+  status.received = facts.pulse->finished;
   status.cluster_id = *observation.membership.cluster_id;
   status.member_id = member.entry.id;
   status.version = member.version;
@@ -350,7 +350,7 @@ void TestCluster::read(SimMember& member, MemberFacts& facts) {
   facts.serializable_read = model::ProbeOutcome{now_, now_ + 2ms, {}};
   if (member.entry.learner) return;
   const bool ok = reads_succeed(member);
-  facts.linearizable_read = model::ProbeOutcome{now_, now_ + (ok ? 3ms : 800ms),
+  facts.linearizable_read = model::ProbeOutcome{now_, now_ + (ok ? member.read_time : 800ms),
                                                 ok ? std::nullopt : std::optional(kTimeoutError)};
 }
 

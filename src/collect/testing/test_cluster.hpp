@@ -48,6 +48,8 @@ struct SimMember {
   bool disk_stuck = false;      ///< it receives raft messages, but answers none
   MemberId counted_inactive{};  ///< a peer that its /metrics always shows as inactive
   int silent_steps = 0;
+  Duration answer_time = 2ms;                     ///< of Status
+  Duration read_time = 3ms;                       ///< of a linearizable read that succeeds
   double round_trip = 0.0005;                     ///< of the probes from its peers, in seconds
   model::MetricValues values = healthy_values();  ///< what its metrics and the probes measure
   /// The median of the monitor's linearizable reads: MemberView::read_probe_median_1m_ms.

@@ -1,0 +1,108 @@
+// A member that is starved of CPU: it talks to its peers, and answers a request now and then.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "collect/testing/test_cluster.hpp"
+
+namespace etcdmon::collect {
+namespace {
+
+using namespace std::chrono_literals;
+using model::Check;
+using test::Mode;
+using test::TestCluster;
+
+class Overload : public testing::Test {
+ protected:
+  Overload() { cluster_.run(40); }
+
+  // Meanwhile the host of b answers TCP handshakes.
+  void run_with(Mode mode, int seconds) {
+    cluster_["b"].mode = mode;
+    for (; seconds > 0; --seconds) {
+      cluster_.observation.members[1].path = {
+          .round_trip = 1ms, .tried_at = cluster_.observation.at.steady, .silent_at = {}};
+      cluster_.run(1);
+    }
+  }
+  void run_with_reads(bool succeed, Duration take, int seconds) {
+    for (const auto* name : {"a", "b"}) {
+      cluster_[name].reads = succeed;
+      cluster_[name].read_time = take;
+    }
+    cluster_.run(seconds);
+  }
+
+  TestCluster cluster_{3};
+};
+
+TEST_F(Overload, IsUnhealthyBeforeThePeersHaveReported) {
+  run_with(Mode::kBlackHoled, 2);
+  for (int second = 0; second < 30; ++second) {
+    run_with(Mode::kBlackHoled, 1);
+    ASSERT_EQ(cluster_.problems(), "MemberHung(b)") << second;
+    ASSERT_EQ(cluster_.assessment.healthy, false) << second;
+  }
+}
+
+TEST_F(Overload, IsNoFaultOfTheMonitorsNetwork) {
+  run_with(Mode::kBlackHoled, 30);
+  EXPECT_THAT(cluster_.event_texts(), testing::Not(testing::HasSubstr("cannot reach")));
+  EXPECT_EQ(cluster_.assessment.partition.kind, model::PartitionKind::kNone);
+}
+
+TEST_F(Overload, EndsWithOneFastAnswerOrThreeSlowOnes) {
+  const struct {
+    Duration answer_time;
+    int answers;
+    bool hangs;
+  } table[] = {{600ms, 1, true}, {600ms, 2, true}, {600ms, 3, false}, {2ms, 1, false}};
+  for (const auto& row : table) {
+    run_with(Mode::kBlackHoled, 10);
+    cluster_["b"].answer_time = row.answer_time;
+    run_with(Mode::kUp, row.answers);
+    EXPECT_EQ(cluster_.has(Check::kMemberHung, "b"), row.hangs) << row.answers;
+  }
+}
+
+TEST_F(Overload, CountsOutagesThatEndBeforeThePeersHaveReported) {
+  for (int i = 0; i < 3; ++i) {
+    run_with(Mode::kBlackHoled, 3);
+    run_with(Mode::kUp, 4);
+  }
+  EXPECT_EQ(cluster_.problems(), "MemberFlapping(b)");
+}
+
+TEST_F(Overload, DoesNotMakeAStalledLeaderLookLikeAPartition) {
+  run_with(Mode::kBlackHoled, 30);
+  cluster_.follow({"c"}, "", 5);
+  for (int second = 0; second < 4; ++second) {
+    run_with(Mode::kBlackHoled, 1);
+    EXPECT_FALSE(cluster_.has(Check::kPartition)) << second;
+  }
+}
+
+TEST_F(Overload, AnOutageEndsWithOneFastReadOrSeveralSlowOnes) {
+  const struct {
+    Duration read_time;
+    int seconds;
+    bool has_quorum;
+  } table[] = {{1500ms, 1, false}, {1500ms, 2, false}, {1500ms, 4, true}, {3ms, 1, true}};
+  cluster_.kill("c");
+  for (const auto& row : table) {
+    run_with_reads(false, {}, 10);
+    ASSERT_EQ(cluster_.assessment.quorum.has_quorum, false);
+    run_with_reads(true, row.read_time, row.seconds);
+    EXPECT_EQ(cluster_.assessment.quorum.has_quorum, row.has_quorum) << row.seconds;
+  }
+}
+
+TEST_F(Overload, ALoginThatTimesOutIsNoChangeOfTheCluster) {
+  cluster_.observation.auth_required = true;
+  cluster_.observation.login_error = Error{ErrorCode::kDeadlineExceeded, "late", Cause::kTimeout};
+  cluster_.run(1);
+  EXPECT_THAT(cluster_.events(), testing::Not(testing::Contains(model::EventKind::kAuthRequired)));
+}
+
+}  // namespace
+}  // namespace etcdmon::collect

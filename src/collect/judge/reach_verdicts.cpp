@@ -1,0 +1,158 @@
+// Verdicts about members that do not answer, and whether the fault is theirs or the monitor's.
+#include <fmt/format.h>
+
+#include "collect/judge/checks.hpp"
+#include "collect/judge/links.hpp"
+#include "collect/judge/steps.hpp"
+
+namespace etcdmon::collect {
+
+using model::Check;
+using model::Reach;
+using model::Severity;
+
+namespace {
+
+// After this long, BackendBusy is a warning.
+constexpr std::chrono::seconds kBusyTooLong{10};
+
+std::string last_error(const std::string& reason) {
+  return reason.empty() ? std::string() : fmt::format("Last error: {}.", reason);
+}
+
+// The next pages of its peers show whether it works.
+void report_undecided(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {
+  const auto& subject = context.input.subjects[i];
+  const auto& reach = context.memory.members[i].reach;
+  const bool hangs = reach.reach == Reach::kHung && !reach.worked_for_peers;
+  verdicts.add({hangs ? Check::kMemberHung : Check::kMemberUnreachable, Severity::kWarning,
+                subject.facts->entry.id, subject.label,
+                fmt::format("{} is not responding to this monitor. It is not known yet whether the "
+                            "other members can reach it.",
+                            context.input.name_of(subject)),
+                last_error(reach.reason), reach.not_well_since, true});
+}
+
+// Of a silent member that its peers have not lost. False: the monitor's path may be at fault.
+bool report_failing_clients(const CheckContext& context, std::size_t i,
+                            VerdictCollector& verdicts) {
+  const auto& subject = context.input.subjects[i];
+  const auto& facts = *subject.facts;
+  const auto& reach = context.memory.members[i].reach;
+  const auto name = context.input.name_of(subject);
+  const bool may_be_overloaded =
+      facts.connection.last_up ||
+      is_slow_for_all_peers(context.input, context.memory.members, facts.entry.id);
+  if (reach.is_own_silence && may_be_overloaded) {
+    verdicts.add(
+        {Check::kMemberHung, Severity::kWarning, facts.entry.id, subject.label,
+         fmt::format("{} is not responding to requests in time{}.", name,
+                     context.reachable_by_peers[i] ? ", although it can reach its peers" : ""),
+         reach.is_forwarded ? "Its peers also wait for its responses."
+                            : "Its host responds to TCP handshakes, so the network to it works.",
+         reach.not_well_since});
+    return true;
+  }
+  if (facts.connection.last_up || !reach.worked_for_peers ||
+      !only_host_answers(context.input, facts, reach.cause))
+    return false;
+  // Behind a published port, only its peers' present reports count.
+  if (!reach.is_own_silence && !context.reachable_by_peers[i]) return false;
+  verdicts.add(
+      {Check::kNewConnectionsFailing, Severity::kWarning, facts.entry.id, subject.label,
+       fmt::format("New connections to {} are failing, although it communicates with its peers.",
+                   name),
+       reach.is_forwarded ? "A published port or a tunnel accepts them, but there is no "
+                            "response. The path behind it may be cut."
+                          : "They are accepted, but get no response.",
+       reach.not_well_since});
+  return true;
+}
+
+void report_unreachable(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {
+  const auto& subject = context.input.subjects[i];
+  const auto& reach = context.memory.members[i].reach;
+  const auto name = context.input.name_of(subject);
+  const bool runs = context.reachable_by_peers[i];
+  auto summary =
+      runs ? fmt::format("{} is up, but this monitor cannot reach it.", name)
+           : with_effect_of_loss(context, subject, fmt::format("{} {}.", name, describe(reach)));
+  verdicts.add({Check::kMemberUnreachable, Severity::kWarning, subject.facts->entry.id,
+                subject.label, std::move(summary), last_error(reach.reason), reach.not_well_since,
+                runs});
+}
+
+}  // namespace
+
+std::string with_effect_of_loss(const CheckContext& context, const Subject& subject,
+                                std::string sentence) {
+  // Another finding says that all writes fail.
+  if (has_alarm(context) || context.quorum.has_quorum == false) return sentence;
+  const auto effect = subject.voter ? model::describe_margin(context.quorum)
+                                    : std::string("It is a learner: the cluster works without it.");
+  return effect.empty() ? sentence : fmt::format("{} {}", sentence, effect);
+}
+
+void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
+  for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
+    const auto& subject = context.input.subjects[i];
+    const auto& reach = context.memory.members[i].reach;
+    const MemberId id = subject.facts->entry.id;
+    // addressing.cpp reports endpoints without a known member.
+    if (!subject.listed) continue;
+    // CertificateExpiry reports that clients cannot connect, but not that the cluster has lost it.
+    if (reach.cause == Cause::kTls &&
+        has_expired_certificate(subject, context.input.observation.at.wall) &&
+        !is_lost_by_peers(context.input, context.memory.members, id))
+      continue;
+    const auto name = context.input.name_of(subject);
+    const bool may_run = reach.undecided || context.reachable_by_peers[i];
+    if (may_run && report_failing_clients(context, i, verdicts)) continue;
+    if (reach.undecided && !context.reachable_by_peers[i]) {
+      report_undecided(context, i, verdicts);
+      continue;
+    }
+    switch (reach.reach) {
+      case Reach::kUnreachable:
+        report_unreachable(context, i, verdicts);
+        break;
+      case Reach::kHung:
+        if (context.reachable_by_peers[i]) {
+          report_unreachable(context, i, verdicts);
+          break;
+        }
+        verdicts.add({Check::kMemberHung, Severity::kWarning, id, subject.label,
+                      with_effect_of_loss(
+                          context, subject,
+                          fmt::format("{} is hanging: it is running, but not responding.", name)),
+                      last_error(reach.reason), reach.not_well_since});
+        break;
+      case Reach::kBackendBusy: {
+        const bool long_busy = context.input.now - reach.since >= kBusyTooLong;
+        verdicts.add({Check::kBackendBusy, long_busy ? Severity::kWarning : Severity::kInfo, id,
+                      subject.label,
+                      fmt::format("{} is not serving requests: its database is busy.", name),
+                      "/metrics responds, but Status does not. A hash check, a defragmentation or "
+                      "a slow disk is blocking the database.",
+                      reach.since});
+        break;
+      }
+      case Reach::kDefragmenting:
+        verdicts.add(
+            {Check::kDefragmenting,
+             Severity::kInfo,
+             id,
+             subject.label,
+             fmt::format(
+                 "{} is defragmenting its database and cannot serve requests until it is done.",
+                 name),
+             {},
+             reach.since});
+        break;
+      default:
+        break;
+    }
+  }
+}
+
+}  // namespace etcdmon::collect

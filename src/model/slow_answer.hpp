@@ -1,0 +1,11 @@
+// model/slow_answer.hpp: when a member that answers may be overloaded.
+#pragma once
+
+#include <chrono>
+
+namespace etcdmon::model {
+
+/// After an answer that took this long, the next request may well time out.
+inline constexpr std::chrono::duration<double, std::milli> kSlowAnswer{250};
+
+}  // namespace etcdmon::model
