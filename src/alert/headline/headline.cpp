@@ -11,6 +11,7 @@
 
 #include "alert/cause/diagnosis.hpp"
 #include "alert/headline/problem.hpp"
+#include "alert/headline/slow_members.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 #include "alert/maintenance/texts.hpp"
 #include "alert/rule.hpp"
@@ -88,6 +89,9 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
       else if (is_at_risk(cluster))
         problem.kind = kOneMoreFailure;
       return;
+    case kMemberNotServing:
+      problem.may_only_be_slow = may_only_be_slow(cluster, subject);
+      return;
     case kMemberUnstarted:
       if (is_at_risk(cluster)) problem.kind = kOneMoreFailure;
       return;
@@ -120,24 +124,6 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
   }
 }
 
-constexpr std::string_view kVerySlowReads = "Some reads take over a second.";
-
-// An overloaded member has no finding while it happens to answer, and its alert needs a minute.
-bool has_very_slow_reads(const ClusterView& cluster) {
-  constexpr double kSlowMedianMs = 100;
-  const auto& judged = cluster.assessment.members;
-  const auto count = std::min(judged.size(), cluster.members.size());
-  for (std::size_t i = 0; i < std::min(count, cluster.observation.members.size()); ++i) {
-    const auto& read = cluster.observation.members[i].linearizable_read;
-    if (!read || read->rtt() <= std::chrono::seconds(1) || !model::is_alive(judged[i].reach))
-      continue;
-    // A single slow read means little.
-    const auto& median = cluster.members[i].read_probe_median_1m_ms;
-    if (!read->ok() || !median || *median >= kSlowMedianMs) return true;
-  }
-  return false;
-}
-
 // What applications notice although a problem does not affect them.
 std::string_view effect_of_others(const ClusterView& cluster) {
   const auto& assessment = cluster.assessment;
@@ -149,7 +135,8 @@ std::string_view effect_of_others(const ClusterView& cluster) {
   if (std::ranges::any_of(assessment.verdicts, affects) || !assessment.partition.cut_off.empty())
     return kOthersAffect;
   if (may_lack_quorum(cluster)) return "Applications may not be working.";
-  return has_very_slow_reads(cluster) ? kVerySlowReads : kApplicationsWork;
+  const auto slow = describe_slow_members(cluster);
+  return slow.empty() ? kApplicationsWork : slow;
 }
 
 Problem problem_of(std::string_view rule, std::string_view subject, Severity severity,
@@ -310,6 +297,7 @@ bool comes_before(const Problem& a, const Problem& b) {
 void merge(const Problem& from, Problem& problem) {
   problem.kind = std::min(problem.kind, from.kind);
   problem.severity = std::max(problem.severity, from.severity);
+  problem.may_only_be_slow |= from.may_only_be_slow;
   if (from.members.empty() && !problem.members.empty()) return;
   // "infra1 and infra2 have been down since …": since the later one is. Where requests fail, the
   // first failure counts.
@@ -423,10 +411,8 @@ Headline healthy(const ClusterView& cluster) {
   if (has_slow_disk(cluster)) {
     return {.text = "A disk is slow.", .impact = "Writes may be slow.", .tone = Tone::kNotice};
   }
-  if (has_very_slow_reads(cluster)) {
-    return {
-        .text = "A member is slow.", .impact = std::string(kVerySlowReads), .tone = Tone::kNotice};
-  }
+  if (const auto slow = describe_slow_members(cluster); !slow.empty())
+    return {.text = "A member is slow.", .impact = std::string(slow), .tone = Tone::kNotice};
   const int spare = cluster.assessment.quorum.failures_tolerated;
   return {.text = "Healthy.",
           .impact = spare == 0   ? "It cannot survive the loss of a member."

@@ -231,7 +231,10 @@ Headline describe(const Problem& problem) {
   }
   const auto& texts = texts_of(problem.kind);
   out.text = fit(texts.text, problem, kLongestText);
-  out.impact = fit_impact(texts.impact, problem.otherwise, problem);
+  constexpr std::string_view kUnproven =
+      "Requests to {members} have been slow or failing since {since}.";
+  out.impact =
+      fit_impact(problem.may_only_be_slow ? kUnproven : texts.impact, problem.otherwise, problem);
   return out;
 }
 

@@ -21,6 +21,8 @@ CLAIMS = (
      "{member} accepted connections and failed their requests"),
     (r"\b{member}\b( of \w+)?( and \w+)? (is|are|has been|have been) (still )?down|Requests to [^.]*\b{member}\b[^.]* have failed",
      lambda truth, window, member: not window & truth.failing[member], "{member} served its clients"),
+    (r"Requests to [^.]*\b{member}\b[^.]* have been slow or failing",
+     lambda truth, window, member: not window & (truth.failing[member] | truth.slow_at[member]), "{member} served its clients quickly"),
     (r"\b{member} of \w+ is responding again\. It (was down|hung)",
      lambda truth, window, member: not any(second < max(window) for second in truth.failing[member]), "{member} had served its clients"),
     (r"monitor cannot reach [^.]*\b{member}\b[^.]*\. The other members can reach|\b{member} is up: its peers can reach it",
