@@ -95,6 +95,8 @@ void add_slow_resources(const Patient& patient, Candidates& candidates);
 void add_slow_network(const Patient& patient, Candidates& candidates);
 void add_cut_links(const Patient& patient, Candidates& candidates);
 // members.cpp: a member that does not answer, or has too many connections or slow watchers.
+/// False: the member answers, is frozen, or only the monitor has lost it.
+bool add_starved_member(const Patient& patient, std::size_t member, Candidates& candidates);
 void add_lost_member(const Patient& patient, std::size_t member, Candidates& candidates);
 void add_clients(const Patient& patient, std::size_t member, model::CauseKind kind,
                  Candidates& candidates);

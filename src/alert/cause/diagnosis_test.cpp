@@ -542,5 +542,21 @@ TEST(VerySlowReads, AreInTheHeadlineBeforeAnyAlertFires) {
   }
 }
 
+TEST(Diagnosis, NamesAStarvedMemberThatSendsNoMetrics) {
+  const auto starve_third = [](Scene& s) {
+    lose_third(s, Reach::kHung, Cause::kTimeout);
+    s.assessment.members[2].presence = model::Presence::kWorks;
+    s.verdict(model::Check::kMemberHung, model::Severity::kWarning, "infra3", MemberId{3});
+  };
+  expect_causes({
+      {"its own alert", kWell, starve_third, "cpu possible infra3", "", "MemberHung", "infra3"},
+      {"another member waits for it",
+       {{.read = 900, .metrics = 150}, {}, {}},
+       starve_third,
+       "cpu possible infra3"},
+      {"beside a slow disk", {{.sync = 480}, {}, {}}, starve_third, "disk likely infra1"},
+  });
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

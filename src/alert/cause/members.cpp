@@ -16,14 +16,27 @@ using model::Metric;
 // etcd keeps 150 descriptors for itself, and accepts clients only below that.
 constexpr double kReservedDescriptors = 150;
 
-bool is_flapping(const Patient& patient, std::size_t member) {
+bool has_verdict(const Patient& patient, std::size_t member, model::Check check) {
   return std::ranges::any_of(patient.assessment().verdicts, [&](const model::Verdict& verdict) {
-    return verdict.check == model::Check::kMemberFlapping &&
+    return verdict.check == check && !verdict.monitor_only &&
            verdict.member == patient.judged(member).id;
   });
 }
 
 }  // namespace
+
+// Without its metrics, this is never more than possible.
+bool add_starved_member(const Patient& patient, std::size_t member, Candidates& candidates) {
+  if (patient.judged(member).presence != model::Presence::kWorks ||
+      !has_verdict(patient, member, model::Check::kMemberHung))
+    return false;
+  const auto name = patient.name(member);
+  add_candidate(candidates, CauseKind::kCpu, name, name + " is not getting enough CPU.")
+      .weigh(kSign, fmt::format("{} still sends messages to its peers, but returns neither its "
+                                "status nor its metrics in time",
+                                name));
+  return true;
+}
 
 void add_lost_member(const Patient& patient, std::size_t member, Candidates& candidates) {
   const auto& judged = patient.judged(member);
@@ -32,18 +45,19 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
     add_candidate(candidates, kind, name, fmt::format(fmt::runtime(text), name))
         .weigh(points, std::move(evidence));
   };
+  const bool is_flapping = has_verdict(patient, member, model::Check::kMemberFlapping);
   const bool was_silent = patient.was_silent(member);
-  if (is_flapping(patient, member) && was_silent) {
+  if (is_flapping && was_silent) {
     add(CauseKind::kNetwork, kLikely, "The network of {} keeps going down.",
         "During the outages, its host does not even respond to a TCP handshake, and etcd has not "
         "restarted");
     return;
   }
-  if (is_flapping(patient, member)) add_disk_pause(patient, member, candidates);
+  if (is_flapping) add_disk_pause(patient, member, candidates);
   if (judged.reach != model::Reach::kUnreachable && judged.reach != model::Reach::kHung) return;
   const bool is_silent = judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable;
   if (judged.presence == model::Presence::kWorks) {
-    // A member without CPU is silent too, but its host is not.
+    if (add_starved_member(patient, member, candidates)) return;
     if (judged.cause == Cause::kUnreachable || (is_silent && was_silent))
       add(CauseKind::kNetwork, kLikely, "The network between this monitor and {} is cut.",
           "The other members still receive its messages");
@@ -54,7 +68,7 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
     const std::string evidence = "Its host does not respond to a TCP handshake";
     add(CauseKind::kMemberDown, kSign, "The host of {} is down.", evidence);
     add(CauseKind::kNetwork, kSign, "The network of {} is down.", evidence);
-  } else if (is_silent && patient.handshake(member)) {
+  } else if (is_silent && patient.handshake(member) && judged.presence == model::Presence::kDown) {
     add(CauseKind::kMemberDown, kLikely, "The etcd process on {} is frozen.",
         "Its host responds to a TCP handshake, but etcd does not return its status or metrics");
   }

@@ -347,7 +347,11 @@ void add_slow_resources(const Patient& patient, Candidates& candidates) {
   add_compaction(patient, candidates);
   add_large_reads(patient, candidates);
   add_load(patient, candidates);
-  add_slow_process(patient, candidates);
+  // Otherwise the slowest of the members that still answer would be blamed.
+  bool has_starved = false;
+  for (std::size_t i = 0; i < patient.size(); ++i)
+    has_starved |= add_starved_member(patient, i, candidates);
+  if (!has_starved) add_slow_process(patient, candidates);
   add_slow_disk(patient, candidates);
 }
 

@@ -254,6 +254,8 @@ std::optional<Diagnosis> find_direct_cause(const IncidentPast& past) {
   } else if (!effect.subject.empty() || (missing.size() == 1 && diagnosis)) {
     // That a member stopped responding does not explain why it did.
     return diagnosis;
+  } else if (diagnosis && diagnosis->member == last.subject) {
+    cause = *std::move(diagnosis);
   }
   std::vector<std::string> earlier;
   for (const auto& event : missing) {

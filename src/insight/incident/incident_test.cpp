@@ -323,5 +323,18 @@ TEST(TimeWithoutWrites, IsMeasuredOnlyForOutages) {
   EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, std::nullopt);
 }
 
+TEST(IncidentCause, SaysWhySeveralMembersStoppedResponding) {
+  Scene scene;
+  scene.outages = {event(-3s, "member_down", "m3", "m3 is not responding."),
+                   event(-40s, "member_down", "m2", "m2 is not responding.")};
+  scene.diagnosis = {
+      .kind = model::CauseKind::kCpu, .text = "m3 is not getting enough CPU.", .member = "m3"};
+  const auto cause = scene.cause();
+  EXPECT_EQ(name_of(cause.kind), "cpu");
+  EXPECT_EQ(cause.text, "m3 is not getting enough CPU. m2 had stopped responding earlier.");
+  scene.diagnosis.member = "m1";
+  EXPECT_EQ(name_of(scene.cause().kind), "member_down") << "m1 has not failed";
+}
+
 }  // namespace
 }  // namespace etcdmon::insight
