@@ -132,5 +132,20 @@ TEST(EndOfAnAlert, ComesSoonAfterItsMemberIsRemoved) {
   }
 }
 
+TEST(EndOfAnOutage, WaitsWhileAllReadsTimeOutAgain) {
+  Watched watched("QuorumLost");
+  watched.scene.verdict(Check::kQuorumLost, Severity::kCritical, "", {});
+  watched.run(20s);
+  watched.scene.assessment.verdicts.clear();
+  auto& members = watched.scene.seen.members;
+  for (auto& member : members)
+    member.linearizable_read.emplace().error = {ErrorCode::kDeadlineExceeded, "", Cause::kTimeout};
+  watched.run(30s);
+  EXPECT_FALSE(watched.resolved);
+  members[1].linearizable_read->error.reset();
+  watched.run(30s);
+  EXPECT_TRUE(watched.resolved);
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

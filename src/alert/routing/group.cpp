@@ -12,6 +12,8 @@
 #include "alert/engine_state.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/routing/channel_news.hpp"
+#include "alert/rule.hpp"
+#include "alert/rules/ended.hpp"
 
 namespace etcdmon::alert {
 
@@ -38,6 +40,17 @@ bool has_channel(const std::vector<std::string>& channels, const std::string& ch
 
 void add(std::vector<std::string>& channels, const std::string& channel) {
   if (!has_channel(channels, channel)) channels.push_back(channel);
+}
+
+// Programs also receive alerts whose problem has gone, so that their last text no longer holds. A
+// text that counts repeated failures holds between two of them.
+model::NotifiedAlert with_present_text(model::NotifiedAlert alert, Evidence evidence) {
+  const auto* const rule = find_rule(alert.rule);
+  if (evidence != Evidence::kEnding || rule == nullptr || rule->recurs) return alert;
+  alert.summary = ending_text(alert.rule, alert.subject, alert.cluster);
+  alert.detail.clear();
+  alert.next = {};
+  return alert;
 }
 
 /// The message that is due, or when one will be.
@@ -298,9 +311,9 @@ model::Notification GroupStepper::make_message(const ChannelNews& news, Due due,
   const std::set<const GroupEntry*> worse(news.worse.begin(), news.worse.end());
   bool all_acknowledged = true;
   for (const auto* entry : news.firing) {
-    auto& alert = message.alerts.emplace_back(entry->alert);
-    // Services notify no user of what is acknowledged, and no user has acknowledged a new fact.
     const auto& context = context_of(*entry);
+    auto& alert = message.alerts.emplace_back(with_present_text(entry->alert, context.evidence));
+    // Services notify no user of what is acknowledged, and no user has acknowledged a new fact.
     if (!worse.contains(entry) || !(news.got_worse || context.is_worse_than_acknowledged))
       alert.acknowledged_by = context.acknowledged_by.value_or("");
     all_acknowledged = all_acknowledged && !alert.acknowledged_by.empty();

@@ -434,5 +434,27 @@ TEST(IncidentMessages, TheEndSaysIfTheMemberHasLeft) {
   }
 }
 
+TEST(IncidentMessages, DoNotRepeatTheTextOfAProblemThatIsNoLongerFound) {
+  RoutingOptions options;
+  options.root.channels = {"webhook"};
+  options.root.group_by = {"cluster"};
+  options.channels["webhook"].keeps_groups = true;
+  RouterScene scene(options);
+  auto cut = *scene.router.find_firing(scene.fire("Partition", ""));
+  (void)scene.run(1min);
+  cut.evidence = model::Evidence::kEnding;
+  cut.summary = "The cluster is not accepting writes.";
+  cut.next = model::Advice{.text = "Repair the network."};
+  scene.router.update(cut, scene.now);
+  scene.fire("QuotaSteps");
+  ASSERT_THAT(scene.step(),
+              testing::ElementsAre(testing::EndsWith("QuotaSteps/infra1 Partition/")));
+  const auto& listed = scene.last.notifications[0].alerts[1];
+  EXPECT_EQ(listed.summary,
+            "Partition is not currently detected on prod. The alert stays open until its end is "
+            "confirmed.");
+  EXPECT_EQ(listed.next.text, "");
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

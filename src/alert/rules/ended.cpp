@@ -68,6 +68,18 @@ std::string_view problem_of_cluster(const model::Assessment& assessment, Conditi
   return {};
 }
 
+// The first sign that an outage returns. Its proof takes several seconds more.
+bool do_all_reads_time_out(const RuleInput& input) {
+  bool has_timeout = false;
+  for (std::size_t i = 0; i < input.assessment.members.size(); ++i) {
+    const auto& read = input.seen.members[i].linearizable_read;
+    if (!read || !model::is_alive(input.assessment.members[i].reach)) continue;
+    if (read->ok() || read->error->code != ErrorCode::kDeadlineExceeded) return false;
+    has_timeout = true;
+  }
+  return has_timeout;
+}
+
 // After a restart of the monitor, it knows no member until one answers.
 bool knows_members(const RuleInput& input) {
   return std::ranges::any_of(
@@ -135,7 +147,9 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   if (assessment.quorum.voters == 0) return std::nullopt;
   // Metrics prove the end of a load problem also where the monitor may not read keys.
   if (!assessment.quorum.has_quorum && needs != kMemberHasLoad) return Doubt{};
-  const auto trouble = problem_of_cluster(assessment, needs);
+  auto trouble = problem_of_cluster(assessment, needs);
+  if (trouble.empty() && needs == kWritesWork && do_all_reads_time_out(input))
+    trouble = "its reads are timing out";
   if (trouble.empty()) return std::nullopt;
   return doubt("The cluster " + alert.cluster, trouble);
 }
@@ -175,6 +189,12 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
                      fmt::arg("cluster", alert.cluster), fmt::arg("duration", duration),
                      fmt::arg("changes", describe_changes_of(input, alert, duration)),
                      fmt::arg("size", describe_size(input, member)));
+}
+
+std::string ending_text(std::string_view rule, std::string_view subject, std::string_view cluster) {
+  return fmt::format(
+      "{} is not currently detected on {}{}{}. The alert stays open until its end is confirmed.",
+      rule, subject, subject.empty() ? "" : " of ", cluster);
 }
 
 std::string left_text(std::string_view subject, std::string_view cluster, Duration lasted) {

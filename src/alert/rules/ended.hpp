@@ -40,5 +40,7 @@ std::string forgotten_text(std::string_view rule, std::string_view cluster);
 std::string retired_text(const model::Alert& alert);
 /// The cluster was removed from the configuration.
 std::string unwatched_text(const model::Alert& alert);
+/// Of an alert that still fires although its rule no longer finds the problem.
+std::string ending_text(std::string_view rule, std::string_view subject, std::string_view cluster);
 
 }  // namespace etcdmon::alert

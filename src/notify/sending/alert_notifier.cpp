@@ -21,6 +21,11 @@ constexpr std::chrono::seconds kUpdateValuesEvery{10};
 // In one step; about two milliseconds.
 constexpr std::size_t kMostValuesAtOnce = 250;
 
+// Thousands of alerts of user rules are updated in turns instead.
+bool is_kept_current(const model::Alert& alert, const alert::EngineState& state) {
+  return state.size() <= kMostValuesAtOnce || alert::find_rule(alert.rule) != nullptr;
+}
+
 alert::IncidentIds new_incidents(const alert::EngineState& state,
                                  const alert::IncidentBook& incidents) {
   alert::IncidentIds found;
@@ -210,7 +215,7 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
   const auto now = clock_.now();
   auto& saved = saved_[cluster];
   // Pending alerts disappear without an event.
-  if (!events.empty() || saved.ids.size() != state.size()) {
+  if (!events.empty() || saved.ids.size() != state.size() || has_turned(state)) {
     store::Change change;
     // Both are sorted by id.
     auto present = state.begin();
@@ -229,14 +234,12 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
       handle_event(event, now, change);
     }
     // Messages show the present values, and what remains when a problem ends.
-    const bool are_few = state.size() <= kMostValuesAtOnce;
     for (const auto& [id, record] : state) {
-      if (are_few || alert::find_rule(record.alert.rule) != nullptr)
-        update_values(record.alert, now, change);
+      if (is_kept_current(record.alert, state)) update_values(record.alert, now, change);
     }
     history_.record(events, change);
     route(std::move(change), now);
-  } else if (now.steady - saved.values_updated_at >= kUpdateValuesEvery || has_turned(state)) {
+  } else if (now.steady - saved.values_updated_at >= kUpdateValuesEvery) {
     store::Change change;
     auto next = state.lower_bound(saved.next_value);
     for (std::size_t i = 0; next != state.end() && i < kMostValuesAtOnce; ++i, ++next)
@@ -250,10 +253,12 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
 }
 
 bool AlertNotifier::has_turned(const alert::EngineState& state) const {
-  return state.size() <= kMostValuesAtOnce && std::ranges::any_of(state, [this](const auto& item) {
-           const auto* const known = router_.find_firing(item.first);
-           return known != nullptr && known->evidence != item.second.alert.evidence;
-         });
+  return std::ranges::any_of(state, [&](const auto& item) {
+    const auto& alert = item.second.alert;
+    const auto* const known =
+        is_kept_current(alert, state) ? router_.find_firing(alert.id) : nullptr;
+    return known != nullptr && known->evidence != alert.evidence;
+  });
 }
 
 void AlertNotifier::update_values(const model::Alert& alert, Now now, store::Change& change) {

@@ -155,7 +155,13 @@ TEST_F(AlertNotifierTest, TheEndOfAProblemIsKnownAtOnce) {
   const auto event = no_leader();
   alert::EngineState state;
   auto& alert = state[event.alert.id].alert = event.alert;
-  notifier.handle_step("prod", {event}, state);
+  std::vector events{event};
+  for (int i = 0; i < 300; ++i) {
+    auto& other = events.emplace_back(event).alert;
+    other.id = other.rule = fmt::format("Own{}", i);
+    state[other.id].alert = other;
+  }
+  notifier.handle_step("prod", events, state);
   for (const auto evidence :
        {model::Evidence::kFound, model::Evidence::kEnding, model::Evidence::kFound}) {
     alert.evidence = evidence;
