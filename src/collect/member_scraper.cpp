@@ -22,7 +22,6 @@ MemberMetricsOptions metrics_options(const CollectOptions& options) {
   metrics.page_stale_after = 3 * monitoring.metrics_interval + monitoring.metrics_interval / 2;
   // A rate needs two pages, and one scrape may fail.
   metrics.rate_window = std::max<Duration>(metrics.rate_window, 3 * monitoring.metrics_interval);
-  metrics.series.retention = std::max(metrics.series.retention, metrics.rate_window);
   metrics.data_dir = options.data_dir;
   metrics.status_stale_after =
       std::max<Duration>(metrics.status_stale_after, 3 * monitoring.pulse_interval);
@@ -103,12 +102,12 @@ Task<std::optional<Error>> MemberScraper::fetch(std::size_t url_index, Deadline 
 Task<> MemberScraper::look_for_gateway(Deadline deadline) {
   const auto& page_facts = metrics_.facts();
   const auto start = page_facts ? page_facts->process_start_time : std::nullopt;
-  const auto endpoint = net::parse_endpoint(facts_.endpoint);
   // If the client URL does not serve /metrics, HTTP may have another port.
-  if (url_index_ != 0 || !endpoint || std::exchange(gateway_start_, start) == start) co_return;
-  Page page;
-  if (!connect(page, endpoint->url() + "/v3/maintenance/status")) co_return;
-  const auto answer = co_await page.client->get(deadline);
+  if (url_index_ != 0 || std::exchange(gateway_start_, start) == start) co_return;
+  // Another connection would cost a TLS handshake.
+  scraping_ = true;
+  const auto answer = co_await page_.client->get("/v3/maintenance/status", deadline);
+  scraping_ = false;
   facts_.has_gateway = answer ? std::optional(answer->status != 404) : std::nullopt;
   if (facts_.has_gateway == false && !closed_) context_.changed(Urgency::kSoon);
 }

@@ -62,8 +62,8 @@ Error bad_url(std::string_view why) {
                fmt::format("url: {}; use http://host:port/path or https://host:port/path", why)};
 }
 
-std::string request_for(const HttpUrl& url) {
-  std::string host = url.endpoint.authority();
+std::string request_for(const Endpoint& endpoint, std::string_view target) {
+  std::string host = endpoint.authority();
   // The zone of a link-local address is only valid on this host.
   if (const auto zone = host.find('%'); zone != std::string::npos) {
     host.erase(zone, host.find(']') - zone);
@@ -71,7 +71,7 @@ std::string request_for(const HttpUrl& url) {
   return fmt::format(
       "GET {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: etcd-monitor\r\n"
       "Accept: text/plain;version=0.0.4\r\nAccept-Encoding: identity\r\n\r\n",
-      url.target, host);
+      target, host);
 }
 
 void set_low_water(const Stream& stream, std::size_t bytes) {
@@ -112,12 +112,10 @@ Result<HttpUrl> parse_http_url(std::string_view text) {
 class HttpGetClient::Connection {
  public:
   Connection(Resolver& resolver, HttpGetClientOptions options)
-      : resolver_(resolver),
-        options_(std::move(options)),
-        request_(request_for(options_.url)),
-        response_(options_.max_body.value) {}
+      : resolver_(resolver), options_(std::move(options)), response_(options_.max_body.value) {}
 
-  Task<Result<Answer>> get(Deadline deadline);
+  Task<Result<Answer>> get(std::string target, Deadline deadline);
+  const HttpUrl& url() const { return options_.url; }
   void close();
   const std::vector<Certificate>& certificates() const { return *certificates_; }
 
@@ -133,7 +131,7 @@ class HttpGetClient::Connection {
 
   Resolver& resolver_;
   HttpGetClientOptions options_;
-  std::string request_;
+  std::string target_;  // of the last request
   HttpResponseParser response_;
   std::shared_ptr<std::vector<Certificate>> certificates_ =
       std::make_shared<std::vector<Certificate>>();
@@ -147,7 +145,10 @@ class HttpGetClient::Connection {
   bool low_water_ = false;
 };
 
-Task<Result<HttpGetClient::Answer>> HttpGetClient::Connection::get(Deadline deadline) {
+Task<Result<HttpGetClient::Answer>> HttpGetClient::Connection::get(std::string target,
+                                                                   Deadline deadline) {
+  if (target != target_) last_received_ = 0;
+  target_ = std::move(target);
   if (!deadline_) {
     const auto executor = co_await asio::this_coro::executor;
     deadline_.emplace(executor, [this] { close(); });
@@ -207,7 +208,8 @@ Task<Result<void>> HttpGetClient::Connection::connect(Deadline deadline) {
 }
 
 Task<Result<void>> HttpGetClient::Connection::exchange() {
-  auto sent = co_await stream_->write_all(std::as_bytes(std::span(request_)));
+  const auto request = request_for(options_.url.endpoint, target_);
+  auto sent = co_await stream_->write_all(std::as_bytes(std::span(request)));
   if (!sent) co_return std::move(sent).error();
   bool drained = true;
   wait_for_most();
@@ -286,8 +288,7 @@ void HttpGetClient::Connection::end_waiting_for_most() {
 
 // Without the query, which may contain a secret.
 std::string HttpGetClient::Connection::doing() const {
-  const auto& target = options_.url.target;
-  return fmt::format("GET {}{}", options_.url.endpoint.url(), target.substr(0, target.find('?')));
+  return fmt::format("GET {}{}", options_.url.endpoint.url(), target_.substr(0, target_.find('?')));
 }
 
 HttpGetClient::HttpGetClient(Resolver& resolver, HttpGetClientOptions options)
@@ -296,7 +297,10 @@ HttpGetClient::HttpGetClient(Resolver& resolver, HttpGetClientOptions options)
 HttpGetClient::~HttpGetClient() = default;
 
 Task<Result<HttpGetClient::Answer>> HttpGetClient::get(Deadline deadline) {
-  return connection_->get(deadline);
+  return get(connection_->url().target, deadline);
+}
+Task<Result<HttpGetClient::Answer>> HttpGetClient::get(std::string target, Deadline deadline) {
+  return connection_->get(std::move(target), deadline);
 }
 void HttpGetClient::close() {
   connection_->close();

@@ -57,6 +57,8 @@ class HttpGetClient {
   /// kInternal with Cause::kProtocol if it is not HTTP; kDeadlineExceeded with Cause::kTimeout;
   /// kUnavailable with Cause::kReset if the response is incomplete.
   Task<Result<Answer>> get(Deadline deadline);
+  /// The same for another path of the server, on the same connection.
+  Task<Result<Answer>> get(std::string target, Deadline deadline);
   /// Closes the kept connection.
   void close();
   /// The server's certificate chain from the last handshake, also a failed one; empty without TLS.

@@ -166,6 +166,27 @@ TEST(HttpGetClient, KeepsItsConnection) {
   EXPECT_EQ(fetched.connections, 1);
 }
 
+Task<Fetched> fetch_two_paths(Loop& loop) {
+  ScriptedServer server(loop, {{page("one")}, {page("two")}});
+  Resolver resolver(loop.get_executor());
+  HttpGetClient client(resolver, {.url = server.url()});
+  async::TaskScope scope(loop.get_executor(), Logger{});
+  scope.spawn("server", server.run());
+  const auto first = co_await client.get("/other", in(5s));
+  const auto second = co_await client.get(in(5s));
+  Fetched fetched{{in_words(first), in_words(second)}, server.connections(), server.request()};
+  co_await scope.close();
+  co_return fetched;
+}
+
+TEST(HttpGetClient, AnotherPathUsesTheSameConnection) {
+  Loop loop;
+  const auto fetched = run(loop, fetch_two_paths(loop));
+  EXPECT_THAT(fetched.answers, ElementsAre("200 one", "200 two"));
+  EXPECT_THAT(fetched.request, testing::StartsWith("GET /metrics?"));
+  EXPECT_EQ(fetched.connections, 1);
+}
+
 TEST(HttpGetClient, AsksForWhatItUnderstands) {
   Loop loop;
   const auto request = run(loop, fetch(loop, {{page("x")}}, 1)).request;

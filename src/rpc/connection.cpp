@@ -44,7 +44,9 @@ class ReconnectSchedule {
     next_attempt_ = now;
   }
   void attempt_failed(SteadyTime now) {
-    next_attempt_ = now + backoff_.next(++failures_, random_).value_or(backoff_.cap);
+    // Its state takes 2.5 KB, so all connections of a thread share it.
+    thread_local async::Random random{std::random_device{}()};
+    next_attempt_ = now + backoff_.next(++failures_, random).value_or(backoff_.cap);
   }
   SteadyTime next_attempt() const { return next_attempt_; }
 
@@ -52,7 +54,6 @@ class ReconnectSchedule {
   async::RetryPolicy backoff_;
   int failures_ = 0;  ///< since the last stable connection
   SteadyTime next_attempt_;
-  async::Random random_{std::random_device{}()};
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// series/member_series.hpp: the values of one member in the last hour, compressed in memory.
+// series/member_series.hpp: the recent values of one member, compressed in memory.
 #pragma once
 
 #include <cstddef>

@@ -143,6 +143,11 @@ void SimConnection::answer_get(std::string_view target) {
     append_chunked(page, out_);
     return;
   }
+  // As etcd's gateway, which refuses a GET.
+  if (target.starts_with("/v3/")) {
+    out_.append("HTTP/1.1 405 Method Not Allowed\r\nContent-Length: 0\r\n\r\n");
+    return;
+  }
   const auto& counters = host_.counters;
   const bool known = target == "/health" || target == "/counters";
   const std::string body = target == "/health" ? "{\"health\":\"true\"}"

@@ -108,10 +108,7 @@ class Derivation {
  public:
   Derivation(const Digest& digest, const series::MemberSeries& series, SteadyTime at,
              Duration window)
-      : digest_(digest),
-        series_(series),
-        window_(series, window_start(series, at - window), at),
-        at_(at) {}
+      : digest_(digest), series_(series), window_(series, window_start(series, at - window), at) {}
 
   model::RecentRates recent() {
     const auto reads = rate(Family::kGrpcStarted, Group::kRead);
@@ -138,7 +135,6 @@ class Derivation {
     calls();
     peer_traffic();
     differences();
-    growth();
     latencies();
     return std::move(out_);
   }
@@ -220,14 +216,6 @@ class Derivation {
     const auto compacted = last(Family::kCompactRevision);
     // etcd reports -1 before the first compaction.
     if (compacted) out_.values.set(kCompactRevision, std::max(0.0, *compacted));
-  }
-
-  void growth() {
-    const auto column = digest_.column(Family::kDbSize);
-    if (!column) return;
-    const auto sizes = SeriesWindow(series_, at_ - kGrowthWindow, at_).gauge(*column);
-    if (sizes.last_at() - sizes.first_at() < kShortestGrowth) return;
-    set(out_.values, kDbGrowthRate, sizes.slope());
   }
 
   LatencyQuantiles quantiles_of(const HistogramColumns& histogram) {
@@ -325,7 +313,6 @@ class Derivation {
   const Digest& digest_;
   const series::MemberSeries& series_;
   SeriesWindow window_;
-  SteadyTime at_;
   std::vector<double> bounds_;  // of one histogram at a time
   std::vector<double> counts_;
   PageView out_;

@@ -19,9 +19,6 @@ namespace etcdmon::collect {
 
 inline constexpr Duration kRateWindow = std::chrono::minutes(5);
 inline constexpr Duration kRecentWindow = std::chrono::minutes(1);
-inline constexpr Duration kGrowthWindow = std::chrono::hours(1);
-/// Over less time, compactions and batches hide the trend.
-inline constexpr Duration kShortestGrowth = std::chrono::minutes(5);
 
 /// The metrics that follow from a member's pages alone; computed once for each page.
 struct PageView {

@@ -26,6 +26,10 @@ constexpr std::array<ProbeMetrics, kProbeKinds> kProbes = {{
 constexpr std::chrono::seconds kShortestPeriod{30};
 constexpr std::chrono::seconds kLongestPeriod{90};
 
+// A block holds the pages of one rate window at the default interval, so two blocks are enough.
+constexpr std::size_t kBlockRows = 32;
+constexpr std::size_t kTailRows = 8;
+
 std::shared_ptr<LinePool> or_own(std::shared_ptr<LinePool> pool) {
   return pool ? std::move(pool) : std::make_shared<LinePool>();
 }
@@ -46,7 +50,8 @@ double unix_seconds(WallTime wall) {
 MemberMetrics::MemberMetrics(MemberMetricsOptions options)
     : options_(std::move(options)),
       reader_(or_own(options_.pool)),
-      series_(options_.series),
+      series_(
+          {.retention = options_.rate_window, .block_rows = kBlockRows, .tail_rows = kTailRows}),
       node_(options_.data_dir) {}
 
 // The start time is computed from the host's wall clock, which may be set without a restart. So a
@@ -83,6 +88,8 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
     series_.note_restart();
     reader_.forget();
   }
+  // After failed scrapes, the counts since the last page are still needed.
+  series_.set_retention(options_.rate_window + (at - page_.at.value_or(at)));
   if (!series_.append(at, row)) return true;
   ++counts_.scrapes;
   page_times_.add(took, at);
@@ -98,7 +105,10 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   recent.since_last_sync = last_sync_.add(at, LastSync::totals_of(digest_, row));
   if (recent.reads) page_.view.values.set(kServerReadP50, recent.reads->p50);
   if (recent.writes) page_.view.values.set(kServerWriteP50, recent.writes->p50);
-  if (const auto size = page_.view.values.get(kDbSize)) size_trend_.add(at, *size);
+  if (const auto size = page_.view.values.get(kDbSize)) {
+    size_trend_.add(at, *size);
+    if (const auto growth = size_trend_.growth()) page_.view.values.set(kDbGrowthRate, *growth);
+  }
   if (const auto later = size_trend_.after(kTrendWindow))
     page_.view.values.set(kDbSizeIn4h, *later);
   page_.view.values.set(kScrapeDuration, std::chrono::duration<double>(took).count());
@@ -163,6 +173,7 @@ model::MemberView MemberMetrics::view(Now now,
 
   const bool status_fresh = status && now.steady - status->received <= options_.status_stale_after;
   if (is_page_fresh(now.steady)) {
+    view.latencies.reserve(page_.view.latencies.size() + kProbeKinds);
     view.latencies = page_.view.latencies;
     view.read_latency_source = page_.view.read_source;
     view.write_latency_source = page_.view.write_source;

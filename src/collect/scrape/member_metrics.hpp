@@ -34,7 +34,6 @@ struct MemberMetricsOptions {
   Duration status_stale_after = std::chrono::seconds(35);  ///< likewise
   Duration rate_window = kRateWindow;
   std::string data_dir = "/var/lib/etcd";  ///< selects the disk in node_exporter
-  series::MemberSeries::Options series;
 };
 
 /// Threads: one owner (the loop).
@@ -60,7 +59,7 @@ class MemberMetrics {
 
   /// Of the last page.
   const std::optional<model::MetricsFacts>& facts() const { return facts_; }
-  /// The series of the last hour; digest() has the meaning of the columns.
+  /// The series of the rate window; digest() has the meaning of the columns.
   const series::MemberSeries& series() const { return series_; }
   const Digest& digest() const { return digest_; }
   std::uint64_t malformed() const { return counts_.malformed; }

@@ -510,16 +510,16 @@ TEST_F(MemberMetricsTest, DurationsAreNotLostWhileScrapesFail) {
   EXPECT_EQ(counts[model::Timed::kWalFsync], latency(view_now, "wal_fsync")->count);
 }
 
-// A thousand members must fit into 250 MB, including their connections and the program.
-TEST_F(MemberMetricsTest, AnHourOfABusyMemberTakesLessThan100KiB) {
+// Ten thousand members should fit into 1 GB, including their connections and the program.
+TEST_F(MemberMetricsTest, AnHourOfABusyMemberTakesLessThan50KiB) {
   BusyMember member(test_pages::load("3.5.16"));
   for (int i = 0; i < 360; ++i)
     page(member.next(), i * 10s + std::chrono::microseconds(i * 7919 % 4000));
   RecordProperty("bytes", static_cast<int>(metrics_.memory_bytes()));
   RecordProperty("bytes_of_series", static_cast<int>(metrics_.series().memory_bytes()));
   RecordProperty("columns", static_cast<int>(metrics_.series().columns()));
-  EXPECT_EQ(metrics_.series().rows(), 360U);
-  EXPECT_LT(metrics_.memory_bytes(), 100U << 10U);
+  EXPECT_GE(*metrics_.series().last_at() - *metrics_.series().first_at(), kRateWindow);
+  EXPECT_LT(metrics_.memory_bytes(), 50U << 10U);
 }
 
 }  // namespace

@@ -40,6 +40,8 @@ std::size_t ProbeWindow::first_from(SteadyTime from) const {
 void ProbeWindow::add(Duration took, SteadyTime ended) {
   if (samples_.empty()) base_ = ended;
   if (samples_.size() == samples_.capacity() || samples_.size() >= kMaxSamples) drop_old(ended);
+  // The number of samples levels off, so doubling would leave much of the memory unused.
+  if (samples_.size() == samples_.capacity()) samples_.reserve(samples_.size() * 9 / 8 + 8);
   const auto nanoseconds = static_cast<std::uint64_t>(std::max<Duration::rep>(took.count(), 0));
   // Answers may arrive out of order, but the samples must be sorted.
   const auto at_ms = std::max(ms_of(ended), samples_.empty() ? 0U : samples_.back().at_ms);

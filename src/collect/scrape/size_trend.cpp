@@ -17,6 +17,8 @@ double in_minutes(Duration duration) {
 }  // namespace
 
 void SizeTrend::add(SteadyTime at, double bytes) {
+  if (sizes_.columns() == 0) sizes_.add_column();
+  sizes_.append(at, std::span(&bytes, 1));
   if (bytes < kDefragmented * last_bytes_) points_.clear();
   last_bytes_ = bytes;
   if (points_.empty()) {
@@ -31,6 +33,14 @@ void SizeTrend::add(SteadyTime at, double bytes) {
       points_, [oldest](const Point& point) { return point.minutes >= oldest; });
   points_.erase(points_.begin(), fresh);
   points_.push_back({static_cast<float>(now), static_cast<float>(bytes / kMiB)});
+}
+
+std::optional<double> SizeTrend::growth() const {
+  const auto now = sizes_.last_at();
+  if (!now) return std::nullopt;
+  const auto sizes = series::SeriesWindow(sizes_, *now - kGrowthWindow, *now).gauge(0);
+  if (sizes.last_at() - sizes.first_at() < kShortestGrowth) return std::nullopt;
+  return sizes.slope();
 }
 
 std::optional<double> SizeTrend::after(Duration ahead) const {

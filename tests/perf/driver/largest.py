@@ -73,7 +73,7 @@ def measure(quick: bool) -> Section:
 def measure_memory(quick: bool) -> Section:
     section = Section(
         "largest_memory", "Memory for ten thousand members",
-        f"{CLUSTERS} clusters of {MEMBERS} simulated members. The monitor keeps an hour of each member's metrics, so its memory grows for that long. "
+        f"{CLUSTERS} clusters of {MEMBERS} simulated members. Memory grows until the windows of rates, probes and database sizes are full. "
         "Scrapes have their default interval, and the alerts that the members' page causes are stored in memory too. The pulse interval is 5 s, "
         "so that a slow core keeps up.",
         quick=quick)
