@@ -11,6 +11,8 @@
 #include "app/daemon/event_publisher.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/notifications.hpp"
+#include "app/state_directory.hpp"
+#include "collect/schedule.hpp"
 #include "insight/anomalies/page.hpp"
 #include "store/history/history_recorder.hpp"
 
@@ -68,7 +70,8 @@ void Anomalies::add_cluster(const std::string& name, const std::vector<store::Re
                          {{"record", record->key}, {"why", restored.error().message}});
   }
   for (const auto& series : cluster.anomalies.series_records()) cluster.saved.insert(series.key);
-  cluster.save_at = std::chrono::steady_clock::now() + kSaveSeriesEvery;
+  // The records of thousands of clusters would otherwise be in memory at the same time.
+  cluster.save_at = std::chrono::steady_clock::now() + collect::phase_of(name, kSaveSeriesEvery);
   cluster.scope = std::make_unique<async::TaskScope>(parts_.executor, parts_.logger);
   update_alerts(cluster);
 }
@@ -159,7 +162,9 @@ void Anomalies::add(const model::ClusterView& view) {
                            .text = summary(anomaly),
                            .at = view.observation.at.wall});
   }
-  if (view.observation.at.steady >= cluster.save_at) save_series(cluster);
+  // Without a file, the records would only be a second copy in memory.
+  const bool is_kept = parts_.state.path() != kInMemory || parts_.state.fleet() != nullptr;
+  if (is_kept && view.observation.at.steady >= cluster.save_at) save_series(cluster);
 }
 
 void Anomalies::save(const Cluster& cluster, const insight::AnomalyChanges& changes) {
