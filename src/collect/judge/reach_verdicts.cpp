@@ -106,7 +106,10 @@ void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
         !is_lost_by_peers(context.input, context.memory.members, id))
       continue;
     const auto name = context.input.name_of(subject);
-    const bool may_run = reach.undecided || context.reachable_by_peers[i];
+    // Without an open connection, its peers must have heard from it first.
+    const bool may_run =
+        context.reachable_by_peers[i] ||
+        (reach.undecided && (reach.reach == Reach::kHung || reach.worked_for_peers));
     if (may_run && report_failing_clients(context, i, verdicts)) continue;
     if (reach.undecided && !context.reachable_by_peers[i]) {
       report_undecided(context, i, verdicts);
