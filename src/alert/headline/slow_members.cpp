@@ -23,18 +23,24 @@ bool has_very_slow_reads(const model::ProbeOutcome& last, const model::MemberVie
           std::chrono::duration<double, std::milli>(*median) >= Thresholds{}.max_latency);
 }
 
-// For a distant monitor, all members are slow.
-bool answers_slower_than_another(const model::ClusterView& cluster, std::size_t i) {
+// Either its last two requests were very slow, or most were slow and one of these still is. A
+// throttled member answers some requests at once, and the median stays high after the end.
+bool has_slow_answers(const model::ClusterView& cluster, std::size_t i) {
   using Time = std::chrono::duration<double>;
+  const auto& facts = cluster.observation.members[i];
+  const auto [faster, slower] = std::minmax<Time>(
+      {facts.linearizable_read->rtt(), facts.pulse ? facts.pulse->rtt() : Duration(0)});
+  const Time median(cluster.members[i].values.get(model::Metric::kProbeStatusP50).value_or(0));
+  if (faster < model::kSlowAnswer && std::min(median, slower) < Thresholds{}.max_latency)
+    return false;
+  // A member in another region is only as slow as the path to it, and for a distant monitor all
+  // are.
+  if (facts.path.round_trip && 2 * *facts.path.round_trip >= std::max(median, faster)) return false;
   constexpr int kStandsOut = 4;
-  Time own(cluster.members[i].values.get(model::Metric::kProbeStatusP50).value_or(0));
-  if (const auto& pulse = cluster.observation.members[i].pulse)
-    own = std::max<Time>(own, pulse->rtt());
-  return own >= model::kSlowAnswer &&
-         std::ranges::any_of(cluster.members, [own](const model::MemberView& other) {
-           const auto median = other.values.get(model::Metric::kProbeStatusP50);
-           return median && kStandsOut * *median < own.count();
-         });
+  const double fast = std::max(median, faster).count() / kStandsOut;
+  return std::ranges::any_of(cluster.members, [fast](const model::MemberView& other) {
+    return other.values.get(model::Metric::kProbeStatusP50).value_or(fast) < fast;
+  });
 }
 
 }  // namespace
@@ -43,11 +49,9 @@ std::string_view describe_slow_members(const model::ClusterView& cluster) {
   std::string_view impact;
   for (std::size_t i = 0; i < count_members(cluster); ++i) {
     const auto& read = cluster.observation.members[i].linearizable_read;
-    if (!read || read->rtt() < model::kSlowAnswer ||
-        !model::is_alive(cluster.assessment.members[i].reach))
-      continue;
+    if (!read || !model::is_alive(cluster.assessment.members[i].reach)) continue;
     if (has_very_slow_reads(*read, cluster.members[i])) return "Some reads take over a second.";
-    if (answers_slower_than_another(cluster, i)) impact = "Some requests are slow.";
+    if (has_slow_answers(cluster, i)) impact = "Some requests are slow.";
   }
   return impact;
 }
