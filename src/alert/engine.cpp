@@ -205,7 +205,8 @@ std::vector<AlertEvent> Engine::step(Now now, const RuleInput& seen) {
 void Engine::evaluate_user_rules(Now now, const RuleInput& input, Events& events) {
   const auto due = std::exchange(due_.built_in, SteadyTime::max());
   // Each step looks at all alerts, so the number of steps must not grow with theirs.
-  const auto enough = events.size() + kEventsPerStep + state_.size() / kEventsPerStep;
+  constexpr std::size_t kMostSteps = 512;
+  const auto enough = events.size() + std::max(kEventsPerStep, state_.size() / kMostSteps);
   auto rest = std::span(slots_).subspan(built_in_);
   for (; !rest.empty() && events.size() < enough; rest = rest.subspan(1))
     evaluate(rest.front(), now, input, events);
