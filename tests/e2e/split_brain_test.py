@@ -51,6 +51,9 @@ class SplitBrain(unittest.TestCase):
         """etcd refuses some requests for seconds after members have started or left."""
         wait_for(lambda: ctl(number, *arguments).returncode == 0, 40, " ".join(arguments), pause=0.3)
 
+    def member_ids(self):
+        return [member["id"] for member in Http("127.0.0.1", 8080).json("/api/v1/cluster/members")["members"]]
+
     def alerts(self) -> List[Dict[str, Any]]:
         return [each for each in Http("127.0.0.1", 8080).json("/api/v1/alerts")["alerts"] if each["rule"] == "SplitBrain"]
 
@@ -76,6 +79,8 @@ class SplitBrain(unittest.TestCase):
         self.insist(2, "member", "add", "cp1", "--learner", f"--peer-urls={url(1, 2380)}")
         self.assertNotIn("SplitBrain", self.check(1, 2, 3)["checks"])
         self.assertEqual(self.alerts(), [])
+        # With the old member list, the monitor would take the twin for a member, and report two leaders instead.
+        wait_for(lambda: old_id not in self.member_ids() and len(self.member_ids()) == 3, 30, "the new member list", pause=0.3)
 
         shutil.rmtree(self.folder / "cp1")
         twin = self.start_member(1)
