@@ -347,10 +347,12 @@ Task<model::ProbeOutcome> MemberWatch::try_new_connection(Duration timeout) {
     const auto status = co_await connection_.status_on_new_connection(url(), deadline);
     error = error_of(status);
   }
+  // If the monitor was late, the attempt proves nothing, and the last result still holds.
+  if (error && is_own_delay(*error, deadline))
+    error = facts_.new_connection ? facts_.new_connection->error : std::nullopt;
   // Either etcd sent the error, or it lies with the monitor or its resolver.
-  const bool is_no_fault =
-      error && (error->cause == Cause::kNone || error->cause == Cause::kLocal ||
-                error->cause == Cause::kDns || is_own_delay(*error, deadline));
+  const bool is_no_fault = error && (error->cause == Cause::kNone ||
+                                     error->cause == Cause::kLocal || error->cause == Cause::kDns);
   co_return outcome(sent, is_no_fault ? std::nullopt : std::move(error));
 }
 

@@ -104,7 +104,12 @@ void report_new_connections(const CheckContext& context, std::size_t i, const Re
   if (!subject.listed || !attempt || attempt->ok()) return;
   // It may have failed because the member was down or busy, which other checks report.
   const bool answers = reach.reach == Reach::kReachable || reach.reach == Reach::kNotAuthorised;
-  if (!answers || attempt->sent < reach.since) return;
+  const bool continues =
+      model::is_alive(reach.reach) &&
+      std::ranges::any_of(context.memory.reported.verdicts, [&](const model::Verdict& earlier) {
+        return earlier.check == Check::kNewConnectionsFailing && earlier.subject == subject.label;
+      });
+  if (!continues && (!answers || attempt->sent < reach.since)) return;
   if (attempt->error->cause == Cause::kTls &&
       has_invalid_certificate(*subject.facts, context.input.observation.at.wall))
     return;

@@ -104,5 +104,30 @@ TEST_F(Overload, ALoginThatTimesOutIsNoChangeOfTheCluster) {
   EXPECT_THAT(cluster_.events(), testing::Not(testing::Contains(model::EventKind::kAuthRequired)));
 }
 
+TEST_F(Overload, ALatePulseDoesNotEndFailingConnections) {
+  const auto now = cluster_.observation.at.steady;
+  cluster_.observation.members[1].new_connection = {
+      now, now, Error{ErrorCode::kDeadlineExceeded, "late", Cause::kTimeout}};
+  for (const auto mode : {Mode::kUp, Mode::kBlackHoled, Mode::kUp, Mode::kBusy, Mode::kUp}) {
+    run_with(mode, 1);
+    EXPECT_EQ(cluster_.problems(), "NewConnectionsFailing(b)");
+  }
+}
+
+// The old process sends a last page during its shutdown, and the new one its first before it
+// answers.
+TEST_F(Overload, ASlowRestartIsNoChangeOfTheClock) {
+  cluster_.kill("b");
+  for (const double later : {0, 60}) {
+    cluster_.run(1);
+    auto& page = *cluster_.observation.members[1].metrics;
+    page.at = cluster_.observation.at.steady;
+    *page.process_start_time += later;
+    cluster_.judge_again();
+  }
+  EXPECT_THAT(cluster_.events(), testing::Contains(model::EventKind::kMemberRestarted));
+  EXPECT_THAT(cluster_.events(), testing::Not(testing::Contains(model::EventKind::kClockStepped)));
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

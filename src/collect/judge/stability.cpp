@@ -48,7 +48,8 @@ void read_page(const model::MemberFacts& facts, SteadyTime now, ReachMemory& rea
   const double start_time = *facts.metrics->process_start_time;
   const bool first = !starts.start_time;
   const double moved = first ? 0 : start_time - *starts.start_time;
-  const bool connection_ended = facts.connection.connects != starts.connects_at_page ||
+  const bool connection_ended = facts.connection.state != model::ConnectionFacts::State::kUp ||
+                                facts.connection.connects != starts.connects_at_page ||
                                 facts.connection.last_ended != starts.ended_at_page;
   if (std::abs(moved) > kSameStart) {
     if (connection_ended) {
