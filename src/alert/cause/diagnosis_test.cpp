@@ -558,5 +558,17 @@ TEST(Diagnosis, NamesAStarvedMemberThatSendsNoMetrics) {
   });
 }
 
+TEST(Diagnosis, NeedsSeveralPagesToBlameLostPackets) {
+  const auto after = [](std::uint64_t pages) {
+    return [pages](Scene& s) {
+      s.seen.members[0].path.silent_at = s.assessment.at.steady - 5s;
+      s.members[0].scrapes = pages;
+    };
+  };
+  const std::vector<Times> times{{.read = 900, .metrics = 2'000}, {}, {}};
+  expect_causes({{"the monitor", times, after(6), "network likely infra1"},
+                 {"a check", times, after(2), "network possible infra1"}});
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

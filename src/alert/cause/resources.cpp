@@ -255,7 +255,9 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
               human_seconds(*status)));
   }
   cpu.weigh(0, fmt::format("etcd on {} is using {:.2f} cores", name, *patient.recent(i).cpu_cores));
-  if (!is_one || !is_comparable(patient, *answer)) cpu.cause.certainty = Certainty::kPossible;
+  if (!is_one) cpu.cause.certainty = Certainty::kPossible;
+  if (!is_comparable(patient, *answer))
+    cpu.cause.certainty = path.cause.certainty = Certainty::kPossible;
 }
 
 // A commit also waits for long reads and snapshots, so it proves less than a sync.
