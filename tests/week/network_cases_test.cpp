@@ -22,8 +22,6 @@ const FaultCase kNetworkCases[] = {
     {"QuorumReturnsWhileAMemberHangs",
      {{906s, kCutLink, 2}, {2060s, kHang, 1}, {5549s, kHealNetwork, 0}, {6295s, kStart, 1}},
      {"Warning: Network fault in shop: s2 and s3 cannot reach each other. The cluster still works.",
-      "CRITICAL: Network fault in shop: s2 and s3 cannot reach each other. The cluster is not "
-      "accepting writes.",
       "CRITICAL: the cluster shop has no leader, so writes fail.",
       "Resolved: the cluster shop has a leader again. It had none for 58 min. Not resolved: s1 of "
       "shop is hanging: it is running, but not responding.",
@@ -50,8 +48,6 @@ const FaultCase kNetworkCases[] = {
       {1562s, kHealNetwork, 0},
       {1567s, kReplace, 1}},
      {"Warning: Network fault in shop: s2 and s3 cannot reach each other. The cluster still works.",
-      "CRITICAL: Network fault in shop: s2 and s3 cannot reach each other. The cluster is not "
-      "accepting writes.",
       "CRITICAL: the cluster shop has no leader, so writes fail: the old leader s1 is down.",
       "Resolved: the cluster shop has a leader again. It had none for 8 min 20 s. Not resolved: s1 "
       "of shop is down.",
@@ -85,8 +81,6 @@ const FaultCase kNetworkCases[] = {
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s2 of shop is responding again. It was down for 6 min 10 s.",
       "Warning: Network fault in shop: s2 and s3 cannot reach each other. The cluster still works.",
-      "CRITICAL: Network fault in shop: s2 and s3 cannot reach each other. The cluster is not "
-      "accepting writes.",
       "CRITICAL: the cluster shop has no leader, so writes fail.",
       "Resolved: the cluster shop has a leader again. It had none for 10 min. Not resolved: "
       "Network fault in shop: s2 and s3 cannot reach each other.",
@@ -105,8 +99,6 @@ const FaultCase kNetworkCases[] = {
      {"Warning: Network fault in shop: s2 is cut off from s1 and s3. The cluster still works, but "
       "requests through s2 fail.",
       "CRITICAL: 100 % of the requests to s2 of shop are failing.",
-      "CRITICAL: Network fault in shop: s1 and s2 cannot reach each other. The cluster is not "
-      "accepting writes.",
       "CRITICAL: the cluster shop has no leader, so writes fail.",
       "CRITICAL: s1 of shop is hanging: it is running, but not responding.",
       "Resolved: the cluster shop is available again. It was down for 20 min."}},

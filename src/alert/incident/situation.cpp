@@ -117,7 +117,9 @@ std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
   Fact worst;  // of the known facts that imply it
   for (const auto& cause : known) {
     // A consequence is critical news only for a cluster that is not known to be critical.
-    if (is_consequence(fact)) worst.severity = std::max(worst.severity, cause.severity);
+    // A partition is critical only because of the outage that it causes.
+    if (is_consequence(fact) || (fact.topic == Topic::kNetwork && cause.topic == Topic::kNoQuorum))
+      worst.severity = std::max(worst.severity, cause.severity);
     if (!implies(cause, fact)) continue;
     is_expected = true;
     worst.impact = std::max(worst.impact, expected_impact(cause, fact));

@@ -230,8 +230,8 @@ std::vector<std::size_t> find_cut_off(const Links& links, const LinkMemory& memo
 // What applications notice.
 std::string describe_effect(const CheckContext& context, bool serving) {
   if (!serving) return " The cluster is not accepting writes.";
-  // Another finding says that all writes fail.
-  if (has_alarm(context)) return {};
+  // Another finding says that all writes fail, or the election has yet to show whether they do.
+  if (has_alarm(context) || context.electing()) return {};
   const auto& cut_off = context.partition.cut_off;
   if (cut_off.empty()) return " The cluster still works.";
   return fmt::format(
@@ -297,7 +297,7 @@ void report_partition(const CheckContext& context, VerdictCollector& verdicts) {
   // MemberUnreachable reports a member that only the monitor cannot reach.
   if (partition.kind == PartitionKind::kNone || partition.kind == PartitionKind::kUnreachableFromUs)
     return;
-  const bool serving = context.quorum.has_quorum != false && !context.electing();
+  const bool serving = context.quorum.has_quorum != false;
   std::string links;
   for (const auto& [from, to] : partition.cut_links) {
     if (!links.empty()) links += ", ";

@@ -144,6 +144,22 @@ TEST(CutLink, IsNoLinkThatCarriesRaftMessages) {
   EXPECT_FALSE(cluster.assessment.partition.suspected);
 }
 
+// Without pre-vote, as in etcd 3.4, a member that was cut off forces an election when it returns.
+TEST(CutLink, AnElectionIsNoOutage) {
+  TestCluster cluster(3);
+  cluster.run(40);
+  cluster.cut("a", "c");
+  cluster.run(40);
+  cluster.follow({"a", "b", "c"}, "", 5);
+  cluster.run(3);
+  EXPECT_EQ(cluster.verdict(Check::kPartition).severity, model::Severity::kWarning);
+  EXPECT_THAT(cluster.verdict(Check::kPartition).summary, testing::EndsWith("each other."));
+  cluster.run(5);
+  EXPECT_EQ(cluster.verdict(Check::kPartition).severity, model::Severity::kCritical);
+  EXPECT_THAT(cluster.verdict(Check::kPartition).summary,
+              testing::EndsWith("not accepting writes."));
+}
+
 TEST(CutLink, SaysWhichRequestsFail) {
   const struct {
     const char* from;
