@@ -396,7 +396,7 @@ Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency con
   const auto sent = steady_clock::now();
   auto& result = linearizable ? facts_.linearizable_read : facts_.serializable_read;
   // Applications wait longer than the monitor, so a slow read must not be taken for a failed one.
-  const bool may_be_slow = result && result->rtt() >= model::kSlowAnswer && facts_.missed == 0 &&
+  const bool may_be_slow = (!result || result->rtt() >= model::kSlowAnswer) && facts_.missed == 0 &&
                            facts_.status && !facts_.status->leader.none();
   const auto deadline = sent + (may_be_slow ? 2 : 1) * read_timeout();
   auto request = probe_request(consistency);

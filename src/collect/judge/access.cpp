@@ -74,9 +74,10 @@ void report_reads(const CheckContext& context, std::size_t i, const MemberMemory
   const auto& subject = context.input.subjects[i];
   const auto& facts = *subject.facts;
   if (!subject.listed || !model::is_alive(member.reach.reach)) return;
-  const bool has_quorum = context.quorum.has_quorum != false && !context.electing();
+  // A read that was sent during an outage or an election may fail after it.
+  const bool had_quorum = member.linearizable.sent > context.memory.quorum.unavailable_at;
   const bool local = keeps_failing(context.input, member.serializable);
-  const bool through_quorum = keeps_failing(context.input, member.linearizable) && has_quorum &&
+  const bool through_quorum = keeps_failing(context.input, member.linearizable) && had_quorum &&
                               !subject.learner && !is_cut_off(context, facts.entry.id);
   if (!local && !through_quorum) return;
   const auto name = context.input.name_of(subject);

@@ -129,5 +129,15 @@ TEST_F(Overload, ASlowRestartIsNoChangeOfTheClock) {
   EXPECT_THAT(cluster_.events(), testing::Not(testing::Contains(model::EventKind::kClockStepped)));
 }
 
+TEST_F(Overload, ReadsThatFailedDuringAnOutageBlameNoMember) {
+  cluster_.kill("c");
+  run_with_reads(false, {}, 20);
+  cluster_["a"].reads = true;
+  cluster_.run(1);
+  EXPECT_EQ(cluster_.problems(), "MemberUnreachable(c)");
+  cluster_.run(3);
+  EXPECT_TRUE(cluster_.has(Check::kReadFailing, "b")) << "its later reads fail too";
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

@@ -252,6 +252,7 @@ model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories mem
     memory = QuorumMemory{};
     return found;
   }
+  const bool was_lost = memory.has_quorum == false;
   if (monitor.silent_since) {
     memory.has_quorum = all_silent_verdict(input, members, monitor, memory.has_quorum);
     if (memory.has_quorum == false && !memory.doubt_since)
@@ -259,6 +260,8 @@ model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories mem
   } else if (!input.monitor_lagged) {
     memory.has_quorum = find_quorum(input, members, count, leader, memory);
   }
+  if (was_lost || memory.has_quorum == false || leader.leaderless_since)
+    memory.unavailable_at = input.now;
   found.has_quorum = memory.has_quorum;
   if (found.has_quorum == true)
     found.available += count_undecided(input, members, reachable_by_peers);

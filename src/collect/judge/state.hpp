@@ -154,6 +154,7 @@ struct QuorumMemory {
   std::optional<SteadyTime> doubt_since;
   std::optional<bool> has_quorum;
   std::optional<SteadyTime> slow_since;  ///< during an outage: reads succeed again, but slowly
+  SteadyTime unavailable_at;             ///< until then, there was no quorum or no leader
   CommitMemory commits;
 };
 
