@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "collect/judge/checks.hpp"
+#include "collect/judge/links.hpp"
 #include "collect/judge/steps.hpp"
 #include "etcd/client.hpp"
 
@@ -89,11 +90,13 @@ bool awaits_first_proof(const CheckContext& context) {
     return input.now - *member.reach.first_judged < kProofTakes;
   };
   if (!std::ranges::all_of(members, is_new)) return false;
+  const bool has_probes =
+      std::ranges::any_of(members, can_show_failing_probes, &MemberMemory::page);
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& reach = members[i].reach;
     const auto& read = input.subjects[i].facts->linearizable_read;
     if (!input.subjects[i].voter || context.reachable_by_peers[i]) continue;
-    if (reach.undecided || reach.reach == Reach::kBackendBusy) return true;
+    if ((reach.undecided && !has_probes) || reach.reach == Reach::kBackendBusy) return true;
     const bool has_not_served =
         read ? has_failed(*read, members[i].linearizable) : !input.observation.last_health_check;
     if (reach.reach == Reach::kReachable && has_not_served) return true;

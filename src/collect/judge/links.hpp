@@ -83,6 +83,8 @@ ProbeState probe_state(const Links& links, std::size_t from, std::size_t to, Ste
 std::optional<double> round_trip_ms(const PageMemory& page, MemberId to);
 /// True if the pages prove that probes to `to` succeeded after `since`.
 bool probes_succeeded_since(const PageMemory& page, MemberId to, SteadyTime since);
+/// Whether the pages cover enough time to show probes that fail.
+bool can_show_failing_probes(const PageMemory& page);
 /// True if the pages prove that probes to `to` have failed for a while.
 bool probes_keep_failing(const PageMemory& page, MemberId to);
 

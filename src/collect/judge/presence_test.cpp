@@ -220,5 +220,24 @@ TEST(RestartedMonitor, ReportsWhatChangedWhileItWasStopped) {
   EXPECT_TRUE(cluster.has(model::Check::kDataRolledBack));
 }
 
+// `check` has 15 seconds. Followers exchange no raft messages, so only b's probes show how c is.
+TEST(Presence, ANewMonitorThatReachesOneFollowerWaitsOnlyForItsProbes) {
+  for (const auto mode : {test::Mode::kBlackHoled, test::Mode::kStopped}) {
+    const bool works = mode == test::Mode::kBlackHoled;
+    test::TestCluster cluster(3);
+    cluster.counts_cut_peers_active = true;
+    cluster["a"].mode = test::Mode::kBlackHoled;
+    cluster["c"].mode = mode;
+    cluster.run(40);
+    cluster.restore(make_judge_state());
+    cluster.observation.members[1].metrics.reset();
+    for (int second = 0; second < 15; ++second) {
+      cluster.run(1);
+      EXPECT_TRUE(works || cluster.assessment.healthy != true) << second;
+    }
+    EXPECT_EQ(cluster.assessment.healthy, works);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

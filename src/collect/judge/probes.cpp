@@ -100,6 +100,11 @@ bool probes_succeeded_since(const PageMemory& page, MemberId to, SteadyTime sinc
          round_trips(samples.back(), to) == round_trips(*before, to);
 }
 
+bool can_show_failing_probes(const PageMemory& page) {
+  return !page.samples.empty() &&
+         page.samples.back().sent - page.samples.front().at >= kShortestProbeWindow;
+}
+
 bool probes_keep_failing(const PageMemory& page, MemberId to) {
   const auto& samples = page.samples;
   const auto first = std::ranges::find_if(samples, [&samples](const LinkSample& sample) {
