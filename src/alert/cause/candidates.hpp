@@ -98,6 +98,8 @@ void add_cut_links(const Patient& patient, Candidates& candidates);
 /// False: the member answers, is frozen, or only the monitor has lost it.
 bool add_starved_member(const Patient& patient, std::size_t member, Candidates& candidates);
 void add_lost_member(const Patient& patient, std::size_t member, Candidates& candidates);
+/// Of the voter whose loss left too few for a quorum, if it hangs.
+void add_last_of_majority(const Patient& patient, Candidates& candidates);
 void add_clients(const Patient& patient, std::size_t member, model::CauseKind kind,
                  Candidates& candidates);
 // database.cpp

@@ -111,6 +111,7 @@ Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_
 
   Candidates candidates;
   if (concerns_raft) add_cut_links(patient, candidates);
+  if (topic == kNoQuorum) add_last_of_majority(patient, candidates);
   if (member && (topic == kLostMember || topic == kFewerMembers))
     add_lost_member(patient, *member, candidates);
   if (member) add_clients(patient, *member, points_to, candidates);

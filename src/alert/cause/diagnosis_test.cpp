@@ -570,5 +570,25 @@ TEST(Diagnosis, NeedsSeveralPagesToBlameLostPackets) {
                  {"a check", times, after(2), "network possible infra1"}});
 }
 
+TEST(Diagnosis, SaysThatTheLastMemberOfAMajorityStillRuns) {
+  const auto outage = [](Reach reach, Cause cause, bool was_silent) {
+    return [=](Scene& scene) {
+      const auto now = scene.assessment.at.steady;
+      scene.assessment.quorum.has_quorum = false;
+      scene.assessment.quorum.available = 1;
+      scene.assessment.members[1].reach = Reach::kHung;
+      lose_third(scene, reach, cause);
+      scene.assessment.members[2].since = now;
+      if (!was_silent) scene.seen.members[2].path.round_trip = 1ms;
+    };
+  };
+  expect_causes({{"it hangs", kWell, outage(Reach::kHung, Cause::kTimeout, false),
+                  "cpu|member_down possible infra3", "is frozen", "QuorumLost"},
+                 {"its host is silent", kWell, outage(Reach::kHung, Cause::kTimeout, true), "", "",
+                  "QuorumLost"},
+                 {"it has stopped", kWell, outage(Reach::kUnreachable, Cause::kRefused, false), "",
+                  "", "QuorumLost"}});
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -74,6 +74,27 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
   }
 }
 
+// Without a leader, no peer shows whether the member still sends messages.
+void add_last_of_majority(const Patient& patient, Candidates& candidates) {
+  const auto& quorum = patient.assessment().quorum;
+  if (quorum.available >= quorum.quorum_size) return;
+  std::optional<std::size_t> last;
+  for (std::size_t i = 0; i < patient.size(); ++i) {
+    const auto& judged = patient.judged(i);
+    if (!judged.voter || model::is_alive(judged.reach)) continue;
+    if (!last || judged.since > patient.judged(*last).since) last = i;
+  }
+  if (!last || patient.judged(*last).reach != model::Reach::kHung ||
+      !patient.facts(*last).path.round_trip)
+    return;
+  const auto name = patient.name(*last);
+  const auto evidence = fmt::format(
+      "Connections to {} are accepted, but it returns neither its status nor its metrics", name);
+  add_candidate(candidates, CauseKind::kCpu, name, name + " is overloaded.").weigh(kSign, evidence);
+  add_candidate(candidates, CauseKind::kMemberDown, name, "Its etcd process is frozen.")
+      .weigh(kSign, evidence);
+}
+
 void add_clients(const Patient& patient, std::size_t member, CauseKind kind,
                  Candidates& candidates) {
   const auto name = patient.name(member);

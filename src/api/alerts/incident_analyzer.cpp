@@ -122,8 +122,8 @@ Task<> IncidentAnalyzer::analyze(Incident incident) {
       analysis.cause.kind == model::CauseKind::kMemberDown && !incident.effect.until;
   if (has_new_problem || may_explain_loss || (!is_complete && !analysis.cause.is_confident())) {
     auto cause = co_await cause_of(incident);
-    const bool is_better = !analysis.cause.is_known() || cause.is_confident() ||
-                           (cause.is_known() && !incident.ended_at);
+    const bool is_better =
+        insight::is_better_cause(cause, analysis.cause, incident.ended_at.has_value());
     if (is_better || (has_new_problem && !incident.ended_at)) analysis.cause = std::move(cause);
   }
   if (incident.ended_at) {

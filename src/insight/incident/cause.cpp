@@ -79,7 +79,10 @@ std::vector<store::EventLogEntry> missing_members(const IncidentPast& past) {
   }
   std::vector<store::EventLogEntry> missing;
   for (auto& [name, event] : down) missing.push_back(std::move(event));
-  std::ranges::sort(missing, std::greater(), &store::EventLogEntry::at);
+  // Members that fail together are found by the same judgement.
+  std::ranges::sort(missing, std::greater(), [&past](const store::EventLogEntry& event) {
+    return std::pair(event.at, event.subject == past.diagnosis.member);
+  });
   return missing;
 }
 
@@ -278,6 +281,14 @@ Diagnosis find_cause(const IncidentPast& past) {
   if (auto cause = find_direct_cause(past)) return *std::move(cause);
   if (auto cause = first_change_as_cause(past)) return *std::move(cause);
   return reported_cause(past);
+}
+
+bool is_better_cause(const Diagnosis& later, const Diagnosis& earlier, bool has_ended) {
+  if (!earlier.is_known()) return true;
+  // Events show that members stopped responding, but only a diagnosis of one says why.
+  if (later.kind == CauseKind::kMemberDown && later.member.empty() && !earlier.member.empty())
+    return false;
+  return later.is_confident() || (later.is_known() && !has_ended);
 }
 
 std::string find_end(const model::Incident& incident,

@@ -36,6 +36,10 @@ std::optional<model::Diagnosis> find_direct_cause(const IncidentPast& past);
 /// what the alert says. Pure.
 model::Diagnosis find_cause(const IncidentPast& past);
 
+/// Whether a later analysis of the same problem should replace an earlier one.
+bool is_better_cause(const model::Diagnosis& later, const model::Diagnosis& earlier,
+                     bool has_ended);
+
 /// "ledger-2 is responding again. 14 s later ledger-1 was elected."; empty: no event explains the
 /// end.
 std::string find_end(const model::Incident& incident,

@@ -336,5 +336,28 @@ TEST(IncidentCause, SaysWhySeveralMembersStoppedResponding) {
   EXPECT_EQ(name_of(scene.cause().kind), "member_down") << "m1 has not failed";
 }
 
+TEST(IncidentCause, IsReplacedOnlyByABetterOne) {
+  using enum model::CauseKind;
+  using model::Certainty;
+  using model::Diagnosis;
+  const Diagnosis stopped{.kind = kMemberDown, .certainty = Certainty::kCertain};
+  const Diagnosis starved{.kind = kCpu, .member = "m3"};
+  const Diagnosis first_change{.kind = kLoad};
+  const Diagnosis full_disk{.kind = kDiskFull, .certainty = Certainty::kLikely};
+  const struct {
+    const char* name;
+    Diagnosis earlier, later;
+    bool has_ended, is_better;
+  } table[] = {{"the first", {}, first_change, true, true},
+               {"why it stopped", stopped, starved, false, true},
+               {"only that it stopped", starved, stopped, true, false},
+               {"a fact after a guess", first_change, stopped, false, true},
+               {"a guess afterwards", starved, first_change, true, false},
+               {"more evidence", starved, full_disk, true, true},
+               {"nothing", starved, {}, false, false}};
+  for (const auto& row : table)
+    EXPECT_EQ(is_better_cause(row.later, row.earlier, row.has_ended), row.is_better) << row.name;
+}
+
 }  // namespace
 }  // namespace etcdmon::insight
