@@ -76,9 +76,8 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
   auto& alert = record.alert;
   alert.evidence = doubt->text.empty() ? Evidence::kAssumed : Evidence::kHidden;
   if (alert.evidence == Evidence::kAssumed) {
+    // An end that was seen before still counts.
     record.last_true = input.seen.at.steady;
-    // Just after a restart, nothing is known yet. An end that was seen before still counts.
-    if (!record.remembered) alert.cleared_at.reset();
   } else if (alert.summary != doubt->text) {
     alert.summary = std::move(doubt->text);
     alert.detail.clear();

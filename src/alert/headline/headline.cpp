@@ -374,6 +374,10 @@ void add_verdicts(const ClusterView& cluster, const std::vector<bool>& reported,
 Headline not_known(const ClusterView& cluster) {
   Headline out{.text = "Status unknown.", .impact = {}};
   const auto& seen = cluster.observation;
+  if (seen.membership.restored_as) {
+    out.impact = "A restored cluster is responding, but is not monitored yet.";
+    return out;
+  }
   const bool responds = std::ranges::any_of(cluster.assessment.members, model::is_alive,
                                             &model::MemberAssessment::reach);
   const bool has_tried = std::ranges::any_of(seen.endpoints, &model::EndpointFacts::tried);

@@ -79,6 +79,14 @@ INSTANTIATE_TEST_SUITE_P(
         ClusterCase{"NoMemberResponds", &silence, "Status unknown.",
                     "No member has responded since {since}. Applications may still work.",
                     Tone::kUnknown, Impact::kNone, 2min},
+        ClusterCase{"JustRestored",
+                    [](ClusterState& c) {
+                      silence(c);
+                      c.view.observation.membership.restored_as = ClusterId{88};
+                    },
+                    "Status unknown.",
+                    "A restored cluster is responding, but is not monitored yet.", Tone::kUnknown,
+                    Impact::kNone, std::nullopt},
         ClusterCase{"BeforeTheFirstHealthCheck",
                     [](ClusterState& c) {
                       c.view.assessment.healthy.reset();

@@ -145,6 +145,10 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   }
   if (needs == kMemberWorks || (concerns_member && !member)) return std::nullopt;
   if (assessment.quorum.voters == 0) return std::nullopt;
+  // etcd serves clients only once it has a leader, so the time from now on is no outage.
+  if (needs == kWritesWork && input.seen.membership.restored_as)
+    return Doubt{
+        fmt::format("The cluster {} was restored, and is not monitored yet.", alert.cluster)};
   // Metrics prove the end of a load problem also where the monitor may not read keys.
   if (!assessment.quorum.has_quorum && needs != kMemberHasLoad) return Doubt{};
   auto trouble = problem_of_cluster(assessment, needs);

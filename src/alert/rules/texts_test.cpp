@@ -469,5 +469,31 @@ TEST(Texts, UsersRulesKeepTheirOwnWords) {
   EXPECT_EQ(ended_user_text(alert, {220s}, true), ended_user_text(alert, {220s}, false));
 }
 
+TEST(Texts, AnOutageLastsUntilTheRestoredClusterResponds) {
+  auto scene = Scene::of(3);
+  const auto* const rule = find_rule("QuorumLost");
+  Engine engine("prod", {{rule, rule->tuning}});
+  std::string last;
+  const auto run = [&](int seconds) {
+    for (; seconds > 0; --seconds) {
+      scene.advance(1s);
+      for (const auto& event : engine.step(scene.now, scene.input())) last = event.alert.summary;
+    }
+  };
+  lose_member(scene, 3);
+  scene.assessment.verdicts = {
+      {model::Check::kQuorumLost, model::Severity::kCritical, {}, {}, {}, {}, scene.now.steady}};
+  run(30);
+  scene.assessment.verdicts.clear();
+  scene.assessment.quorum.has_quorum.reset();
+  scene.seen.membership.restored_as = ClusterId{88};
+  run(10);
+  scene.seen.membership.restored_as.reset();
+  run(2);
+  recover(scene);
+  run(30);
+  EXPECT_EQ(last, "The cluster prod is available again. It was down for 30 s.");
+}
+
 }  // namespace
 }  // namespace etcdmon::alert
