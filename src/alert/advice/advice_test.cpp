@@ -337,10 +337,12 @@ const std::vector<StepCase> kSteps = {
      "the runbook says.\n"
      "mon$ (read -rsp 'Password of root: ' ETCDCTL_PASSWORD; echo; export ETCDCTL_PASSWORD\n"
      "etcdctl --endpoints=https://10.0.0.3:2379 --cacert=/etc/monitor/ca.pem "
-     "--cert='/etc/monitor/it'\\''s.pem' --key=/etc/monitor/key.pem --user=root snapshot save "
+     "--cert='/etc/monitor/it'\\''s.pem' --key=/etc/monitor/key.pem --user=root --dial-timeout=30s "
+     "snapshot save "
      "./s3.db\n"
      "etcdctl --endpoints=https://10.0.0.1:2379 --cacert=/etc/monitor/ca.pem "
-     "--cert='/etc/monitor/it'\\''s.pem' --key=/etc/monitor/key.pem --user=root snapshot save "
+     "--cert='/etc/monitor/it'\\''s.pem' --key=/etc/monitor/key.pem --user=root --dial-timeout=30s "
+     "snapshot save "
      "./s1.db)\n"
      "(nothing in etcd; writes files to the current directory)"},
     {"BackupAge", "", as_it_is,

@@ -49,7 +49,10 @@ std::string etcdctl_flags(const EtcdAccess& access, const std::vector<std::strin
                           Role role) {
   // Without any file, etcdctl would connect without TLS.
   const bool needs_tls_flag = uses_tls(access, urls) && !has_files(access);
-  return (needs_tls_flag ? " --insecure-transport=false" : "") + access_flags(access, urls, role);
+  // A login is a write, and on a slow disk it takes longer than the default of 2 s.
+  const bool logs_in = !(role == Role::kRoot ? access.root_user : access.user).empty();
+  return fmt::format("{}{}{}", needs_tls_flag ? " --insecure-transport=false" : "",
+                     access_flags(access, urls, role), logs_in ? " --dial-timeout=30s" : "");
 }
 
 // The files that etcdctl and curl use.
