@@ -10,8 +10,6 @@ namespace etcdmon::alert {
 
 namespace {
 
-// Rates cover one minute, and their rules are evaluated a little later.
-constexpr std::chrono::minutes kFades{2};
 constexpr std::size_t kMostRemaining = 2;
 
 // It names the problem. Further ones tell what that means for the cluster.

@@ -10,9 +10,12 @@
 
 namespace etcdmon::alert {
 
+/// Rates cover one minute, and their rules are evaluated a little later.
+inline constexpr std::chrono::minutes kFades{2};
+
 struct ClusterAlert {
   const NotificationGroup* group = nullptr;
-  const GroupEntry* entry = nullptr;  ///< it fires, or has ended within the dedup window
+  const GroupEntry* entry = nullptr;  ///< it fires, or has ended recently
   model::Evidence evidence = model::Evidence::kFound;
 
   bool is_found() const { return !entry->alert.resolved && evidence == model::Evidence::kFound; }

@@ -12,6 +12,7 @@
 #include "alert/engine_state.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/routing/channel_news.hpp"
+#include "alert/routing/cluster_alerts.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/ended.hpp"
 
@@ -455,7 +456,7 @@ void GroupStepper::update_entries() {
   if (!is_open) group_.escalated = false;
 }
 
-// A resolved alert is kept for the dedup window, to recognize that it fires again.
+// A resolved alert is kept to recognize that it fires again, and that its consequences fade.
 void GroupStepper::remove_resolved() {
   const auto removed = std::erase_if(group_.entries, [this](const auto& item) {
     const GroupEntry& entry = item.second;
@@ -463,7 +464,7 @@ void GroupStepper::remove_resolved() {
     std::optional<SteadyTime> keep_until;
     for (const auto& [channel, sent] : entry.sent) {
       if (sent.state != SentAlert::State::kResolved) return false;
-      const auto window_ends = sent.at.steady + options_.dedup_window;
+      const auto window_ends = sent.at.steady + std::max<Duration>(options_.dedup_window, kFades);
       keep_until = std::max(keep_until.value_or(window_ends), window_ends);
     }
     if (!keep_until || *keep_until <= now_.steady) return true;
