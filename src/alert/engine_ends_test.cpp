@@ -147,5 +147,18 @@ TEST(EndOfAnOutage, WaitsWhileAllReadsTimeOutAgain) {
   EXPECT_TRUE(watched.resolved);
 }
 
+TEST(EndOfAnAlert, IsUnknownBeforeTheFirstAnswerOfItsMember) {
+  Watched watched("HighLatency");
+  watched.scene.members[0].read_probe_median_1m_ms = 400;
+  watched.run(70s);
+  watched.engine.restore(watched.engine.state(), watched.scene.now.steady + 90s);
+  watched.scene.members[0].read_probe_median_1m_ms.reset();
+  watched.scene.assessment.members[0].reach = model::Reach::kUnknown;
+  watched.run(2s);
+  const auto alert = watched.engine.active()->at(0);
+  EXPECT_EQ(alert->evidence, model::Evidence::kAssumed);
+  EXPECT_THAT(alert->summary, testing::HasSubstr("is slow"));
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -135,6 +135,7 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   };
   const bool concerns_member = needs == kMemberWorks || needs == kMemberHasLoad;
   if (concerns_member && member) {
+    if (assessment.members[*member].reach == model::Reach::kUnknown) return Doubt{};
     if (const auto trouble = problem_of_member(assessment, *member); !trouble.empty())
       return doubt(fmt::format("{} of {}", alert.subject, alert.cluster), trouble);
     // Such a member writes nothing, so nothing is slow on it.
