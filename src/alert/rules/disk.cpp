@@ -9,23 +9,20 @@ namespace etcdmon::alert {
 using namespace std::chrono_literals;
 using model::Metric;
 using model::Timed;
-using Seconds = std::chrono::duration<double>;
 
 namespace {
 
 void say_slow_sync(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  out.summary = fmt::format("The disk of {} is slow: p99 fsync latency is {} (limit {}).",
-                            full_name(input, reading), human_duration(Seconds(reading.value)),
-                            human_duration(Seconds(limit)));
+  out.summary = fmt::format("The disk of {} is slow: p99 fsync latency is {}.",
+                            full_name(input, reading), seconds_above(reading.value, limit));
   out.detail =
       "Time to sync the write-ahead log. A good disk stays below 10 ms; a slow one causes late "
       "heartbeats and elections.";
 }
 
 void say_slow_commit(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  out.summary = fmt::format("The disk of {} is slow: p99 commit latency is {} (limit {}).",
-                            full_name(input, reading), human_duration(Seconds(reading.value)),
-                            human_duration(Seconds(limit)));
+  out.summary = fmt::format("The disk of {} is slow: p99 commit latency is {}.",
+                            full_name(input, reading), seconds_above(reading.value, limit));
   out.detail = "Time to commit changes to the database. A good disk stays below 25 ms.";
 }
 

@@ -1,7 +1,11 @@
 #include "alert/rules/readings.hpp"
 
+#include <cmath>
 #include <limits>
 
+#include <fmt/format.h>
+
+#include "base/units.hpp"
 #include "series/windows.hpp"
 
 namespace etcdmon::alert {
@@ -21,6 +25,16 @@ std::optional<double> last_minute(const model::MemberView& view, model::Timed ti
     counts.push_back(0);
   }
   return series::histogram_quantile(share, bounds, counts);
+}
+
+std::string seconds_above(double value, double limit) {
+  auto text = human_seconds(value);
+  const auto limit_text = human_seconds(limit);
+  if (text == limit_text) {
+    text = text.ends_with("ms") ? fmt::format("{} ms", std::ceil(value * 1e5) / 100)
+                                : fmt::format("{} s", std::ceil(value * 1e3) / 1e3);
+  }
+  return fmt::format("{} (limit {})", text, limit_text);
 }
 
 }  // namespace etcdmon::alert

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "alert/rule.hpp"
@@ -21,6 +22,9 @@ void value_of(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Readin
 /// A quantile of an operation's time in the last minute; nullopt: unknown.
 std::optional<double> last_minute(const model::MemberView& view, model::Timed timed,
                                   double share = 0.99);
+
+/// "0.24 s (limit 0.1 s)", with more digits if both would look the same.
+std::string seconds_above(double value, double limit);
 
 /// A rate over five minutes, for every member that has it.
 template <model::Metric M, std::optional<double> model::RecentRates::* Recent>

@@ -54,9 +54,8 @@ void say_slow_requests(const RuleInput& input, const Reading& reading, double li
   const auto& member = input.members[reading.member];
   const auto family =
       member.read_latency_source.empty() ? member.write_latency_source : member.read_latency_source;
-  out.summary =
-      fmt::format("{} is slow: p99 request latency is {} (limit {}).", full_name(input, reading),
-                  human_duration(Seconds(reading.value)), human_duration(Seconds(limit)));
+  out.summary = fmt::format("{} is slow: p99 request latency is {}.", full_name(input, reading),
+                            seconds_above(reading.value, limit));
   out.detail = family.empty() ? "Measured by this monitor's own reads. etcd measures the requests "
                                 "of all clients if it runs with --metrics=extensive."
                               : fmt::format("Measured by etcd: {}.", family);
@@ -71,9 +70,8 @@ void median_read(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Rea
 }
 
 void say_slow_reads(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  out.summary =
-      fmt::format("{} is slow: median read latency is {} (limit {}).", full_name(input, reading),
-                  human_duration(Seconds(reading.value)), human_duration(Seconds(limit)));
+  out.summary = fmt::format("{} is slow: median read latency is {}.", full_name(input, reading),
+                            seconds_above(reading.value, limit));
   out.detail = "Measured by this monitor's own linearizable reads, over one minute.";
   // Their own alerts may fire later, and are no news then.
   std::vector<std::string> others;
@@ -104,9 +102,8 @@ void slowest_round_trips(const RuleInput& input, RuleMemory& memory,
 }
 
 void say_slow_peers(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  out.summary = fmt::format("{} has high latency to a peer: p99 round-trip time is {} (limit {}).",
-                            full_name(input, reading), human_duration(Seconds(reading.value)),
-                            human_duration(Seconds(limit)));
+  out.summary = fmt::format("{} has high latency to a peer: p99 round-trip time is {}.",
+                            full_name(input, reading), seconds_above(reading.value, limit));
 }
 
 }  // namespace
