@@ -17,9 +17,8 @@ using model::Severity;
 
 namespace {
 
-// An alert that is hidden for this long no longer holds back others. When a quorum returns, it is
-// hidden until enough members answer.
-constexpr std::chrono::minutes kHidden{1};
+// Reading::recent covers this time, so it exceeds the limit for as long after a problem.
+constexpr std::chrono::minutes kRecent{1};
 
 // Between steps that have too many events for one. Requests and pulses need the loop meanwhile.
 constexpr std::chrono::milliseconds kBetweenParts{25};
@@ -337,7 +336,7 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     }
     if (known == nullptr && rule.values.not_while_busy && is_busy(input, reading)) continue;
     if (known != nullptr && known->alert.state == AlertState::kFiring && !present &&
-        now.steady - known->last_true >= rule.values.recent.pause)
+        now.steady - known->last_true >= rule.values.pause)
       continue;
     // The text about a member depends on the value only, so it is rewritten only with a new value.
     const bool is_same = known != nullptr && known->alert.evidence != model::Evidence::kHidden &&
@@ -348,7 +347,7 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     auto& record = is_same ? *known : record_of(slot, finding, now, events);
     if (!is_same) renew(record, std::move(finding));
     record.at_most = at_most;
-    record.end_delay = reading.recent ? rule.values.recent.delay : Duration(0);
+    if (present) record.end_delay = reading.recent && !is_dead ? kRecent : Duration(0);
     hold(slot, record, *severity, now, events, present);
   }
 }
@@ -531,31 +530,6 @@ void Engine::update_severity(const Slot& slot, AlertRecord& record, Severity sev
     label(*due_severity);
     if (worse) events.push_back({AlertEvent::What::kChanged, alert, now.wall});
   }
-}
-
-bool Engine::yields(const Slot& slot, const Alert& alert) const {
-  const auto& yields_to = slot.active.rule->relations.yields_to;
-  if (yields_to.empty()) return false;
-  const auto own = alert.labels->find("member_id");
-  return std::ranges::any_of(slots_, [&](const Slot& other) {
-    if (other.records.empty() ||
-        std::ranges::find(yields_to, other.active.rule->name) == yields_to.end())
-      return false;
-    return std::ranges::any_of(other.records, [&](const AlertRecord* record) {
-      // A value below the limit does not count as one beyond it.
-      const bool is_less_severe =
-          other.active.rule->measures() && record->alert.severity < alert.severity;
-      const bool is_hidden = record->alert.evidence == model::Evidence::kHidden &&
-                             last_step_ - record->last_true >= kHidden;
-      if (record->alert.state != AlertState::kFiring || is_hidden || is_less_severe) return false;
-      const auto same_for = slot.active.rule->relations.yields_if;
-      if (same_for != SameFor::kMember)
-        return same_for == SameFor::kCluster || record->alert.subject == alert.subject;
-      const auto member = record->alert.labels->find("member_id");
-      return own == alert.labels->end() || member == record->alert.labels->end() ||
-             own->second == member->second;
-    });
-  });
 }
 
 void Engine::resolve_unknown_rules(Now now, Events& events) {

@@ -40,26 +40,15 @@ struct Tuning {
   bool operator==(const Tuning&) const = default;
 };
 
-/// How the recent values of a rule show the end of its problem. By default, they are quantiles.
-struct RecentValues {
-  /// The alert ends when they were within the limit for this long: longer than the pauses of a disk
-  /// that stalls every few minutes.
-  std::chrono::seconds pause{240};
-  /// How long after the end of the problem they exceed the limit.
-  std::chrono::seconds delay{};
-};
-/// Rates of the last minute. With `keep_firing_for`, an alert ends two minutes after its problem.
-inline constexpr RecentValues kRecentRates{.pause = std::chrono::seconds(0),
-                                           .delay = std::chrono::seconds(60)};
-
 /// What is special about the values of a rule that measures.
 struct MeasuredValues {
   /// The time from which they are computed; 0: they describe the present. After a restart of the
   /// monitor, they miss what happened before. For this time, a value within the limit does not
   /// prove that an alert from before the restart is over.
   std::chrono::seconds look_back{};
-  /// How Reading::recent shows that the problem is over.
-  RecentValues recent{};
+  /// The alert ends when Reading::recent was within the limit for this long. The default is longer
+  /// than the pauses of a disk that stalls every few minutes.
+  std::chrono::seconds pause{240};
   /// Why a healthy cluster may have none: "backups unknown". If empty, missing values are a problem
   /// that DeadRule reports.
   std::string_view missing_because{};

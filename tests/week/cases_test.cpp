@@ -23,7 +23,7 @@ const FaultCase kFaultCases[] = {
      {{3000s, kSlowDisk, 3}},
      {"Warning: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s3 of shop is fast again. It was slow for 11 min."}},
+      "Resolved: the disk of s3 of shop is fast again. It was slow for 9 min 50 s."}},
     {"SlowDiskBesideAMemberThatIsDown",
      {{1200s, kStop, 2}, {2400s, kSlowDisk, 3}, {3600s, kStart, 2}},
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
@@ -32,7 +32,7 @@ const FaultCase kFaultCases[] = {
       "Resolved: s2 of shop is responding again. It was down for 40 min. Not resolved: The disk of "
       "s3 of "
       "shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s3 of shop is fast again. It was slow for 31 min."}},
+      "Resolved: the disk of s3 of shop is fast again. It was slow for 30 min."}},
     {"SlowDiskRecoversSoon", {{3000s, kSlowDisk, 1}, {3013s, kRepairDisk, 1}}},
     {"SlowMemberStops",
      {{600s, kSlowDisk, 2}, {840s, kStop, 2}, {2040s, kRepairDisk, 2}},
@@ -48,7 +48,7 @@ const FaultCase kFaultCases[] = {
      {{600s, kSlowDisk, 2}, {1200s, kRepairDisk, 2}, {1500s, kAcknowledge, 0}},
      {"Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s2 of shop is fast again. It was slow for 11 min."}},
+      "Resolved: the disk of s2 of shop is fast again. It was slow for 9 min 50 s."}},
     {"RequestsFailBesideASlowDisk",
      {{600s, kSlowDisk, 1}, {1800s, kFailRequests, 19}},
      {"Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
@@ -139,7 +139,7 @@ const FaultCase kFaultCases[] = {
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Warning (2 problems): s2 of shop is down. The cluster still works, but stops if one more "
       "member fails.",
-      "Resolved: the disk of s3 of shop is fast again. It was slow for 41 min. Not resolved: s2 of "
+      "Resolved: the disk of s3 of shop is fast again. It was slow for 40 min. Not resolved: s2 of "
       "shop is down.",
       "Resolved: s2 of shop is responding again. It was down for 40 min."}},
     {"SlowDiskAfterRequestsFailed",
@@ -152,7 +152,7 @@ const FaultCase kFaultCases[] = {
       "s. Not "
       "resolved: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s3 of shop is fast again. It was slow for 41 min."}},
+      "Resolved: the disk of s3 of shop is fast again. It was slow for 40 min."}},
     {"DatabaseFillsUpDuringASilence",
      {{600s, kSilence, 85}, {1800s, kFill, 70}, {4200s, kFill, 100}, {6600s, kFreeSpace, 0}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
@@ -226,7 +226,7 @@ const FaultCase kFaultCases[] = {
       "Resolved: s2 of shop is responding again. It was down for 1 h 4 min. Not resolved: The disk "
       "of s1 "
       "of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s1 of shop is fast again. It was slow for 41 min."}},
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 40 min."}},
     {"SlowDiskWhileAMemberHangs",
      {{3000s, kHang, 3}, {3000s, kSlowDisk, 1}, {3600s, kStart, 3}},
      {"Warning: s3 of shop is hanging: it is running, but not responding. The cluster still works, "
@@ -236,7 +236,7 @@ const FaultCase kFaultCases[] = {
       "Resolved: s3 of shop is responding again. It hung for 10 min. Not resolved: The disk of s1 "
       "of "
       "shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s1 of shop is fast again. It was slow for 21 min."}},
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 20 min."}},
     {"RequestsFailAfterALostQuorum",
      {{600s, kHang, 2}, {600s, kFailRequests, 26}, {660s, kStop, 1}, {1260s, kStart, 2}},
      {"Warning: s2 of shop is hanging: it is running, but not responding. It is not known yet "
@@ -265,7 +265,7 @@ const FaultCase kFaultCases[] = {
       "Not resolved: "
       "s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s1 of shop is fast again. It was slow for 12 min."}},
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 11 min."}},
     {"SlowMemberIsReplaced",
      {{1800s, kSlowDisk, 1},
       {2400s, kRepairDisk, 1},
@@ -278,14 +278,15 @@ const FaultCase kFaultCases[] = {
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s1 is no longer a member of shop. This problem lasted 10 min. Not resolved: The "
       "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: s1 is no longer a member of shop. This problem lasted 11 min. Not resolved: The "
+      "Resolved: s1 is no longer a member of shop. This problem lasted 9 min 50 s. Not resolved: "
+      "The "
       "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s2 of shop is fast again. It was slow for 21 min."}},
+      "Resolved: the disk of s2 of shop is fast again. It was slow for 20 min."}},
     {"SlowMemberRestartsDuringASilence",
      {{0s, kSlowDisk, 1}, {1200s, kSilence, 59}, {1800s, kStop, 1}, {1800s, kStart, 1}},
      {"Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s1 of shop is fast again. It was slow for 41 min."}},
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 40 min."}},
     {"MemberStopsAgainAtOnce",
      {{1200s, kStop, 3}, {3000s, kStop, 1}, {3180s, kStart, 3}, {3205s, kStop, 3}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
@@ -295,7 +296,16 @@ const FaultCase kFaultCases[] = {
       "shop is "
       "down.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
-      "Resolved: the cluster shop is available again. It was down for 10 min."}},
+      "Resolved: the cluster shop is available again. It was down for 10 min. The outages of this "
+      "incident total 13 min."}},
+    {"MonitorRestartsAfterAFullDatabase",
+     {{600s, kFill, 100}, {609s, kFreeSpace, 0}, {644s, kRestart, 0}},
+     {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
+      "Resolved: the cluster shop accepts writes again. It refused them for 24 s."}},
+    {"MonitorRestartsAfterASlowDisk",
+     {{0s, kSlowDisk, 2}, {300s, kRepairDisk, 2}, {384s, kRestart, 0}},
+     {"Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "Resolved: s2 of shop is fast again. It was slow for 5 min 30 s."}},
     {"MemberReturnsWithALargeFile",
      {{540s, kFill, 86}, {579s, kStop, 2}, {999s, kFreeSpace, 0}, {999s, kStart, 2}},
      {"CRITICAL: the database of shop is 86 % full: 1.8 GB of 2.1 GB.",
@@ -337,7 +347,7 @@ const FaultCase kFaultCases[] = {
       "Resolved: s1 of shop is responding again. It was down for 30 min. Not resolved: The disk of "
       "s2 of "
       "shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s2 of shop is fast again. It was slow for 11 min."}},
+      "Resolved: the disk of s2 of shop is fast again. It was slow for 9 min 50 s."}},
     {"MemberRestartsRepeatedly",
      {{600s, kStop, 3},
       {610s, kStart, 3},
@@ -381,9 +391,9 @@ const FaultCase kFaultCases[] = {
       "s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s). Not resolved: s3 of shop "
       "is down.",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s1 of shop is fast again. It was slow for 24 min. Not resolved: The "
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 23 min. Not resolved: The "
       "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s2 of shop is fast again. It was slow for 11 min."}},
+      "Resolved: the disk of s2 of shop is fast again. It was slow for 9 min 40 s."}},
     {"OneFileIsStillFullDuringASilence",
      {{2400s, kFill, 99},
       {3000s, kStop, 2},

@@ -96,8 +96,12 @@ constexpr Period kSomeDown{.visible = &lacks_member, .exists = &no<&all_serve>};
 constexpr Period kCut{
     .visible = &all<&has_cut, &no<&lacks_member>>, .exists = &has_cut, .late = 25s, .lag = 25s};
 constexpr Period kUnstable{.exists = &changes_leaders};
-constexpr Period kSlowDisk{
-    .visible = &all<kIsSlow, kHasLoad>, .exists = kHasSlowDisk, .lag = 1min, .pause = kSameTrouble};
+// The next scrape shows its start, and the median of a minute its end.
+constexpr Period kSlowDisk{.visible = &all<kIsSlow, kHasLoad>,
+                           .exists = kHasSlowDisk,
+                           .late = 10s,
+                           .lag = 30s,
+                           .pause = kSameTrouble};
 constexpr Period kSlowLeader{.visible = &all<kIsSlow, kHasLoad, &leads>,
                              .exists = kHasSlowDisk,
                              .lag = 1min,
@@ -128,6 +132,22 @@ constexpr Period kOldCertificate = kCertificate<&ClusterState::has_old_certifica
 
 bool was_down(const Past& past, Said said) {
   return said.subjects().empty() ? lasted<kWithoutQuorum>(past, said) : lasted<kDown>(past, said);
+}
+
+// Two or more consecutive outages, the last of which is recent.
+bool outages_total(const Past& past, Said said) {
+  const auto outages = past.episodes([&](State cluster) { return kHasNoQuorum(cluster, said); });
+  for (auto last = outages.size();
+       last-- > 0 && outages[last].end + kSameTrouble >= past.first_message;) {
+    Duration total{0};
+    Duration slack = rounding_of(said.time(0));
+    for (auto first = last + 1; first-- > 0;) {
+      total += outages[first].end - outages[first].begin;
+      slack += kNoticedWithin;
+      if (first < last && std::chrono::abs(total - said.time(0)) <= slack) return true;
+    }
+  }
+  return false;
 }
 
 // A compaction is overdue after two hours.
@@ -197,6 +217,7 @@ bool is_unacknowledged(const Past& past, Said said) {
 
 constexpr auto kPeriodClaims = std::to_array<Claim>({
     {"It was down for {10 min}", &was_down},
+    {"The outages of this incident total {10 min}", &outages_total},
     {"This monitor could not reach it for {10 min}", &lasted<kDown, kHung>},
     {"It hung for {10 min}", &lasted<kHung>},
     {"Its database was busy for {10 min}", &lasted<kHung>},

@@ -54,7 +54,8 @@ const FaultCase kNetworkCases[] = {
       "CRITICAL: the cluster shop has no leader, so writes fail.",
       "CRITICAL: Network fault in shop: s2 and s3 cannot reach each other. The cluster is not "
       "accepting writes.",
-      "Resolved: the cluster shop is available again. It was down for 3 min 12 s."}},
+      "Resolved: the cluster shop is available again. It was down for 3 min 12 s. The outages of "
+      "this incident total 12 min."}},
     {"LinkIsCutWhileTheDatabaseIsFull",
      {{600s, kFill, 100}, {1200s, kCutLink, 1}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
@@ -93,7 +94,7 @@ const FaultCase kNetworkCases[] = {
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the members of shop can reach each other again. The partition lasted 44 min. Not "
       "resolved: The disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s1 of shop is fast again. It was slow for 24 min."}},
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 23 min."}},
     {"LastConnectedMemberHangs",
      {{600s, kIsolate, 2}, {1800s, kStop, 3}, {2400s, kHang, 1}},
      {"Warning: Network fault in shop: s2 is cut off from s1 and s3. The cluster still works, but "

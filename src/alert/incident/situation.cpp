@@ -20,13 +20,6 @@ bool is_one_of(Topic topic, std::initializer_list<Topic> topics) {
   return std::ranges::find(topics, topic) != topics.end();
 }
 
-bool is_same_problem(const Fact& one, const Fact& other) {
-  using enum Topic;
-  const bool differs_by_rule = is_one_of(one.topic, {kOwn, kGrowth, kSideEffect, kSymptom});
-  return one.topic == other.topic && one.subject == other.subject &&
-         (!differs_by_rule || one.rule == other.rule);
-}
-
 // Its notification names all members that do not answer.
 bool names_lost_members(const Fact& fact) {
   return is_one_of(fact.topic, {Topic::kNoQuorum, Topic::kMonitorIsolated}) ||
@@ -105,6 +98,13 @@ Fact fact_of(const model::NotifiedAlert& alert) {
                         alert.threshold && *alert.value >= kMuchSlower * *alert.threshold;
   }
   return fact;
+}
+
+bool is_same_problem(const Fact& one, const Fact& other) {
+  using enum Topic;
+  const bool differs_by_rule = is_one_of(one.topic, {kOwn, kGrowth, kSideEffect, kSymptom});
+  return one.topic == other.topic && one.subject == other.subject &&
+         (!differs_by_rule || one.rule == other.rule);
 }
 
 bool is_consequence(const Fact& fact) {

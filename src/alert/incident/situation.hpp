@@ -32,6 +32,8 @@ Fact fact_of(const model::NotifiedAlert& alert);
 /// Only what the rule and the subject tell.
 Fact fact_of(std::string_view rule, std::string_view subject);
 
+/// Several rules, and the alerts of several members, may report one problem.
+bool is_same_problem(const Fact& one, const Fact& other);
 /// Other problems cause it, and it usually ends soon after them.
 bool is_consequence(const Fact& fact);
 

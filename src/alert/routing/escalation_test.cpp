@@ -103,5 +103,44 @@ TEST(NotificationRouter, EachAlertNamesWhoAcknowledgedIt) {
     EXPECT_EQ(alert.acknowledged_by, alert.id == id ? "ann" : "");
 }
 
+// Members are defragmented one at a time, so their alerts end one at a time.
+TEST(NotificationRouter, AnAcknowledgementLastsAsLongAsItsProblem) {
+  for (const bool is_resolved : {true, false}) {
+    RouterScene scene(tree());
+    const auto id = scene.fire("QuotaSteps", "a", Severity::kCritical);
+    scene.fire("QuotaSteps", "b", Severity::kCritical);
+    scene.step();
+    ASSERT_TRUE(scene.router.acknowledge({id, "ann", "", scene.now.wall, {}}, scene.now));
+    (void)scene.run(20min);
+    auto hidden = *scene.router.find_firing(id);
+    hidden.evidence = model::Evidence::kHidden;
+    scene.router.update(hidden, scene.now);
+    if (is_resolved) scene.resolve("QuotaSteps", "a");
+    EXPECT_THAT(scene.run(24h), IsEmpty()) << is_resolved;
+  }
+}
+
+TEST(NotificationRouter, AnAcknowledgementDoesNotPassToAnotherProblem) {
+  RouterScene scene(tree());
+  const auto id = scene.fire("QuorumLost", "", Severity::kCritical);
+  scene.fire("MemberUnreachable", "a");
+  scene.step();
+  ASSERT_TRUE(scene.router.acknowledge({id, "ann", "", scene.now.wall, {}}, scene.now));
+  scene.resolve("QuorumLost", "");
+  EXPECT_THAT(scene.router.acknowledgements(), IsEmpty());
+}
+
+TEST(NotificationRouter, SavesAnAcknowledgementThatIsPassedOn) {
+  RouterScene scene;
+  const auto first = scene.fire("QuotaSteps", "a");
+  const auto second = scene.fire("QuotaSteps", "b");
+  ASSERT_TRUE(scene.router.acknowledge({first, "ann", "", scene.now.wall, {}}, scene.now));
+  scene.step();
+  scene.resolve("QuotaSteps", "a");
+  scene.step();
+  EXPECT_FALSE(scene.last.acknowledgements.at(first));
+  EXPECT_EQ(scene.last.acknowledgements.at(second).value().by, "ann");
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

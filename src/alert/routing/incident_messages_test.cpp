@@ -456,5 +456,37 @@ TEST(IncidentMessages, DoNotRepeatTheTextOfAProblemThatIsNoLongerFound) {
   EXPECT_EQ(listed.next.text, "");
 }
 
+TEST(IncidentMessages, AConsequenceFadesWithAnyDedupWindow) {
+  for (const auto window : {0s, 30s, 300s}) {
+    auto options = to_slack();
+    options.dedup_window = window;
+    RouterScene scene(options);
+    scene.fire("AlarmNospace", "a", Severity::kCritical);
+    scene.run(1min);
+    scene.resolve("AlarmNospace", "a");
+    EXPECT_THAT(scene.run(40s), SizeIs(1));
+    scene.fire("etcdHighNumberOfFailedGRPCRequests", "a");
+    EXPECT_THAT(scene.run(1min), IsEmpty()) << window.count();
+    EXPECT_THAT(scene.run(1min), SizeIs(1)) << window.count();
+  }
+}
+
+// The second end waits until it lasts, so readers learn of the third outage only from the total.
+TEST(IncidentMessages, TheEndOfARepeatedOutageHasTheTotal) {
+  RouterScene scene;
+  std::vector<std::string> ends;
+  for (const auto pause : {40s, 20s, 70s}) {
+    scene.fire("QuorumLost", "", Severity::kCritical);
+    scene.run(35s);
+    scene.resolve("QuorumLost", "");
+    for (auto waited = 0s; waited < pause; ++waited, scene.advance(1s)) {
+      if (!scene.step().empty()) ends.push_back(scene.last.notifications[0].alerts[0].summary);
+    }
+  }
+  EXPECT_THAT(ends,
+              ElementsAre(testing::Not(testing::HasSubstr("total")),
+                          testing::EndsWith("The outages of this incident total 1 min 45 s.")));
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -12,6 +12,7 @@
 #include "alert/headline/problem.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/ended.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::alert {
 
@@ -54,6 +55,15 @@ std::string page_of(const model::NotifiedAlert& alert, const IncidentRecord& inc
   const bool is_same =
       is_emergency(alert.rule, alert.subject) == is_emergency(label("alertname"), label("subject"));
   return is_same ? std::string() : incident.incident.key + "-2";
+}
+
+// An alert knows only its own outage. Empty unless the incident had earlier ones.
+std::string describe_total(const model::Alert& ended, const model::IncidentEffect& effect) {
+  if (fact_of(ended.rule, ended.subject).topic != Topic::kNoQuorum || effect.rule != ended.rule ||
+      !effect.until || effect.paused <= ended.paused)
+    return {};
+  return fmt::format(" The outages of this incident total {}.",
+                     human_duration(*effect.until - effect.since - effect.paused));
 }
 
 void index(const Route& route, std::map<std::string, const Route*>& routes) {
@@ -137,6 +147,7 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   if (found == firing_.end()) return;
   auto& firing = found->second;
   firing.alert.paused = alert.paused;
+  firing.alert.cleared_at = alert.cleared_at;
   const bool turned = std::exchange(firing.alert.evidence, alert.evidence) != alert.evidence;
   if (turned) schedule_cluster(alert.cluster, now);
   const auto shows_same = [&alert](const auto& shown) {
@@ -232,12 +243,14 @@ void NotificationRouter::resolve(const std::string& alert_id, Now now) {
   const auto found = firing_.find(alert_id);
   const auto firing = std::move(found->second);
   firing_.erase(found);
-  acknowledgements_.erase(alert_id);
+  pass_on_acknowledgement(firing.alert, now);
   incidents_.resolve(firing.alert, now);
   for (const auto& key : firing.groups) {
     auto& shown = groups_.at(key).entries.at(alert_id).alert;
     const bool has_text = firing.alert.state == AlertState::kResolved;
     shown.summary = has_text ? firing.alert.summary : forgotten_text(shown.rule, shown.cluster);
+    if (const auto* const record = incidents_.of(alert_id))
+      shown.summary += describe_total(firing.alert, record->incident.effect);
     shown.detail = has_text ? firing.alert.detail : std::string();
     shown.next = {};
     resolve_in(key, alert_id, now);
@@ -317,6 +330,7 @@ NotificationRouter::Step NotificationRouter::step(Now now) {
   }
   std::ranges::move(replaced_.take(groups_, now), std::back_inserter(step.notifications));
   step.incidents = incidents_.take_changes();
+  step.acknowledgements = std::exchange(changed_acknowledgements_, {});
   std::erase_if(step.notifications, [](const auto& message) { return message.alerts.empty(); });
   silences_.remove_old(now.wall);
   return step;
@@ -392,31 +406,6 @@ Contexts NotificationRouter::contexts_of(const NotificationGroup& group, Now now
   }
   add_acknowledgements(group, now, contexts);
   return contexts;
-}
-
-// An acknowledgement covers the alerts of the same incident that do not make it worse.
-void NotificationRouter::add_acknowledgements(const NotificationGroup& group, Now now,
-                                              Contexts& contexts) const {
-  for (const auto& [id, acknowledgement] : acknowledgements_) {
-    const auto acknowledged = firing_.find(id);
-    const auto* const record = incidents_.of(id);
-    if (!acknowledgement.active(now.wall) || acknowledged == firing_.end() || record == nullptr)
-      continue;
-    const auto& alert = acknowledged->second.alert;
-    const auto impact = acknowledgement.impact.value_or(impact_of(alert.rule, alert.subject));
-    for (const auto& [other, entry] : group.entries) {
-      const bool is_covered = alert.evidence != model::Evidence::kHidden &&
-                              entry.alert.incident == record->incident.key &&
-                              entry.alert.impact <= impact;
-      if ((other != id && !is_covered) || entry.alert.resolved) continue;
-      auto& context = contexts.at(other);
-      if (!context.acknowledged_by || other == id) context.acknowledged_by = acknowledgement.by;
-      context.is_worse_than_acknowledged =
-          acknowledgement.severity && entry.alert.severity > *acknowledgement.severity;
-      auto& ends = context.acknowledgement_ends;
-      if (const auto& until = acknowledgement.until) ends = std::min(ends.value_or(*until), *until);
-    }
-  }
 }
 
 // A message about an end says what remains of its incident. Of the other incidents of the cluster,

@@ -54,10 +54,13 @@ class NotificationRouter {
   /// By key; nullopt: the group is to be deleted.
   using GroupChanges = std::map<std::string, std::optional<NotificationGroup>>;
 
+  /// By alert id; nullopt: it has ended.
+  using AcknowledgementChanges = std::map<std::string, std::optional<Acknowledgement>>;
   struct Step {
     std::vector<model::Notification> notifications;
     GroupChanges changed;
     IncidentBook::Changes incidents;
+    AcknowledgementChanges acknowledgements;
   };
   Step step(Now now);
   /// When the next step() is needed, unless an event comes before.
@@ -135,6 +138,8 @@ class NotificationRouter {
   ClusterAlerts alerts_of(const std::string& cluster) const;
   Contexts contexts_of(const NotificationGroup& group, Now now) const;
   void add_acknowledgements(const NotificationGroup& group, Now now, Contexts& contexts) const;
+  void put_acknowledgement(const Acknowledgement& acknowledgement);
+  void pass_on_acknowledgement(const model::Alert& ended, Now now);
   model::Impact present_impact(const model::Incident& incident) const;
   void name_remaining_problems(model::Notification& message) const;
   bool is_sent_to(const NotificationGroup& group, const model::NotifiedAlert& alert,
@@ -170,6 +175,7 @@ class NotificationRouter {
   ReplacedIncidents replaced_;
   SilenceSet silences_;
   std::map<std::string, Acknowledgement> acknowledgements_;
+  AcknowledgementChanges changed_acknowledgements_;  ///< since the last step
   std::uint64_t silences_made_ = 0;
 };
 

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "alert/engine_state.hpp"
+#include "alert/headline/headline.hpp"
 #include "alert/routing/notification_router.hpp"
 
 namespace etcdmon::alert {
@@ -76,8 +77,59 @@ Result<void> NotificationRouter::acknowledge(Acknowledgement acknowledgement, No
                                                     .text = acknowledgement.comment,
                                                     .acknowledges = true});
   }
-  acknowledgements_.insert_or_assign(acknowledgement.alert_id, std::move(acknowledgement));
+  put_acknowledgement(acknowledgement);
   return {};
+}
+
+void NotificationRouter::put_acknowledgement(const Acknowledgement& acknowledgement) {
+  acknowledgements_.insert_or_assign(acknowledgement.alert_id, acknowledgement);
+  changed_acknowledgements_.insert_or_assign(acknowledgement.alert_id, acknowledgement);
+}
+
+// Operators acknowledge a problem, whichever of its alerts they name.
+void NotificationRouter::pass_on_acknowledgement(const model::Alert& ended, Now now) {
+  auto removed = acknowledgements_.extract(ended.id);
+  if (!removed) return;
+  changed_acknowledgements_.insert_or_assign(ended.id, std::nullopt);
+  auto& acknowledgement = removed.mapped();
+  const auto* const record = incidents_.of(ended.id);
+  if (record == nullptr || !acknowledgement.active(now.wall)) return;
+  const auto impact = acknowledgement.impact.value_or(impact_of(ended.rule, ended.subject));
+  for (const auto& id : record->incident.alerts) {
+    const auto* const other = find_firing(id);
+    if (other == nullptr || acknowledgements_.contains(id) ||
+        impact_of(other->rule, other->subject) > impact ||
+        !is_same_problem(fact_of(ended.rule, ended.subject), fact_of(other->rule, other->subject)))
+      continue;
+    acknowledgement.alert_id = id;
+    put_acknowledgement(acknowledgement);
+  }
+}
+
+// An acknowledgement covers the alerts of the same incident that do not make it worse.
+void NotificationRouter::add_acknowledgements(const NotificationGroup& group, Now now,
+                                              Contexts& contexts) const {
+  for (const auto& [id, acknowledgement] : acknowledgements_) {
+    const auto acknowledged = firing_.find(id);
+    const auto* const record = incidents_.of(id);
+    if (!acknowledgement.active(now.wall) || acknowledged == firing_.end() || record == nullptr)
+      continue;
+    const auto& alert = acknowledged->second.alert;
+    const auto impact = acknowledgement.impact.value_or(impact_of(alert.rule, alert.subject));
+    for (const auto& [other, entry] : group.entries) {
+      const bool is_covered =
+          entry.alert.incident == record->incident.key && entry.alert.impact <= impact &&
+          (alert.evidence != model::Evidence::kHidden ||
+           is_same_problem(fact_of(alert.rule, alert.subject), fact_of(entry.alert)));
+      if ((other != id && !is_covered) || entry.alert.resolved) continue;
+      auto& context = contexts.at(other);
+      if (!context.acknowledged_by || other == id) context.acknowledged_by = acknowledgement.by;
+      context.is_worse_than_acknowledged =
+          acknowledgement.severity && entry.alert.severity > *acknowledgement.severity;
+      auto& ends = context.acknowledgement_ends;
+      if (const auto& until = acknowledgement.until) ends = std::min(ends.value_or(*until), *until);
+    }
+  }
 }
 
 }  // namespace etcdmon::alert

@@ -25,8 +25,8 @@ struct Silence {
   bool active(WallTime at) const { return starts_at <= at && at < ends_at; }
 };
 
-/// Stops reminders and the escalation of an alert and of its incident. It ends when the alert is
-/// resolved or at `until`, and does not cover alerts with a worse impact.
+/// Stops reminders and the escalation of an alert and of its incident. It ends with the last alert
+/// of the same problem or at `until`, and does not cover alerts with a worse impact.
 struct Acknowledgement {
   std::string alert_id;
   std::string by;

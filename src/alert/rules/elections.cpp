@@ -88,7 +88,7 @@ std::vector<Rule> election_rules() {
       .measure = &rate_of<Metric::kHeartbeatFailureRate, &model::RecentRates::failed_heartbeats>,
       .say = &say_late_heartbeats,
       .unit = Unit::kPerSecond,
-      .values = {.look_back = 5min, .recent = kRecentRates},
+      .values = {.look_back = 5min, .pause = 0s},
       .topic = Topic::kSymptom,
       .meaning = {.headline = "The leader is sending heartbeats late.",
                   .impact = "Writes may be slow.",

@@ -36,7 +36,7 @@ TEST(SlowRequests, EndsSoonAfterTheMemberIsFastAgain) {
   ASSERT_EQ(engine.active()->size(), 1U);
   scene.members[0].durations = measured(0.002F);
   EXPECT_EQ(run(3min), "") << "a disk may stall every few minutes";
-  EXPECT_EQ(run(3min), "infra1 of prod is fast again. It was slow for 19 min.");
+  EXPECT_EQ(run(3min), "infra1 of prod is fast again. It was slow for 18 min.");
 }
 
 // The alerts of the other members are no news once a channel knows of slow reads.
@@ -102,6 +102,16 @@ TEST(SlowRequests, AreCriticalIfEtcdMeasuredThemOrTheUserSaysSo) {
   std::erase_if(rules, [rule](const ActiveRule& active) { return active.rule != rule; });
   Engine as_set("prod", rules);
   EXPECT_EQ(severity_after(as_set, 20min), Severity::kCritical);
+}
+
+TEST(SlowReads, NeverSeemToBeAtTheirLimit) {
+  for (const auto& [ms, text] :
+       {std::pair{100.2, "0.101 s"}, {103.5, "0.104 s"}, {243.0, "0.24 s"}}) {
+    auto scene = Scene::of(1);
+    scene.members[0].read_probe_median_1m_ms = ms;
+    EXPECT_THAT(scene.fires("HighLatency", 1min).value().summary,
+                testing::EndsWith(std::string(text) + " (limit 0.1 s)."));
+  }
 }
 
 }  // namespace

@@ -231,7 +231,7 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
         add_record(found->second.alert, change);
         saved.ids.insert(found->first);
       }
-      handle_event(event, now, change);
+      router_.handle(event, now);
     }
     // Messages show the present values, and what remains when a problem ends.
     for (const auto& [id, record] : state) {
@@ -262,18 +262,11 @@ bool AlertNotifier::has_turned(const alert::EngineState& state) const {
 }
 
 void AlertNotifier::update_values(const model::Alert& alert, Now now, store::Change& change) {
-  // A pause of an outage is no event, but the duration of the outage needs it after a restart too.
-  const auto* const known = alert.paused > Duration(0) ? router_.find_firing(alert.id) : nullptr;
-  if (known != nullptr && known->paused != alert.paused) add_record(alert, change);
+  // That a problem pauses or clears is no event, but its duration needs that after a restart too.
+  const auto* const known = router_.find_firing(alert.id);
+  if (known != nullptr && (known->paused != alert.paused || known->cleared_at != alert.cleared_at))
+    add_record(alert, change);
   router_.update(alert, now);
-}
-
-void AlertNotifier::handle_event(const model::AlertEvent& event, Now now, store::Change& change) {
-  const auto& id = event.alert.id;
-  const bool acknowledged = router_.acknowledgements().contains(id);
-  router_.handle(event, now);
-  if (acknowledged && !router_.acknowledgements().contains(id))
-    change.remove.push_back({store::Kind::kAcknowledgement, id});
 }
 
 void AlertNotifier::route(store::Change change, Now now) {
@@ -289,6 +282,12 @@ void AlertNotifier::route(store::Change change, Now now) {
       add_record(*std::move(incident), change);
     else
       change.remove.push_back({store::Kind::kIncident, id});
+  }
+  for (const auto& [id, acknowledgement] : step.acknowledgements) {
+    if (acknowledgement)
+      change.put.push_back(record_of(*acknowledgement));
+    else
+      change.remove.push_back({store::Kind::kAcknowledgement, id});
   }
   change.notifications = std::move(step.notifications);
   save_(std::move(change));
@@ -324,10 +323,8 @@ Result<alert::Silence> AlertNotifier::expire_silence(std::string_view id) {
 
 Result<void> AlertNotifier::acknowledge(alert::Acknowledgement acknowledgement) {
   const auto now = clock_.now();
-  const auto id = acknowledgement.alert_id;
   if (auto done = router_.acknowledge(std::move(acknowledgement), now); !done) return done;
-  // The router has added what was acknowledged.
-  route({.put = {record_of(router_.acknowledgements().at(id))}}, now);
+  route({}, now);
   return {};
 }
 

@@ -103,7 +103,6 @@ class AlertNotifier {
   /// Whether the problem of an alert has gone or returned since the router last received it.
   bool has_turned(const alert::EngineState& state) const;
   void update_values(const model::Alert& alert, Now now, store::Change& change);
-  void handle_event(const model::AlertEvent& event, Now now, store::Change& change);
   /// Adds the notifications that are due to `change`, and saves it.
   void route(store::Change change, Now now);
 
