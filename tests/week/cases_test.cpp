@@ -298,6 +298,11 @@ const FaultCase kFaultCases[] = {
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
       "Resolved: the cluster shop is available again. It was down for 10 min. The outages of this "
       "incident total 13 min."}},
+    {"GoodMemberIsAloneWithABadOne",
+     {{1800s, kCorrupt, 2}, {3000s, kStop, 1}, {3000s, kReplace, 1}},
+     {"CRITICAL: the data of s2 of shop differs from the other members, so its clients may read "
+      "wrong values.",
+      "Resolved: s2 is no longer a member of shop. This problem lasted 20 min."}},
     {"MonitorRestartsAfterAFullDatabase",
      {{600s, kFill, 100}, {609s, kFreeSpace, 0}, {644s, kRestart, 0}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",

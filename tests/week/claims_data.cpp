@@ -258,6 +258,10 @@ constexpr auto kDataClaims = std::to_array<Claim>({
           "wrong values",
           kHasWrongData, kAtRisk}
         .reporting(News::kWrongData),
+    Claim{"The data of {s3} of {shop} differs from another member, and it is unknown which of them "
+          "is right",
+          &all<&is_member, &has_different_data>, kAtRisk}
+        .reporting(News::kWrongData),
     Claim{"The members of {shop} have different data, so etcd refuses all writes",
           &all<&has_different_data, kHasCorruptAlarm>, kWritesFail}
         .reporting(News::kWrongData),
@@ -307,12 +311,15 @@ constexpr auto kDataClaims = std::to_array<Claim>({
     {"[Find|First find] the member whose hash differs from the others", &has_different_data},
     {"Find the member whose hash differs from the others, and replace it as the runbook says",
      &has_different_data},
+    {"Do not replace a member or delete any data until a majority has the same hash",
+     &has_different_data},
     {"Keep clients away from {s3}, and do not restart it", kHasWrongData},
     {"Save snapshots of it and of {s1}, then replace it as the runbook says",
      &all<&has_different_data, &others_have_good_data>},
     {"Renew the certificate of {s1}", &all<&is_member, kIsOld>},
     {"etcd reads the new file without a restart", kIsOld},
     // Ends.
+    {"The data of {s3} of {shop} matches the majority", &all<&is_member, &no<kHasWrongData>>},
     {"{s1} of {shop} is fast again", &is_fast},
     {"The disk of {s1} of {shop} is fast again", &is_fast},
     {"{s1} of {shop} is no longer sending heartbeats late", &sends_in_time},

@@ -217,6 +217,7 @@ bool is_unacknowledged(const Past& past, Said said) {
 
 constexpr auto kPeriodClaims = std::to_array<Claim>({
     {"It was down for {10 min}", &was_down},
+    {"The alert lasted {10 min}", &is_this_old},
     {"The outages of this incident total {10 min}", &outages_total},
     {"This monitor could not reach it for {10 min}", &lasted<kDown, kHung>},
     {"It hung for {10 min}", &lasted<kHung>},

@@ -65,16 +65,6 @@ std::span<const KnownFailure> known_failures() {
        {{194s, kCutLink, 2}, {309s, kHang, 2}, {389s, kStart, 2}},
        "After a member returns, the partition is resolved before the metrics can show its cut link "
        "again."},
-      {"TwoMembersWithDifferentData",
-       // NOLINTNEXTLINE(bugprone-suspicious-missing-comma): it continues on the next line
-       {"untrue: The data of {s3} of {shop} differs from the other members, so its clients may "
-        "read wrong values",
-        "untrue: Keep clients away from {s3}, and do not restart it",
-        "untrue: Save snapshots of it and of {s1}, then replace it as the runbook says",
-        "no claim for: the data of s# of shop matches the other members again",
-        "no claim for: It differed for # min ## s"},
-       {{1800s, kCorrupt, 2}, {3000s, kStop, 1}, {3000s, kReplace, 1}},
-       "While only two members have a hash, each is reported as the one with wrong data."},
       // "Still" about a problem that is new to the reader.
       {"DiskBecomesSlowWhileRequestsFail",
        {"\"still\", but not at the previous message: {s1} of {shop} is slow"},

@@ -330,7 +330,26 @@ const std::vector<StepCase> kSteps = {
      "data.\n"
      "$ etcdctl --endpoints=http://10.0.0.1:2379 defrag --command-timeout=10m\n"
      "(s1 only)"},
-    {"DataDivergence", "s3", uses_certificates_and_login,
+    {"DataDivergence", "s2",
+     [](AdvisedCluster& cluster) {
+       cluster.down("s3");
+       cluster["s1"].has_other_data = cluster["s2"].has_other_data = true;
+     },
+     "Do not replace a member or delete any data until a majority has the same hash. Bring s3 back "
+     "first if you can.\n"
+     "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379 endpoint hashkv -w table\n"
+     "(nothing; reads the whole database once)"},
+    {"DataDivergence", "s2", [](AdvisedCluster& cluster) { cluster["s1"].has_other_data = true; },
+     "Find the member whose hash differs from the others. Do not restart anything or delete any "
+     "data.\n"
+     "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 "
+     "endpoint hashkv -w table\n"
+     "(nothing; reads the whole database once)"},
+    {"DataDivergence", "s3",
+     [](AdvisedCluster& cluster) {
+       uses_certificates_and_login(cluster);
+       cluster["s3"].has_other_data = true;
+     },
      "Keep clients away from s3, and do not restart it. Save snapshots of it and of s1, then "
      "replace it "
      "as "

@@ -209,10 +209,18 @@ Advice defragment_member(const AdviceCase& about) {
 Advice save_member_with_other_data(const AdviceCase& about) {
   const auto* const member = member_in(about);
   const auto& members = about.facts.members;
+  if (std::ranges::count_if(members, &AdvisedMember::has_other_data) > 1) {
+    std::string text =
+        "Do not replace a member or delete any data until a majority has the same hash.";
+    if (const auto missing = missing_names(about.facts); !missing.empty())
+      text += fmt::format(" Bring {} back first if you can.", join_with_and(missing));
+    return compare_hashes(about, std::move(text));
+  }
   const auto good = std::ranges::find_if(members, [member](const AdvisedMember& other) {
     return &other != member && other.voter && model::is_alive(other.reach);
   });
-  if (member == nullptr || good == members.end()) {
+  // The alert of a member that turned out to be right continues for some minutes.
+  if (member == nullptr || !member->has_other_data || good == members.end()) {
     return compare_hashes(about,
                           "Find the member whose hash differs from the others. Do not restart "
                           "anything or delete any data.");

@@ -63,6 +63,10 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
       !member.runs && std::ranges::any_of(assessment.verdicts, [&member](const auto& verdict) {
         return verdict.monitor_only && verdict.member == member.id;
       });
+  member.has_other_data = std::ranges::any_of(assessment.verdicts, [&member](const auto& verdict) {
+    return verdict.member == member.id && (verdict.check == model::Check::kDataDivergence ||
+                                           verdict.check == model::Check::kRevisionDivergence);
+  });
   member.claims_leadership =
       model::is_alive(judged.reach) && facts.status && facts.status->is_leader();
   const bool host_silent = judged.reach == Reach::kUnreachable &&

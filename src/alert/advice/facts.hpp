@@ -49,6 +49,7 @@ struct AdvisedMember {
   bool runs = false;               ///< it answers the monitor, or its peers reach it
   bool is_undecided = false;       ///< only the monitor is known to have lost it
   bool advertises_url = true;      ///< false: `url` is a published port, or the host of a peer URL
+  bool has_other_data = false;     ///< its hash or its revision differs
   bool may_be_lost = false;  ///< its host has not answered for an hour: it may never come back
 
   bool operator==(const AdvisedMember&) const = default;

@@ -63,8 +63,8 @@ std::vector<Rule> data_rules() {
        .topic = Topic::kDifferentData,
        .meaning = {.problem = ProblemKind::kDifferentData},
        .ended = {Condition::kMemberWorks,
-                 "The data of {subject} of {cluster} matches the other members again. It "
-                 "differed for {duration}."},
+                 "The data of {subject} of {cluster} matches the majority. The alert lasted "
+                 "{duration}."},
        .next = {&save_member_with_other_data},
        .relations = {.chain = Chain::kDamagedData, .cause = CauseKind::kData}},
       {.name = "RevisionDivergence",
@@ -74,8 +74,8 @@ std::vector<Rule> data_rules() {
        .topic = Topic::kDifferentData,
        .meaning = {.problem = ProblemKind::kDifferentData},
        .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} has the same revision as the others again. It differed "
-                 "for {duration}."},
+                 "{subject} of {cluster} has the same revision as the majority. The alert lasted "
+                 "{duration}."},
        .next = {&save_member_with_other_data},
        .relations = {.chain = Chain::kDamagedData, .cause = CauseKind::kData}},
       {.name = "DataRolledBack",

@@ -191,18 +191,56 @@ void report_leader_views(const CheckContext& context, VerdictCollector& verdicts
   }
 }
 
-struct RevisionVotes {
-  int same = 0;                     ///< voters with the member's revision, itself included
-  std::vector<std::string> others;  ///< "a at 50"
+// The revision or the hash of one member.
+struct DataVote {
+  std::size_t subject;
+  std::int64_t value;
 };
+
+enum class Standing : std::uint8_t { kRight, kWrong, kUndecided };
+
+// The majority decides. Without one, an earlier majority does: a good member that is left alone
+// with a bad one has the only good copy, and must not be replaced.
+Standing standing_of(const CheckContext& context, const DataVote& own,
+                     std::vector<DataVote> votes) {
+  const auto has_majority = [&votes](const DataVote& vote) {
+    return 2 * std::ranges::count(votes, vote.value, &DataVote::value) > std::ssize(votes);
+  };
+  if (std::ranges::none_of(votes, has_majority)) {
+    std::erase_if(votes, [&context](const DataVote& vote) {
+      return context.memory.members[vote.subject].divergence.outvoted_in.has_value();
+    });
+  }
+  if (has_majority(own)) return Standing::kRight;
+  return std::ranges::any_of(votes, has_majority) ? Standing::kWrong : Standing::kUndecided;
+}
+
+void remember(Standing standing, Check check, DivergenceMemory& memory) {
+  if (standing == Standing::kWrong && !memory.outvoted_in) memory.outvoted_in = check;
+  if (standing == Standing::kRight && memory.outvoted_in == check) memory.outvoted_in.reset();
+}
+
+void add_divergence(const CheckContext& context, Check check, std::size_t member,
+                    std::string detail, SteadyTime since, VerdictCollector& verdicts) {
+  const auto& subject = context.input.subjects[member];
+  const auto* const text =
+      !context.memory.members[member].divergence.outvoted_in
+          ? "The data of {} differs from another member, and it is unknown which of them is right."
+      : check == Check::kRevisionDivergence
+          ? "{} probably has wrong data: its revision differs from the other members."
+          : "The data of {} differs from the other members, so its clients may read wrong values.";
+  verdicts.add({check, Severity::kCritical, subject.facts->entry.id, subject.label,
+                fmt::format(fmt::runtime(text), context.input.name_of(subject)), std::move(detail),
+                since});
+}
 
 // For some answers after the member has moved on.
 bool is_comparable(const CheckContext& context, const SettledRevision& settled) {
   return context.input.now - settled.at <= 2 * context.input.max_status_age();
 }
 
-RevisionVotes compare_revisions(const CheckContext& context, const SettledRevision& own) {
-  RevisionVotes votes;
+std::vector<DataVote> compare_revisions(const CheckContext& context, const SettledRevision& own) {
+  std::vector<DataVote> votes;
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
     const auto& subject = context.input.subjects[i];
     const auto& member = context.memory.members[i];
@@ -210,10 +248,7 @@ RevisionVotes compare_revisions(const CheckContext& context, const SettledRevisi
     const auto other =
         std::ranges::find(member.answer.settled, own.applied, &SettledRevision::applied);
     if (other == member.answer.settled.end() || !is_comparable(context, *other)) continue;
-    if (other->revision == own.revision)
-      ++votes.same;
-    else
-      votes.others.push_back(fmt::format("{} at {}", subject.label, other->revision));
+    votes.push_back({i, other->revision});
   }
   return votes;
 }
@@ -224,37 +259,38 @@ void report_revisions(const CheckContext& context, VerdictCollector& verdicts) {
   if (context.electing()) return;
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
     const auto& subject = context.input.subjects[i];
-    const auto& member = context.memory.members[i];
+    auto& member = context.memory.members[i];
     if (!subject.voter || !has_fresh_status(context.input, subject, member)) continue;
     for (const auto& own : member.answer.settled) {
       if (!is_comparable(context, own)) break;
-      const auto [same, others] = compare_revisions(context, own);
-      if (same + std::ssize(others) < 2) continue;  // no other voter has stayed at this index
-      // The minority is at fault; of two equal halves, both are reported.
-      if (others.empty() || same > std::ssize(others)) break;
+      const auto votes = compare_revisions(context, own);
+      if (votes.size() < 2) continue;  // no other voter has stayed at this index
+      const auto standing = standing_of(context, {i, own.revision}, votes);
+      if (standing == Standing::kRight) {
+        remember(standing, Check::kRevisionDivergence, member.divergence);
+        break;
+      }
       const auto& entry = context.memory.pending.observe(Check::kRevisionDivergence, subject.label,
                                                          sample_id(own.at), context.input.now);
       if (entry.samples < kConfirmed || context.input.now - entry.since < kDiverged) break;
-      verdicts.add(
-          {Check::kRevisionDivergence, Severity::kCritical, subject.facts->entry.id, subject.label,
-           fmt::format("{} probably has wrong data: its revision differs from the other members.",
-                       context.input.name_of(subject)),
-           fmt::format("At raft index {}: {} at {}, {}.", own.applied, subject.label, own.revision,
-                       join_names(others)),
-           entry.since});
+      remember(standing, Check::kRevisionDivergence, member.divergence);
+      std::vector<std::string> others;
+      for (const auto& [other, revision] : votes) {
+        if (revision != own.revision)
+          others.push_back(fmt::format("{} at {}", context.input.subjects[other].label, revision));
+      }
+      add_divergence(context, Check::kRevisionDivergence, i,
+                     fmt::format("At raft index {}: {} at {}, {}.", own.applied, subject.label,
+                                 own.revision, join_names(others)),
+                     entry.since, verdicts);
       break;
     }
   }
 }
 
-struct HashVote {
-  std::size_t subject;
-  std::uint32_t hash;
-};
-
 // Hashes are comparable at the same revision and compaction, computed by the same version of etcd.
 using HashGroups =
-    std::map<std::tuple<std::int64_t, std::int64_t, std::string>, std::vector<HashVote>>;
+    std::map<std::tuple<std::int64_t, std::int64_t, std::string>, std::vector<DataVote>>;
 
 HashGroups group_hashes(const CheckContext& context) {
   HashGroups groups;
@@ -264,54 +300,55 @@ HashGroups group_hashes(const CheckContext& context) {
     for (const auto& sample : subject.facts->hash_history) {
       auto& votes = groups[{sample.revision, sample.compact_revision, sample.version}];
       // The last of several hashes at one revision counts.
-      std::erase_if(votes, [i](const HashVote& vote) { return vote.subject == i; });
+      std::erase_if(votes, [i](const DataVote& vote) { return vote.subject == i; });
       votes.push_back({i, sample.hash});
     }
   }
   return groups;
 }
 
-void add_data_divergence(const JudgeInput& input, const Subject& subject, std::string detail,
-                         SteadyTime since, VerdictCollector& verdicts) {
-  verdicts.add(
-      {Check::kDataDivergence, Severity::kCritical, subject.facts->entry.id, subject.label,
-       fmt::format("The data of {} differs from the other members, so its clients may read "
-                   "wrong values.",
-                   input.name_of(subject)),
-       std::move(detail), since});
+// What the hashes show about one member.
+struct Compared {
+  std::optional<Standing> newest;
+  std::vector<std::int64_t> differing;  ///< revisions, ascending
+};
+
+std::vector<Compared> compare_hashes(const CheckContext& context) {
+  std::vector<Compared> members(context.memory.members.size());
+  for (const auto& [key, votes] : group_hashes(context)) {
+    if (votes.size() < 2) continue;
+    const auto revision = std::get<0>(key);
+    for (const auto& vote : votes) {
+      auto& [newest, differing] = members[vote.subject];
+      if (!differing.empty() && differing.back() == revision) continue;
+      newest = standing_of(context, vote, votes);
+      if (newest != Standing::kRight) differing.push_back(revision);
+    }
+  }
+  return members;
 }
 
 void report_data(const CheckContext& context, VerdictCollector& verdicts) {
-  std::map<std::size_t, std::vector<std::int64_t>> differing;  // by subject: revisions, ascending
-  std::map<std::size_t, std::int64_t> newest;  // by subject: the last revision that was compared
-  for (const auto& [key, votes] : group_hashes(context)) {
-    if (votes.size() < 2) continue;
-    for (const auto& vote : votes) {
-      const auto same = std::ranges::count(votes, vote.hash, &HashVote::hash);
-      newest[vote.subject] = std::get<0>(key);
-      if (2 * same > static_cast<std::ptrdiff_t>(votes.size())) continue;
-      auto& revisions = differing[vote.subject];
-      if (revisions.empty() || revisions.back() != std::get<0>(key))
-        revisions.push_back(std::get<0>(key));
+  constexpr auto kCheck = Check::kDataDivergence;
+  const auto members = compare_hashes(context);
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const auto& [newest, differing] = members[i];
+    auto& memory = context.memory.members[i].divergence;
+    if (newest == Standing::kRight) {
+      remember(*newest, kCheck, memory);
+      memory.earlier.reset();
+    } else if (newest && differing.size() >= kConfirmed) {
+      remember(*newest, kCheck, memory);
+      memory.earlier.reset();
+      add_divergence(context, kCheck, i,
+                     fmt::format("The hashes at revisions {} and {} differ.",
+                                 differing[differing.size() - 2], differing.back()),
+                     {}, verdicts);
+    } else if (memory.earlier && context.input.subjects[i].listed &&
+               context.input.options.hash_check_interval.count() > 0) {
+      const auto& [since, detail] = *memory.earlier;
+      add_divergence(context, kCheck, i, detail, since, verdicts);
     }
-  }
-  for (const auto& [i, revisions] : differing) {
-    if (revisions.size() < kConfirmed || revisions.back() != newest[i]) continue;
-    add_data_divergence(context.input, context.input.subjects[i],
-                        fmt::format("The hashes at revisions {} and {} differ.",
-                                    revisions[revisions.size() - 2], revisions.back()),
-                        {}, verdicts);
-    context.memory.members[i].earlier_divergence.reset();
-  }
-  const bool compares = context.input.options.hash_check_interval.count() > 0;
-  for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
-    auto& earlier = context.memory.members[i].earlier_divergence;
-    const bool equal_again =
-        newest.contains(i) && (!differing.contains(i) || differing[i].back() != newest[i]);
-    if (equal_again || !compares) earlier.reset();
-    if (earlier && context.input.subjects[i].listed)
-      add_data_divergence(context.input, context.input.subjects[i], earlier->detail, earlier->since,
-                          verdicts);
   }
 }
 

@@ -28,5 +28,35 @@ TEST(DataDivergence, ComparesHashesOfTheSameVersion) {
   EXPECT_TRUE(cluster.has(model::Check::kDataDivergence, "c"));
 }
 
+// c has wrong data, and a is down, so that only b can be compared with it.
+TEST(Divergence, NamesAMemberOnlyIfAMajorityHasOutvotedIt) {
+  using enum model::Check;
+  for (const auto check : {kDataDivergence, kRevisionDivergence}) {
+    for (const bool was_outvoted : {true, false}) {
+      SCOPED_TRACE(testing::Message() << name_of(check) << " " << was_outvoted);
+      test::TestCluster cluster(3);
+      cluster.follow({"a", "b", "c"}, "b", 6);
+      std::int64_t revision = 0;
+      const auto compare_from = [&](std::size_t first) {
+        if (check == kRevisionDivergence) cluster["c"].revision = 49;
+        for (int round = 0; round < 3; ++round, ++revision) {
+          for (auto i = first; i < 3 && check == kDataDivergence; ++i)
+            cluster.observation.members[i].hash_history.push_back(
+                {{}, revision, 0, i == 2 ? 1U : 2U});
+          cluster.run(20);
+        }
+      };
+      cluster.run(20);
+      if (was_outvoted) compare_from(0);
+      cluster.kill("a");
+      cluster.run(5);
+      compare_from(1);
+      EXPECT_EQ(cluster.has(check, "b"), !was_outvoted);
+      EXPECT_EQ(cluster.verdict(check, "c").summary.ends_with("unknown which of them is right."),
+                !was_outvoted);
+    }
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

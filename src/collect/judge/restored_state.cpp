@@ -30,7 +30,7 @@ void restore_member_finding(const model::Alert& alert, Check check, SteadyTime s
                             SteadyTime now, MemberMemory& memory) {
   switch (check) {
     case Check::kDataDivergence:
-      memory.earlier_divergence = EarlierDivergence{since, alert.detail};
+      memory.divergence.earlier.emplace(since, alert.detail);
       break;
     case Check::kCrashLoop:
       memory.starts.recent.assign(kManyFailures, since);
@@ -81,6 +81,12 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
       restore_member_finding(alert, *check, since, now.steady,
                              memory_of(*state, MemberId{*member}, now.steady));
   }
+  // Without a majority, several members would have an alert.
+  const auto differs = [](const MemberMemory& member) {
+    return member.divergence.earlier.has_value();
+  };
+  if (std::ranges::count_if(state->members, differs) == 1)
+    std::ranges::find_if(state->members, differs)->divergence.outvoted_in = Check::kDataDivergence;
   return state;
 }
 

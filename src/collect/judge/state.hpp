@@ -106,10 +106,10 @@ struct LearnerMemory {
   SteadyTime progress_at;
 };
 
-/// Found before a restart of the monitor. It ends when newer hashes are equal.
-struct EarlierDivergence {
-  SteadyTime since;
-  std::string detail;
+struct DivergenceMemory {
+  std::optional<model::Check> outvoted_in;  ///< a majority had other data (divergence.cpp)
+  /// Hashes differed before a restart of the monitor: since when, and the detail of the verdict.
+  std::optional<std::pair<SteadyTime, std::string>> earlier;
 };
 
 /// What events last reported about a member (events.cpp).
@@ -136,7 +136,7 @@ struct MemberMemory {
   StallMemory stalls;
   ElectionCounter elections;
   LearnerMemory learner;
-  std::optional<EarlierDivergence> earlier_divergence;
+  DivergenceMemory divergence;
   ReportedMember reported;
 };
 

@@ -31,7 +31,7 @@ CLAIMS = (
      lambda truth, window, _: 2 * sum(window <= seconds for seconds in truth.absent.values()) > len(truth.members), "most members had no process"),
     (r"(?i)(reads|requests) are slow",
      lambda truth, window, _: not last(90, max(window)) & (truth.slow | truth.outage), "all requests were fast"),
-    (r"(?i)have different data|differs from the other members|(is part of|points to) another cluster|there is more than one leader|has two leaders",
+    (r"(?i)have different data|differs from (the other|another) member|(is part of|points to) another cluster|there is more than one leader|has two leaders",
      lambda truth, window, _: not window & truth.injected["data"], "all members were one cluster with the same data"),
 )
 
