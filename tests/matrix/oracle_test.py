@@ -181,6 +181,8 @@ ALSO_RIGHT = (
     ("slowness reaches ten times the limit", both(clients_see(300, 400, seconds=1.5), very_slow_again)),
     ("check says what it has not checked", all_but_check_say(DATA_DIFFERS, not_checked=["data"])),
     ("a fault ends during a comparison", outputs(check=status(), at=RETURNS - 5, until=RETURNS + 5)),
+    ("the API changes and changes back during a comparison",
+     both(outputs(top="b is not responding", until=190), lambda record: record.statuses.insert(185, Seen(185, status("b is not responding.", "", False))))),
     ("a member starts during a comparison", both(outputs(check=status(), at=180, until=190), b_runs_for_a_moment)),
     ("only the monitor knows that a member flaps",
      all_but_check_say(B_IS_DOWN | {"verdicts": [{"check": "MemberFlapping", "severity": "warning"}]}, not_checked=["history"])),

@@ -1,6 +1,7 @@
 """Rule 4, consistent: the API, `status`, `check`, `top`, the incident page and the report show the same judgement."""
 
 import re
+from functools import partial
 
 from oracle.record import TIMEOUT, seconds_of
 from oracle.truth import episodes, last
@@ -51,14 +52,25 @@ def has_changed(at, until, record):
 
 
 def compare_commands(comparison, record, truth):
-    at, api, check, top, later, status, until = comparison
-    text = api["headline"]["text"]
-    if judgement(api) != judgement(later):
+    """Each command must agree with one of the answers that the API gave while the commands ran."""
+    if judgement(comparison.before) != judgement(comparison.after):
         return
-    if status is None:
+    answers = [comparison.before, *(body for at, body in record.statuses if comparison.at < at < comparison.until)]
+    for compare in (compare_status, partial(compare_check, record=record, truth=truth), compare_top):
+        differences = [list(compare(comparison, api)) for api in answers]
+        if all(differences):
+            yield from differences[0]
+
+
+def compare_status(comparison, api):
+    if comparison.status is None:
         yield "`status` prints no result"
-    elif judgement(status) != judgement(api):
-        yield f"the API says {judgement(api)}, and `status` says {judgement(status)}"
+    elif judgement(comparison.status) != judgement(api):
+        yield f"the API says {judgement(api)}, and `status` says {judgement(comparison.status)}"
+
+
+def compare_check(comparison, api, record, truth):
+    at, until, check, text = comparison.at, comparison.until, comparison.check, api["headline"]["text"]
     if check is None:
         yield "`check` prints no result"
     elif is_beyond_check(check, api, at, truth):
@@ -70,8 +82,12 @@ def compare_commands(comparison, record, truth):
         yield f'the API says "{text}" ({state(api)}), and `check` says "{check["headline"]["text"]}" ({state(check)})'
     elif cause(check) not in (None, cause(api)) and not (is_hedged(check) or is_hedged(api)):
         yield f"`check` has the cause {cause(check)}, and the API has {cause(api) or 'none'}"
+
+
+def compare_top(comparison, api):
+    text = api["headline"]["text"]
     # `top` fills in the times.
-    if text.split("{")[0].rstrip(".") not in top:
+    if text.split("{")[0].rstrip(".") not in comparison.top:
         yield f'the API says "{text}", and `top` does not'
 
 
