@@ -321,7 +321,9 @@ std::vector<Compared> compare_hashes(const CheckContext& context) {
     for (const auto& vote : votes) {
       auto& [newest, differing] = members[vote.subject];
       if (!differing.empty() && differing.back() == revision) continue;
-      newest = standing_of(context, vote, votes);
+      // Hashes arrive one at a time, so the newest comparison may not have its majority yet.
+      const auto standing = standing_of(context, vote, votes);
+      if (standing != Standing::kUndecided || newest != Standing::kWrong) newest = standing;
       if (newest != Standing::kRight) differing.push_back(revision);
     }
   }

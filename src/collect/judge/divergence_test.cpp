@@ -58,5 +58,18 @@ TEST(Divergence, NamesAMemberOnlyIfAMajorityHasOutvotedIt) {
   }
 }
 
+TEST(DataDivergence, NamesTheMemberBeforeTheLastHashArrives) {
+  test::TestCluster cluster(3);
+  cluster.run(1);
+  for (const auto& [revision, hashed] : {std::pair{40, 3U}, {50, 2U}}) {
+    for (std::size_t i = 0; i < hashed; ++i)
+      cluster.observation.members[i].hash_history.push_back({{}, revision, 0, i == 1 ? 1U : 2U});
+    cluster.judge_again();
+  }
+  EXPECT_EQ(cluster.problems(), "DataDivergence(b)");
+  EXPECT_TRUE(
+      cluster.verdict(model::Check::kDataDivergence, "b").summary.ends_with("wrong values."));
+}
+
 }  // namespace
 }  // namespace etcdmon::collect
