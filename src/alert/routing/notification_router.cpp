@@ -330,7 +330,7 @@ NotificationRouter::Step NotificationRouter::step(Now now) {
   }
   std::ranges::move(replaced_.take(groups_, now), std::back_inserter(step.notifications));
   step.incidents = incidents_.take_changes();
-  step.acknowledgements = std::exchange(changed_acknowledgements_, {});
+  step.acknowledgements = acknowledgements_.take_changes();
   std::erase_if(step.notifications, [](const auto& message) { return message.alerts.empty(); });
   silences_.remove_old(now.wall);
   return step;
@@ -519,8 +519,7 @@ void NotificationRouter::restore(Saved saved, Now now) {
     schedule(key, now.steady);
   }
   for (auto& silence : saved.silences) silences_.put(std::move(silence));
-  for (auto& ack : saved.acknowledgements)
-    acknowledgements_.insert_or_assign(ack.alert_id, std::move(ack));
+  for (const auto& ack : saved.acknowledgements) acknowledgements_.restore(ack);
 }
 
 void NotificationRouter::resolve_missing(const std::set<std::string>& active, Now now) {

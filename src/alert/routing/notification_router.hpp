@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "alert/incident/incident_book.hpp"
+#include "alert/routing/acknowledgement_set.hpp"
 #include "alert/routing/alert_routing.hpp"
 #include "alert/routing/cluster_alerts.hpp"
 #include "alert/routing/group.hpp"
@@ -54,13 +55,11 @@ class NotificationRouter {
   /// By key; nullopt: the group is to be deleted.
   using GroupChanges = std::map<std::string, std::optional<NotificationGroup>>;
 
-  /// By alert id; nullopt: it has ended.
-  using AcknowledgementChanges = std::map<std::string, std::optional<Acknowledgement>>;
   struct Step {
     std::vector<model::Notification> notifications;
     GroupChanges changed;
     IncidentBook::Changes incidents;
-    AcknowledgementChanges acknowledgements;
+    AcknowledgementSet::Changes acknowledgements;
   };
   Step step(Now now);
   /// When the next step() is needed, unless an event comes before.
@@ -88,7 +87,7 @@ class NotificationRouter {
   const model::Alert* find_firing(std::string_view alert_id) const;
   const IncidentBook& incidents() const { return incidents_; }
   const std::map<std::string, Acknowledgement>& acknowledgements() const {
-    return acknowledgements_;
+    return acknowledgements_.all();
   }
   /// Messages about a group that channels show as firing.
   struct OpenIncident {
@@ -138,7 +137,6 @@ class NotificationRouter {
   ClusterAlerts alerts_of(const std::string& cluster) const;
   Contexts contexts_of(const NotificationGroup& group, Now now) const;
   void add_acknowledgements(const NotificationGroup& group, Now now, Contexts& contexts) const;
-  void put_acknowledgement(const Acknowledgement& acknowledgement);
   void pass_on_acknowledgement(const model::Alert& ended, Now now);
   model::Impact present_impact(const model::Incident& incident) const;
   void name_remaining_problems(model::Notification& message) const;
@@ -174,8 +172,7 @@ class NotificationRouter {
   IncidentBook incidents_;
   ReplacedIncidents replaced_;
   SilenceSet silences_;
-  std::map<std::string, Acknowledgement> acknowledgements_;
-  AcknowledgementChanges changed_acknowledgements_;  ///< since the last step
+  AcknowledgementSet acknowledgements_;
   std::uint64_t silences_made_ = 0;
 };
 

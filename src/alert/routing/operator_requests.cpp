@@ -77,39 +77,33 @@ Result<void> NotificationRouter::acknowledge(Acknowledgement acknowledgement, No
                                                     .text = acknowledgement.comment,
                                                     .acknowledges = true});
   }
-  put_acknowledgement(acknowledgement);
+  acknowledgements_.put(acknowledgement);
   return {};
-}
-
-void NotificationRouter::put_acknowledgement(const Acknowledgement& acknowledgement) {
-  acknowledgements_.insert_or_assign(acknowledgement.alert_id, acknowledgement);
-  changed_acknowledgements_.insert_or_assign(acknowledgement.alert_id, acknowledgement);
 }
 
 // Operators acknowledge a problem, whichever of its alerts they name.
 void NotificationRouter::pass_on_acknowledgement(const model::Alert& ended, Now now) {
-  auto removed = acknowledgements_.extract(ended.id);
+  auto removed = acknowledgements_.remove(ended.id);
   if (!removed) return;
-  changed_acknowledgements_.insert_or_assign(ended.id, std::nullopt);
-  auto& acknowledgement = removed.mapped();
+  auto& acknowledgement = *removed;
   const auto* const record = incidents_.of(ended.id);
   if (record == nullptr || !acknowledgement.active(now.wall)) return;
   const auto impact = acknowledgement.impact.value_or(impact_of(ended.rule, ended.subject));
   for (const auto& id : record->incident.alerts) {
     const auto* const other = find_firing(id);
-    if (other == nullptr || acknowledgements_.contains(id) ||
+    if (other == nullptr || acknowledgements().contains(id) ||
         impact_of(other->rule, other->subject) > impact ||
         !is_same_problem(fact_of(ended.rule, ended.subject), fact_of(other->rule, other->subject)))
       continue;
     acknowledgement.alert_id = id;
-    put_acknowledgement(acknowledgement);
+    acknowledgements_.put(acknowledgement);
   }
 }
 
 // An acknowledgement covers the alerts of the same incident that do not make it worse.
 void NotificationRouter::add_acknowledgements(const NotificationGroup& group, Now now,
                                               Contexts& contexts) const {
-  for (const auto& [id, acknowledgement] : acknowledgements_) {
+  for (const auto& [id, acknowledgement] : acknowledgements()) {
     const auto acknowledged = firing_.find(id);
     const auto* const record = incidents_.of(id);
     if (!acknowledgement.active(now.wall) || acknowledged == firing_.end() || record == nullptr)

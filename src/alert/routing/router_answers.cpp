@@ -123,8 +123,8 @@ std::vector<NotificationRouter::OpenIncident> NotificationRouter::open_incidents
         if (sent.is_known()) channels.insert(channel);
       }
       if (entry.alert.resolved) continue;
-      const auto ack = acknowledgements_.find(id);
-      const bool acknowledged = ack != acknowledgements_.end() && ack->second.active(now);
+      const auto ack = acknowledgements().find(id);
+      const bool acknowledged = ack != acknowledgements().end() && ack->second.active(now);
       incident.acknowledged = incident.acknowledged && acknowledged;
       if (!acknowledged || !ack->second.until) continue;
       auto& until = incident.acknowledged_until;
