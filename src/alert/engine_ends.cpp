@@ -45,6 +45,18 @@ void note_cleared(AlertRecord& record, Now now) {
   if (!cleared) cleared = now.wall - (now.steady - record.last_true + record.end_delay);
 }
 
+// Another rule may report the rest of an outage, but readers were notified by this one.
+void note_missing(AlertRecord& record, const Rule& rule, bool is_in_doubt,
+                  const model::Assessment& assessment, Now now) {
+  if (is_in_doubt && rule.topic == Topic::kNoQuorum && assessment.quorum.has_quorum == false &&
+      !assessment.leader.leader) {
+    record.last_true = now.steady;
+    record.alert.cleared_at.reset();
+  } else {
+    note_cleared(record, now);
+  }
+}
+
 // From the beginning of the problem until its end.
 Duration lasted(const Alert& alert) {
   return std::max<Duration>(std::chrono::seconds(1),
@@ -145,7 +157,8 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     if (unread) keep = std::max<std::chrono::seconds>(keep, kUnread);
     if (firing && !slot.active.user && has_left(alert, input)) keep = std::min(keep, kAfterRemoval);
     const bool is_in_doubt = firing && may_continue(*record, slot, input);
-    if (alert.evidence != Evidence::kAssumed) note_cleared(*record, now);
+    if (alert.evidence != Evidence::kAssumed)
+      note_missing(*record, *slot.active.rule, is_in_doubt, input.assessment, now);
     if (is_in_doubt) {
       // When the doubt is over, its rule has the whole `keep` to find the problem again.
       record->last_found = now.steady;

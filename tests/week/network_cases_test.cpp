@@ -103,6 +103,11 @@ const FaultCase kNetworkCases[] = {
       "CRITICAL: the cluster shop has no leader, so writes fail.",
       "CRITICAL: s1 of shop is hanging: it is running, but not responding.",
       "Resolved: the cluster shop is available again. It was down for 20 min."}},
+    {"IsolatedMemberStopsDuringAnOutage",
+     {{1800s, kStop, 3}, {2400s, kIsolate, 1}, {2434s, kStop, 1}},
+     {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
+      "CRITICAL: the cluster shop has no leader, so writes fail.", "CRITICAL: s1 of shop is down.",
+      "Resolved: the cluster shop has a leader again. It had none for 10 min."}},
     {"SpaceIsFreedBehindACutLink",
      {{600s, kFill, 99}, {780s, kCutLink, 3}, {780s, kFreeSpace, 0}},
      {"CRITICAL: the database of shop is 99.0 % full: 2.1 GB of 2.1 GB. It will probably be full "
