@@ -10,6 +10,8 @@ namespace etcdmon::alert {
 
 namespace {
 
+// What begins later than this after the end of a cause is not left over from it.
+constexpr std::chrono::seconds kNextScrape{15};
 constexpr std::size_t kMostRemaining = 2;
 
 // It names the problem. Further ones tell what that means for the cluster.
@@ -42,7 +44,8 @@ std::optional<WallTime> fades_until(const ClusterAlerts& alerts, const model::No
     const auto& cause = other.entry->alert;
     if (!fades_after(fact_of(cause), effect)) continue;
     if (other.is_found() && effect.topic == Topic::kFewerMembers) return std::nullopt;
-    if (cause.resolved && cause.ends_at) until = std::max<WallTime>(until, *cause.ends_at + kFades);
+    if (cause.resolved && cause.ends_at && effect.since <= *cause.ends_at + kNextScrape)
+      until = std::max<WallTime>(until, *cause.ends_at + kFades);
   }
   return until > now ? std::optional(until) : std::nullopt;
 }

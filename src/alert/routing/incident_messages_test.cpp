@@ -464,9 +464,9 @@ TEST(IncidentMessages, AConsequenceFadesWithAnyDedupWindow) {
     scene.fire("AlarmNospace", "a", Severity::kCritical);
     scene.run(1min);
     scene.resolve("AlarmNospace", "a");
-    EXPECT_THAT(scene.run(40s), SizeIs(1));
+    EXPECT_THAT(scene.run(10s), SizeIs(1));
     scene.fire("etcdHighNumberOfFailedGRPCRequests", "a");
-    EXPECT_THAT(scene.run(1min), IsEmpty()) << window.count();
+    EXPECT_THAT(scene.run(90s), IsEmpty()) << window.count();
     EXPECT_THAT(scene.run(1min), SizeIs(1)) << window.count();
   }
 }
@@ -486,6 +486,16 @@ TEST(IncidentMessages, TheEndOfARepeatedOutageHasTheTotal) {
   EXPECT_THAT(ends,
               ElementsAre(testing::Not(testing::HasSubstr("total")),
                           testing::EndsWith("The outages of this incident total 1 min 45 s.")));
+}
+
+TEST(IncidentMessages, WhatBeginsAfterTheEndOfACauseDoesNotFade) {
+  RouterScene scene;
+  scene.fire("etcdHighCommitDurations", "a");
+  scene.run(10min);
+  scene.resolve("etcdHighCommitDurations", "a");
+  scene.run(30s);
+  scene.fire("LeaderChanges", "");
+  EXPECT_THAT(scene.step(), ElementsAre("slack firing new: LeaderChanges/"));
 }
 
 }  // namespace
