@@ -17,6 +17,14 @@ struct WaitingWrites {
   bool are_stuck = false;  ///< the pages are at least two election timeouts apart
 };
 
+/// The highest commit index of any voter. Only a majority can raise it.
+struct LogProgress {
+  std::uint64_t index = 0;
+  std::optional<SteadyTime> seen_at;       ///< when a voter last reported that index
+  std::optional<SteadyTime> raised_after;  ///< it was still lower at this time
+  SteadyTime rising_since;                 ///< without a pause of more than two pulses
+};
+
 struct CommitMemory {
   std::uint64_t index = 0;  ///< the commit index of the leader
   SteadyTime index_since;

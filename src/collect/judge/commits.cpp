@@ -1,8 +1,9 @@
-// Writes that the leader cannot commit.
+// Whether the cluster commits writes.
 //
 // A linearizable read needs only heartbeats, so it may succeed while no write does: if large
 // packets are lost, for example. The monitor does not have to write to see that, because the leader
-// counts the writes that are pending, and Status has the commit index.
+// counts the writes that are pending, and Status has the commit index. With slow disks it is the
+// other way round: reads time out before writes do.
 #include <algorithm>
 
 #include "collect/judge/steps.hpp"
@@ -38,6 +39,30 @@ bool has_waiting_write(const JudgeInput& input, const model::MemberFacts& facts,
 }
 
 }  // namespace
+
+void remember_log_progress(const JudgeInput& input, MemberMemories members, LogProgress& progress) {
+  // A restored cluster begins a new log.
+  if (progress.seen_at && input.now - *progress.seen_at > input.max_page_age()) progress = {};
+  const model::StatusSample* newest = nullptr;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const auto& subject = input.subjects[i];
+    if (!subject.voter || !has_fresh_status(input, subject, members[i])) continue;
+    const auto& status = *subject.facts->status;
+    // A write is complete only when it is applied.
+    if (members[i].answer.idle_answers > 1 && status.raft_applied_index < status.raft_index)
+      continue;
+    if (newest == nullptr || status.raft_index > newest->raft_index) newest = &status;
+  }
+  if (newest == nullptr || newest->raft_index < progress.index) return;
+  if (newest->raft_index > progress.index && progress.seen_at) {
+    const auto after = *progress.seen_at;
+    if (!progress.raised_after || after - *progress.raised_after > input.max_status_age())
+      progress.rising_since = after;
+    progress.raised_after = after;
+  }
+  progress.index = newest->raft_index;
+  progress.seen_at = newest->sent;
+}
 
 void remember_commits(const JudgeInput& input, MemberMemories members, const LeaderMemory& leader,
                       CommitMemory& memory) {

@@ -80,5 +80,40 @@ TEST(Commits, ReadsDecideAgainWhenClientsStopWriting) {
   test::expect_healthy(cluster);
 }
 
+// A read waits for two syncs of a slow disk, and a write only for one.
+TEST(Commits, ProveAQuorumWhileReadsTimeOut) {
+  const struct {
+    int idle_first;   ///< seconds
+    int commit_each;  ///< seconds
+    bool has_quorum;
+  } table[] = {{0, 1, true}, {0, 3, true}, {0, 9, false}, {20, 1, true}, {20, 4, false}};
+  for (const auto& row : table) {
+    TestCluster cluster(3);
+    commit_for(cluster, 40);
+    for (const auto* name : {"a", "b", "c"}) cluster[name].reads = false;
+    cluster.kill("c");
+    cluster.run(row.idle_first);
+    for (int round = 0; round < 20; ++round) {
+      cluster.run(row.commit_each - 1);
+      commit_for(cluster, 1);
+      if (round < 8) continue;
+      ASSERT_EQ(cluster.assessment.quorum.has_quorum, row.has_quorum)
+          << row.idle_first << ", " << row.commit_each << ", " << round;
+    }
+  }
+}
+
+TEST(Commits, AMemberThatCatchesUpProvesNoQuorum) {
+  TestCluster cluster(5);
+  for (const auto* name : {"a", "c", "d", "e"}) cluster[name].applied += 100;
+  cluster.run(40);
+  for (const auto* name : {"c", "d", "e"}) cluster.kill(name);
+  for (int second = 0; second < 10; ++second) {
+    ++cluster["b"].applied;
+    cluster.run(1);
+  }
+  EXPECT_EQ(cluster.assessment.quorum.has_quorum, false);
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

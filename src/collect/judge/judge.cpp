@@ -97,6 +97,7 @@ bool awaits_first_proof(const CheckContext& context) {
     const auto& read = input.subjects[i].facts->linearizable_read;
     if (!input.subjects[i].voter || context.reachable_by_peers[i]) continue;
     if ((reach.undecided && !has_probes) || reach.reach == Reach::kBackendBusy) return true;
+    if (reach.reach == Reach::kSuspect && !members[i].linearizable.ok_sent) return true;
     const bool has_not_served =
         read ? has_failed(*read, members[i].linearizable) : !input.observation.last_health_check;
     if (reach.reach == Reach::kReachable && has_not_served) return true;
@@ -155,6 +156,7 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   assessment.leader = judge_leader(input, state->members, state->quorum, state->leader);
   auto& commits = state->quorum.commits;
   remember_commits(input, state->members, state->leader, commits);
+  remember_log_progress(input, state->members, state->quorum.progress);
   assessment.quorum =
       judge_quorum(input, state->members, reachable, state->monitor, state->leader, state->quorum);
   assessment.peers = peer_matrix(input, state->members, reachable, state->leader, state->links);

@@ -143,13 +143,25 @@ bool ends_outage(const JudgeInput& input, const Reads& reads, SteadyTime oldest,
          reads.ok_sent >= *memory.slow_since + input.two_election_timeouts();
 }
 
-// What reads since `doubt_since` prove; the last known state while they prove nothing.
+// Each commit shows that a quorum continues. As with reads, a single one does not end an outage.
+bool commits_prove_quorum(const JudgeInput& input, SteadyTime oldest, const QuorumMemory& memory) {
+  const auto& progress = memory.progress;
+  if (progress.raised_after < oldest) return false;
+  return memory.has_quorum == true ||
+         *progress.raised_after - progress.rising_since >= 2 * input.two_election_timeouts();
+}
+
+// What reads and commits since `doubt_since` prove; the last known state while they prove nothing.
 std::optional<bool> resolve_doubt(const JudgeInput& input, const Count& count, const Reads& reads,
                                   QuorumMemory& memory) {
   const SteadyTime since = *memory.doubt_since;
   // While in doubt, reads are repeated with every pulse, so that an older success proves nothing.
   const SteadyTime oldest = std::max(
       since, input.now - input.two_election_timeouts() - 2 * input.pulse_interval() - seconds(1));
+  if (commits_prove_quorum(input, oldest, memory)) {
+    memory.doubt_since = memory.progress.raised_after;
+    return true;
+  }
   if (reads.ok_sent && *reads.ok_sent >= oldest) {
     if (memory.has_quorum == false && !ends_outage(input, reads, oldest, memory)) return false;
     // The doubt may last for hours, while the monitor reaches only a minority.

@@ -48,6 +48,7 @@ struct ReachMemory {
   /// kLinksSettle after that.
   std::optional<SteadyTime> disturbed_at;
   std::optional<SteadyTime> last_ended;
+  std::optional<SteadyTime> refused_at;  ///< the last refused connection since its last answer
   /// Since its last answer: when it closed a connection that worked. A dead network closes none.
   std::optional<SteadyTime> closed_at;
   std::optional<SteadyTime> first_miss;  ///< when this connection's first unanswered pulse was sent
@@ -156,6 +157,7 @@ struct QuorumMemory {
   std::optional<SteadyTime> slow_since;  ///< during an outage: reads succeed again, but slowly
   SteadyTime unavailable_at;             ///< until then, there was no quorum or no leader
   CommitMemory commits;
+  LogProgress progress;
 };
 
 struct LeaderMemory {

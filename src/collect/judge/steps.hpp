@@ -43,6 +43,7 @@ model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMe
                                      const QuorumMemory& quorum, LeaderMemory& memory);
 void remember_commits(const JudgeInput& input, MemberMemories members, const LeaderMemory& leader,
                       CommitMemory& memory);
+void remember_log_progress(const JudgeInput& input, MemberMemories members, LogProgress& progress);
 /// Of a linearizable read. Other errors, such as "too many requests" or the end of a connection,
 /// say nothing about the quorum.
 bool is_lack_of_quorum(const Error& error);
