@@ -1,10 +1,12 @@
 // Requests that fail although the member answers: missing permissions, reads, new connections,
 // /metrics.
 #include <algorithm>
+#include <tuple>
 
 #include <fmt/format.h>
 
 #include "collect/judge/checks.hpp"
+#include "collect/judge/links.hpp"
 #include "etcd/client.hpp"
 
 namespace etcdmon::collect {
@@ -25,15 +27,26 @@ bool is_not_allowed(const std::optional<model::ProbeOutcome>& probe) {
   return probe && probe->error && etcd::is_not_authorised(*probe->error);
 }
 
-bool says_not_allowed(const std::optional<model::ProbeOutcome>& probe, const ReadMemory& memory) {
-  if (!is_not_allowed(probe)) return false;
-  return memory.refusals >= kConfirmedFailures || !etcd::is_unknown_token(*probe->error);
+// A member forgets its tokens when it restarts, and learns new ones only once it has caught up.
+bool is_lasting_refusal(const Error& error, std::uint32_t refusals, bool is_settled) {
+  return !etcd::is_unknown_token(error) || (refusals >= kConfirmedFailures && is_settled);
 }
 
-bool says_not_allowed(const model::MemberFacts& facts, const ReachMemory& reach) {
-  if (reach.reach != Reach::kNotAuthorised) return false;
-  const auto& error = facts.pulse ? facts.pulse->error : std::nullopt;
-  return reach.error_answers >= kConfirmedFailures || !error || !etcd::is_unknown_token(*error);
+// nullopt: the member accepts the monitor's requests.
+std::optional<std::string> refusal_of(const model::MemberFacts& facts, const MemberMemory& member,
+                                      SteadyTime now) {
+  const auto& reach = member.reach;
+  const bool is_settled = settled_at(reach, now);
+  if (reach.reach == Reach::kNotAuthorised &&
+      (!facts.pulse || facts.pulse->ok() ||
+       is_lasting_refusal(*facts.pulse->error, reach.error_answers, is_settled)))
+    return reach.reason;
+  for (const auto& [read, memory] : {std::tie(facts.linearizable_read, member.linearizable),
+                                     std::tie(facts.serializable_read, member.serializable)}) {
+    if (is_not_allowed(read) && is_lasting_refusal(*read->error, memory.refusals, is_settled))
+      return read->error->message;
+  }
+  return std::nullopt;
 }
 
 // Counts only requests to a member that answers. An overloaded one misses a pulse now and then,
@@ -160,16 +173,9 @@ void report_authorisation(const CheckContext& context, VerdictCollector& verdict
     const auto& subject = context.input.subjects[i];
     const auto& facts = *subject.facts;
     if (subject.identified && !subject.listed) continue;
-    const auto& member = context.memory.members[i];
-    if (says_not_allowed(facts, member.reach)) {
-      why = member.reach.reason;
-    } else if (says_not_allowed(facts.linearizable_read, member.linearizable)) {
-      why = facts.linearizable_read->error->message;
-    } else if (says_not_allowed(facts.serializable_read, member.serializable)) {
-      why = facts.serializable_read->error->message;
-    } else {
-      continue;
-    }
+    auto refusal = refusal_of(facts, context.memory.members[i], context.input.now);
+    if (!refusal) continue;
+    why = *std::move(refusal);
     names.push_back(subject.label);
   }
   const auto& login = context.input.observation.login_error;

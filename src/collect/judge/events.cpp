@@ -306,8 +306,10 @@ std::vector<Event> find_events(const JudgeInput& input, const std::vector<bool>&
   }
   // While a login times out, requests are refused although nothing has changed.
   const auto& login = input.observation.login_error;
-  if (input.observation.auth_required && !reported.auth_required &&
-      !(login && is_lack_of_quorum(*login))) {
+  const bool is_refused = input.observation.auth_required &&
+                          std::ranges::count(assessment.verdicts, model::Check::kNotAuthorised,
+                                             &model::Verdict::check) > 0;
+  if (is_refused && !reported.auth_required && !(login && is_lack_of_quorum(*login))) {
     recorder.add(EventKind::kAuthRequired, Severity::kInfo, {}, {},
                  "The cluster requires authentication.");
   }
@@ -316,7 +318,7 @@ std::vector<Event> find_events(const JudgeInput& input, const std::vector<bool>&
   add_compaction_event(input, reported, recorder);
   add_verdict_events(assessment.verdicts, reported.verdicts, recorder);
   reported.at = input.observation.at;
-  reported.auth_required = input.observation.auth_required;
+  reported.auth_required = is_refused;
   if (reported.verdicts != assessment.verdicts) reported.verdicts = assessment.verdicts;
   return events;
 }

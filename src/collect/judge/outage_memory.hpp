@@ -14,6 +14,7 @@ struct ShortOutage {
   SteadyTime began;
   std::optional<SteadyTime> ended;
   bool refused = false;  ///< its host refused connections, so its process had ended
+  bool hung = false;     ///< its connection stayed open, so its process had not ended
 };
 
 /// Times of some seconds in which a member ran, but could not serve requests.

@@ -139,5 +139,41 @@ TEST_F(Overload, ReadsThatFailedDuringAnOutageBlameNoMember) {
   EXPECT_TRUE(cluster_.has(Check::kReadFailing, "b")) << "its later reads fail too";
 }
 
+TEST_F(Overload, ASlowStartIsNoHang) {
+  cluster_.kill("b");
+  cluster_.run(70);
+  auto& connection = cluster_.observation.members[1].connection;
+  connection.state = model::ConnectionFacts::State::kUp;
+  connection.last_up = connection.since = cluster_.observation.at.steady;
+  ++connection.connects;
+  for (int second = 0; second < 9; ++second) {
+    run_with(Mode::kStopped, 1);
+    ASSERT_EQ(cluster_.problems(), "MemberUnreachable(b)") << second;
+  }
+  run_with(Mode::kStopped, 10);
+  EXPECT_EQ(cluster_.problems(), "MemberHung(b)");
+}
+
+TEST_F(Overload, AMemberThatHasJustStartedKnowsNoTokens) {
+  cluster_.kill("b");
+  cluster_.run(20);
+  cluster_.start("b");
+  cluster_.observation.auth_required = true;
+  run_with(Mode::kNoToken, 4);
+  EXPECT_FALSE(cluster_.has(Check::kNotAuthorised));
+  EXPECT_THAT(cluster_.events(), testing::Not(testing::Contains(model::EventKind::kAuthRequired)));
+  cluster_.run(30);
+  EXPECT_TRUE(cluster_.has(Check::kNotAuthorised));
+}
+
+TEST_F(Overload, AHangAfterARestartIsNoCrashLoop) {
+  cluster_.kill("b");
+  cluster_.run(7);
+  cluster_.start("b");
+  cluster_.run(30);
+  run_with(Mode::kStopped, 45);
+  EXPECT_TRUE(cluster_.has(Check::kMemberFlapping, "b")) << cluster_.problems();
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

@@ -339,6 +339,11 @@ bool is_chance_answer(const model::MemberFacts& facts, Reach found, const ReachM
          facts.answers - memory.answers_at_miss < kFailuresAsProof;
 }
 
+// etcd accepts connections before it has read its log.
+bool is_starting(const JudgeInput& input, Reach found, const ReachMemory& memory) {
+  return found == Reach::kHung && memory.refused_at && input.now - *memory.refused_at < kStartTakes;
+}
+
 // A published port or a tunnel says nothing about the path behind it.
 void attribute_silence(const JudgeInput& input, std::span<MemberMemory> members) {
   for (std::size_t i = 0; i < members.size(); ++i) {
@@ -370,6 +375,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
   memory.is_gone = found.is_gone;
   if (memory.reach == Reach::kReachable) memory.closed_at.reset();
   if (is_down(memory.reach)) {
+    if (memory.cause == Cause::kRefused) memory.refused_at = input.now;
     if (!memory.down_since) {
       memory.down_since = input.now;
       memory.not_well_since = not_well_since;
@@ -377,6 +383,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
   } else if (model::is_alive(memory.reach) && memory.reach != Reach::kSuspect) {
     if (was_down) memory.disturbed_at = input.now + backoff;
     memory.down_since.reset();
+    memory.refused_at.reset();
   }
 }
 
@@ -419,6 +426,7 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     if (found.silent && monitor.held_back) found.reach = Reach::kSuspect;
     // A member that was down, or never answered, counts as alive only after an answer.
     if ((found.reach == Reach::kSuspect && !model::is_alive(memory.reach)) ||
+        is_starting(input, found.reach, memory) ||
         is_chance_answer(*input.subjects[i].facts, found.reach, memory)) {
       memory.silent = found.silent;
       continue;

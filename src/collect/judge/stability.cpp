@@ -224,7 +224,10 @@ void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& 
   } else if (now - reach.not_well_since >= kShortOutage) {
     if (continues) outages.pop_back();
   } else if (!continues && fails_clients(context, i)) {
-    outages.push_back({reach.not_well_since, {}, reach.cause == Cause::kRefused});
+    outages.push_back({reach.not_well_since,
+                       {},
+                       reach.cause == Cause::kRefused,
+                       reach.reach == Reach::kHung && !reach.closed_at});
   }
   std::erase_if(outages, [now](const ShortOutage& old) { return now - old.began >= kWindow; });
 }
@@ -351,8 +354,9 @@ void report_failures(const CheckContext& context, const Subject& subject,
     add(Check::kCrashLoop, has("restarted", starts.size()), first);
   } else if (is_failing && are_too_many(outages, context.input.now)) {
     // The start after the last outage may not have happened yet.
-    const bool restarts =
-        starts.size() + 1 >= outages.size() || std::ranges::all_of(outages, &ShortOutage::refused);
+    const std::size_t awaited = outages.back().hung ? 0 : 1;
+    const bool restarts = starts.size() + awaited >= outages.size() ||
+                          std::ranges::all_of(outages, &ShortOutage::refused);
     add(restarts ? Check::kCrashLoop : Check::kMemberFlapping,
         has(restarts ? "gone down" : "stopped responding", outages.size()), first);
   } else if (!stalls.empty()) {
