@@ -45,11 +45,39 @@ void note_cleared(AlertRecord& record, Now now) {
   if (!cleared) cleared = now.wall - (now.steady - record.last_true + record.end_delay);
 }
 
-// Another rule may report the rest of an outage, but readers were notified by this one.
+// The member of an alert; null: it has none.
+const model::MemberAssessment* judged_member(const Alert& alert,
+                                             const model::Assessment& assessment) {
+  const auto found =
+      std::ranges::find(assessment.members, alert.subject, &model::MemberAssessment::name);
+  return found == assessment.members.end() ? nullptr : &*found;
+}
+
+// How long a rule has to find its problem again after a doubt. A member that is busy for a moment
+// hides nothing.
+Duration time_after_doubt(const Alert& alert, Duration keep, const model::Assessment& assessment,
+                          Now now) {
+  constexpr std::chrono::seconds kMoment{10};
+  const auto* const member = judged_member(alert, assessment);
+  const bool is_brief = member != nullptr && member->reach == model::Reach::kBackendBusy &&
+                        now.steady - member->since < kMoment;
+  return is_brief ? std::min<Duration>(keep, kMoment) : keep;
+}
+
+// Another rule may report the rest of an outage, or the last failure of a member that flaps. But
+// readers were notified by this one.
+bool continues_elsewhere(const Alert& alert, const Rule& rule,
+                         const model::Assessment& assessment) {
+  if (rule.topic == Topic::kNoQuorum)
+    return assessment.quorum.has_quorum == false && !assessment.leader.leader;
+  const auto* const member = judged_member(alert, assessment);
+  return rule.topic == Topic::kLostMember && rule.recurs && member != nullptr &&
+         !model::is_alive(member->reach);
+}
+
 void note_missing(AlertRecord& record, const Rule& rule, bool is_in_doubt,
                   const model::Assessment& assessment, Now now) {
-  if (is_in_doubt && rule.topic == Topic::kNoQuorum && assessment.quorum.has_quorum == false &&
-      !assessment.leader.leader) {
+  if (is_in_doubt && continues_elsewhere(record.alert, rule, assessment)) {
     record.last_true = now.steady;
     record.alert.cleared_at.reset();
   } else {
@@ -84,18 +112,20 @@ bool Engine::is_unread(const Alert& alert, const RuleInput& input) const {
 bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput& input) {
   if (slot.active.user) return false;
   auto doubt = doubt_about_end(input, record.alert);
-  if (!doubt) return false;
   auto& alert = record.alert;
-  alert.evidence = doubt->text.empty() ? Evidence::kAssumed : Evidence::kHidden;
-  if (alert.evidence == Evidence::kAssumed) {
-    // An end that was seen before still counts.
-    record.last_true = input.seen.at.steady;
-  } else if (alert.summary != doubt->text) {
-    alert.summary = std::move(doubt->text);
-    alert.detail.clear();
-    touch(record);
+  if (doubt) alert.evidence = doubt->text.empty() ? Evidence::kAssumed : Evidence::kHidden;
+  // An end that was seen before still counts.
+  if (alert.evidence == Evidence::kAssumed) record.last_true = input.seen.at.steady;
+  if (alert.evidence == Evidence::kHidden) {
+    auto text =
+        doubt ? std::move(doubt->text) : ending_text(alert.rule, alert.subject, alert.cluster);
+    if (alert.summary != text) {
+      alert.summary = std::move(text);
+      alert.detail.clear();
+      touch(record);
+    }
   }
-  return true;
+  return doubt.has_value();
 }
 
 // Whether an alert that explains this one is about to fire. Reads through a member with a slow disk
@@ -160,8 +190,8 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     if (alert.evidence != Evidence::kAssumed)
       note_missing(*record, *slot.active.rule, is_in_doubt, input.assessment, now);
     if (is_in_doubt) {
-      // When the doubt is over, its rule has the whole `keep` to find the problem again.
-      record->last_found = now.steady;
+      const auto left = time_after_doubt(alert, keep, input.assessment, now);
+      record->last_found = std::max<SteadyTime>(record->last_found, now.steady + left - keep);
       return false;
     }
     const auto over_at = record->last_found + keep;

@@ -160,5 +160,37 @@ TEST(EndOfAnAlert, IsUnknownBeforeTheFirstAnswerOfItsMember) {
   EXPECT_THAT(alert->summary, testing::HasSubstr("is slow"));
 }
 
+TEST(EndOfAnAlert, DoesNotBeginAgainWhenItsMemberIsBusyForAMoment) {
+  Watched watched("CrashLoop");
+  auto& reach = watched.scene.assessment.members[0].reach;
+  watched.scene.verdict(Check::kCrashLoop, Severity::kWarning);
+  watched.run(60s);
+  watched.scene.assessment.verdicts.clear();
+  watched.run(200s);
+  reach = model::Reach::kBackendBusy;
+  watched.scene.assessment.members[0].since = watched.scene.now.steady;
+  watched.run(1s);
+  reach = model::Reach::kReachable;
+  watched.run(5s);
+  EXPECT_THAT(watched.engine.active()->at(0)->summary,
+              testing::Not(testing::HasSubstr("not responding")));
+  watched.run(40s);
+  EXPECT_TRUE(watched.resolved);
+}
+
+TEST(EndOfAnAlert, CountsTheLastFailureOfAFlappingMemberWhole) {
+  Watched watched("MemberFlapping");
+  auto& reach = watched.scene.assessment.members[0].reach;
+  watched.scene.verdict(Check::kMemberFlapping, Severity::kWarning);
+  reach = model::Reach::kUnreachable;
+  watched.run(120s);
+  watched.scene.assessment.verdicts.clear();
+  watched.run(480s);
+  reach = model::Reach::kReachable;
+  watched.run(130s);
+  ASSERT_TRUE(watched.resolved);
+  EXPECT_THAT(watched.resolved->summary, testing::HasSubstr("for 10 min"));
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -361,7 +361,7 @@ const FaultCase kFaultCases[] = {
       {850s, kStop, 3},
       {875s, kStart, 3}},
      {"Warning: s3 of shop has gone down 3 times within 15 minutes.",
-      "Resolved: s3 of shop has stopped restarting. It kept restarting for 4 min 44 s."}},
+      "Resolved: s3 of shop has stopped restarting. It was restarting or down for 4 min 44 s."}},
     {"AcknowledgedWithoutQuorum",
      {{1800s, kStop, 3}, {1800s, kFailRequests, 43}, {2400s, kStop, 2}, {2580s, kAcknowledge, 0}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
@@ -550,7 +550,7 @@ const FaultCase kFaultCases[] = {
       {850s, kStop, 3},
       {875s, kStart, 3}},
      {"Warning: s3 of shop has gone down 3 times within 15 minutes.",
-      "Resolved: s3 of shop has stopped restarting. It kept restarting for 4 min 44 s."}},
+      "Resolved: s3 of shop has stopped restarting. It was restarting or down for 4 min 44 s."}},
 };
 
 // NOLINTEND(bugprone-suspicious-missing-comma)

@@ -343,7 +343,7 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     {"{s3} of {shop} [is responding again|has started]", kRuns},
     Claim{"{s3} of {shop} [has stopped restarting|is stable again]", kRuns}.recalling(
         &has_run_steadily),
-    {"It was flapping for {2 min}", &flapped_for},
+    {"It kept failing for {2 min}", &flapped_for},
     {"{s3} of {shop} has caught up with the leader", kServes},
     {"Reads through {s3} of {shop} work again", kServes},
     Claim{"{s3} is no longer a member of {shop}", &has_left}.recalling(&was_member),

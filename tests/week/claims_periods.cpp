@@ -223,7 +223,7 @@ constexpr auto kPeriodClaims = std::to_array<Claim>({
     {"It hung for {10 min}", &lasted<kHung>},
     {"Its database was busy for {10 min}", &lasted<kHung>},
     {"It was missing for {10 min}", &lasted<kUnstarted>},
-    {"It kept restarting for {2 min}", &kept_restarting},
+    {"It was restarting or down for {2 min}", &kept_restarting},
     {"[It was without one|They failed|It was behind] for {10 min}", &lasted<kCutOff>},
     {"It could not reach any member for {10 min}", &lasted<kSilent>},
     {"It had none for {10 min}", &lasted<kWithoutQuorum>},

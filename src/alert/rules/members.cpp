@@ -65,9 +65,9 @@ std::vector<Rule> member_rules() {
                    .impact = "Requests to it have failed during each restart since {since}.",
                    .past = {"One member kept restarting.",
                             "Requests to it failed during each restart."}},
-       .ended =
-           {Condition::kMemberWorks,
-            "{subject} of {cluster} has stopped restarting. It kept restarting for {duration}."},
+       .ended = {Condition::kMemberWorks,
+                 "{subject} of {cluster} has stopped restarting. It was restarting or down for "
+                 "{duration}."},
        .next = {&find_crash_reason},
        .chart = only(Metric::kUp),
        .relations = {.sign = Sign::kMissing,
@@ -86,7 +86,7 @@ std::vector<Rule> member_rules() {
                    .past = {"One member kept dropping out.",
                             "Requests to it failed repeatedly for {lasted}."}},
        .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} is stable again. It was flapping for {duration}."},
+                 "{subject} of {cluster} is stable again. It kept failing for {duration}."},
        .next = on_member("Check whether the network link of {member} keeps going down, its disk "
                          "stalls, or its host is overloaded. Do not restart any other member.",
                          "ip -s link; vmstat 1 3"),
