@@ -18,6 +18,9 @@ using model::Severity;
 
 namespace {
 
+// Rates cover a minute, so an effect may be noticed that long after the end of its cause.
+constexpr std::chrono::seconds kAftermath{90};
+
 std::size_t index_of(Severity severity) {
   return static_cast<std::size_t>(severity);
 }
@@ -74,6 +77,7 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   }
   // A problem that returns continues: what began before its return may be its consequence.
   part.since = std::min(part.since, alert.pending_since);
+  part.until = alert.cleared_at;
   part.hidden = alert.evidence == model::Evidence::kHidden;
   count(entry, part, true, alert.severity);
   add_effect(alert, incident.effect);
@@ -89,7 +93,8 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
 void IncidentBook::update(const model::Alert& alert, Now now) {
   const auto known = parts_.find(alert.id);
   if (known != parts_.end()) {
-    const auto& part = known->second;
+    auto& part = known->second;
+    part.until = alert.cleared_at;
     const auto& incident = entries_.at(part.incident).record.incident;
     const bool has_only_new_texts = part.fires && part.severity == alert.severity &&
                                     part.hidden == (alert.evidence == model::Evidence::kHidden) &&
@@ -241,6 +246,9 @@ IncidentBook::Entry* IncidentBook::explained_by(const model::Alert& alert, Joins
       if (relation.joins != joins ||
           !began_in_time(relation.joins, alert.pending_since - part.since))
         continue;
+      if (joins == Joins::kNewEffect && part.until &&
+          alert.pending_since > *part.until + kAftermath)
+        continue;
       auto& entry = entries_.at(part.incident);
       // Another member is missing now.
       if (counts_members && entry.record.incident.ended_at) continue;
@@ -299,6 +307,7 @@ void IncidentBook::resolve(const model::Alert& alert, Now now) {
   auto& entry = entries_.at(part.incident);
   auto& incident = entry.record.incident;
   const auto before = incident;
+  part.until = alert.cleared_at.value_or(now.wall);
   count(entry, part, false, part.severity);
   auto& effect = incident.effect;
   end_effect(alert.rule, alert.cleared_at.value_or(now.wall), effect);

@@ -86,8 +86,9 @@ class IncidentBook {
     std::string subject;
     model::Severity severity = model::Severity::kInfo;
     bool fires = false;
-    bool hidden = false;  ///< as Evidence::kHidden: it explains no new alert
-    WallTime since{};     ///< when its condition began
+    bool hidden = false;            ///< as Evidence::kHidden: it explains no new alert
+    WallTime since{};               ///< when its condition began
+    std::optional<WallTime> until;  ///< when it ended; the alert may fire for minutes more
   };
   struct Entry {
     IncidentRecord record;

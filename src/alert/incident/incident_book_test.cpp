@@ -351,5 +351,29 @@ TEST(Consequences, NameOnlyRulesThatExist) {
   }
 }
 
+TEST(IncidentBook, ACauseExplainsNothingThatBeginsLongAfterItsEnd) {
+  const struct {
+    std::chrono::seconds later;
+    bool has_resolved;
+    std::size_t incidents;
+  } table[] = {{20s, false, 1}, {20s, true, 1}, {200s, false, 2}, {200s, true, 2}};
+  for (const auto& row : table) {
+    IncidentBook book;
+    const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
+    auto cause = alert_of("shop", "CrashLoop", "s1", Severity::kWarning);
+    cause.pending_since = now.wall - 400s;
+    book.put(cause, now);
+    cause.cleared_at = now.wall - 300s;
+    if (row.has_resolved)
+      book.resolve(cause, now);
+    else
+      book.update(cause, now);
+    auto effect = alert_of("shop", "HighLatency", "s2", Severity::kWarning);
+    effect.pending_since = *cause.cleared_at + row.later;
+    book.put(effect, now);
+    EXPECT_EQ(book.all().size(), row.incidents) << row.later.count() << ", " << row.has_resolved;
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::alert
