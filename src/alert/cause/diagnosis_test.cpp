@@ -234,6 +234,15 @@ TEST(Diagnosis, FindsASyncThatDoesNotReturn) {
        "infra1"},
       {"it gets heartbeats, but no large packets", kWell,
        [](Scene& s) { s.members[0].recent.since_last_sync = {10s, 5600, 6300, 10s}; }, ""},
+      {"its link was cut before, and recovers one direction at a time", kWell,
+       [](Scene& s) {
+         stall_first(s);
+         s.verdict(model::Check::kPartition, model::Severity::kWarning, "", {});
+         s.assessment.verdicts.back().since = s.assessment.at.steady - 60s;
+         s.assessment.partition.cut_links = {
+             {s.assessment.members[0].id, s.assessment.members[1].id}};
+       },
+       ""},
       {"it applies a snapshot", kWell,
        [](Scene& s) {
          stall_first(s);
@@ -365,6 +374,13 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
          s.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
        },
        "cpu likely infra2"},
+      {"large reads just after a restart", second_is_slow,
+       [&](Scene& s) {
+         reads(12)(s);
+         s.assessment.members[1].restarts_15m = 1;
+         s.assessment.members[1].since = s.assessment.at.steady - 10s;
+       },
+       "large_reads possible infra2"},
       {"large reads that slow nothing", kWell, reads(12), ""},
       {"many small reads", kWell, reads(60'000), ""},
       {"many watchers", second_is_slow, reads(12, 50'000), "cpu likely infra2"},

@@ -43,6 +43,8 @@ constexpr int kExplainsOthers = 6;
 // Seconds. Longer than an election timeout, and than most clients wait.
 constexpr double kPausedSync = 2;
 constexpr auto kStalledSync = 5s;
+// A stall is measured from the first page after its beginning to the last one.
+constexpr auto kNoticedSync = 30s;
 // Longer than an election timeout, after which a member without its peers knows no leader.
 constexpr auto kStalledWithoutMessages = 15s;
 
@@ -68,12 +70,26 @@ bool has_effect(const Patient& patient) {
   return slowest_disk(patient).has_value();
 }
 
+// A link recovers one direction at a time, so its member may receive messages that it cannot
+// answer.
+bool was_cut_off_first(const Patient& patient, std::size_t i) {
+  const auto& assessment = patient.assessment();
+  const auto cut =
+      std::ranges::find(assessment.verdicts, model::Check::kPartition, &model::Verdict::check);
+  const auto id = patient.judged(i).id;
+  return cut != assessment.verdicts.end() &&
+         patient.now() - cut->since > patient.recent(i).since_last_sync.lasted + kNoticedSync &&
+         std::ranges::any_of(assessment.partition.cut_links, [id](const auto& link) {
+           return link.first == id || link.second == id;
+         });
+}
+
 // Raft answers each message of its leader, unless it waits for the disk. Empty: it does not wait.
 std::string sign_of_waiting(const Patient& patient, std::size_t i) {
   const auto& since = patient.recent(i).since_last_sync;
   const auto& page = patient.facts(i).metrics;
   if (since.lasted < kStalledSync || !page || page->has_leader != true ||
-      page->snapshot_apply_inflight == true)
+      page->snapshot_apply_inflight == true || was_cut_off_first(patient, i))
     return {};
   if (since.sent_bytes > 0 && since.sent_bytes < since.received_bytes)
     return "Its connections work and it receives raft messages, but it does not respond to them";
@@ -140,6 +156,10 @@ void add_large_reads(const Patient& patient, Candidates& candidates) {
     found.weigh(kExplainsOthers, fmt::format("Small requests to {} are slow too", name));
   else
     found.weigh(-1, fmt::format("small requests to {} are fast", name));
+  // A member that has just started is slow anyway, and its clients fill their caches.
+  const auto& member = patient.judged(sent->member);
+  if (member.restarts_15m > 0 && patient.now() - member.since < 1min)
+    found.cause.certainty = Certainty::kPossible;
   // The same counter has the bytes of watches.
   if (recent.events > 100 * reads)
     found.weigh(-kExplainsOthers, fmt::format("it also sends {} events per second to watchers",
