@@ -18,13 +18,12 @@
 #include "async/when_all.hpp"
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
+#include "cli/detail/check_doubts.hpp"
 #include "cli/detail/chosen_cluster.hpp"
 #include "cli/detail/style.hpp"
 #include "cli/output.hpp"
 #include "cli/start_up.hpp"
-#include "collect/first_read.hpp"
 #include "config/list.hpp"
-#include "etcd/errors.hpp"
 #include "etcd/member_connections.hpp"
 #include "prefixes/filling.hpp"
 
@@ -225,103 +224,13 @@ int exit_code_of(const model::ClusterView& view) {
   return *view.assessment.healthy ? kOk : kUnhealthy;
 }
 
-// Every endpoint refuses connections or is not etcd, so waiting would not help.
-bool has_no_member(const model::ClusterView& view) {
-  const auto& endpoints = view.observation.endpoints;
-  return view.observation.membership.members.empty() && !endpoints.empty() &&
-         std::ranges::all_of(endpoints, [](const auto& endpoint) {
-           const auto& error = endpoint.last_error;
-           return endpoint.answered.empty() && error && error->cause != Cause::kTimeout &&
-                  error->cause != Cause::kUnreachable;
-         });
-}
-
-// Some seconds pass until a lost quorum is certain, or until the members have elected a new leader.
-bool is_quorum_in_doubt(const model::ClusterView& view) {
-  const auto& quorum = view.assessment.quorum;
-  const bool has_leader = view.assessment.leader.leader.has_value();
-  // A read that succeeded before the leader was lost proves nothing.
-  const bool has_lost_leader = std::ranges::count(view.assessment.verdicts, model::Check::kNoLeader,
-                                                  &model::Verdict::check) > 0;
-  if (quorum.has_quorum) return *quorum.has_quorum && has_lost_leader;
-  return quorum.available < quorum.quorum_size || !has_leader;
-}
-
-// The leader has committed nothing since it reported a pending write. Reads may still succeed.
-bool is_write_in_doubt(const model::ClusterView& view) {
-  const auto waits = [](const model::MemberFacts& member) {
-    const auto& page = member.metrics;
-    return member.status && member.status->is_leader() && page && page->proposals_pending > 0 &&
-           page->commit_index >= static_cast<double>(member.status->raft_index);
-  };
-  return view.assessment.quorum.has_quorum == true &&
-         std::ranges::any_of(view.observation.members, waits);
-}
-
-// The other members need so long to show whether a silent one works.
-constexpr std::chrono::seconds kPeersDecideWithin{7};
-
-bool is_member_in_doubt(const model::ClusterView& view) {
-  return std::ranges::any_of(view.assessment.members, [](const model::MemberAssessment& member) {
-    return !model::is_alive(member.reach) && member.cause == Cause::kTimeout && !member.healthy &&
-           steady_clock::now() - member.since < kPeersDecideWithin;
-  });
-}
-
-// A voter that answers Status may still fail every request. The verdict needs two failed reads.
-// A health check does not wait for the read of a member that names another leader, or none.
-bool is_read_in_doubt(const model::ClusterView& view) {
-  const auto may_fail = [&view](const model::MemberFacts& member) {
-    if (member.entry.learner || !member.pulse || !member.pulse->ok()) return false;
-    if (const auto& read = member.linearizable_read)
-      return read->error && !etcd::is_not_authorised(*read->error);
-    return !view.observation.last_health_check || collect::awaits_first_read(member) ||
-           (member.status && member.status->leader != view.assessment.leader.leader);
-  };
-  const bool is_decided = std::ranges::any_of(view.assessment.verdicts, [](const auto& verdict) {
-    return counts_against_health(verdict) && verdict.check != model::Check::kLeaderDisputed &&
-           verdict.check != model::Check::kLeaderViewDisagreement;
-  });
-  return view.assessment.healthy && !is_decided &&
-         std::ranges::any_of(view.observation.members, may_fail);
-}
-
-// A member that sends its metrics but no Status is unhealthy only if that lasts.
-bool is_status_in_doubt(const model::ClusterView& view) {
-  const auto& members = view.assessment.members;
-  return view.assessment.healthy == true &&
-         std::ranges::count(members, model::Reach::kBackendBusy, &model::MemberAssessment::reach) +
-                 std::ranges::count(members, model::Reach::kSuspect,
-                                    &model::MemberAssessment::reach) >
-             0;
-}
-
-// Only a complete health check finds a second cluster with the same id, for example.
-bool is_unchecked(const model::ClusterView& view) {
-  return view.assessment.healthy == true && !view.observation.last_health_check;
-}
-
-// The first page has only totals since the start of etcd, which hide what makes it slow now.
-bool is_slowness_unexplained(const model::ClusterView& view) {
-  const auto is_slow = [](const model::MemberFacts& member) {
-    const auto& read = member.linearizable_read;
-    return read && read->ok() && read->rtt() > alert::Thresholds{}.max_latency;
-  };
-  return std::ranges::any_of(view.observation.members, is_slow) &&
-         std::ranges::count(view.members, 1U, &model::MemberView::scrapes) > 0;
-}
-
-// A first verdict may be withdrawn, or say nothing about writes.
-bool is_in_doubt(const model::ClusterView& view) {
-  return alert::headline_of(view).tone == model::Tone::kUnknown || is_quorum_in_doubt(view) ||
-         is_member_in_doubt(view) || is_unchecked(view) || is_read_in_doubt(view) ||
-         is_status_in_doubt(view) || is_write_in_doubt(view);
-}
-
 Task<> wait_while(const app::ClusterMonitor& cluster, bool (*holds)(const model::ClusterView&),
-                  Deadline deadline) {
-  while (steady_clock::now() < deadline && holds(*cluster.view()))
+                  Deadline deadline, CheckResult& result) {
+  result.add(cluster.view());
+  while (steady_clock::now() < deadline && holds(*cluster.view())) {
     co_await async::sleep_for(std::chrono::milliseconds(50));
+    result.add(cluster.view());
+  }
 }
 
 bool lacks_health_check(const model::ClusterView& view) {
@@ -329,7 +238,7 @@ bool lacks_health_check(const model::ClusterView& view) {
 }
 
 // Before the first complete health check, some members may not have answered yet.
-Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
+Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline, CheckResult& result) {
   cluster.start({});
   const auto soon = std::min<Deadline>(deadline, steady_clock::now() + std::chrono::seconds(3));
   bool decided = co_await cluster.first_verdict(soon);
@@ -340,12 +249,12 @@ Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline) {
     return std::min<Deadline>(deadline,
                               steady_clock::now() + std::chrono::milliseconds(milliseconds));
   };
-  co_await wait_while(cluster, lacks_health_check, after(2'500));
-  co_await wait_while(cluster, is_in_doubt, deadline);
-  co_await wait_while(cluster, is_slowness_unexplained, after(3'000));
+  co_await wait_while(cluster, lacks_health_check, after(2'500), result);
+  co_await wait_while(cluster, is_in_doubt, deadline, result);
+  co_await wait_while(cluster, is_slowness_unexplained, after(3'000), result);
   co_await async::sleep_until(after(300));
   // A request that has failed in the meantime may have raised a new doubt.
-  co_await wait_while(cluster, is_in_doubt, deadline);
+  co_await wait_while(cluster, is_in_doubt, deadline, result);
 }
 
 // Compacting and defragmenting may free nothing: then the next step names the keys.
@@ -373,6 +282,7 @@ struct CheckedClusters {
   collect::Schedule schedule;
   async::TaskScope scope;
   std::vector<std::vector<SilentServer>> silent{};  ///< of each cluster
+  std::vector<CheckResult> results{};               ///< of each cluster
 
   explicit CheckedClusters(Loop& loop, const Logger& logger)
       : resolver(loop.get_executor()),
@@ -384,8 +294,10 @@ Task<> check_all(CheckedClusters& checked, Loop& loop, const app::Settings& sett
                  std::chrono::nanoseconds timeout) {
   checked.scope.spawn("schedule", checked.schedule.run());
   std::vector<Task<>> running;
-  for (const auto& cluster : checked.clusters)
-    running.push_back(check_cluster(*cluster, steady_clock::now() + timeout));
+  checked.results.resize(checked.clusters.size());
+  for (std::size_t i = 0; i < checked.clusters.size(); ++i)
+    running.push_back(
+        check_cluster(*checked.clusters[i], steady_clock::now() + timeout, checked.results[i]));
   co_await async::when_all(std::move(running));
   running.clear();
   for (std::size_t i = 0; i < checked.clusters.size(); ++i)
@@ -431,7 +343,8 @@ int check_clusters(const app::Settings& settings, const CheckOptions& options, c
   int code = kOk;
   json all = json::array();
   for (std::size_t i = 0; i < checked.clusters.size(); ++i) {
-    const auto& view = *checked.clusters[i]->view();
+    checked.results[i].add(checked.clusters[i]->view());
+    const auto& view = *checked.results[i].view();
     if (!options.down.empty()) {
       const auto outlook = print_outlook(view, options.down, options.json_output);
       code = std::max(code, outlook.exit);

@@ -1,0 +1,118 @@
+#include "cli/detail/check_doubts.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "alert/headline/headline.hpp"
+#include "alert/rule_input.hpp"
+#include "collect/first_read.hpp"
+#include "etcd/errors.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+// Some seconds pass until a lost quorum is certain, or until the members have elected a new leader.
+bool is_quorum_in_doubt(const model::ClusterView& view) {
+  const auto& quorum = view.assessment.quorum;
+  const bool has_leader = view.assessment.leader.leader.has_value();
+  // A read that succeeded before the leader was lost proves nothing.
+  const bool has_lost_leader = std::ranges::count(view.assessment.verdicts, model::Check::kNoLeader,
+                                                  &model::Verdict::check) > 0;
+  if (quorum.has_quorum) return *quorum.has_quorum && has_lost_leader;
+  return quorum.available < quorum.quorum_size || !has_leader;
+}
+
+// The leader has committed nothing since it reported a pending write. Reads may still succeed.
+bool is_write_in_doubt(const model::ClusterView& view) {
+  const auto waits = [](const model::MemberFacts& member) {
+    const auto& page = member.metrics;
+    return member.status && member.status->is_leader() && page && page->proposals_pending > 0 &&
+           page->commit_index >= static_cast<double>(member.status->raft_index);
+  };
+  return view.assessment.quorum.has_quorum == true &&
+         std::ranges::any_of(view.observation.members, waits);
+}
+
+// The other members need so long to show whether a silent one works.
+constexpr std::chrono::seconds kPeersDecideWithin{7};
+
+bool is_member_in_doubt(const model::ClusterView& view) {
+  return std::ranges::any_of(view.assessment.members, [](const model::MemberAssessment& member) {
+    return !model::is_alive(member.reach) && member.cause == Cause::kTimeout && !member.healthy &&
+           std::chrono::steady_clock::now() - member.since < kPeersDecideWithin;
+  });
+}
+
+// A voter that answers Status may still fail every request. The verdict needs two failed reads.
+// A health check does not wait for the read of a member that names another leader, or none.
+bool is_read_in_doubt(const model::ClusterView& view) {
+  const auto may_fail = [&view](const model::MemberFacts& member) {
+    if (member.entry.learner || !member.pulse || !member.pulse->ok()) return false;
+    if (const auto& read = member.linearizable_read)
+      return read->error && !etcd::is_not_authorised(*read->error);
+    return !view.observation.last_health_check || collect::awaits_first_read(member) ||
+           (member.status && member.status->leader != view.assessment.leader.leader);
+  };
+  const bool is_decided = std::ranges::any_of(view.assessment.verdicts, [](const auto& verdict) {
+    return counts_against_health(verdict) && verdict.check != model::Check::kLeaderDisputed &&
+           verdict.check != model::Check::kLeaderViewDisagreement;
+  });
+  return view.assessment.healthy && !is_decided &&
+         std::ranges::any_of(view.observation.members, may_fail);
+}
+
+// A member that sends its metrics but no Status is unhealthy only if that lasts.
+bool is_status_in_doubt(const model::ClusterView& view) {
+  const auto& members = view.assessment.members;
+  return view.assessment.healthy == true &&
+         std::ranges::count(members, model::Reach::kBackendBusy, &model::MemberAssessment::reach) +
+                 std::ranges::count(members, model::Reach::kSuspect,
+                                    &model::MemberAssessment::reach) >
+             0;
+}
+
+// Only a complete health check finds a second cluster with the same id, for example.
+bool is_unchecked(const model::ClusterView& view) {
+  return view.assessment.healthy == true && !view.observation.last_health_check;
+}
+
+}  // namespace
+
+bool has_no_member(const model::ClusterView& view) {
+  const auto& endpoints = view.observation.endpoints;
+  return view.observation.membership.members.empty() && !endpoints.empty() &&
+         std::ranges::all_of(endpoints, [](const auto& endpoint) {
+           const auto& error = endpoint.last_error;
+           return endpoint.answered.empty() && error && error->cause != Cause::kTimeout &&
+                  error->cause != Cause::kUnreachable;
+         });
+}
+
+bool is_slowness_unexplained(const model::ClusterView& view) {
+  const auto is_slow = [](const model::MemberFacts& member) {
+    const auto& read = member.linearizable_read;
+    return read && read->ok() && read->rtt() > alert::Thresholds{}.max_latency;
+  };
+  return std::ranges::any_of(view.observation.members, is_slow) &&
+         std::ranges::count(view.members, 1U, &model::MemberView::scrapes) > 0;
+}
+
+bool is_in_doubt(const model::ClusterView& view) {
+  return alert::headline_of(view).tone == model::Tone::kUnknown || is_quorum_in_doubt(view) ||
+         is_member_in_doubt(view) || is_unchecked(view) || is_read_in_doubt(view) ||
+         is_status_in_doubt(view) || is_write_in_doubt(view);
+}
+
+void CheckResult::add(std::shared_ptr<const model::ClusterView> view) {
+  const auto& assessment = view->assessment;
+  const bool has_quorum = assessment.quorum.has_quorum == true && assessment.leader.leader;
+  if (has_quorum && assessment.healthy == false)
+    failed_ = view;
+  else if (!has_quorum || !is_in_doubt(*view))
+    failed_.reset();
+  last_ = std::move(view);
+}
+
+}  // namespace etcdmon::cli

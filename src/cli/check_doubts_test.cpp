@@ -1,0 +1,55 @@
+#include "cli/detail/check_doubts.hpp"
+
+#include <string_view>
+
+#include <gtest/gtest.h>
+
+#include "alert/testing/scene.hpp"
+
+namespace etcdmon::cli {
+namespace {
+
+// The second member is (w)ell, (l)ate, (b)usy, (h)ung, or fails a (r)ead; or (q)uorum is lost.
+std::shared_ptr<const model::ClusterView> checked_view(char state) {
+  auto scene = alert::Scene::of(3);
+  auto& assessment = scene.assessment;
+  scene.seen.last_health_check.emplace();
+  assessment.leader.leader = MemberId{1};
+  assessment.healthy = state != 'h' && state != 'q';
+  assessment.quorum.has_quorum = state != 'q';
+  if (state == 'l') assessment.members[1].reach = model::Reach::kSuspect;
+  if (state == 'b') assessment.members[1].reach = model::Reach::kBackendBusy;
+  if (state == 'h') assessment.members[1].reach = model::Reach::kHung;
+  if (state == 'r') {
+    auto& facts = scene.seen.members[1];
+    facts.pulse.emplace();
+    facts.linearizable_read.emplace().error = {ErrorCode::kDeadlineExceeded, "", Cause::kTimeout};
+  }
+  auto view = std::make_shared<model::ClusterView>();
+  view->cluster = std::string(1, state);
+  view->observation = scene.seen;
+  view->assessment = assessment;
+  view->members = scene.members;
+  return view;
+}
+
+TEST(CheckDoubts, LastUntilEveryMemberHasServedARequest) {
+  for (const char state : std::string_view("wlbr"))
+    EXPECT_EQ(is_in_doubt(*checked_view(state)), state != 'w') << state;
+}
+
+TEST(CheckResult, IsTheLastFailureUntilTheMemberWorks) {
+  const struct {
+    std::string_view states;
+    std::string_view result;
+  } table[] = {{"wl", "l"},  {"hl", "h"}, {"hbr", "h"}, {"hlw", "w"},
+               {"hwl", "l"}, {"hq", "q"}, {"ql", "l"}};
+  for (const auto& row : table) {
+    CheckResult result;
+    for (const char state : row.states) result.add(checked_view(state));
+    EXPECT_EQ(result.view()->cluster, row.result) << row.states;
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::cli

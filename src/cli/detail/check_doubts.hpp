@@ -1,0 +1,30 @@
+// cli/detail/check_doubts.hpp: when `check` has seen enough, and which view is its result.
+#pragma once
+
+#include <memory>
+
+#include "model/cluster_view.hpp"
+
+namespace etcdmon::cli {
+
+/// Every endpoint refuses connections or is not etcd, so waiting would not help.
+bool has_no_member(const model::ClusterView& view);
+/// A first verdict may be withdrawn, or say nothing about writes.
+bool is_in_doubt(const model::ClusterView& view);
+/// The first page has only totals since the start of etcd, which hide what makes it slow now.
+bool is_slowness_unexplained(const model::ClusterView& view);
+
+/// An overloaded member answers now and then. If it failed during the check, it must show that it
+/// works: the time may otherwise run out between two of its failures.
+class CheckResult {
+ public:
+  void add(std::shared_ptr<const model::ClusterView> view);
+  /// Null before the first add().
+  std::shared_ptr<const model::ClusterView> view() const { return failed_ ? failed_ : last_; }
+
+ private:
+  std::shared_ptr<const model::ClusterView> last_;
+  std::shared_ptr<const model::ClusterView> failed_;  ///< all views since then were in doubt
+};
+
+}  // namespace etcdmon::cli
