@@ -33,6 +33,7 @@ class Secured(Plain):
     features = frozenset({"tls", "login"})
     member_type = SecuredService
     scheme = "https"
+    weight = 2  # each read of a client has its own TLS handshake
 
     def __init__(self, network, cell):
         super().__init__(network, cell)
