@@ -17,6 +17,9 @@ struct ShortOutage {
   bool hung = false;     ///< its connection stayed open, so its process had not ended
 };
 
+/// How long a stall counts.
+inline constexpr std::chrono::minutes kStallWindow{2};
+
 /// Times of some seconds in which a member ran, but could not serve requests.
 struct StallMemory {
   std::vector<SteadyTime> recent;  ///< when they were noticed, oldest first
@@ -25,6 +28,8 @@ struct StallMemory {
   std::optional<SteadyTime> behind_since;  ///< when another member had applied more than that
   std::optional<double> long_syncs_total;  ///< on its last page
   std::vector<SteadyTime> long_syncs;      ///< the pages that counted them, oldest first
+  /// It was flapping before a restart of the monitor. Until this time, one stall continues that.
+  SteadyTime flaps_until;
 };
 
 }  // namespace etcdmon::collect

@@ -37,6 +37,7 @@ void restore_member_finding(const model::Alert& alert, Check check, SteadyTime s
       break;
     case Check::kMemberFlapping:
       memory.outages.assign(kManyFailures, ShortOutage{since, since});
+      memory.stalls.flaps_until = now + kStallWindow;
       break;
     case Check::kLearnerLagging:
       memory.learner = {.caught_up_since = {}, .best_lag = 0, .progress_at = since - kLongAgo};

@@ -31,5 +31,22 @@ TEST(RestoredState, CountsLeaderChangesForAnHourAfterEach) {
   EXPECT_EQ(cluster.assessment.leader.changes_1h, 2U);
 }
 
+TEST(RestoredState, OneStallShowsThatAMemberIsStillFlapping) {
+  for (const int after : {20, 200}) {
+    const Now now{SteadyTime(1'000s), WallTime(1'000h)};
+    model::Alert firing;
+    firing.rule = "MemberFlapping";
+    firing.labels = std::map<std::string, std::string>{{"member_id", to_hex(MemberId{2})}};
+    firing.firing_since = now.wall - 1min;
+    test::TestCluster cluster(3);
+    cluster.restore(make_judge_state({firing}, now));
+    cluster.run(after);
+    EXPECT_EQ(cluster.problems(), "");
+    ++cluster["b"].long_syncs;
+    cluster.run(11);
+    EXPECT_EQ(cluster.problems(), after == 20 ? "MemberFlapping(b)" : "");
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

@@ -25,7 +25,6 @@ constexpr minutes kShortOutage{1};
 constexpr std::chrono::seconds kTwoOutages{45};
 // A compaction or a backup may block a member once. So many stalls in so short a time are a fault.
 constexpr std::size_t kManyStalls = 4;
-constexpr minutes kStallWindow{2};
 constexpr std::chrono::seconds kLongestCalm{30};
 // A member that lacks changes and applies none of them for this long has stalled: two pulses.
 constexpr std::chrono::milliseconds kNoProgress{1'500};
@@ -285,8 +284,9 @@ void remember_long_syncs(const model::MemberFacts& facts, SteadyTime now, StallM
 }
 
 // Until the next stall is overdue, so that the headline does not change between two of them.
-bool keeps_stalling(std::span<const SteadyTime> stalls, SteadyTime known_until) {
-  if (stalls.size() < kManyStalls) return false;
+bool keeps_stalling(std::span<const SteadyTime> stalls, SteadyTime known_until, bool was_flapping) {
+  if (stalls.size() < kManyStalls)
+    return was_flapping && !stalls.empty() && known_until - stalls.back() < kLongestCalm / 2;
   const auto interval = (stalls.back() - stalls.front()) / (std::ssize(stalls) - 1);
   return known_until - stalls.back() <
          std::clamp<Duration>(interval * 3 / 2, kLinksSettle, kLongestCalm);
@@ -297,8 +297,9 @@ bool keeps_stalling(std::span<const SteadyTime> stalls, SteadyTime known_until) 
 std::span<const SteadyTime> repeated_stalls(const JudgeInput& input, const MemberMemory& member) {
   const auto& stalls = member.stalls;
   const auto counted_until = std::max<SteadyTime>(member.page.at, input.now - input.max_page_age());
-  if (!keeps_stalling(stalls.recent, input.now) &&
-      !keeps_stalling(stalls.long_syncs, counted_until))
+  const bool was_flapping = input.now < stalls.flaps_until;
+  if (!keeps_stalling(stalls.recent, input.now, was_flapping) &&
+      !keeps_stalling(stalls.long_syncs, counted_until, was_flapping))
     return {};
   return stalls.long_syncs.size() > stalls.recent.size() ? stalls.long_syncs : stalls.recent;
 }
