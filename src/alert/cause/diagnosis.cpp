@@ -60,8 +60,9 @@ Candidates candidates_for_requests(const Patient& patient) {
     return candidates;
   add_slow_resources(patient, candidates);
   add_slow_network(patient, candidates);
-  for (std::size_t i = 0; i < patient.size() && candidates.empty(); ++i)
-    add_disk_pause(patient, i, candidates);
+  if (std::ranges::any_of(candidates, [](const auto& one) { return one.points >= kSign; }))
+    return candidates;
+  for (std::size_t i = 0; i < patient.size(); ++i) add_disk_pause(patient, i, candidates);
   return candidates;
 }
 

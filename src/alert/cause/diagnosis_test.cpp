@@ -134,6 +134,10 @@ TEST(Diagnosis, TellsDisksFromCpu) {
        ""},
       {"a few syncs take seconds", kWell, &pause_disk_of_second, "disk possible infra2",
        "The p99 fsync latency is 4.5 s on infra2"},
+      {"also on a busy machine",
+       {{.metrics = 400}, {.metrics = 500}, {.metrics = 400}},
+       &pause_disk_of_second,
+       "disk possible infra2"},
       {"they explain that a member keeps stalling", kWell,
        [](Scene& s) {
          pause_disk_of_second(s);

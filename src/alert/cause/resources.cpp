@@ -356,7 +356,9 @@ void add_disk_pause(const Patient& patient, std::size_t member, Candidates& cand
     const auto& syncs = patient.recent(i).syncs;
     return syncs ? std::optional(syncs->p99) : std::nullopt;
   });
-  if (!slowest || slowest->member != member || patient.slow_answer(member)) return;
+  if (!slowest || slowest->member != member) return;
+  // Without CPU, everything takes about as long as a sync.
+  if (patient.slow_answer(member) > slowest->value / 2) return;
   const auto name = patient.name(member);
   add_candidate(candidates, CauseKind::kDisk, name,
                 fmt::format("The disk of {} stalls at times.", name))
