@@ -70,9 +70,11 @@ bool continues_elsewhere(const Alert& alert, const Rule& rule,
                          const model::Assessment& assessment) {
   if (rule.topic == Topic::kNoQuorum)
     return assessment.quorum.has_quorum == false && !assessment.leader.leader;
+  // The monitor itself may be cut off.
+  if (assessment.healthy != false) return false;
   const auto* const member = judged_member(alert, assessment);
   return rule.topic == Topic::kLostMember && rule.recurs && member != nullptr &&
-         !model::is_alive(member->reach);
+         !model::is_alive(member->reach) && member->healthy == false;
 }
 
 void note_missing(AlertRecord& record, const Rule& rule, bool is_in_doubt,

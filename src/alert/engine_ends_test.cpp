@@ -179,17 +179,22 @@ TEST(EndOfAnAlert, DoesNotBeginAgainWhenItsMemberIsBusyForAMoment) {
 }
 
 TEST(EndOfAnAlert, CountsTheLastFailureOfAFlappingMemberWhole) {
-  Watched watched("MemberFlapping");
-  auto& reach = watched.scene.assessment.members[0].reach;
-  watched.scene.verdict(Check::kMemberFlapping, Severity::kWarning);
-  reach = model::Reach::kUnreachable;
-  watched.run(120s);
-  watched.scene.assessment.verdicts.clear();
-  watched.run(480s);
-  reach = model::Reach::kReachable;
-  watched.run(130s);
-  ASSERT_TRUE(watched.resolved);
-  EXPECT_THAT(watched.resolved->summary, testing::HasSubstr("for 10 min"));
+  for (const bool is_monitor_cut_off : {false, true}) {
+    Watched watched("MemberFlapping");
+    auto& assessment = watched.scene.assessment;
+    watched.scene.verdict(Check::kMemberFlapping, Severity::kWarning);
+    assessment.members[0].reach = model::Reach::kUnreachable;
+    assessment.members[0].healthy = false;
+    if (!is_monitor_cut_off) assessment.healthy = false;
+    watched.run(120s);
+    assessment.verdicts.clear();
+    watched.run(480s);
+    assessment.members[0].reach = model::Reach::kReachable;
+    watched.run(130s);
+    ASSERT_TRUE(watched.resolved);
+    EXPECT_THAT(watched.resolved->summary,
+                testing::HasSubstr(is_monitor_cut_off ? "for 2 min" : "for 10 min"));
+  }
 }
 
 }  // namespace
