@@ -1,0 +1,52 @@
+// collect/judge/reach_memory.hpp: what the judgement remembers about how a member answers.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "base/clock.hpp"
+#include "model/verdict.hpp"
+
+namespace etcdmon::collect {
+
+/// How a member answers (reach.cpp).
+struct ReachMemory {
+  model::Reach reach = model::Reach::kUnknown;
+  Cause cause = Cause::kNone;
+  std::string reason;
+  SteadyTime since;  ///< of `reach`
+  std::optional<SteadyTime> first_judged;
+  bool has_run = false;        ///< it answered once, or another member reported that it ran
+  bool runs_by_peers = false;  ///< its client URL is unknown, but other members report it as alive
+  bool silent_for_leader = false;  ///< the leader no longer receives answers from it
+  bool silent = false;             ///< no answer, and no sign that the path to it works
+  bool is_own_silence = false;     ///< it does not answer, although the path to it works
+  /// Its name is gone or leads to another member, and its peers have lost it: a stopped container.
+  bool is_gone = false;
+  std::optional<SteadyTime> down_since;  ///< unreachable or hung since then
+  /// It is silent, and only the next pages of its peers show whether it works.
+  bool undecided = false;
+  bool worked_for_peers = false;  ///< their last word, since the monitor lost it
+  /// Since it went down: the last time at which its peers had lost it too.
+  std::optional<SteadyTime> lost_by_peers_at;
+  /// The monitor uses a published port or a tunnel, which accepts connections on its own.
+  bool is_forwarded = false;
+  /// Of a member that is down: when the first sign of it appeared.
+  SteadyTime not_well_since;
+  /// When it last started, was added, or lost a connection. Its links to peers say nothing until
+  /// kLinksSettle after that.
+  std::optional<SteadyTime> disturbed_at;
+  std::optional<SteadyTime> last_ended;
+  std::optional<SteadyTime> refused_at;  ///< the last refused connection since its last answer
+  /// Since its last answer: when it closed a connection that worked. A dead network closes none.
+  std::optional<SteadyTime> closed_at;
+  std::optional<SteadyTime> first_miss;  ///< when this connection's first unanswered pulse was sent
+  std::uint64_t connects = 0;
+  std::uint32_t missed_before_connect = 0;
+  std::uint64_t answers_at_miss = 0;  ///< MemberFacts::answers when it last missed a pulse
+  SteadyTime last_pulse;
+  std::uint32_t error_answers = 0;  ///< consecutive pulses answered with a gRPC error
+};
+
+}  // namespace etcdmon::collect
