@@ -30,6 +30,7 @@ constexpr Duration kLastMessages = seconds(1);
 // During a shutdown, etcd refuses its clients, and then sends messages for up to this long.
 constexpr Duration kShutdownTakes = seconds(10);
 // A process that ends right after its start shows on the pages of its peers for less than this.
+// The name of a container that has started resolves again within it.
 constexpr Duration kRunsAgainAfter = seconds(30);
 // If the pages of this time do not decide, more pages do not help.
 constexpr Duration kMetricsNeededFor = seconds(20);
@@ -234,6 +235,13 @@ bool shows_live_host(Cause cause) {
   return cause != Cause::kTimeout && cause != Cause::kUnreachable;
 }
 
+// The monitor should reach it soon after its peers do: a stopped process explains its failures.
+bool is_expected_back(const model::MemberFacts& facts, const ReachMemory& lost) {
+  const bool is_refused = lost.cause == Cause::kRefused;
+  if (facts.answers > 0 && (is_refused || lost.cause == Cause::kTimeout)) return true;
+  return (is_refused || lost.is_gone) && !lost.has_broken_path;
+}
+
 // By their newest pages alone: these prove less than two pages that can be compared.
 bool is_active_for_all(const JudgeInput& input, MemberMemories members, const MemberMemory& lost) {
   bool reported = false;
@@ -303,7 +311,10 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
   std::vector<bool> reachable(members.size(), false);
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& reach = members[i].reach;
-    if (!reach.down_since) reach.lost_by_peers_at.reset();
+    if (!reach.down_since) {
+      reach.lost_by_peers_at.reset();
+      reach.has_broken_path = false;
+    }
     if (!is_down(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
     // Its peers reach it after each start.
     if (members[i].starts.failed.is_crash_loop()) continue;
@@ -314,13 +325,12 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
         (reach.reach == Reach::kUnreachable && reports.active && reports.answers_probes) ||
         (input.subjects[i].facts->answers == 0 && shows_live_host(reach.cause) &&
          is_active_for_all(input, members, members[i]));
-    // A failed lookup or handshake says nothing about its process.
-    const bool may_have_stopped = reach.cause == Cause::kRefused || reach.cause == Cause::kTimeout;
-    if (!reachable[i] && may_have_stopped && input.subjects[i].facts->answers > 0 &&
+    if (!reachable[i] && is_expected_back(*input.subjects[i].facts, reach) &&
         is_lost_by_peers(input, members, members[i].id))
       reach.lost_by_peers_at = input.now;
     if (reach.lost_by_peers_at && input.now - *reach.lost_by_peers_at < kRunsAgainAfter)
       reachable[i] = false;
+    reach.has_broken_path = reach.has_broken_path || reachable[i];
     if (reachable[i] || !reach.undecided) reach.worked_for_peers = reachable[i];
     // When it starts again, its peers may notice that before the monitor does.
     if (!reachable[i] && (reach.cause == Cause::kRefused || reach.is_gone))

@@ -239,5 +239,48 @@ TEST(Presence, ANewMonitorThatReachesOneFollowerWaitsOnlyForItsProbes) {
   }
 }
 
+TEST(Presence, AMemberMayReturnToItsPeersFirst) {
+  const struct {
+    const char* name;
+    Cause cause;
+    int answered_for;
+    int cut_off_for;
+  } table[] = {{"a process", Cause::kRefused, 40, 0},
+               {"a container loses its name", Cause::kDns, 40, 0},
+               {"it was down when the monitor started", Cause::kDns, 0, 0},
+               {"its name never resolved", Cause::kDns, 0, 40}};
+  for (const auto& each : table) {
+    SCOPED_TRACE(each.name);
+    test::TestCluster cluster(3);
+    const auto blames_path_after = [&](test::Mode mode, int seconds) {
+      cluster["c"].mode = mode;
+      cluster.run(seconds);
+      return cluster.assessment.members[2].presence == Presence::kWorks;
+    };
+    cluster["c"].refusal = each.cause;
+    cluster.run(each.answered_for);
+    cluster["c"].mode = test::Mode::kRefusing;
+    cluster.run(each.cut_off_for);
+    EXPECT_FALSE(blames_path_after(test::Mode::kDead, 70));
+    EXPECT_EQ(blames_path_after(test::Mode::kRefusing, 25), each.cut_off_for > 0);
+    EXPECT_TRUE(blames_path_after(test::Mode::kRefusing, 30));
+  }
+}
+
+TEST(Presence, ARenewedCertificateIsSeenBeforeTheNextConnection) {
+  test::TestCluster cluster(3);
+  cluster.run(5);
+  cluster["c"].mode = test::Mode::kRefusing;
+  cluster["c"].refusal = Cause::kTls;
+  cluster.observation.members[2].certificates = {{"client url", "CN=c", "CN=ca", {}, {}}};
+  cluster.run(100);
+  EXPECT_EQ(cluster.problems(), "CertificateExpiry(c client url)");
+  cluster.observation.members[2].certificates.clear();
+  cluster.run(5);
+  EXPECT_EQ(cluster.problems(), "");
+  cluster.run(15);
+  EXPECT_EQ(cluster.problems(), "MemberUnreachable(c)") << "the new one is rejected too";
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "collect/judge/checks.hpp"
 #include "collect/judge/links.hpp"
 #include "collect/judge/steps.hpp"
 #include "collect/membership.hpp"
@@ -400,6 +401,8 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     memory.has_run |= facts.answers > 0;
     memory.runs_by_peers = false;
     memory.is_forwarded = facts.fallback;
+    if (has_expired_certificate(input.subjects[i], input.observation.at.wall))
+      memory.expired_at = input.now;
     if (facts.endpoint.empty()) read_peers(input, members, facts.entry.id, memory);
     if (facts.connection.last_ended && facts.connection.last_ended != memory.last_ended) {
       memory.last_ended = facts.connection.last_ended;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/clock.hpp"
+#include "base/error.hpp"
 #include "model/verdict.hpp"
 
 namespace etcdmon::collect {
@@ -30,6 +31,9 @@ struct ReachMemory {
   bool worked_for_peers = false;  ///< their last word, since the monitor lost it
   /// Since it went down: the last time at which its peers had lost it too.
   std::optional<SteadyTime> lost_by_peers_at;
+  /// Since it went down, it has worked for its peers: the monitor's path to it is at fault.
+  bool has_broken_path = false;
+  std::optional<SteadyTime> expired_at;  ///< when it last presented an expired certificate
   /// The monitor uses a published port or a tunnel, which accepts connections on its own.
   bool is_forwarded = false;
   /// Of a member that is down: when the first sign of it appeared.

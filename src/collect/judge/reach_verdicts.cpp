@@ -15,6 +15,8 @@ namespace {
 
 // After this long, BackendBusy is a warning.
 constexpr std::chrono::seconds kBusyTooLong{10};
+// A probe may see a renewed certificate this long before the failed connection is tried again.
+constexpr std::chrono::seconds kReconnectTakes{15};
 
 std::string last_error(const std::string& reason) {
   return reason.empty() ? std::string() : fmt::format("Last error: {}.", reason);
@@ -101,8 +103,8 @@ void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
     // addressing.cpp reports endpoints without a known member.
     if (!subject.listed) continue;
     // CertificateExpiry reports that clients cannot connect, but not that the cluster has lost it.
-    if (reach.cause == Cause::kTls &&
-        has_expired_certificate(subject, context.input.observation.at.wall) &&
+    if (reach.cause == Cause::kTls && reach.expired_at &&
+        context.input.now - *reach.expired_at < kReconnectTakes &&
         !is_lost_by_peers(context.input, context.memory.members, id))
       continue;
     const auto name = context.input.name_of(subject);

@@ -217,7 +217,8 @@ void TestCluster::miss(SimMember& member, MemberFacts& facts) {
     facts.connection.since = now_;
     ++facts.connection.failures;
     facts.connection.last_error = kRefusedError;
-    facts.pulse = model::ProbeOutcome{now_, now_ + 1ms, kRefusedError};
+    facts.connection.last_error->cause = member.refusal;
+    facts.pulse = model::ProbeOutcome{now_, now_ + 1ms, facts.connection.last_error};
     return;
   }
   facts.pulse = model::ProbeOutcome{now_, now_ + 900ms, kTimeoutError};

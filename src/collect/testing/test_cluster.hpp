@@ -45,8 +45,9 @@ struct SimMember {
   double watchers = 0;
   double pending_writes = 0;
   double long_syncs = 0;
-  bool disk_stuck = false;      ///< it receives raft messages, but answers none
-  MemberId counted_inactive{};  ///< a peer that its /metrics always shows as inactive
+  bool disk_stuck = false;          ///< it receives raft messages, but answers none
+  MemberId counted_inactive{};      ///< a peer that its /metrics always shows as inactive
+  Cause refusal = Cause::kRefused;  ///< why connections fail with kDead and kRefusing
   int silent_steps = 0;
   Duration answer_time = 2ms;                     ///< of Status
   Duration read_time = 3ms;                       ///< of a linearizable read that succeeds
