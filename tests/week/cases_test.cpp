@@ -122,7 +122,7 @@ const FaultCase kFaultCases[] = {
     {"CertificateExpiresDuringASilence",
      {{1800s, kSilence, 42}, {2400s, kExpire, 21}, {6000s, kRenew, 0}},
      {"CRITICAL: the TLS certificate of s1 of shop has expired, so connections fail.",
-      "Resolved: the certificate of shop was replaced: s1 client url. It had been expired for 39 "
+      "Resolved: the TLS certificate of s1 of shop was replaced. It had been expired for 39 "
       "min."}},
     {"CertificateIsRenewedDuringASilence",
      {{600s, kSilence, 10}, {1140s, kExpire, 86}, {1146s, kRenew, 0}}},
@@ -374,12 +374,12 @@ const FaultCase kFaultCases[] = {
      {{0s, kExpire, 14}, {960s, kStop, 3}, {960s, kExpire, 68}},
      {"CRITICAL: the TLS certificate of s1 of shop expires within an hour.",
       "CRITICAL: the TLS certificate of s1 of shop has expired, so connections fail.",
-      "Resolved: the certificate of shop was replaced: s1 client url. It had been expired for 2 "
+      "Resolved: the TLS certificate of s1 of shop was replaced. It had been expired for 2 "
       "min. Not resolved: The TLS certificate of s3 of shop expires in 1 h. Not resolved: The TLS "
       "certificate of s1 of shop expires in 1 h. 1 more problem is open.",
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s3 of shop is responding again. It was down for 10 min.",
-      "Resolved: the certificate of shop was replaced: s1 client url. The warning lasted 26 min."}},
+      "Resolved: the TLS certificate of s1 of shop was replaced. The warning lasted 26 min."}},
     {"AnotherDiskIsSlowBesideAMemberThatIsDown",
      {{0s, kStop, 2},
       {1200s, kSlowDisk, 1},
@@ -507,7 +507,7 @@ const FaultCase kFaultCases[] = {
       {3180s, kReplace, 3}},
      {"CRITICAL: the TLS certificate of s1 of shop expires in 1 h.",
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: the certificate of shop was replaced: s1 client url. The warning lasted 1 min. "
+      "Resolved: the TLS certificate of s1 of shop was replaced. The warning lasted 1 min. "
       "Not resolved: s3 of shop is down.",
       "CRITICAL: the TLS certificate of s3 of shop expires within an hour.",
       "Resolved: s3 is no longer a member of shop. This problem lasted 13 min.",
@@ -515,7 +515,7 @@ const FaultCase kFaultCases[] = {
       "TLS certificate of s1 of shop expires within an hour. Not resolved: The TLS certificate of "
       "s2 of shop expires within an hour.",
       "CRITICAL: the TLS certificate of s1 of shop has expired, so connections fail.",
-      "Resolved: the certificate of shop was replaced: s1 client url. It had been expired for 8 "
+      "Resolved: the TLS certificate of s1 of shop was replaced. It had been expired for 8 "
       "min 20 s."}},
     {"ThirdMemberStopsDuringAnOutage",
      {{1200s, kStop, 3},

@@ -331,7 +331,7 @@ constexpr auto kDataClaims = std::to_array<Claim>({
      &all<&is_member, &no<&is_mostly_unused>>},
     {"The cluster {shop} was compacted", &no<kIsNotCompacted>},
     {"The CORRUPT alarm on {shop} has been cleared", &no<kHasCorruptAlarm>},
-    {"The certificate of {shop} was replaced: {s1} client url", &all<&is_member, &no<kHasExpired>>},
+    {"The TLS certificate of {s1} of {shop} was replaced", &all<&is_member, &no<kHasExpired>>},
 });
 
 }  // namespace

@@ -124,7 +124,7 @@ const OverlapCase kOverlapCases[] = {
      {"CRITICAL: the TLS certificate of s1 of shop expires within an hour.",
       "Acknowledged by ann: the TLS certificate of s1 of shop expires within an hour.",
       "CRITICAL: the TLS certificate of s1 of shop has expired, so connections fail.",
-      "Resolved: the certificate of shop was replaced: s1 client url. It had been expired for 20 "
+      "Resolved: the TLS certificate of s1 of shop was replaced. It had been expired for 20 "
       "min."}},
     {"QuorumLostWhileRequestsFail",
      &lose_quorum_while_requests_fail,

@@ -1,6 +1,8 @@
 // Rules on certificates that expire.
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "alert/rules/declare.hpp"
 #include "alert/rules/subjects.hpp"
 
@@ -48,6 +50,16 @@ void expired_certificates(const RuleInput& input, std::vector<Finding>& findings
   }
 }
 
+// The name of the cluster follows.
+std::string describe_certificate(std::string_view subject) {
+  using model::CertificateFacts;
+  if (subject == CertificateFacts::kOwn) return "This monitor's client certificate for";
+  const bool of_metrics = subject.ends_with(CertificateFacts::kMetricsUrl);
+  const auto use = of_metrics ? CertificateFacts::kMetricsUrl : CertificateFacts::kClientUrl;
+  return fmt::format("The TLS certificate of {}{} of", of_metrics ? "the metrics URL of " : "",
+                     subject.substr(0, subject.rfind(fmt::format(" {}", use))));
+}
+
 }  // namespace
 
 std::vector<Rule> certificate_rules() {
@@ -65,8 +77,8 @@ std::vector<Rule> certificate_rules() {
                    .past = {"A certificate had expired.",
                             "New connections that used it failed for {lasted}."}},
        .ended = {Condition::kMemberConnects,
-                 "The certificate of {cluster} was replaced: {subject}. It had been expired for "
-                 "{duration}."},
+                 "{subject} {cluster} was replaced. It had been expired for {duration}.",
+                 &describe_certificate},
        .next = {&renew_certificate},
        .relations = {.explains = {{.rules = {"CertificateExpiry"}},
                                   {.rules = {"CertificateExpired"}, .joins = Joins::kTogether},
@@ -83,8 +95,8 @@ std::vector<Rule> certificate_rules() {
                    .past = {"A certificate was expiring or not yet valid.",
                             "The warning lasted {lasted}."}},
        .ended = {Condition::kMemberConnects,
-                 "The certificate of {cluster} was replaced: {subject}. The warning lasted "
-                 "{duration}."},
+                 "{subject} {cluster} was replaced. The warning lasted {duration}.",
+                 &describe_certificate},
        .next = {&renew_certificate},
        .relations = {.yields_to = {"CertificateExpired"},
                      .yields_if = SameFor::kSubject,
