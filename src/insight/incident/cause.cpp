@@ -13,6 +13,7 @@
 
 #include "alert/headline/problem.hpp"
 #include "base/units.hpp"
+#include "insight/explain/evidence.hpp"
 #include "insight/explain/signals.hpp"
 #include "model/texts.hpp"
 
@@ -152,6 +153,12 @@ bool only_slows(const Occurrence& occurrence, const model::IncidentEffect& effec
          (rule->topic == alert::Topic::kFullDatabase || rule->topic == alert::Topic::kLittleSpace);
 }
 
+// Round trips and heartbeats are delayed whenever a member is lost, whatever the reason.
+bool follows_from_loss(const Occurrence& occurrence, const model::IncidentEffect& effect) {
+  const auto* const rule = alert::find_rule(effect.rule);
+  return rule != nullptr && rule->topic == alert::Topic::kLostMember && needs_diagnosis(occurrence);
+}
+
 // A cause precedes its effect, and is not the effect itself.
 bool can_be_cause(const Occurrence& occurrence, const IncidentPast& past) {
   // Values are read only once in a while, and a diagnosis needs a minute of them.
@@ -162,6 +169,7 @@ bool can_be_cause(const Occurrence& occurrence, const IncidentPast& past) {
          !is_of_monitor(occurrence) && !model::is_symptom(occurrence.cause) &&
          occurrence.event_type != "alert_firing" &&
          !is_elsewhere(occurrence, past.incident.effect) &&
+         !follows_from_loss(occurrence, past.incident.effect) &&
          !only_slows(occurrence, past.incident.effect);
 }
 
@@ -190,12 +198,13 @@ std::optional<Diagnosis> first_change_as_cause(const IncidentPast& past) {
 
 Diagnosis reported_cause(const IncidentPast& past) {
   if (!past.alert || past.alert->detail.empty()) return {};
-  // The details of these only say what was measured, or which request failed.
+  // The details of these only say what was measured, which request failed, or what is proposed.
   using enum alert::Topic;
   constexpr std::array kObserved{kLostMember,      kCutOffMember, kNetwork,
                                  kMonitorIsolated, kGrowth,       kSymptom};
   const auto* const rule = alert::find_rule(past.alert->rule);
-  if (rule != nullptr && (rule->measures() || std::ranges::count(kObserved, rule->topic) > 0))
+  if (rule != nullptr &&
+      (rule->measures() || rule->needs_answer || std::ranges::count(kObserved, rule->topic) > 0))
     return {};
   return {.kind = CauseKind::kAlert, .text = past.alert->detail, .certainty = Certainty::kCertain};
 }

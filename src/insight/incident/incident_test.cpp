@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "insight/explain/signals.hpp"
 #include "insight/incident/cause.hpp"
 #include "insight/incident/timeline.hpp"
 #include "insight/incident/times.hpp"
@@ -357,6 +358,27 @@ TEST(IncidentCause, IsReplacedOnlyByABetterOne) {
                {"nothing", starved, {}, false, false}};
   for (const auto& row : table)
     EXPECT_EQ(is_better_cause(row.later, row.earlier, row.has_ended), row.is_better) << row.name;
+}
+
+TEST(IncidentCause, IsNotTheDelayThatALostMemberCauses) {
+  const auto delay = std::ranges::find(signals(), model::CauseKind::kNetwork, &Signal::cause);
+  Scene scene;
+  RecordedSeries series{.metric = delay->metric, .member = "m1", .step = 10s, .values = {}};
+  for (int i = 0; i < 1080; ++i) series.values.push_back(i < 1030 ? 0.003 + 0.0001 * (i % 7) : 2);
+  scene.recorded.series = {series};
+  scene.incident.effect.subject = "m1";
+  scene.incident.effect.rule = "HighLatency";
+  EXPECT_EQ(scene.cause().text, "A CPU shortage or a slow network delayed m1.");
+  scene.incident.effect.rule = "MemberFlapping";
+  EXPECT_EQ(scene.cause().text, "");
+}
+
+TEST(IncidentCause, IsNotThePlanOfARepair) {
+  Scene scene;
+  scene.incident.effect = {.rule = "RepairProposed", .subject = "", .since = kOutageBegan};
+  scene.alert.emplace().rule = "RepairProposed";
+  scene.alert->detail = "Steps: defragment m1.";
+  EXPECT_EQ(scene.cause().text, "");
 }
 
 }  // namespace
