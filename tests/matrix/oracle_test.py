@@ -84,6 +84,14 @@ def all_but_check_say(answer, **check):
     return outputs(before=answer, after=answer, status=answer, top=answer["headline"]["text"], check=status() | check)
 
 
+def certificates_are_reported(*members):
+    def change(record):
+        record.faults.append(Fault("certificate", [], 170, RETURNS, None, 120))
+        for number, member in enumerate(members):
+            sends(175 + 5 * number, f"The TLS certificate of {member} expires within an hour.")(record)
+    return change
+
+
 def b_runs_for_a_moment(record):
     record.processes = [sample._replace(absent=[]) if int(sample.at) == 188 else sample for sample in record.processes]
 
@@ -142,6 +150,7 @@ WRONG = (
     ("an invisible fault without a notification", lambda r: r.faults.append(Fault("watcher", ["c"], 300, 500, "watch", 180)), "complete: the fault"),
     ("no end", lambda record: record.messages.pop(), "complete: the end of MemberUnreachable"),
     ("the same news twice", sends(190, "b of prod is down."), "quiet: .* without a new fact"),
+    ("the same certificate twice", certificates_are_reported("a", "a"), "quiet: .* without a new fact"),
     ("the same end twice", sends(260, "Resolved.", "resolved"), "quiet: the end .* without a new fact"),
     ("news after the fact", sends(400, "b restarts."), "quiet: .* although everything works"),
     ("an alert stays open", sets(open_alerts=[{"id": "2", "rule": "CrashLoop"}]), "quiet: CrashLoop is still open"),
@@ -177,6 +186,7 @@ ALSO_RIGHT = (
     ("a forecast is not an outage", shows(50, "The database is nearly full.", "When it is full, all writes fail.")),
     ("the cause is only possible", incident(likely_cause=cause("network", "possible"))),
     ("the cause is not known", incident(likely_cause=None)),
+    ("another certificate expires too", certificates_are_reported("a", "b")),
     ("the severity rises", sends(190, "b of prod is down.", severity="critical")),
     ("slowness reaches ten times the limit", both(clients_see(300, 400, seconds=1.5), very_slow_again)),
     ("check says what it has not checked", all_but_check_say(DATA_DIFFERS, not_checked=["data"])),

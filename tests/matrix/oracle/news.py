@@ -68,12 +68,15 @@ def facts(record, truth):
             merged([group[-1] for group in groups], [int(fault.ended) for fault in record.faults]))
 
 
-def steps_of(message, at, truth):
+def steps_of(message, at, record, truth):
     """To reach one of these is a fact of its own."""
     if message["severity"] == "critical":
         yield "critical"
     if any(map(is_very_slow, firing(message))) and last(TOO_LATE, at + 1) & truth.very_slow:
         yield "ten times the limit"
+    # Each member has its own certificate, which cannot be read while the member is down.
+    if any(fault.cause == "certificate" and fault.began <= at <= fault.ended for fault in record.faults):
+        yield from re.findall(r"TLS certificate of \w+", bad_news(message))
 
 
 def is_very_slow(alert):
@@ -103,7 +106,7 @@ def quiet(record, truth):
             unresolved = max(0, unresolved - 1)
             continue
         unresolved += 1
-        reached = set(steps_of(message, at, truth))
+        reached = set(steps_of(message, at, record, truth))
         # So is the first word about a member that has a fault. A repair may name it for other reasons.
         named = {member for member in unnamed if re.search(rf"\b{member}\b", message["title"]) and rules != "RepairProposed"}
         rises = bool(reached - steps or named) and len(seen) > 1
