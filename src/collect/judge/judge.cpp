@@ -97,7 +97,8 @@ bool awaits_first_proof(const CheckContext& context) {
     const auto& read = input.subjects[i].facts->linearizable_read;
     if (!input.subjects[i].voter || context.reachable_by_peers[i]) continue;
     if ((reach.undecided && !has_probes) || reach.reach == Reach::kBackendBusy) return true;
-    if (reach.reach == Reach::kSuspect && !members[i].linearizable.ok_sent) return true;
+    const bool is_late = reach.reach == Reach::kSuspect && reach.cause == Cause::kTimeout;
+    if (is_late && !members[i].linearizable.ok_sent) return true;
     const bool has_not_served =
         read ? has_failed(*read, members[i].linearizable) : !input.observation.last_health_check;
     if (reach.reach == Reach::kReachable && has_not_served) return true;
