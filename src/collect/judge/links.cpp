@@ -30,7 +30,6 @@ constexpr Duration kLastMessages = seconds(1);
 // During a shutdown, etcd refuses its clients, and then sends messages for up to this long.
 constexpr Duration kShutdownTakes = seconds(10);
 // A process that ends right after its start shows on the pages of its peers for less than this.
-// The name of a container that has started resolves again within it.
 constexpr Duration kRunsAgainAfter = seconds(30);
 // If the pages of this time do not decide, more pages do not help.
 constexpr Duration kMetricsNeededFor = seconds(20);
@@ -328,7 +327,8 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
     if (!reachable[i] && is_expected_back(*input.subjects[i].facts, reach) &&
         is_lost_by_peers(input, members, members[i].id))
       reach.lost_by_peers_at = input.now;
-    if (reach.lost_by_peers_at && input.now - *reach.lost_by_peers_at < kRunsAgainAfter)
+    const Duration patience = reach.cause == Cause::kDns ? kReconnectTakes : kRunsAgainAfter;
+    if (reach.lost_by_peers_at && input.now - *reach.lost_by_peers_at < patience)
       reachable[i] = false;
     reach.has_broken_path = reach.has_broken_path || reachable[i];
     if (reachable[i] || !reach.undecided) reach.worked_for_peers = reachable[i];

@@ -262,8 +262,9 @@ TEST(Presence, AMemberMayReturnToItsPeersFirst) {
     cluster["c"].mode = test::Mode::kRefusing;
     cluster.run(each.cut_off_for);
     EXPECT_FALSE(blames_path_after(test::Mode::kDead, 70));
-    EXPECT_EQ(blames_path_after(test::Mode::kRefusing, 25), each.cut_off_for > 0);
-    EXPECT_TRUE(blames_path_after(test::Mode::kRefusing, 30));
+    const int patience = each.cause == Cause::kDns ? 14 : 29;
+    EXPECT_EQ(blames_path_after(test::Mode::kRefusing, patience), each.cut_off_for > 0);
+    EXPECT_TRUE(blames_path_after(test::Mode::kRefusing, 15));
   }
 }
 

@@ -385,6 +385,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
     if (was_down) memory.disturbed_at = input.now + backoff;
     memory.down_since.reset();
     memory.refused_at.reset();
+    memory.expired_at.reset();
   }
 }
 

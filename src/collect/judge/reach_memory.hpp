@@ -11,6 +11,9 @@
 
 namespace etcdmon::collect {
 
+/// A probe or a peer may see that a member works this long before the monitor has reconnected.
+inline constexpr std::chrono::seconds kReconnectTakes{15};
+
 /// How a member answers (reach.cpp).
 struct ReachMemory {
   model::Reach reach = model::Reach::kUnknown;
@@ -33,7 +36,8 @@ struct ReachMemory {
   std::optional<SteadyTime> lost_by_peers_at;
   /// Since it went down, it has worked for its peers: the monitor's path to it is at fault.
   bool has_broken_path = false;
-  std::optional<SteadyTime> expired_at;  ///< when it last presented an expired certificate
+  /// Since its last answer: when it last presented an expired certificate.
+  std::optional<SteadyTime> expired_at;
   /// The monitor uses a published port or a tunnel, which accepts connections on its own.
   bool is_forwarded = false;
   /// Of a member that is down: when the first sign of it appeared.

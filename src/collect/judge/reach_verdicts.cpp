@@ -15,8 +15,6 @@ namespace {
 
 // After this long, BackendBusy is a warning.
 constexpr std::chrono::seconds kBusyTooLong{10};
-// A probe may see a renewed certificate this long before the failed connection is tried again.
-constexpr std::chrono::seconds kReconnectTakes{15};
 
 std::string last_error(const std::string& reason) {
   return reason.empty() ? std::string() : fmt::format("Last error: {}.", reason);
