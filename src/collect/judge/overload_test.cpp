@@ -175,5 +175,18 @@ TEST_F(Overload, AHangAfterARestartIsNoCrashLoop) {
   EXPECT_TRUE(cluster_.has(Check::kMemberFlapping, "b")) << cluster_.problems();
 }
 
+// Its peers lose their streams when it is killed, and again when its one new process ends.
+TEST_F(Overload, TheEndOfAHungProcessIsNoFailedStart) {
+  cluster_.counts_cut_peers_active = true;
+  run_with(Mode::kStopped, 70);
+  cluster_.kill("b");
+  cluster_.run(25);
+  EXPECT_EQ(cluster_.assessment.members[1].restarts_15m, 0U);
+  run_with(Mode::kRefusing, 12);
+  run_with(Mode::kDead, 12);
+  EXPECT_EQ(cluster_.assessment.members[1].restarts_15m, 1U);
+  EXPECT_FALSE(cluster_.has(Check::kCrashLoop, "b"));
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

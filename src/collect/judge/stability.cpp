@@ -124,11 +124,11 @@ void count_failed_starts(const model::MemberFacts& facts, SteadyTime now,
     return;
   }
   count_accepted(facts.connection, failed);
-  // Other faults than an end of its process cut streams as well.
-  const bool ends = failed.refuses || failed.accepted > 0;
+  // Streams that were lost while it hung or was cut off are no failed starts.
+  if (!failed.refuses && failed.accepted == 0) return;
   const auto by_peers =
-      count_lost_streams(facts.entry.id, *reach.down_since, members, failed.seen_by_peers);
-  const auto count = std::max(failed.accepted, ends ? by_peers : 0);
+      count_lost_streams(facts.entry.id, reach.since, members, failed.seen_by_peers);
+  const auto count = std::max(failed.accepted, by_peers);
   if (count <= failed.counted) return;
   starts.recent.insert(starts.recent.end(), count - failed.counted, now);
   failed.counted = count;
