@@ -103,6 +103,11 @@ def very_slow_again(record):
     sends(460, "Resolved.", "resolved")(record)
 
 
+def b_is_slow_first(record):
+    sends(105, "b is slow.")(record)
+    record.messages[0].body["alerts"][0]["rule"] = "MemberSlow"
+
+
 def repair_names_b_first(record):
     sends(105, "Requests fail.")(record)
     sends(110, "A repair is waiting. The free space of b is unknown.")(record)
@@ -156,6 +161,7 @@ WRONG = (
     ("an alert stays open", sets(open_alerts=[{"id": "2", "rule": "CrashLoop"}]), "quiet: CrashLoop is still open"),
     ("the state stays unknown", shows(ENDS - 1, "Status unknown.", "", healthy=None), "quiet: .* the headline is"),
     ("check disagrees", outputs(check=status()), "consistent: .* `check` says"),
+    ("the monitor misses a return", outputs(check=status(), at=RETURNS + 8, until=RETURNS + 9), "consistent: .* `check` says"),
     ("check has another cause", all_but_check_say(status(), cause=cause("disk")), "consistent: `check` has"),
     ("check hides what it has not checked", all_but_check_say(DATA_DIFFERS), "consistent: .* `check` says"),
     ("check misses what needs no history", all_but_check_say(B_IS_DOWN, not_checked=["data", "history"]), "consistent: .* `check` says"),
@@ -190,6 +196,8 @@ ALSO_RIGHT = (
     ("the severity rises", sends(190, "b of prod is down.", severity="critical")),
     ("slowness reaches ten times the limit", both(clients_see(300, 400, seconds=1.5), very_slow_again)),
     ("check says what it has not checked", all_but_check_say(DATA_DIFFERS, not_checked=["data"])),
+    ("requests to a slow member begin to fail", b_is_slow_first),
+    ("check connects first", outputs(check=status(), at=RETURNS + 2, until=RETURNS + 3)),
     ("a fault ends during a comparison", outputs(check=status(), at=RETURNS - 5, until=RETURNS + 5)),
     ("the API changes and changes back during a comparison",
      both(outputs(top="b is not responding", until=190), lambda record: record.statuses.insert(185, Seen(185, status("b is not responding.", "", False))))),

@@ -74,6 +74,9 @@ def steps_of(message, at, record, truth):
         yield "critical"
     if any(map(is_very_slow, firing(message))) and last(TOO_LATE, at + 1) & truth.very_slow:
         yield "ten times the limit"
+    if any(not is_about_slowness(alert) and last(SAME_FACT, at + 1) & truth.failing[alert["subject"]]
+           for alert in firing(message) if alert["subject"] in record.members):
+        yield "requests fail"
     # Each member has its own certificate, which cannot be read while the member is down.
     if any(fault.cause == "certificate" and fault.began <= at <= fault.ended for fault in record.faults):
         yield from re.findall(r"TLS certificate of \w+", bad_news(message))

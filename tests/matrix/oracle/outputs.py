@@ -8,6 +8,8 @@ from oracle.truth import episodes, last
 
 # Seconds by which two outputs may differ, and by which the product may differ from the clients.
 ROUNDING, MEASUREMENT = 2, 15
+# The longest pause between two of the monitor's attempts to connect.
+RECONNECT = 5
 # The headlines for which `check` would need what it lists under `not_checked`.
 NEEDS = {"data": "Members have different data", "history": "One member keeps (restarting|dropping out)",
          "links": "A link between followers is cut"}
@@ -51,6 +53,11 @@ def has_changed(at, until, record):
     return len(absent) > 1 or any(at < change < until for fault in record.faults for change in (fault.began, fault.ended))
 
 
+def has_just_returned(at, truth):
+    """Whether clients have only just reached a member again. `check` connects at once, and the monitor at its next attempt."""
+    return any(last(RECONNECT, at + 1) & seconds and int(at) + ROUNDING not in seconds for seconds in truth.unreachable.values())
+
+
 def compare_commands(comparison, record, truth):
     """Each command must agree with one of the answers that the API gave while the commands ran."""
     if judgement(comparison.before) != judgement(comparison.after):
@@ -75,7 +82,7 @@ def compare_check(comparison, api, record, truth):
         yield "`check` prints no result"
     elif is_beyond_check(check, api, at, truth):
         pass
-    elif has_changed(at, until, record):
+    elif has_changed(at, until, record) or has_just_returned(at, truth):
         pass  # the other story changed the cluster, and `check` may have seen that first
     # `check` has no history, so it may lack the notice of a healthy cluster, and a cause.
     elif state(check) != state(api) or (state(api) != "healthy" and check["headline"]["text"] != text):
