@@ -575,5 +575,16 @@ TEST(Diagnosis, SaysThatTheLastMemberOfAMajorityStillRuns) {
                   "", "QuorumLost"}});
 }
 
+TEST(Diagnosis, AMemberThatHangsRepeatedlyMayLackCpu) {
+  const auto flaps = [](Scene& scene) {
+    lose_third(scene, Reach::kHung, Cause::kTimeout);
+    scene.seen.members[2].path = {.round_trip = 1ms, .tried_at = scene.assessment.at.steady};
+    scene.verdict(model::Check::kMemberFlapping, model::Severity::kWarning, "infra3");
+    scene.assessment.verdicts.back().member = scene.assessment.members[2].id;
+  };
+  expect_causes({{"its peers have lost it", kWell, flaps, "cpu|member_down possible infra3",
+                  "enough CPU", "MemberFlapping", "infra3"}});
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

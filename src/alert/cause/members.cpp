@@ -69,8 +69,12 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
     add(CauseKind::kMemberDown, kSign, "The host of {} is down.", evidence);
     add(CauseKind::kNetwork, kSign, "The network of {} is down.", evidence);
   } else if (is_silent && patient.handshake(member) && judged.presence == model::Presence::kDown) {
-    add(CauseKind::kMemberDown, kLikely, "The etcd process on {} is frozen.",
-        "Its host responds to a TCP handshake, but etcd does not return its status or metrics");
+    const std::string evidence =
+        "Its host responds to a TCP handshake, but etcd does not return its status or metrics";
+    // A starved member answers now and then, and its peers may lose it too.
+    if (is_flapping) add(CauseKind::kCpu, kSign, "{} is not getting enough CPU.", evidence);
+    add(CauseKind::kMemberDown, is_flapping ? kSign : kLikely, "The etcd process on {} is frozen.",
+        evidence);
   }
 }
 
