@@ -96,5 +96,14 @@ TEST(Advice, FollowsTheDiagnosis) {
   }
 }
 
+TEST(Advice, AboutOneMemberYieldsToAnOutageThatOthersCause) {
+  AdvisedCluster cluster;
+  cluster.down("s1").down("s3");
+  cluster.facts.has_quorum = false;
+  for (const auto* rule : {"MemberFlapping", "MemberHung", "MemberUnreachable", "CrashLoop",
+                           "NewConnectionsFailing", "ReadFailing"})
+    EXPECT_EQ(cluster.about(rule, "s2"), cluster.about("QuorumLost", "")) << rule;
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

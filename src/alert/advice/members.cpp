@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "alert/advice/steps.hpp"
+#include "alert/rule.hpp"
 
 namespace etcdmon::alert {
 
@@ -311,6 +312,17 @@ Advice find_stopped_clients(const AdviceCase& about) {
           .command = fmt::format("ss -tn state established '( sport = :{} )'",
                                  port.empty() ? "2379" : port),
           .touches = "nothing"};
+}
+
+// The steps for one member say to leave the others alone, which is right only with a quorum.
+std::optional<Advice> end_outage(const AdviceCase& about) {
+  const auto* const rule = find_rule(about.rule);
+  if (about.facts.has_quorum != false || rule == nullptr ||
+      (rule->topic != Topic::kLostMember && rule->topic != Topic::kCutOffMember))
+    return std::nullopt;
+  const auto is_other = [&about](const AdvisedMember* voter) { return voter->id != about.member; };
+  if (std::ranges::none_of(missing_voters_of(about.facts), is_other)) return std::nullopt;
+  return start_missing_voters(about);
 }
 
 Advice start_member(const AdviceCase& about) {

@@ -24,6 +24,8 @@ std::vector<std::string> answering_urls(const AdviceFacts& facts);
 std::string etcdctl_for_all(const AdviceCase& about, Role role = Role::kReader);
 
 // members.cpp: members that are down, were never started, or cannot reach each other.
+/// The step that restores quorum, if the case is about one member while other voters are missing.
+std::optional<model::Advice> end_outage(const AdviceCase& about);
 model::Advice start_member(const AdviceCase& about);
 model::Advice look_at_hung_member(const AdviceCase& about);
 model::Advice find_crash_reason(const AdviceCase& about);
