@@ -24,7 +24,7 @@ constexpr std::chrono::minutes kSilenceCounts{2};
 void Candidate::weigh(int weight, std::string evidence) {
   points += weight;
   cause.evidence.push_back(
-      {.text = weight < 0 ? "Evidence against: " + evidence : std::move(evidence)});
+      {.text = weight < 0 ? std::string(kAgainst) + evidence : std::move(evidence)});
 }
 
 Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
@@ -83,6 +83,10 @@ std::optional<double> Patient::handshake(std::size_t i) const {
 bool Patient::was_silent(std::size_t i) const {
   const auto& at = facts(i).path.silent_at;
   return at && now() - *at < kSilenceCounts;
+}
+
+bool Patient::has_just_restarted(std::size_t i) const {
+  return judged(i).restarts_15m > 0 && now() - judged(i).since < std::chrono::minutes(1);
 }
 
 std::optional<double> Patient::round_trip(std::size_t a, std::size_t b) const {

@@ -22,6 +22,7 @@ struct Candidate {
   /// Negative points speak against the cause.
   void weigh(int weight, std::string evidence);
 };
+inline constexpr std::string_view kAgainst = "Evidence against: ";
 using Candidates = std::vector<Candidate>;
 /// `member`: its name; empty: several.
 Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
@@ -78,6 +79,8 @@ class Patient {
   std::optional<double> handshake(std::size_t i) const;
   /// Whether a handshake had no answer within the last minutes.
   bool was_silent(std::size_t i) const;
+  /// Whether the last minute's values include its start, during which any member is slow.
+  bool has_just_restarted(std::size_t i) const;
   /// Seconds of the slowest round trip between two members; nullopt: unknown.
   std::optional<double> round_trip(std::size_t a, std::size_t b) const;
   /// Seconds of its fastest link; nullopt: unknown.

@@ -28,6 +28,18 @@ std::string clause_of(const Diagnosis& cause) {
   return text;
 }
 
+// Without "against", which would not say against which of the two.
+std::vector<model::CauseEvidence> evidence_of_both(const Diagnosis& a, const Diagnosis& b) {
+  std::vector<model::CauseEvidence> all;
+  for (const auto* const cause : {&a, &b}) {
+    for (auto evidence : cause->evidence) {
+      if (evidence.text.starts_with(kAgainst)) evidence.text.erase(0, kAgainst.size());
+      if (std::ranges::count(all, evidence) == 0) all.push_back(std::move(evidence));
+    }
+  }
+  return all;
+}
+
 Diagnosis choose(Candidates candidates) {
   std::ranges::stable_sort(candidates, std::greater(), &Candidate::points);
   if (candidates.empty() || candidates.front().points < kSign) return {};
@@ -44,10 +56,7 @@ Diagnosis choose(Candidates candidates) {
   cause.text = fmt::format("Either {}, or {}.", clause_of(cause), clause_of(rival->cause));
   cause.certainty = Certainty::kPossible;
   cause.alternative = rival->cause.kind;
-  for (const auto& evidence : rival->cause.evidence) {
-    const bool is_new = std::ranges::find(cause.evidence, evidence) == cause.evidence.end();
-    if (is_new && !evidence.text.starts_with("Against")) cause.evidence.push_back(evidence);
-  }
+  cause.evidence = evidence_of_both(cause, rival->cause);
   return std::move(cause);
 }
 

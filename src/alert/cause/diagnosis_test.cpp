@@ -113,6 +113,7 @@ void expect_causes(const std::vector<CauseCase>& cases) {
     auto all = cause.text;
     for (const auto& evidence : cause.evidence) all += '\n' + evidence.text;
     EXPECT_THAT(all, testing::HasSubstr(std::string(c.says)));
+    EXPECT_THAT(all, testing::Not(testing::ContainsRegex("^Either.*Evidence against")));
   }
 }
 
@@ -384,6 +385,12 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
          s.assessment.members[1].since = s.assessment.at.steady - 10s;
        },
        "large_reads possible infra2"},
+      {"a watcher receives large values", second_is_slow,
+       [&](Scene& s) {
+         reads(12, 12)(s);
+         s.members[0].recent.client_received_bytes = s.members[1].recent.client_sent_bytes;
+       },
+       "cpu likely infra2"},
       {"large reads that slow nothing", kWell, reads(12), ""},
       {"many small reads", kWell, reads(60'000), ""},
       {"many watchers", second_is_slow, reads(12, 50'000), "cpu likely infra2"},
@@ -450,7 +457,7 @@ TEST(Diagnosis, ExplainsTheProblemOfAnAlert) {
       {"the only missing voter", kWell, lost(Reach::kUnreachable, Cause::kRefused),
        "member_down likely infra3", "", "QuorumAtRisk"},
       {"frozen", kWell, lost(Reach::kHung, Cause::kTimeout, {.round_trip = 1ms}),
-       "member_down likely infra3", "is frozen", "MemberHung", "infra3"},
+       "member_down|cpu possible infra3", "is frozen", "MemberHung", "infra3"},
       {"silent", kWell, lost(Reach::kHung, Cause::kTimeout, silent),
        "member_down|network possible infra3", "", "MemberHung", "infra3"},
       {"only the monitor is cut off", kWell,
@@ -544,14 +551,17 @@ TEST(Diagnosis, NamesAStarvedMemberThatSendsNoMetrics) {
 }
 
 TEST(Diagnosis, NeedsSeveralPagesToBlameLostPackets) {
-  const auto after = [](std::uint64_t pages) {
-    return [pages](Scene& s) {
+  const auto after = [](std::uint64_t pages, std::uint64_t restarts = 0) {
+    return [=](Scene& s) {
+      s.assessment.members[0].restarts_15m = restarts;
+      s.assessment.members[0].since = s.assessment.at.steady - 3s;
       s.seen.members[0].path.silent_at = s.assessment.at.steady - 5s;
       s.members[0].scrapes = pages;
     };
   };
   const std::vector<Times> times{{.read = 900, .metrics = 2'000}, {}, {}};
   expect_causes({{"the monitor", times, after(6), "network likely infra1"},
+                 {"a member that has just started", times, after(6, 1), "network possible infra1"},
                  {"a check", times, after(2), "network possible infra1"}});
 }
 
@@ -573,17 +583,6 @@ TEST(Diagnosis, SaysThatTheLastMemberOfAMajorityStillRuns) {
                   "QuorumLost"},
                  {"it has stopped", kWell, outage(Reach::kUnreachable, Cause::kRefused, false), "",
                   "", "QuorumLost"}});
-}
-
-TEST(Diagnosis, AMemberThatHangsRepeatedlyMayLackCpu) {
-  const auto flaps = [](Scene& scene) {
-    lose_third(scene, Reach::kHung, Cause::kTimeout);
-    scene.seen.members[2].path = {.round_trip = 1ms, .tried_at = scene.assessment.at.steady};
-    scene.verdict(model::Check::kMemberFlapping, model::Severity::kWarning, "infra3");
-    scene.assessment.verdicts.back().member = scene.assessment.members[2].id;
-  };
-  expect_causes({{"its peers have lost it", kWell, flaps, "cpu|member_down possible infra3",
-                  "enough CPU", "MemberFlapping", "infra3"}});
 }
 
 }  // namespace

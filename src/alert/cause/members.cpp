@@ -71,10 +71,9 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
   } else if (is_silent && patient.handshake(member) && judged.presence == model::Presence::kDown) {
     const std::string evidence =
         "Its host responds to a TCP handshake, but etcd does not return its status or metrics";
-    // A starved member answers now and then, and its peers may lose it too.
-    if (is_flapping) add(CauseKind::kCpu, kSign, "{} is not getting enough CPU.", evidence);
-    add(CauseKind::kMemberDown, is_flapping ? kSign : kLikely, "The etcd process on {} is frozen.",
-        evidence);
+    // The peers may lose a starved member too.
+    add(CauseKind::kMemberDown, kSign, "The etcd process on {} is frozen.", evidence);
+    add(CauseKind::kCpu, kSign, "{} is not getting enough CPU.", evidence);
   }
 }
 

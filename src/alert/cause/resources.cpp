@@ -136,6 +136,14 @@ void add_compaction(const Patient& patient, Candidates& candidates) {
   found.weigh(kExplainsOthers, patient.compare("The p90 commit latency", *commit));
 }
 
+// Bytes per second. A single watcher of all keys receives as much.
+double written_to_cluster(const Patient& patient) {
+  double bytes = 0;
+  for (std::size_t i = 0; i < patient.size(); ++i)
+    bytes += patient.recent(i).client_received_bytes.value_or(0);
+  return bytes;
+}
+
 void add_large_reads(const Patient& patient, Candidates& candidates) {
   const auto sent = patient.highest(
       kMuchSent, [&patient](std::size_t i) { return patient.recent(i).client_sent_bytes; });
@@ -155,14 +163,13 @@ void add_large_reads(const Patient& patient, Candidates& candidates) {
   if (patient.reads_slowly(sent->member) || patient.slow_answer(sent->member))
     found.weigh(kExplainsOthers, fmt::format("Small requests to {} are slow too", name));
   else
-    found.weigh(-1, fmt::format("small requests to {} are fast", name));
-  // A member that has just started is slow anyway, and its clients fill their caches.
-  const auto& member = patient.judged(sent->member);
-  if (member.restarts_15m > 0 && patient.now() - member.since < 1min)
-    found.cause.certainty = Certainty::kPossible;
+    found.weigh(-1, fmt::format("Small requests to {} are fast", name));
+  // After a restart, clients fill their caches.
+  if (patient.has_just_restarted(sent->member)) found.cause.certainty = Certainty::kPossible;
   // The same counter has the bytes of watches.
-  if (recent.events > 100 * reads)
-    found.weigh(-kExplainsOthers, fmt::format("it also sends {} events per second to watchers",
+  if (recent.events > 100 * reads ||
+      (recent.events > 0 && written_to_cluster(patient) > sent->value / 2))
+    found.weigh(-kExplainsOthers, fmt::format("It also sends {} events per second to watchers",
                                               human_number(*recent.events)));
 }
 
@@ -215,7 +222,7 @@ std::string own_delay(const Patient& patient, const Highest& answer) {
 // slow one decides the time.
 bool is_comparable(const Patient& patient, const Highest& answer) {
   constexpr std::uint64_t kPagesForConfidence = 4;
-  return (answer.next || patient.size() == 1) &&
+  return (answer.next || patient.size() == 1) && !patient.has_just_restarted(answer.member) &&
          patient.view(answer.member).scrapes >= kPagesForConfidence;
 }
 
