@@ -87,6 +87,29 @@ std::vector<store::EventLogEntry> missing_members(const IncidentPast& past) {
   return missing;
 }
 
+// `cause` is about `member`, which is one of `missing`.
+Diagnosis with_other_members(Diagnosis cause, const std::string& member,
+                             const std::vector<store::EventLogEntry>& missing) {
+  std::vector<std::string> earlier;
+  std::vector<std::string> later;
+  auto* others = &later;
+  for (const auto& event : missing) {
+    if (cause.evidence.size() < kMostEvidence)
+      cause.evidence.push_back({.text = without_full_stop(event.text), .at = event.at});
+    if (event.subject == member)
+      others = &earlier;
+    else
+      others->push_back(event.subject);
+  }
+  std::ranges::sort(earlier);
+  std::ranges::sort(later);
+  if (!earlier.empty())
+    cause.text += fmt::format(" {} had stopped responding earlier.", model::join_names(earlier));
+  if (!later.empty())
+    cause.text += fmt::format(" {} stopped responding later.", model::join_names(later));
+  return cause;
+}
+
 struct Change {
   double before = 0;
   double now = 0;
@@ -183,11 +206,13 @@ std::optional<Diagnosis> first_change_as_cause(const IncidentPast& past) {
     if (first == nullptr || occurrence.rank < first->rank) first = &occurrence;
   }
   if (first == nullptr) return std::nullopt;
-  Diagnosis cause{
-      .kind = first->cause,
-      .text = sentence_of(*first),
-      .certainty = first->event_type == kCauseFound ? Certainty::kLikely : Certainty::kPossible,
-      .evidence = {evidence_of(*first)}};
+  // No event marks the end of a diagnosis.
+  const bool is_diagnosed =
+      first->event_type == kCauseFound && first->at >= past.recorded.at - minutes(1);
+  Diagnosis cause{.kind = first->cause,
+                  .text = sentence_of(*first),
+                  .certainty = is_diagnosed ? Certainty::kLikely : Certainty::kPossible,
+                  .evidence = {evidence_of(*first)}};
   for (const auto& occurrence : occurrences) {
     if (cause.evidence.size() < kMostEvidence && occurrence.explained_by == 1 &&
         occurrence.deviation)
@@ -266,24 +291,11 @@ std::optional<Diagnosis> find_direct_cause(const IncidentPast& past) {
   } else if (!effect.subject.empty() || (missing.size() == 1 && diagnosis)) {
     // That a member stopped responding does not explain why it did.
     return diagnosis;
-  } else if (diagnosis && diagnosis->member == last.subject) {
-    cause = *std::move(diagnosis);
+  } else if (diagnosis &&
+             std::ranges::count(missing, diagnosis->member, &store::EventLogEntry::subject) > 0) {
+    return with_other_members(*diagnosis, diagnosis->member, missing);
   }
-  std::vector<std::string> earlier;
-  for (const auto& event : missing) {
-    if (cause.evidence.size() < kMostEvidence)
-      cause.evidence.push_back({.text = without_full_stop(event.text),
-                                .before = {},
-                                .now = {},
-                                .unit = {},
-                                .at = event.at});
-    if (&event != &last) earlier.push_back(event.subject);
-  }
-  if (!earlier.empty()) {
-    std::ranges::sort(earlier);
-    cause.text += fmt::format(" {} had stopped responding earlier.", model::join_names(earlier));
-  }
-  return cause;
+  return with_other_members(std::move(cause), last.subject, missing);
 }
 
 Diagnosis find_cause(const IncidentPast& past) {

@@ -173,6 +173,9 @@ TEST(IncidentCause, IsTheDiagnosisThatWasRecordedAtItsStart) {
   scene.recorded.events[0].at = kOutageBegan + 20s;
   EXPECT_EQ(scene.cause().text, "The disk of m1 is slow.");
   EXPECT_TRUE(scene.cause().is_confident());
+  scene.recorded.events[0].at = kOutageBegan - 4min;
+  EXPECT_EQ(scene.cause().text, "The disk of m1 is slow.");
+  EXPECT_FALSE(scene.cause().is_confident()) << "it may have ended since";
 }
 
 TEST(IncidentCause, OfAMemberIsNotTheDiagnosisOfAnotherOne) {
@@ -333,6 +336,10 @@ TEST(IncidentCause, SaysWhySeveralMembersStoppedResponding) {
   const auto cause = scene.cause();
   EXPECT_EQ(name_of(cause.kind), "cpu");
   EXPECT_EQ(cause.text, "m3 is not getting enough CPU. m2 had stopped responding earlier.");
+  scene.diagnosis = {
+      .kind = model::CauseKind::kCpu, .text = "m2 is not getting enough CPU.", .member = "m2"};
+  EXPECT_EQ(name_of(scene.cause().kind), "cpu");
+  EXPECT_EQ(scene.cause().text, "m2 is not getting enough CPU. m3 stopped responding later.");
   scene.diagnosis.member = "m1";
   EXPECT_EQ(name_of(scene.cause().kind), "member_down") << "m1 has not failed";
 }
