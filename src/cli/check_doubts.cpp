@@ -16,12 +16,10 @@ namespace {
 // Some seconds pass until a lost quorum is certain, or until the members have elected a new leader.
 bool is_quorum_in_doubt(const model::ClusterView& view) {
   const auto& quorum = view.assessment.quorum;
-  const bool has_leader = view.assessment.leader.leader.has_value();
   // A read that succeeded before the leader was lost proves nothing.
   const bool has_lost_leader = std::ranges::count(view.assessment.verdicts, model::Check::kNoLeader,
                                                   &model::Verdict::check) > 0;
-  if (quorum.has_quorum) return *quorum.has_quorum && has_lost_leader;
-  return quorum.available < quorum.quorum_size || !has_leader;
+  return !quorum.has_quorum || (*quorum.has_quorum && has_lost_leader);
 }
 
 // The leader has committed nothing since it reported a pending write. Reads may still succeed.
@@ -37,11 +35,16 @@ bool is_write_in_doubt(const model::ClusterView& view) {
 
 // The other members need so long to show whether a silent one works.
 constexpr std::chrono::seconds kPeersDecideWithin{7};
+// While etcd shuts down, it refuses clients but still communicates with its peers.
+constexpr std::chrono::seconds kShutdownTakes{10};
 
 bool is_member_in_doubt(const model::ClusterView& view) {
-  return std::ranges::any_of(view.assessment.members, [](const model::MemberAssessment& member) {
-    return !model::is_alive(member.reach) && member.cause == Cause::kTimeout && !member.healthy &&
-           std::chrono::steady_clock::now() - member.since < kPeersDecideWithin;
+  return std::ranges::any_of(view.assessment.members, [&view](const auto& member) {
+    if (model::is_alive(member.reach)) return false;
+    const auto lost_for = view.assessment.at.steady - member.since;
+    if (member.cause == Cause::kRefused)
+      return member.presence == model::Presence::kWorks && lost_for < kShutdownTakes;
+    return member.cause == Cause::kTimeout && !member.healthy && lost_for < kPeersDecideWithin;
   });
 }
 

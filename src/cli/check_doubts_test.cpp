@@ -51,5 +51,34 @@ TEST(CheckResult, IsTheLastFailureUntilTheMemberWorks) {
   }
 }
 
+TEST(CheckDoubts, OutlastTheShutdownOfAMember) {
+  const struct {
+    model::Presence presence;
+    int refused_for_seconds;
+    bool is_in_doubt;
+  } table[] = {{model::Presence::kWorks, 2, true},
+               {model::Presence::kWorks, 11, false},
+               {model::Presence::kDown, 2, false}};
+  for (const auto& row : table) {
+    auto view = *checked_view('w');
+    auto& member = view.assessment.members[1];
+    member.reach = model::Reach::kUnreachable;
+    member.cause = Cause::kRefused;
+    member.presence = row.presence;
+    member.since = view.assessment.at.steady - std::chrono::seconds(row.refused_for_seconds);
+    EXPECT_EQ(is_in_doubt(view), row.is_in_doubt) << row.refused_for_seconds;
+  }
+}
+
+TEST(CheckDoubts, LastUntilANewLeaderHasServedARead) {
+  auto view = *checked_view('h');
+  view.assessment.quorum.has_quorum.reset();
+  view.assessment.verdicts.push_back(
+      {.check = model::Check::kNoLeader,
+       .severity = model::Severity::kCritical,
+       .since = view.assessment.at.steady - std::chrono::minutes(1)});
+  EXPECT_TRUE(is_in_doubt(view));
+}
+
 }  // namespace
 }  // namespace etcdmon::cli
