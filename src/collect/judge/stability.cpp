@@ -96,12 +96,12 @@ void count_accepted(const model::ConnectionFacts& connection, StartMemory::Faile
 }
 
 // One that joins its peers before it ends loses a stream to each of them.
-std::uint32_t count_lost_streams(MemberId id, SteadyTime down_since,
+std::uint32_t count_lost_streams(MemberId id, SteadyTime unreachable_since,
                                  std::span<const MemberMemory> members,
                                  std::vector<LostStreams>& seen) {
   for (const auto& peer : members) {
     const auto* const link = find_peer(peer.page.peers, id);
-    if (peer.id == id || link == nullptr || peer.page.at < down_since) continue;
+    if (peer.id == id || link == nullptr || peer.page.at < unreachable_since) continue;
     auto known = std::ranges::find(seen, peer.id, &LostStreams::peer);
     if (known == seen.end() || link->disconnected_total < known->at_first) {
       if (known != seen.end()) seen.erase(known);
