@@ -3,7 +3,7 @@
 import signal
 import time
 
-from rig.waiting import poll
+from rig.waiting import poll, require
 from stories import story
 
 
@@ -32,6 +32,7 @@ def replace_without_the_product(stage, member):
 
 def replace(stage, member):
     stage.wait_for_other_story()
+    require(lambda: all(other.works() for other in stage.members if other is not member), 90, "the other members")
     with stage.fault("replacement", member):
         for attempt in (replace_with_the_product, replace_without_the_product):
             member.stop()

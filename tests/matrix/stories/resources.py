@@ -136,9 +136,11 @@ def frozen_watcher(stage):
 
 def fill_database(stage):
     """With old revisions, which a compaction frees."""
-    error = write_values(stage.deployment.leader(), 400, MEGABYTE // 4, keys=4)
-    if "space exceeded" not in str(error):
-        raise RigError(f"the database did not fill up: {error}")
+    for _ in range(5):  # another story may interrupt the writes
+        error = write_values(stage.deployment.leader(), 400, MEGABYTE // 4, keys=4)
+        if "space exceeded" in str(error):
+            return
+    raise RigError(f"the database did not fill up: {error}")
 
 
 def accepts_writes(stage):
