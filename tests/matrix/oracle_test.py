@@ -84,6 +84,10 @@ def all_but_check_say(answer, **check):
     return outputs(before=answer, after=answer, status=answer, top=answer["headline"]["text"], check=status() | check)
 
 
+def check_finds_b(reach):
+    return status() | {"members": [{"name": "b", "reach": reach}]}
+
+
 def certificates_are_reported(*members):
     def change(record):
         record.faults.append(Fault("certificate", [], 170, RETURNS, None, 120))
@@ -161,7 +165,9 @@ WRONG = (
     ("an alert stays open", sets(open_alerts=[{"id": "2", "rule": "CrashLoop"}]), "quiet: CrashLoop is still open"),
     ("the state stays unknown", shows(ENDS - 1, "Status unknown.", "", healthy=None), "quiet: .* the headline is"),
     ("check disagrees", outputs(check=status()), "consistent: .* `check` says"),
-    ("the monitor misses a return", outputs(check=status(), at=RETURNS + 8, until=RETURNS + 9), "consistent: .* `check` says"),
+    ("the monitor misses a return", outputs(check=check_finds_b("reachable"), at=RETURNS + 8, until=RETURNS + 9), "consistent: .* `check` says"),
+    ("check differs without being ahead", outputs(check=check_finds_b("hung"), at=RETURNS + 2, until=RETURNS + 3), "consistent: .* `check` says"),
+    ("lost quorum with one dead member", shows(152, "Quorum is lost.", ""), "true: .* but writes succeeded"),
     ("check has another cause", all_but_check_say(status(), cause=cause("disk")), "consistent: `check` has"),
     ("check hides what it has not checked", all_but_check_say(DATA_DIFFERS), "consistent: .* `check` says"),
     ("check misses what needs no history", all_but_check_say(B_IS_DOWN, not_checked=["data", "history"]), "consistent: .* `check` says"),
@@ -197,7 +203,8 @@ ALSO_RIGHT = (
     ("slowness reaches ten times the limit", both(clients_see(300, 400, seconds=1.5), very_slow_again)),
     ("check says what it has not checked", all_but_check_say(DATA_DIFFERS, not_checked=["data"])),
     ("requests to a slow member begin to fail", b_is_slow_first),
-    ("check connects first", outputs(check=status(), at=RETURNS + 2, until=RETURNS + 3)),
+    ("check connects first", outputs(check=check_finds_b("reachable"), at=RETURNS + 2, until=RETURNS + 3)),
+    ("the majority is gone for a moment", both(clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
     ("a fault ends during a comparison", outputs(check=status(), at=RETURNS - 5, until=RETURNS + 5)),
     ("the API changes and changes back during a comparison",
      both(outputs(top="b is not responding", until=190), lambda record: record.statuses.insert(185, Seen(185, status("b is not responding.", "", False))))),

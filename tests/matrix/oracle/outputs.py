@@ -53,9 +53,10 @@ def has_changed(at, until, record):
     return len(absent) > 1 or any(at < change < until for fault in record.faults for change in (fault.began, fault.ended))
 
 
-def has_just_returned(at, truth):
-    """Whether clients have only just reached a member again. `check` connects at once, and the monitor at its next attempt."""
-    return any(last(RECONNECT, at + 1) & seconds and int(at) + ROUNDING not in seconds for seconds in truth.unreachable.values())
+def has_connected_first(check, at, truth):
+    """Whether `check` reached a member that has only just returned. It connects at once, and the monitor at its next attempt."""
+    outages = [truth.unreachable[member["name"]] for member in check.get("members", ()) if member["reach"] == "reachable"]
+    return any(last(RECONNECT, at + 1) & seconds and int(at) + ROUNDING not in seconds for seconds in outages)
 
 
 def compare_commands(comparison, record, truth):
@@ -82,13 +83,14 @@ def compare_check(comparison, api, record, truth):
         yield "`check` prints no result"
     elif is_beyond_check(check, api, at, truth):
         pass
-    elif has_changed(at, until, record) or has_just_returned(at, truth):
+    elif has_changed(at, until, record) or has_connected_first(check, at, truth):
         pass  # the other story changed the cluster, and `check` may have seen that first
     # `check` has no history, so it may lack the notice of a healthy cluster, and a cause.
     elif state(check) != state(api) or (state(api) != "healthy" and check["headline"]["text"] != text):
         yield f'the API says "{text}" ({state(api)}), and `check` says "{check["headline"]["text"]}" ({state(check)})'
     elif cause(check) not in (None, cause(api)) and not (is_hedged(check) or is_hedged(api)):
-        yield f"`check` has the cause {cause(check)}, and the API has {cause(api) or 'none'}"
+        when = " in the first minute" * any(0 <= at - began < 60 for began in (*record.restarts, *(fault.began for fault in record.faults)))
+        yield f"`check` has the cause {cause(check)}, and the API has {cause(api) or 'none'}{when}"
 
 
 def compare_top(comparison, api):
@@ -122,7 +124,8 @@ def compare_incident(page, record, truth):
     if stated and not outages:
         yield "the incident page has an outage that no client saw"
     elif stated and max(stated - most, least - stated) > MEASUREMENT + stated / 5:
-        yield f"the incident page has an outage of {stated:.0f} s, and clients saw {most} s"
+        seen = f"at most {most}" if stated > most else f"at least {least}"
+        yield f"the incident page has an outage of {stated:.0f} s, and clients saw {seen} s"
 
 
 def check(record, truth):

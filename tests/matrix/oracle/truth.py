@@ -33,7 +33,7 @@ class Truth:
     def __init__(self, record):
         self.members = record.members
         self.failing, self.unreachable, self.absent, self.slow_at = (defaultdict(set) for _ in range(4))
-        no_writes, durations = defaultdict(set), defaultdict(list)
+        no_writes, refused, durations = defaultdict(set), defaultdict(set), defaultdict(list)
         for request in record.requests:
             # A client sends one request a second, so a result stands until the next one.
             covered = range(int(request.began), int(request.began + request.seconds) + 2)
@@ -46,6 +46,8 @@ class Truth:
                     no_writes[request.member].add(second)
                 if not request.connected:
                     self.unreachable[request.member].add(second)
+                if "refused" in request.error:
+                    refused[request.member].add(second)
         for sample in record.processes:
             for member in sample.absent:
                 self.absent[member] |= {int(sample.at), int(sample.at) + 1}
@@ -53,6 +55,9 @@ class Truth:
             if statistics.mean(taken) > SLOW:
                 self.slow_at[member].add(second)
         self.outage = set.intersection(*(no_writes[member] for member in record.members))
+        # If the majority soon returns, a write only waits.
+        self.without_majority = {second for second in set().union(*refused.values())
+                                 if 2 * sum(second in seconds for seconds in refused.values()) > len(self.members)}
         self.slow = set().union(*self.slow_at.values())
         self.very_slow = {second for (_, _, second), taken in durations.items() if statistics.mean(taken) > 10 * SLOW}
         self.slow_everywhere = set.intersection(*(self.slow_at[member] for member in record.members))
