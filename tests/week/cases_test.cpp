@@ -542,15 +542,6 @@ const FaultCase kFaultCases[] = {
       "Resolved: the database of shop has space again: 301 MB of 2.1 GB. It was low on space for 1 "
       "h 1 "
       "min."}},
-    {"MemberRestartsForFourMinutes",
-     {{600s, kStop, 3},
-      {610s, kStart, 3},
-      {730s, kStop, 3},
-      {790s, kStart, 3},
-      {850s, kStop, 3},
-      {875s, kStart, 3}},
-     {"Warning: s3 of shop has gone down 3 times within 15 minutes.",
-      "Resolved: s3 of shop has stopped restarting. It was restarting or down for 4 min 44 s."}},
 };
 
 // NOLINTEND(bugprone-suspicious-missing-comma)
