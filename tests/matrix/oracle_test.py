@@ -203,6 +203,8 @@ ALSO_RIGHT = (
     ("slowness reaches ten times the limit", both(clients_see(300, 400, seconds=1.5), very_slow_again)),
     ("check says what it has not checked", all_but_check_say(DATA_DIFFERS, not_checked=["data"])),
     ("requests to a slow member begin to fail", b_is_slow_first),
+    ("a write connects before a backup and ends after it",
+     both(clients_see(8, 9, setup=2.5), lambda record: record.keys.remove("a8"), sets(rollbacks=[(10, 50)]))),
     ("check connects first", outputs(check=check_finds_b("reachable"), at=RETURNS + 2, until=RETURNS + 3)),
     ("the majority is gone for a moment", both(clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
     ("a fault ends during a comparison", outputs(check=status(), at=RETURNS - 5, until=RETURNS + 5)),

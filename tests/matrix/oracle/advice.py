@@ -23,7 +23,7 @@ def nothing_lost(record, _):
     kept = set(record.keys)
     lost = [request for request in record.requests
             if request.key and not request.error and request.key not in kept
-            and not any(first <= request.began + request.seconds and request.began <= until for first, until in record.rollbacks)]
+            and not any(first <= request.began + request.setup + request.seconds and request.began <= until for first, until in record.rollbacks)]
     if lost:
         yield lost[0].began, f"{len(lost)} acknowledged writes are lost"
     for kind, made, remaining in (("backup", record.backups_made, record.backups), ("silence", record.silences_made, record.silences)):

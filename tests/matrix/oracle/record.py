@@ -16,6 +16,7 @@ class Request(NamedTuple):
     key: str | None    # of a write
     error: str | None
     connected: bool
+    setup: float = 0   # seconds for the connection and the login, which `seconds` omits after a success
 
 
 class Fault(NamedTuple):

@@ -111,7 +111,9 @@ class Applications:
             request()
         except Failed as failure:
             error, connected = str(failure), not isinstance(failure, NotConnected)
-        self._log.append(Request(began, time.time() - began if error else client.latency, member.name, key, error, connected))
+        total = time.time() - began
+        seconds = total if error else client.latency
+        self._log.append(Request(began, seconds, member.name, key, error, connected, total - seconds))
 
     def stop(self):
         for thread in self._threads:
