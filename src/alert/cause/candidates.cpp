@@ -23,8 +23,8 @@ constexpr std::chrono::minutes kSilenceCounts{2};
 
 void Candidate::weigh(int weight, std::string evidence) {
   points += weight;
-  cause.evidence.push_back(
-      {.text = weight < 0 ? std::string(kAgainst) + evidence : std::move(evidence)});
+  if (weight < 0) against.push_back(cause.evidence.size());
+  cause.evidence.push_back({.text = std::move(evidence)});
 }
 
 Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,

@@ -18,11 +18,11 @@ inline constexpr int kLikely = 5;
 struct Candidate {
   model::Diagnosis cause;  ///< with the highest certainty that it can have
   int points = 0;
+  std::vector<std::size_t> against{};  ///< positions in the evidence of `cause`
 
   /// Negative points speak against the cause.
   void weigh(int weight, std::string evidence);
 };
-inline constexpr std::string_view kAgainst = "Evidence against: ";
 using Candidates = std::vector<Candidate>;
 /// `member`: its name; empty: several.
 Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,

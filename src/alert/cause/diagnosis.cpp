@@ -28,16 +28,10 @@ std::string clause_of(const Diagnosis& cause) {
   return text;
 }
 
-// Without "against", which would not say against which of the two.
-std::vector<model::CauseEvidence> evidence_of_both(const Diagnosis& a, const Diagnosis& b) {
-  std::vector<model::CauseEvidence> all;
-  for (const auto* const cause : {&a, &b}) {
-    for (auto evidence : cause->evidence) {
-      if (evidence.text.starts_with(kAgainst)) evidence.text.erase(0, kAgainst.size());
-      if (std::ranges::count(all, evidence) == 0) all.push_back(std::move(evidence));
-    }
-  }
-  return all;
+Diagnosis as_only_cause(Candidate candidate) {
+  for (const auto i : candidate.against)
+    candidate.cause.evidence[i].text.insert(0, "Evidence against: ");
+  return std::move(candidate.cause);
 }
 
 Diagnosis choose(Candidates candidates) {
@@ -51,12 +45,15 @@ Diagnosis choose(Candidates candidates) {
   // Without enough evidence for the first, the second needs less.
   const int least = best.points < kLikely ? best.points - kClearLead : best.points - kClearLead + 1;
   if (rival == candidates.end() || rival->points < std::max(least, kSign - 1))
-    return std::move(best.cause);
+    return as_only_cause(std::move(best));
   auto& cause = best.cause;
   cause.text = fmt::format("Either {}, or {}.", clause_of(cause), clause_of(rival->cause));
   cause.certainty = Certainty::kPossible;
   cause.alternative = rival->cause.kind;
-  cause.evidence = evidence_of_both(cause, rival->cause);
+  // Without "against", which would not say against which of the two.
+  for (const auto& evidence : rival->cause.evidence) {
+    if (std::ranges::count(cause.evidence, evidence) == 0) cause.evidence.push_back(evidence);
+  }
   return std::move(cause);
 }
 
