@@ -255,6 +255,7 @@ Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline, CheckResul
   co_await async::sleep_until(after(300));
   // A request that has failed in the meantime may have raised a new doubt.
   co_await wait_while(cluster, is_in_doubt, deadline, result);
+  if (is_in_doubt(*cluster.view())) result.time_out();
 }
 
 // Compacting and defragmenting may free nothing: then the next step names the keys.
@@ -344,7 +345,8 @@ int check_clusters(const app::Settings& settings, const CheckOptions& options, c
   json all = json::array();
   for (std::size_t i = 0; i < checked.clusters.size(); ++i) {
     checked.results[i].add(checked.clusters[i]->view());
-    const auto& view = *checked.results[i].view();
+    const auto result = checked.results[i].view();
+    const auto& view = *result;
     if (!options.down.empty()) {
       const auto outlook = print_outlook(view, options.down, options.json_output);
       code = std::max(code, outlook.exit);

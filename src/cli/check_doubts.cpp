@@ -118,4 +118,12 @@ void CheckResult::add(std::shared_ptr<const model::ClusterView> view) {
   last_ = std::move(view);
 }
 
+std::shared_ptr<const model::ClusterView> CheckResult::view() const {
+  if (failed_) return failed_;
+  if (!has_timed_out_ || last_->assessment.healthy != true || !is_in_doubt(*last_)) return last_;
+  auto unknown = std::make_shared<model::ClusterView>(*last_);
+  unknown->assessment.healthy.reset();
+  return unknown;
+}
+
 }  // namespace etcdmon::cli

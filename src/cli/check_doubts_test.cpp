@@ -51,6 +51,19 @@ TEST(CheckResult, IsTheLastFailureUntilTheMemberWorks) {
   }
 }
 
+TEST(CheckResult, IsNotHealthyIfTheTimeEndsInDoubt) {
+  const struct {
+    char state;
+    std::optional<bool> healthy;
+  } table[] = {{'w', true}, {'l', std::nullopt}, {'b', std::nullopt}, {'h', false}};
+  for (const auto& row : table) {
+    CheckResult result;
+    result.add(checked_view(row.state));
+    result.time_out();
+    EXPECT_EQ(result.view()->assessment.healthy, row.healthy) << row.state;
+  }
+}
+
 TEST(CheckDoubts, OutlastTheShutdownOfAMember) {
   const struct {
     model::Presence presence;

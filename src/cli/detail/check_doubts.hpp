@@ -19,12 +19,15 @@ bool is_slowness_unexplained(const model::ClusterView& view);
 class CheckResult {
  public:
   void add(std::shared_ptr<const model::ClusterView> view);
+  /// The time is over. A cluster that is still in doubt is not known to be healthy.
+  void time_out() { has_timed_out_ = true; }
   /// Null before the first add().
-  std::shared_ptr<const model::ClusterView> view() const { return failed_ ? failed_ : last_; }
+  std::shared_ptr<const model::ClusterView> view() const;
 
  private:
   std::shared_ptr<const model::ClusterView> last_;
   std::shared_ptr<const model::ClusterView> failed_;  ///< all views since then were in doubt
+  bool has_timed_out_ = false;
 };
 
 }  // namespace etcdmon::cli
