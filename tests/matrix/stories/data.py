@@ -1,5 +1,6 @@
 """Data is damaged, lost and restored."""
 
+import os
 import re
 import shutil
 import signal
@@ -43,6 +44,18 @@ def paste_restore_plan(stage, backup):
         for block in step["run"]:
             # Release 0.3.0 prints only the lines.
             stage.operator.type(block["host"], block.get("script") or "\n".join(block["commands"]), changes=False)
+
+
+def fail_restores(host):
+    """All other commands work, so that the plan gets past its checks."""
+    for program in ("etcdctl", "etcdutl"):
+        path = f"/usr/local/bin/{program}"
+        if os.path.lexists(host.file(path)):
+            host.file(path).rename(host.file(f"{path}.real"))
+            host.write(path, f"""#!/bin/sh
+case "$*" in *"snapshot restore"*) echo 'Error: no space left on device' >&2; exit 1 ;; esac
+exec {path}.real "$@"
+""", 0o755)
 
 
 def write_scripts(stage, *source):
@@ -143,13 +156,12 @@ def aborted_restore(stage):
 
 @story(settings=NO_SCHEDULE)
 def failed_restore(stage):
-    """The plan is pasted block by block, and the operator misses that its first use of etcdutl fails."""
+    """The plan is pasted block by block, and the operator misses that `snapshot restore` fails."""
     backup = back_up(stage)
     stage.wait_for_other_story()
     with stage.fault("data"):
         for host in (stage.monitor.host, *(member.host for member in stage.members)):
-            for program in ("etcdctl", "etcdutl"):
-                host.write(f"/usr/local/bin/{program}", "#!/bin/sh\necho 'Error: no space left on device' >&2\nexit 1\n", 0o755)
+            fail_restores(host)
         paste_restore_plan(stage, backup)
         for member in stage.members:
             member.start()
