@@ -82,8 +82,9 @@ bool is_busy(const RuleInput& input, const Reading& reading) {
 // problem that comes and goes counts as one.
 void note_return(Alert& alert, WallTime since) {
   const auto cleared = std::exchange(alert.cleared_at, std::nullopt);
-  if (cleared && impact_of(alert.rule, alert.subject) == model::Impact::kWritesFail)
-    alert.paused += std::max<Duration>(since - *cleared, Duration(0));
+  if (!cleared || !stops_writes(alert.rule) || since <= *cleared) return;
+  alert.paused += since - *cleared;
+  alert.returned_at = since;
 }
 
 // Whether this rule found it.

@@ -28,6 +28,9 @@ struct Watched {
         book.resolve(event.alert, scene.now);
         resolved = event.alert;
       }
+      for (const auto& [id, record] : engine.state()) {
+        if (record.alert.state == model::AlertState::kFiring) book.update(record.alert, scene.now);
+      }
     }
   }
 

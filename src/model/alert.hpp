@@ -55,6 +55,7 @@ struct Alert {
   std::optional<WallTime> cleared_at{};
   /// Of an outage that returned before its alert resolved: how long writes worked in between.
   Duration paused{0};
+  std::optional<WallTime> returned_at{};  ///< of such an outage: when it last returned
 };
 /// Shared by all views between two changes of the alert.
 using AlertPtr = std::shared_ptr<const Alert>;

@@ -8,6 +8,7 @@
 #include "base/clock.hpp"
 #include "model/diagnosis.hpp"
 #include "model/headline.hpp"
+#include "model/outages.hpp"
 #include "model/verdict.hpp"
 
 namespace etcdmon::model {
@@ -68,6 +69,8 @@ struct Incident {
   std::optional<WallTime> ended_at;  ///< when the last of its alerts was resolved
   std::vector<std::string> alerts;   ///< ids, in the order in which they joined
   IncidentEffect effect{};
+  /// Also those that ended before an alert fired. nullopt: an earlier release did not save them.
+  std::optional<Outages> outages = Outages{};
   std::vector<IncidentNote> notes{};           ///< the oldest first
   std::optional<IncidentAnalysis> analysis{};  ///< nullopt: not analysed yet
 

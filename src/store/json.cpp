@@ -113,6 +113,7 @@ Json encode(const Alert& alert) {
   put(out, "firing_since", alert.firing_since);
   put(out, "resolved_at", alert.resolved_at);
   put(out, "cleared_at", alert.cleared_at);
+  put(out, "returned_at", alert.returned_at);
   if (alert.paused > Duration(0)) out["paused"] = alert.paused.count();
   return out;
 }
@@ -131,6 +132,7 @@ Alert decode_alert(const Json& from) {
   get(from, "firing_since", alert.firing_since);
   get(from, "resolved_at", alert.resolved_at);
   get(from, "cleared_at", alert.cleared_at);
+  get(from, "returned_at", alert.returned_at);
   alert.paused = Duration(from.value("paused", Duration::rep{0}));
   return alert;
 }

@@ -439,9 +439,8 @@ const FaultCase kFaultCases[] = {
     {"MemberStillHangsWhenQuorumReturns",
      {{1800s, kStop, 2}, {1800s, kHang, 1}, {2091s, kStart, 2}},
      {"CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
-      "Resolved: the cluster shop is available again. It was down for 4 min 51 s. Not resolved: s1 "
-      "of "
-      "shop is hanging: it is running, but not responding.",
+      "Resolved: the cluster shop is available again. It was down for 4 min 52 s. Not resolved: s1 "
+      "of shop is hanging: it is running, but not responding.",
       "Resolved: s1 of shop is responding again. It hung for 15 min."}},
     {"QuorumIsLostForSeconds",
      {{1200s, kStop, 2}, {1257s, kHang, 1}, {1262s, kStart, 1}},

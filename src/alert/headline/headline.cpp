@@ -483,6 +483,7 @@ Headline headline_of(const model::Incident& incident, std::span<const model::Ale
                      const ClusterView* cluster, std::span<const model::Incident* const> others) {
   if (incident.ended_at) {
     auto problem = problem_of(incident);
+    if (incident.outages) problem.without_writes = incident.outages->total(*incident.ended_at);
     if (was_affected_by(incident, others)) problem.otherwise = kOthersAffect;
     auto out = describe_end(problem, incident.effect.until.value_or(*incident.ended_at));
     out.level = incident.effect.level;
@@ -497,6 +498,11 @@ Impact impact_of(std::string_view rule, std::string_view subject) {
   const auto* const built_in = find_rule(rule);
   return level_of({.kind = kind_of(rule, subject),
                    .meaning = built_in == nullptr ? nullptr : &built_in->meaning});
+}
+
+bool stops_writes(std::string_view rule) {
+  return impact_of(rule, {}) == Impact::kWritesFail ||
+         kind_of(rule, {}) == ProblemKind::kCorruptAlarm;
 }
 
 void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {

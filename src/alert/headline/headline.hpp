@@ -30,6 +30,9 @@ model::Headline headline_of(const model::Incident& incident,
 /// whose effect is not known.
 model::Impact impact_of(std::string_view rule, std::string_view subject);
 
+/// Whether the cluster accepts no writes while the problem of this rule lasts.
+bool stops_writes(std::string_view rule);
+
 /// Adds an alert that fires to what its incident means for applications.
 void add_effect(const model::Alert& alert, model::IncidentEffect& effect);
 /// An alert of this rule has been resolved. `cleared_at`: when its problem ended.

@@ -252,7 +252,11 @@ Headline describe_recovery(const Problem& problem) {
 
 Headline describe_end(const Problem& problem, WallTime ended) {
   const auto since = problem.since.value_or(ended);
-  const auto lasted = std::max<Duration>(ended - since - problem.paused, std::chrono::seconds(1));
+  constexpr std::chrono::seconds kShortest{1};
+  const bool had_outage = problem.without_writes >= kShortest;
+  const auto lasted = had_outage && level_of(problem) == Impact::kWritesFail
+                          ? problem.without_writes
+                          : std::max<Duration>(ended - since - problem.paused, kShortest);
   Headline out{.text = past_text_of(problem),
                .impact = {},
                .tone = Tone::kOk,
@@ -265,6 +269,10 @@ Headline describe_end(const Problem& problem, WallTime ended) {
     out.impact = fit_impact(texts_of(problem.kind).past_impact,
                             past_otherwise(problem, PastMeaning{}.impact), problem, lasted);
   }
+  // Outages that end before their alert fires are noticed late, and the shortest ones not at all.
+  if (had_outage && out.level < Impact::kWritesFail)
+    out.impact = fmt::format("Applications could not write for at least {}.",
+                             exact_duration(problem.without_writes));
   if (out.impact.empty()) out.impact = fmt::format("It lasted {}.", exact_duration(lasted));
   return out;
 }

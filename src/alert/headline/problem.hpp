@@ -35,6 +35,7 @@ struct Problem {
   std::string_view otherwise = kApplicationsWork;
   /// Of all alerts of its incident, which may have had more impact than this problem.
   model::Impact worst_of_incident = model::Impact::kNone;
+  Duration without_writes{0};  ///< the total of all outages of its incident
 };
 
 /// What the name and the subject of an alert tell; the state of the cluster may tell more.

@@ -56,7 +56,7 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   auto& incident = entry.record.incident;
   const auto state = [&incident] {
     return std::tuple(incident.alerts.size(), incident.ended_at, incident.severity, incident.effect,
-                      incident.title);
+                      incident.title, incident.outages);
   };
   const auto before = state();
   auto& part = parts_[alert.id];
@@ -81,6 +81,8 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   part.hidden = alert.evidence == model::Evidence::kHidden;
   count(entry, part, true, alert.severity);
   add_effect(alert, incident.effect);
+  claim_outages(alert, incident);
+  count_outage(alert, part, incident);
   // The title is what the cause said when it was news: its later texts may describe the recovery.
   const bool is_worse = !earlier.rule.empty() && alert.severity > earlier.severity;
   const bool is_news = earlier.incident != incident.id || is_worse;
@@ -98,10 +100,52 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
     const auto& incident = entries_.at(part.incident).record.incident;
     const bool has_only_new_texts = part.fires && part.severity == alert.severity &&
                                     part.hidden == (alert.evidence == model::Evidence::kHidden) &&
-                                    !incident.effect.until;
+                                    !incident.effect.until && !stops_writes(alert.rule);
     if (has_only_new_texts) return;
   }
   put(alert, now);
+}
+
+void IncidentBook::note_pending_outage(const model::Alert& alert, Now now) {
+  const model::Outage outage{alert.pending_since, now.wall};
+  const auto same = find_same_problem(alert);
+  if (same == parts_.end()) return unclaimed_[alert.cluster].add(outage);
+  auto& incident = entries_.at(same->second.incident).record.incident;
+  auto& outages = incident.outages;
+  if (!outages || outages->ongoing_since.value_or(WallTime::max()) <= outage.since) return;
+  outages->add(outage);
+  note_change(incident.id);
+}
+
+// A member that flaps has often caused several short outages before its alert fires.
+void IncidentBook::claim_outages(const model::Alert& alert, model::Incident& incident) {
+  const auto found = unclaimed_.find(alert.cluster);
+  if (found == unclaimed_.end() || !incident.outages || alert.severity == Severity::kInfo ||
+      !belongs_to({.topic = Topic::kNoQuorum}, fact_of(alert.rule, alert.subject)))
+    return;
+  std::erase_if(found->second.ended, [&](const model::Outage& outage) {
+    if (outage.until < alert.pending_since) return false;
+    incident.outages->add(outage);
+    return true;
+  });
+  if (found->second.ended.empty()) unclaimed_.erase(found);
+}
+
+void IncidentBook::count_outage(const model::Alert& alert, Part& part, model::Incident& incident) {
+  auto& outages = incident.outages;
+  if (!outages || !stops_writes(alert.rule)) return;
+  const auto since = alert.returned_at.value_or(alert.pending_since);
+  // What was saved before a restart may have begun earlier than this alert.
+  if (outages->ongoing_since) outages->add({*outages->ongoing_since, since});
+  if (part.until) outages->add({since, *part.until});
+  part.stops_writes_since = part.until ? std::nullopt : std::optional(since);
+  outages->ongoing_since.reset();
+  for (const auto& id : incident.alerts) {
+    const auto other = parts_.find(id);
+    if (other == parts_.end() || other->second.incident != incident.id) continue;
+    if (const auto began = other->second.stops_writes_since)
+      outages->ongoing_since = std::min(*began, outages->ongoing_since.value_or(*began));
+  }
 }
 
 // The alert fires again. Its incident may have ended, or continue for another reason.
@@ -197,27 +241,35 @@ IncidentBook::Entry& IncidentBook::choose(const model::Alert& alert, Now now) {
 }
 
 // One problem is one incident, and so is one outage, whatever the relations of their rules say.
-IncidentBook::Entry* IncidentBook::with_same_problem(const model::Alert& alert) {
+IncidentBook::Parts::iterator IncidentBook::find_same_problem(const model::Alert& alert) {
   const auto fact = fact_of(alert.rule, alert.subject);
-  if (fact.topic == Topic::kOwn) return nullptr;
+  if (fact.topic == Topic::kOwn) return parts_.end();
   for (const auto& rule : catalogue()) {
     const auto ids = by_rule_.find({alert.cluster, std::string(rule.name)});
     if (ids == by_rule_.end()) continue;
     for (const auto& id : ids->second) {
-      const auto& part = parts_.at(id);
-      if (!part.fires || is_only_info(part.severity, alert) ||
-          !belongs_to(fact, fact_of(part.rule, part.subject)))
-        continue;
-      auto& entry = entries_.at(part.incident);
-      auto& cause = entry.record.incident.cause;
-      // The title must not say that one member flaps if all writes fail.
-      const bool is_outage_now = fact.topic == Topic::kNoQuorum && rule.topic == Topic::kLostMember;
-      const bool names_incident = is_outage_now || explains(alert.rule, part.rule);
-      if (cause == id && alert.rule != part.rule && names_incident) cause = alert.id;
-      return &entry;
+      const auto found = parts_.find(id);
+      const auto& part = found->second;
+      if (part.fires && !is_only_info(part.severity, alert) &&
+          belongs_to(fact, fact_of(part.rule, part.subject)))
+        return found;
     }
   }
-  return nullptr;
+  return parts_.end();
+}
+
+IncidentBook::Entry* IncidentBook::with_same_problem(const model::Alert& alert) {
+  const auto same = find_same_problem(alert);
+  if (same == parts_.end()) return nullptr;
+  const auto& [id, part] = *same;
+  auto& entry = entries_.at(part.incident);
+  auto& cause = entry.record.incident.cause;
+  // The title must not say that one member flaps if all writes fail.
+  const bool is_outage_now = fact_of(alert.rule, {}).topic == Topic::kNoQuorum &&
+                             fact_of(part.rule, {}).topic == Topic::kLostMember;
+  const bool names_incident = is_outage_now || explains(alert.rule, part.rule);
+  if (cause == id && alert.rule != part.rule && names_incident) cause = alert.id;
+  return &entry;
 }
 
 IncidentBook::Entry* IncidentBook::explained_by(const model::Alert& alert, Joins joins) {
@@ -309,6 +361,7 @@ void IncidentBook::resolve(const model::Alert& alert, Now now) {
   const auto before = incident;
   part.until = alert.cleared_at.value_or(now.wall);
   count(entry, part, false, part.severity);
+  count_outage(alert, part, incident);
   auto& effect = incident.effect;
   end_effect(alert.rule, alert.cleared_at.value_or(now.wall), effect);
   if (effect.rule == alert.rule && effect.subject == alert.subject) effect.paused += alert.paused;
@@ -323,6 +376,8 @@ void IncidentBook::end(Entry& entry, Now now) {
   auto& incident = entry.record.incident;
   if (incident.ended_at) return;
   incident.ended_at = now.wall;
+  if (auto& outages = incident.outages; outages && outages->ongoing_since)
+    outages->add({*std::exchange(outages->ongoing_since, std::nullopt), now.wall});
   note_change(incident.id);
   reopenable_.emplace(now.steady, incident.id);
 }

@@ -49,6 +49,9 @@ class IncidentBook {
   /// The same for an alert that has fired before, and usually has only a new value.
   void update(const model::Alert& alert, Now now);
   void resolve(const model::Alert& alert, Now now);
+  /// Writes have failed until now, but the alert has not fired. The time counts for the incident
+  /// that the alert would join, even if that one opens only later.
+  void note_pending_outage(const model::Alert& alert, Now now);
   /// Ids of alerts that belong to another incident since the last call: those of which the cause
   /// has ended, and that the alert of the last put() explains.
   std::vector<std::string> take_moved() { return std::exchange(moved_, {}); }
@@ -89,6 +92,7 @@ class IncidentBook {
     bool hidden = false;            ///< as Evidence::kHidden: it explains no new alert
     WallTime since{};               ///< when its condition began
     std::optional<WallTime> until;  ///< when it ended; the alert may fire for minutes more
+    std::optional<WallTime> stops_writes_since{};  ///< if it does now
   };
   struct Entry {
     IncidentRecord record;
@@ -98,6 +102,7 @@ class IncidentBook {
   using Parts = std::map<std::string, Part, std::less<>>;
 
   Entry& choose(const model::Alert& alert, Now now);
+  Parts::iterator find_same_problem(const model::Alert& alert);
   Entry* with_same_problem(const model::Alert& alert);
   Entry* explained_by(const model::Alert& alert, Joins joins);
   Entry* taken_over_by(const model::Alert& alert);
@@ -107,6 +112,8 @@ class IncidentBook {
   void take_consequences(const model::Alert& cause, Now now);
   bool has_firing_cause(const Part& effect) const;
   void count(Entry& entry, Part& part, bool fires, model::Severity severity);
+  void count_outage(const model::Alert& alert, Part& part, model::Incident& incident);
+  void claim_outages(const model::Alert& alert, model::Incident& incident);
   void end(Entry& entry, Now now);
   void forget_old(Now now);
   void note_change(const std::string& id);
@@ -117,6 +124,7 @@ class IncidentBook {
   std::map<std::pair<std::string, std::string>, std::set<std::string>> by_rule_;
   std::set<std::pair<SteadyTime, std::string>> reopenable_;  ///< have just ended; by time
   std::set<std::pair<WallTime, std::string>> ended_;         ///< for good; by time
+  std::map<std::string, model::Outages> unclaimed_;          ///< without an incident; by cluster
   std::set<std::string> changed_;
   std::vector<std::string> moved_;
   std::uint64_t version_ = 0;

@@ -57,13 +57,16 @@ std::string page_of(const model::NotifiedAlert& alert, const IncidentRecord& inc
   return is_same ? std::string() : incident.incident.key + "-2";
 }
 
-// An alert knows only its own outage. Empty unless the incident had earlier ones.
-std::string describe_total(const model::Alert& ended, const model::IncidentEffect& effect) {
-  if (fact_of(ended.rule, ended.subject).topic != Topic::kNoQuorum || effect.rule != ended.rule ||
-      !effect.until || effect.paused <= ended.paused)
+// An alert knows only its own outage. Empty unless the incident had others.
+std::string describe_total(const model::Alert& ended, const model::Incident& incident, Now now) {
+  const auto& outages = incident.outages;
+  if (fact_of(ended.rule, ended.subject).topic != Topic::kNoQuorum || !outages ||
+      outages->ongoing_since)
     return {};
-  return fmt::format(" The outages of this incident total {}.",
-                     human_duration(*effect.until - effect.since - effect.paused));
+  const auto own = ended.cleared_at.value_or(now.wall) - ended.pending_since - ended.paused;
+  const auto total = outages->total(now.wall);
+  if (outages->ended.size() < 2 || human_duration(total) == human_duration(own)) return {};
+  return fmt::format(" The outages of this incident total {}.", human_duration(total));
 }
 
 void index(const Route& route, std::map<std::string, const Route*>& routes) {
@@ -147,14 +150,17 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   if (found == firing_.end()) return;
   auto& firing = found->second;
   firing.alert.paused = alert.paused;
-  firing.alert.cleared_at = alert.cleared_at;
+  firing.alert.returned_at = alert.returned_at;
+  const bool has_same_end =
+      std::exchange(firing.alert.cleared_at, alert.cleared_at) == alert.cleared_at;
   const bool turned = std::exchange(firing.alert.evidence, alert.evidence) != alert.evidence;
   if (turned) schedule_cluster(alert.cluster, now);
   const auto shows_same = [&alert](const auto& shown) {
     return alert.value == shown.value && alert.summary == shown.summary &&
            alert.detail == shown.detail;
   };
-  if (!turned && shows_same(firing.alert) && *alert.next == *firing.alert.next) return;
+  if (!turned && has_same_end && shows_same(firing.alert) && *alert.next == *firing.alert.next)
+    return;
   incidents_.update(alert, now);
   const auto copy_texts = [&alert](auto& shown) {
     shown.summary = alert.summary;
@@ -250,7 +256,7 @@ void NotificationRouter::resolve(const std::string& alert_id, Now now) {
     const bool has_text = firing.alert.state == AlertState::kResolved;
     shown.summary = has_text ? firing.alert.summary : forgotten_text(shown.rule, shown.cluster);
     if (const auto* const record = incidents_.of(alert_id))
-      shown.summary += describe_total(firing.alert, record->incident.effect);
+      shown.summary += describe_total(firing.alert, record->incident, now);
     shown.detail = has_text ? firing.alert.detail : std::string();
     shown.next = {};
     resolve_in(key, alert_id, now);

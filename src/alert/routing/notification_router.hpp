@@ -43,6 +43,10 @@ class NotificationRouter {
   void handle(const model::AlertEvent& event, Now now);
   /// The condition of a pending alert no longer holds.
   void forget_pending(const std::string& alert_id) { pending_.erase(alert_id); }
+  /// As IncidentBook::note_pending_outage().
+  void note_pending_outage(const model::Alert& alert, Now now) {
+    incidents_.note_pending_outage(alert, now);
+  }
   /// Ends of its alerts that are not sent yet must not say that it works.
   void note_removed_member(const std::string& cluster, MemberId member);
   /// New values and texts of an alert that fires, for later messages.

@@ -54,6 +54,8 @@ struct RouterScene {
   }
   void resolve(const std::string& rule, const std::string& subject = "infra1") {
     auto found = alert(rule, subject);
+    if (const auto* const known = router.find_firing(found.id))
+      found.pending_since = known->pending_since;
     found.state = model::AlertState::kResolved;
     found.resolved_at = now.wall;
     router.handle({model::AlertEvent::What::kResolved, found, now.wall}, now);

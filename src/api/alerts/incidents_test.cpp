@@ -168,6 +168,7 @@ TEST_F(IncidentsTest, HaveTheSameTimesInTheListAndOnTheirPage) {
   const auto began = incident.started_at - 1min;
   incident.began_at = began;
   incident.effect = {.rule = "QuorumLost", .since = began + 5min, .until = began + 7min};
+  incident.outages->add({began + 5min, began + 7min});
   incident.notes = {{.at = began + 70s, .by = "ann", .text = {}, .acknowledges = true}};
   service.alerts.restore({.incidents = {{.incident = incident}}}, clock.now());
   service.sent = {{.channel = "slack", .at = began + 61s, .outcome = "delivered"}};

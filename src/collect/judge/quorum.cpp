@@ -315,6 +315,8 @@ void report_quorum(const CheckContext& context, VerdictCollector& verdicts) {
   if (!missing.empty()) detail += fmt::format(" Missing: {}.", join_names(missing));
   auto since = start_of_outage(context);
   if (commits.waiting) since = std::min(since, commits.waiting->since);
+  // NoLeader reports the same outage, and must not state another duration.
+  since = std::min(since, context.memory.leader.leaderless_since.value_or(since));
   verdicts.add({Check::kQuorumLost,
                 Severity::kCritical,
                 {},

@@ -315,15 +315,17 @@ TEST(IncidentTimes, AreMeasuredFromTheFirstSign) {
 
 TEST(TimeWithoutWrites, IsMeasuredOnlyForOutages) {
   auto incident = quorum_lost();
+  incident.outages->ongoing_since = kOutageBegan;
   EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, 5min);
-  incident.effect.paused = 1min;
-  incident.effect.until = kOutageBegan + 4min;
+  incident.outages = {
+      .ended = {{kOutageBegan, kOutageBegan + 1min}, {kOutageBegan + 2min, kOutageBegan + 4min}}};
   EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, 3min);
-  incident.effect = {.rule = "HighLatency", .since = kOutageBegan};
+  incident.outages = model::Outages{};
   EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, 0s);
   incident.effect.rule = "MonitorIsolated";
   EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, std::nullopt);
-  incident.effect.rule.clear();
+  incident = quorum_lost();
+  incident.outages.reset();
   EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, std::nullopt);
 }
 

@@ -3,27 +3,16 @@
 #include <algorithm>
 
 #include "alert/headline/headline.hpp"
-#include "alert/headline/problem.hpp"
 
 namespace etcdmon::insight {
 
 namespace {
 
 std::optional<Duration> time_without_writes(const model::Incident& incident, WallTime now) {
-  const auto& effect = incident.effect;
-  // Release 0.2.0 did not save the effect. A monitor that reaches no member knows nothing.
-  if (effect.rule.empty() || effect.rule == name_of(model::Check::kMonitorIsolated))
+  // A monitor that reaches no member knows nothing.
+  if (!incident.outages || incident.effect.rule == name_of(model::Check::kMonitorIsolated))
     return std::nullopt;
-  const bool is_outage =
-      alert::impact_of(effect.rule, effect.subject) == model::Impact::kWritesFail ||
-      alert::kind_of(effect.rule, effect.subject) == alert::ProblemKind::kCorruptAlarm;
-  if (!is_outage) {
-    // Another alert of the incident stopped writes, but not when.
-    if (effect.level == model::Impact::kWritesFail) return std::nullopt;
-    return Duration{0};
-  }
-  const auto until = effect.until.value_or(incident.ended_at.value_or(now));
-  return std::max(Duration{0}, until - effect.since - effect.paused);
+  return incident.outages->total(incident.ended_at.value_or(now));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "alert/routing/monitor_routes.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "notify/pending_outages.hpp"
 #include "notify/sending/alert_records.hpp"
 #include "store/json.hpp"
 #include "store/run_marks.hpp"
@@ -214,6 +215,7 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
                                               const alert::EngineState& state) {
   const auto now = clock_.now();
   auto& saved = saved_[cluster];
+  note_pending_outages(state, now, router_);
   // Pending alerts disappear without an event.
   if (!events.empty() || saved.ids.size() != state.size() || has_turned(state)) {
     store::Change change;

@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "alert/headline/headline.hpp"
 #include "async/task_scope.hpp"
 #include "async/testing/run.hpp"
 #include "notify/sending/alert_records.hpp"
@@ -234,6 +235,76 @@ TEST_F(AlertNotifierTest, ThePauseOfTheMonitorIsNoEvidenceForAPendingAlert) {
     const auto& record = alerts.begin()->second;
     EXPECT_EQ(now.steady - record.last_found, row.unseen) << row.name;
     EXPECT_EQ(now.steady - record.pending_since, 30min) << row.name;
+  }
+}
+
+// One character for each second. '.': the problem is not found; 'p': its alert is pending;
+// 'F': it fires; 'r': it was pending before a restart, and has not been found since.
+void play_second(const char* rule, char now, const StoppedClock& clock, alert::EngineState& state,
+                 std::vector<model::AlertEvent>& events) {
+  using enum model::AlertState;
+  if (now == '.') {
+    auto gone = state.extract(rule);
+    if (!gone || gone.mapped().alert.state != kFiring) return;
+    gone.mapped().alert.state = kResolved;
+    events.push_back({model::AlertEvent::What::kResolved, gone.mapped().alert, clock.time.wall});
+    return;
+  }
+  const auto [found, is_new] = state.try_emplace(rule);
+  auto& alert = found->second.alert;
+  if (is_new) {
+    alert.id = alert.rule = rule;
+    alert.cluster = "prod";
+    alert.subject = alert::scope_of(rule) == alert::Scope::kCluster ? "" : "s2";
+    alert.pending_since = clock.time.wall;
+  }
+  found->second.remembered = now == 'r';
+  const auto before = std::exchange(alert.state, now == 'F' ? kFiring : kPending);
+  if (is_new || before != alert.state)
+    events.push_back({model::AlertEvent::What::kFiring, alert, clock.time.wall});
+}
+
+TEST(AlertNotifier, AnIncidentCountsOutagesThatEndBeforeTheirAlertFires) {
+  const struct {
+    const char* name;
+    std::string_view flapping;
+    std::string_view no_leader;
+    std::string_view quorum_lost;
+    const char* impact;
+  } rows[] = {
+      {"no outage", "pppFFFFFFFFFFFFFFFF.", "....................", "....................",
+       "Requests to it failed"},
+      {"during the incident", "FFFFFFFFFFFFFFFFFFF.", "..pppp....ppp.......",
+       "....................", "write for at least 5 s"},
+      {"before it opens", "ppppppppppppppppFFF.", "..pppp....ppp.......", "....................",
+       "write for at least 5 s"},
+      {"before its problem", "........ppppppppFFF.", "..pppp....ppp.......", "....................",
+       "write for at least 2 s"},
+      {"seen by two rules", "FFFFFFFFFFFFFFFFFFF.", "..pppp..............", "...pppp.............",
+       "write for at least 4 s"},
+      {"beside a long one", "FFFFFFFFFFFFFFFFFFF.", "..pppp..ppppppppp...", "........ppppFFFFF...",
+       "could not write for 12 s"},
+      {"not while unobserved", "FFFFFFFFFFFFFFFFFFF.", "..pppprrrrrrrr......",
+       "....................", "write for at least 3 s"},
+  };
+  for (const auto& row : rows) {
+    StoppedClock clock;
+    AlertNotifier notifier([](const store::Change&) {}, clock, {});
+    alert::EngineState state;
+    for (std::size_t second = 0; second < row.flapping.size(); ++second) {
+      std::vector<model::AlertEvent> events;
+      play_second("MemberFlapping", row.flapping[second], clock, state, events);
+      play_second("NoLeader", row.no_leader[second], clock, state, events);
+      play_second("QuorumLost", row.quorum_lost[second], clock, state, events);
+      notifier.handle_step("prod", events, state);
+      clock.time.steady += 1s;
+      clock.time.wall += 1s;
+    }
+    const auto incidents = notifier.router().incidents().all();
+    ASSERT_EQ(incidents.size(), 1U) << row.name;
+    EXPECT_THAT(alert::headline_of(*incidents[0], {}, nullptr).impact,
+                testing::HasSubstr(row.impact))
+        << row.name;
   }
 }
 

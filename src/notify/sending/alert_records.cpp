@@ -202,6 +202,40 @@ model::IncidentEffect decode_effect(const Json& json) {
   return effect;
 }
 
+Json encode(const model::Outages& outages) {
+  Json ended = Json::array();
+  for (const auto& outage : outages.ended)
+    ended.push_back(Json::array({count_of(outage.since), count_of(outage.until)}));
+  Json json{{"ended", std::move(ended)}};
+  if (outages.ongoing_since) json["ongoing_since"] = count_of(*outages.ongoing_since);
+  return json;
+}
+
+model::Outages decode_outages(const Json& json) {
+  model::Outages outages;
+  for (const auto& outage : json.at("ended"))
+    outages.add({time_of(outage.at(0)), time_of(outage.at(1))});
+  if (const auto found = json.find("ongoing_since"); found != json.end())
+    outages.ongoing_since = time_of(*found);
+  return outages;
+}
+
+// Release 0.3.0 saved only the times of the problem that decides the headline, and 0.2.0 none.
+std::optional<model::Outages> outages_by_effect(const model::Incident& incident) {
+  const auto& effect = incident.effect;
+  model::Outages outages;
+  if (!alert::stops_writes(effect.rule)) {
+    const bool is_known = !effect.rule.empty() && effect.level != model::Impact::kWritesFail;
+    return is_known ? std::optional(outages) : std::nullopt;
+  }
+  const auto since = effect.since + effect.paused;
+  if (const auto until = effect.until ? effect.until : incident.ended_at)
+    outages.add({since, *until});
+  else
+    outages.ongoing_since = since;
+  return outages;
+}
+
 Json encode(const model::IncidentNote& note) {
   Json json{{"at", count_of(note.at)}, {"by", note.by}, {"text", note.text}};
   if (note.acknowledges) json["acknowledges"] = true;
@@ -359,6 +393,7 @@ store::Record record_of(const alert::IncidentRecord& record) {
             {"effect", encode(incident.effect)},
             {"opened_by", record.opened_by}};
   if (incident.began_at) json["began_at"] = count_of(*incident.began_at);
+  if (incident.outages) json["outages"] = encode(*incident.outages);
   if (!incident.notes.empty()) {
     auto& notes = json["notes"] = Json::array();
     for (const auto& note : incident.notes) notes.push_back(encode(note));
@@ -442,6 +477,9 @@ Result<alert::IncidentRecord> parse_incident(const store::Record& record) {
     // Release 0.2.0 did not save it.
     if (const auto found = json.find("effect"); found != json.end())
       incident.effect = decode_effect(*found);
+    const auto outages = json.find("outages");
+    incident.outages =
+        outages == json.end() ? outages_by_effect(incident) : decode_outages(*outages);
     for (const auto& note : json.value("notes", Json::array()))
       incident.notes.push_back(decode_note(note));
     if (const auto found = json.find("analysis"); found != json.end())

@@ -177,6 +177,7 @@ TEST(IncidentRecord, IsReadAsItWasWritten) {
                               .since = kThen.wall,
                               .until = kLater.wall,
                               .paused = 1min},
+                   .outages = model::Outages{{{kThen.wall, kThen.wall + 4s}}, kThen.wall + 9s},
                    .notes = {{.at = kThen.wall, .by = "ann", .text = "on it", .acknowledges = true},
                              {kLater.wall, "ben", "done"}},
                    .analysis = analysis()},
@@ -185,6 +186,37 @@ TEST(IncidentRecord, IsReadAsItWasWritten) {
   ASSERT_TRUE(read) << read.error().message;
   EXPECT_EQ(read->incident, incident.incident);
   EXPECT_EQ(read->opened_by, incident.opened_by);
+}
+
+TEST(IncidentRecord, OfAnEarlierReleaseHasTheOutageOfItsHeadline) {
+  using enum model::Impact;
+  const auto began = kThen.wall;
+  const struct {
+    const char* name;
+    model::IncidentEffect effect;
+    std::optional<Duration> without_writes;
+  } rows[] = {
+      {"ongoing", {.level = kWritesFail, .rule = "QuorumLost", .since = began}, 5min},
+      {"ended, with a pause",
+       {.level = kWritesFail,
+        .rule = "AlarmNospace",
+        .since = began,
+        .until = began + 4min,
+        .paused = 1min},
+       3min},
+      {"no outage", {.level = kSlow, .rule = "HighLatency", .since = began}, 0s},
+      {"of another alert", {.level = kWritesFail, .rule = "HighLatency", .since = began}, {}},
+      {"release 0.2.0", {}, {}},
+  };
+  for (const auto& row : rows) {
+    const auto read = parse_incident(record_of(
+        alert::IncidentRecord{.incident = {.effect = row.effect, .outages = std::nullopt}}));
+    ASSERT_TRUE(read) << row.name;
+    const auto& outages = read->incident.outages;
+    EXPECT_EQ(outages ? std::optional(outages->total(began + 5min)) : std::nullopt,
+              row.without_writes)
+        << row.name;
+  }
 }
 
 TEST(AcknowledgementRecord, IsReadAsItWasWritten) {

@@ -115,15 +115,20 @@ def compare_incident(page, record, truth):
     began, ended = seconds_of(row["started_at"]), seconds_of(page["ended_at"])
     if row["resolved_after_seconds"] is None or abs(began + row["resolved_after_seconds"] - ended) > ROUNDING:
         yield "the report and the incident page have different ends"
+    if page["unavailable_seconds"] is not None:
+        yield from compare_outage(page, record, truth)
+
+
+def compare_outage(page, record, truth):
     stated = page["unavailable_seconds"]
-    outages = [episode for episode in episodes(truth.outage, 2) if is_during(episode, page, record)]
     # An outage during two incidents may count for either.
     others = [other for other in record.incidents if other is not page and other["unavailable_seconds"]]
-    own = [episode for episode in outages if not any(is_during(episode, other, record) for other in others)]
-    least, most = sum(map(len, own)), sum(map(len, outages))
-    if stated and not outages:
+    least = sum(len(episode) for episode in episodes(truth.outage, 2)
+                if is_during(episode, page, record) and not any(is_during(episode, other, record) for other in others))
+    most = sum(len(episode) for episode in episodes(truth.standstill, 2) if is_during(episode, page, record))
+    if stated and not most:
         yield "the incident page has an outage that no client saw"
-    elif stated and max(stated - most, least - stated) > MEASUREMENT + stated / 5:
+    elif max(stated - most, least - stated) > MEASUREMENT + stated / 5:
         seen = f"at most {most}" if stated > most else f"at least {least}"
         yield f"the incident page has an outage of {stated:.0f} s, and clients saw {seen} s"
 

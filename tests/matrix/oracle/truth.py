@@ -33,10 +33,12 @@ class Truth:
     def __init__(self, record):
         self.members = record.members
         self.failing, self.unreachable, self.absent, self.slow_at = (defaultdict(set) for _ in range(4))
-        no_writes, refused, durations = defaultdict(set), defaultdict(set), defaultdict(list)
+        no_writes, waiting, refused, durations = defaultdict(set), defaultdict(set), defaultdict(set), defaultdict(list)
         for request in record.requests:
             # A client sends one request a second, so a result stands until the next one.
             covered = range(int(request.began), int(request.began + request.seconds) + 2)
+            if request.key and request.seconds > 10 * SLOW:
+                waiting[request.member].update(covered)
             for second in covered:
                 if not request.error:
                     durations[request.member, request.key is None, second].append(request.seconds)
@@ -55,7 +57,8 @@ class Truth:
             if statistics.mean(taken) > SLOW:
                 self.slow_at[member].add(second)
         self.outage = set.intersection(*(no_writes[member] for member in record.members))
-        # If the majority soon returns, a write only waits.
+        # If the outage is shorter than its timeout, a write only waits.
+        self.standstill = set.intersection(*(no_writes[member] | waiting[member] for member in record.members))
         self.without_majority = {second for second in set().union(*refused.values())
                                  if 2 * sum(second in seconds for seconds in refused.values()) > len(self.members)}
         self.slow = set().union(*self.slow_at.values())
