@@ -79,8 +79,9 @@ std::optional<alert::Filling> describe_filling(const etcd::LargestPrefix& found,
 }
 
 alert::Filling describe_last_writes(const alert::RapidGrowth& writes) {
+  const std::string_view keys = writes.prefix.empty() ? alert::kKeysWithoutPrefix : writes.prefix;
   return {.last_writes = printable_line(
-              fmt::format("Most of the recent writes went to {}{}{}{}{}.", writes.prefix,
+              fmt::format("Most of the recent writes went to {}{}{}{}{}.", keys,
                           writes.name_space.empty() ? "" : " in the namespace ", writes.name_space,
                           writes.writer.empty() ? "" : ", from ", writes.writer))};
 }

@@ -28,7 +28,7 @@ std::string size_text(double bytes) {
 std::string content_of(std::string_view prefix) {
   auto resource = kubernetes_resource(prefix);
   if (!resource.empty()) return printable_line(resource);
-  if (prefix.empty()) return "keys without a slash";
+  if (prefix.empty()) return std::string(kKeysWithoutPrefix);
   return fmt::format("keys under {}", printable_line(prefix));
 }
 

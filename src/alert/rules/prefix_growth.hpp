@@ -12,6 +12,9 @@
 
 namespace etcdmon::alert {
 
+/// The name of the empty prefix in a sentence.
+inline constexpr std::string_view kKeysWithoutPrefix = "keys without a slash";
+
 /// How fast the keys with a prefix grow.
 struct PrefixGrowth {
   std::string prefix{};
