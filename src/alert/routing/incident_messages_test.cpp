@@ -471,6 +471,22 @@ TEST(IncidentMessages, AConsequenceFadesWithAnyDedupWindow) {
   }
 }
 
+// Chats show an acknowledgement without a sound, and it says that somebody knows the problem.
+TEST(IncidentMessages, ANewFactOfAnAcknowledgedIncidentIsNoAcknowledgement) {
+  auto options = to_slack();
+  options.root.routes = {
+      {.name = "root/page", .matchers = matching({"severity=critical"}), .channels = {"pager"}}};
+  RouterScene scene(options);
+  const auto paged = scene.fire("etcdGRPCRequestsSlow", "a", Severity::kCritical);
+  scene.run(1min);
+  ASSERT_TRUE(
+      scene.router.acknowledge({.alert_id = paged, .by = "ann", .at = scene.now.wall}, scene.now));
+  scene.run(1min);
+  scene.fire("HighLatency", "a");
+  ASSERT_THAT(scene.step(), ElementsAre(testing::StartsWith("slack firing")));
+  EXPECT_EQ(scene.last.notifications[0].reason, "ann is working on it");
+}
+
 // The second end waits until it lasts, so readers learn of the third outage only from the total.
 TEST(IncidentMessages, TheEndOfARepeatedOutageHasTheTotal) {
   RouterScene scene;

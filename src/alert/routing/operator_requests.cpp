@@ -15,6 +15,13 @@ namespace {
 // A person who acknowledges several alerts causes one message.
 constexpr std::chrono::seconds kMoreAcknowledgements{5};
 
+// Whether the alert says more than its user can have seen: it is more severe, or fired later.
+bool exceeds(const model::Alert* alert, const Acknowledgement& acknowledgement) {
+  return alert != nullptr &&
+         (alert->severity > acknowledgement.severity.value_or(alert->severity) ||
+          alert->firing_since.value_or(alert->pending_since) > acknowledgement.at);
+}
+
 }  // namespace
 
 void NotificationRouter::schedule_matching(const Silence& silence, Now now) {
@@ -117,9 +124,10 @@ void NotificationRouter::add_acknowledgements(const NotificationGroup& group, No
            is_same_problem(fact_of(alert.rule, alert.subject), fact_of(entry.alert)));
       if ((other != id && !is_covered) || entry.alert.resolved) continue;
       auto& context = contexts.at(other);
-      if (!context.acknowledged_by || other == id) context.acknowledged_by = acknowledgement.by;
-      context.is_worse_than_acknowledged =
-          acknowledgement.severity && entry.alert.severity > *acknowledgement.severity;
+      if (!context.acknowledged_by || other == id) {
+        context.acknowledged_by = acknowledgement.by;
+        context.is_worse_than_acknowledged = exceeds(find_firing(other), acknowledgement);
+      }
       auto& ends = context.acknowledgement_ends;
       if (const auto& until = acknowledgement.until) ends = std::min(ends.value_or(*until), *until);
     }
