@@ -75,7 +75,7 @@ const FaultCase kFaultCases[] = {
       "Warning: s3 of shop is hanging: it is running, but not responding. The cluster still works, "
       "but stops "
       "if one more member fails.",
-      "Resolved: s3 of shop is responding again. It hung for 10 min."}},
+      "Resolved: s3 of shop is responding again. It was unresponsive for 10 min."}},
     {"QuorumLost",
      {{0s, kStop, 3}, {0s, kStop, 1}},
      {"CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
@@ -110,7 +110,7 @@ const FaultCase kFaultCases[] = {
       "but stops "
       "if one more member fails.",
       "CRITICAL: the database of shop is full, so etcd refuses all writes.",
-      "Resolved: s2 of shop is responding again. It hung for 13 min.",
+      "Resolved: s2 of shop is responding again. It was unresponsive for 13 min.",
       "Resolved: the cluster shop accepts writes again. It refused them for 10 min."}},
     {"DatabaseFullAndQuorumLost",
      {{600s, kFill, 100}, {600s, kHang, 3}, {840s, kHang, 1}},
@@ -196,7 +196,8 @@ const FaultCase kFaultCases[] = {
       {1125s, kHang, 1}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
       "Warning: s1 of shop is hanging: it is running, but not responding.",
-      "Resolved: s1 of shop is responding again. It hung for 10 min. Not resolved: The database of "
+      "Resolved: s1 of shop is responding again. It was unresponsive for 10 min. Not resolved: The "
+      "database of "
       "shop "
       "is full, so etcd refuses all writes.",
       "Resolved: the cluster shop accepts writes again. It refused them for 29 min."}},
@@ -207,7 +208,7 @@ const FaultCase kFaultCases[] = {
       "Warning: s1 of shop is hanging: it is running, but not responding. The cluster still works, "
       "but stops "
       "if one more member fails.",
-      "Resolved: s1 of shop is responding again. It hung for 10 min."}},
+      "Resolved: s1 of shop is responding again. It was unresponsive for 10 min."}},
     {"SlowMemberRestartsBesideAMemberThatIsDown",
      {{600s, kStop, 2},
       {2400s, kSlowDisk, 1},
@@ -233,7 +234,8 @@ const FaultCase kFaultCases[] = {
       "but stops "
       "if one more member fails.",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: s3 of shop is responding again. It hung for 10 min. Not resolved: The disk of s1 "
+      "Resolved: s3 of shop is responding again. It was unresponsive for 10 min. Not resolved: The "
+      "disk of s1 "
       "of "
       "shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 20 min."}},
@@ -255,7 +257,7 @@ const FaultCase kFaultCases[] = {
      {"Warning: s3 of shop is hanging: it is running, but not responding. The cluster still works, "
       "but stops "
       "if one more member fails.",
-      "Resolved: s3 of shop is responding again. It hung for 10 min.",
+      "Resolved: s3 of shop is responding again. It was unresponsive for 10 min.",
       "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s1 of shop is responding again. It was down for 10 min."}},
     {"SlowDiskWhileRequestsFail",
@@ -441,7 +443,7 @@ const FaultCase kFaultCases[] = {
      {"CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
       "Resolved: the cluster shop is available again. It was down for 4 min 52 s. Not resolved: s1 "
       "of shop is hanging: it is running, but not responding.",
-      "Resolved: s1 of shop is responding again. It hung for 15 min."}},
+      "Resolved: s1 of shop is responding again. It was unresponsive for 15 min."}},
     {"QuorumIsLostForSeconds",
      {{1200s, kStop, 2}, {1257s, kHang, 1}, {1262s, kStart, 1}},
      {"Warning: s2 of shop is down.",
@@ -468,7 +470,7 @@ const FaultCase kFaultCases[] = {
       "if one more member fails.",
       "Warning: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: s1 of shop is responding again. It hung for 32 min."}},
+      "Resolved: s1 of shop is responding again. It was unresponsive for 32 min."}},
     {"MemberStopsAgainDuringLeaderChanges",
      {{2400s, kStop, 3},
       {2400s, kElect, 2},
@@ -525,7 +527,8 @@ const FaultCase kFaultCases[] = {
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
       "CRITICAL: s2 of shop is down.",
-      "Resolved: s1 of shop is responding again. It hung for 17 min. Not resolved: The cluster "
+      "Resolved: s1 of shop is responding again. It was unresponsive for 17 min. Not resolved: The "
+      "cluster "
       "shop is "
       "down: only 1 of its 3 members is up, and 2 are needed. Not resolved: s2 of shop is down. 1 "
       "more problem is open.",

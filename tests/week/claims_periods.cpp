@@ -220,7 +220,7 @@ constexpr auto kPeriodClaims = std::to_array<Claim>({
     {"The alert lasted {10 min}", &is_this_old},
     {"The outages of this incident total {10 min}", &outages_total},
     {"This monitor could not reach it for {10 min}", &lasted<kDown, kHung>},
-    {"It hung for {10 min}", &lasted<kHung>},
+    {"It was unresponsive for {10 min}", &lasted<kHung>},
     {"Its database was busy for {10 min}", &lasted<kHung>},
     {"It was missing for {10 min}", &lasted<kUnstarted>},
     {"It was restarting or down for {2 min}", &kept_restarting},

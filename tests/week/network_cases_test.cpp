@@ -25,7 +25,7 @@ const FaultCase kNetworkCases[] = {
       "CRITICAL: the cluster shop has no leader, so writes fail.",
       "Resolved: the cluster shop has a leader again. It had none for 58 min. Not resolved: s1 of "
       "shop is hanging: it is running, but not responding.",
-      "Resolved: s1 of shop is responding again. It hung for 1 h 11 min."}},
+      "Resolved: s1 of shop is responding again. It was unresponsive for 1 h 11 min."}},
     {"MemberStopsWhenALinkReturns",
      {{1800s, kCutLink, 3}, {2400s, kHealNetwork, 0}, {2400s, kStop, 2}},
      {"Warning: Network fault in shop: s1 and s3 cannot reach each other. The cluster still works, "

@@ -42,7 +42,7 @@ std::vector<Rule> member_rules() {
        .topic = Topic::kLostMember,
        .meaning = {.problem = ProblemKind::kMemberNotServing},
        .ended = {Condition::kMemberWorks,
-                 "{subject} of {cluster} is responding again. It hung for {duration}."},
+                 "{subject} of {cluster} is responding again. It was unresponsive for {duration}."},
        .next = {&look_at_hung_member},
        .chart = only(Metric::kUp),
        .relations = {.sign = Sign::kMissing,

@@ -23,7 +23,7 @@ CLAIMS = (
      lambda truth, window, member: not window & truth.failing[member], "{member} served its clients"),
     (r"Requests to [^.]*\b{member}\b[^.]* have been slow or failing",
      lambda truth, window, member: not window & (truth.failing[member] | truth.slow_at[member]), "{member} served its clients quickly"),
-    (r"\b{member} of \w+ is responding again\. It (was down|hung)",
+    (r"\b{member} of \w+ is responding again\. It was (down|unresponsive)",
      lambda truth, window, member: not any(second < max(window) for second in truth.failing[member]), "{member} had served its clients"),
     (r"monitor cannot reach [^.]*\b{member}\b[^.]*\. The other members can reach|\b{member} is up: its peers can reach it",
      lambda truth, window, member: window <= truth.absent[member], "{member} had no process"),
