@@ -19,6 +19,7 @@ downgrade     earlier releases read what today's program has stored
 repairs       every repair of real clusters, on etcd 3.4 to 3.7
 faults        repairs during random faults
 explain       the diagnosis of real incidents
+on-call       the notifications of a week on real clusters, and of an upgrade during incidents
 undelete      `ctl undelete` of a namespace on real Kubernetes
 simulation    the simulations, with many more seeds
 etcd-3.6      the tests that use real etcd, on 3.6
@@ -121,6 +122,12 @@ run_part() {
       scripts/get-etcd-3.5.sh
       build_program
       /usr/bin/python3 -B tests/e2e/explain_test.py "$program"
+      ;;
+    on-call)
+      prepare_clusters
+      build_program
+      scripts/get-released.sh 0.3.0
+      tests/e2e/on_call_test.py "$program" .deps/etcd-monitor-0.3.0
       ;;
     undelete)
       scripts/get-etcd-3.5.sh
