@@ -419,7 +419,8 @@ void Engine::found(Slot& slot, Finding finding, Now now, Events& events) {
   const bool may_fire = !finding.stays_pending || record.alert.state == AlertState::kFiring;
   if (may_fire && finding.since)
     note_return(record.alert, now.wall - (now.steady - *finding.since));
-  record.monitor_only = finding.monitor_only;
+  const auto elapsed = std::max(now.steady - record.last_true, Duration(1));
+  record.monitor_only_lead += finding.monitor_only ? elapsed : -elapsed;
   record.has_own_next = finding.next.has_value();
   if (finding.next && *finding.next != *record.alert.next) {
     record.alert.next = *finding.next;

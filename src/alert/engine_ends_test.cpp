@@ -71,6 +71,23 @@ TEST(EndOfAnOutage, CountsTheSecondsUntilItsReturnWasProven) {
   EXPECT_THAT(watched.resolved->summary, testing::HasSubstr("for 46 s"));
 }
 
+TEST(EndOfALostMember, DescribesWhatWasTrueMostOfTheTime) {
+  for (const auto& [is_mostly_monitor, text] :
+       {std::pair(false, "It was down for"), std::pair(true, "This monitor could not reach it")}) {
+    Watched watched("MemberUnreachable");
+    auto& verdicts = watched.scene.assessment.verdicts;
+    watched.scene.verdict(Check::kMemberUnreachable, Severity::kWarning, "infra2", MemberId{2});
+    for (const auto time : {4s, 120s, 4s}) {
+      verdicts.back().monitor_only = is_mostly_monitor == (time == 120s);
+      watched.run(time);
+    }
+    verdicts.clear();
+    watched.run(120s);
+    ASSERT_TRUE(watched.resolved);
+    EXPECT_THAT(watched.resolved->summary, testing::HasSubstr(text));
+  }
+}
+
 TEST(EndOfAnOutage, NeedsOnlyOneHealthCheckAfterARestart) {
   for (const auto check : {Check::kQuorumLost, Check::kAlarmNospace}) {
     for (const bool is_checked : {true, false}) {

@@ -23,8 +23,10 @@ struct AlertRecord {
   /// Since when the condition has held with at least this severity, by severity.
   std::array<SteadyTime, kSeverities> held_since{kNotHeld, kNotHeld, kNotHeld};
   model::Severity at_most = model::Severity::kCritical;  ///< as in the last Reading
+  /// How much longer its findings have been `monitor_only` than not. Those of a dead member are,
+  /// for a few seconds: before its peers notice, and before the monitor connects again.
+  Duration monitor_only_lead{0};
   bool remembered = false;    ///< restored after a restart and not found since
-  bool monitor_only = false;  ///< as in the last Finding
   bool has_own_next = false;  ///< the last Finding had a next step
   model::AlertPtr shown;      ///< `alert` as it was last published; null: it has changed since
 };
