@@ -523,6 +523,7 @@ TEST(VerySlowReads, AreInTheHeadlineBeforeAnyAlertFires) {
     view.assessment = scene.assessment;
     view.assessment.healthy = true;
     view.assessment.members[0].reach = row.reach;
+    if (!is_alive(row.reach)) view.assessment.members[0].presence = model::Presence::kDown;
     view.members = scene.members;
     view.members[0].read_probe_median_1m_ms = row.median_ms;
     if (row.has_failed) view.observation.members[0].linearizable_read->error = Error{};

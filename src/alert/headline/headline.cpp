@@ -124,6 +124,18 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
   }
 }
 
+// After a start of the monitor, a silent member may be down, or may hang with its clients.
+bool has_unseen_voter(const ClusterView& cluster) {
+  const auto& judged = cluster.assessment.members;
+  const auto& observed = cluster.observation.members;
+  for (std::size_t i = 0; i < std::min(judged.size(), observed.size()); ++i) {
+    if (judged[i].voter && !model::is_alive(judged[i].reach) &&
+        judged[i].presence == model::Presence::kUnknown && observed[i].answers == 0)
+      return true;
+  }
+  return false;
+}
+
 // What applications notice although a problem does not affect them.
 std::string_view effect_of_others(const ClusterView& cluster) {
   const auto& assessment = cluster.assessment;
@@ -134,7 +146,8 @@ std::string_view effect_of_others(const ClusterView& cluster) {
   };
   if (std::ranges::any_of(assessment.verdicts, affects) || !assessment.partition.cut_off.empty())
     return kOthersAffect;
-  if (may_lack_quorum(cluster)) return "Applications may not be working.";
+  if (may_lack_quorum(cluster) || has_unseen_voter(cluster))
+    return "Applications may not be working.";
   const auto slow = describe_slow_members(cluster);
   return slow.empty() ? kApplicationsWork : slow;
 }

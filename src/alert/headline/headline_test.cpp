@@ -346,6 +346,20 @@ TEST(AlertHeadline, DoesNotSayThatApplicationsWorkWhileRequestsToAMemberFail) {
   EXPECT_EQ(over.impact, "Another problem is affecting applications.");
 }
 
+TEST(AlertHeadline, DoesNotSayThatApplicationsWorkBeforeItKnowsEachMember) {
+  for (const bool has_answered : {true, false}) {
+    ClusterState cluster;
+    cluster.finds(Check::kMemberUnreachable, kWarning, "infra3");
+    auto& silent = cluster.view.assessment.members[1];
+    silent.reach = model::Reach::kUnreachable;
+    silent.presence = model::Presence::kUnknown;
+    cluster.view.observation.members[1].answers = has_answered;
+    const auto alert = cluster.alert_of("MemberUnreachable", kWarning, "infra3");
+    EXPECT_THAT(headline_of(alert, &cluster.view).impact,
+                testing::StartsWith(has_answered ? kWorks : "Applications may not be working."));
+  }
+}
+
 TEST(AlertHeadline, DoesNotSayAfterItsEndThatApplicationsWorked) {
   const ClusterState cluster;
   for (const auto& [rule, subject, impact] :
