@@ -94,7 +94,7 @@ struct AlertContext {
   /// It is resolved, but its condition holds again, or its member has stopped answering since.
   bool is_end_in_doubt = false;
   std::optional<std::string> acknowledged_by;
-  bool is_worse_than_acknowledged = false;         ///< its severity
+  bool is_worse_than_acknowledged = false;         ///< it is more severe, or fired later
   std::optional<WallTime> acknowledgement_ends{};  ///< the first of several
   bool is_cause = false;                           ///< of its incident
 };

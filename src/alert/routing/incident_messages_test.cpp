@@ -62,6 +62,25 @@ TEST(IncidentMessages, SayWhatRemainsWhenApplicationsWorkAgain) {
   EXPECT_THAT(scene.run(1h), ElementsAre("slack resolved resolved: MemberUnreachable/a-"));
 }
 
+TEST(IncidentMessages, GoodNewsNamesNoConsequenceOfAnOutageThatIsEnding) {
+  RoutingOptions options;
+  options.root.channels = {"slack"};
+  options.root.routes = {
+      {.name = "root/page", .matchers = matching({"severity=critical"}), .channels = {"pager"}}};
+  RouterScene scene(options);
+  scene.fire("MemberUnreachable", "a");
+  const auto outage = scene.fire("QuorumLost", "", Severity::kCritical);
+  scene.run(10min);
+  scene.fire("etcdGRPCRequestsSlow", "c", Severity::kCritical);
+  scene.run(1min);
+  auto ending = *scene.router.find_firing(outage);
+  ending.evidence = model::Evidence::kEnding;
+  scene.router.update(ending, scene.now);
+  scene.resolve("MemberUnreachable", "a");
+  ASSERT_THAT(scene.step(), ElementsAre(testing::StartsWith("slack resolved")));
+  EXPECT_THAT(scene.last.notifications.at(0).remains, testing::IsEmpty());
+}
+
 TEST(IncidentMessages, EndOnceWhenAllAlertsHaveEnded) {
   RouterScene scene;
   scene.fire("MemberUnreachable", "a");

@@ -427,6 +427,12 @@ void NotificationRouter::name_remaining_problems(model::Notification& message) c
         fades_until(alerts, alert, message.created_at))
       continue;
     const auto fact = fact_of(alert);
+    // It begins to fade only when the alert of its cause resolves, which may be seconds later.
+    const auto is_ending_cause = [&fact](const ClusterAlert& cause) {
+      return !cause.entry->alert.resolved && cause.evidence == model::Evidence::kEnding &&
+             fades_after(fact_of(cause.entry->alert), fact);
+    };
+    if (std::ranges::any_of(alerts, is_ending_cause)) continue;
     const auto* const sent = other.entry->sent_to(message.channel);
     const bool matters = alert.incident == end.incident || fact.topic == Topic::kLostMember ||
                          fact.impact > model::Impact::kNone;
