@@ -18,7 +18,8 @@ from on_call_case import OnCallCase, wait_for
 IN_OWN_NETWORK = "ON_CALL_TEST_NETWORK"
 NIGHT = (720, 840)
 # The monitor refuses a shorter wait for a lost member, because restarts take that long. The rules that count members wait longer still.
-FIXED_WAITS = {"MemberUnreachable": "1m", "MemberHung": "1m", "AvailableNodes": "1m", "QuorumAtRisk": "90s"}
+# A single election raises the p99 latency for the five minutes of its window, so that wait must be longer, as it is by default.
+FIXED_WAITS = {"MemberUnreachable": "1m", "MemberHung": "1m", "AvailableNodes": "1m", "QuorumAtRisk": "90s", "etcdGRPCRequestsSlow": "6m"}
 
 
 class Week(OnCallCase):
