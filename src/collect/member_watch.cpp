@@ -57,6 +57,11 @@ bool may_lack_descriptors(const model::MemberView& view) {
   return open && most && 2 * *open > *most;
 }
 
+// A scrape needs a connection of its own, and without a page the descriptors are unknown.
+bool has_timed_out(const std::optional<model::ProbeOutcome>& scrape) {
+  return scrape && scrape->error && scrape->error->cause == Cause::kTimeout;
+}
+
 // Further probes would only add handshakes to the queue in which the first connection waits.
 bool awaits_other_handshakes(const model::MemberFacts& member, const Error& error) {
   return error.cause == Cause::kTimeout && member.connection.connects == 0 &&
@@ -179,7 +184,8 @@ Task<> MemberWatch::pulse() {
     const bool has_new_page =
         facts_.metrics && facts_.status && facts_.metrics->at > facts_.status->received;
     on_status(*status);
-    if (has_new_page && may_lack_descriptors(view(SystemClock{}.now())))
+    if (has_timed_out(facts_.scrape) ||
+        (has_new_page && may_lack_descriptors(view(SystemClock{}.now()))))
       context_.scope.spawn("new connection", shared_from_this(), check_new_connections());
   } else {
     if (is_cancelled(status.error())) co_return;
