@@ -252,7 +252,7 @@ void ClusterMonitor::step() {
     alerts = engine_.step(now, input);
   }
   if (auto* const notifier = listener_.notifier) {
-    for (const auto& event : judgement.events) notifier->handle_change(event);
+    notifier->handle_judgement(name(), view->assessment, judgement.events);
     engine_.set_incidents(notifier->handle_step(name(), alerts, engine_.state()));
   }
   view->next = engine_.next_step(input);

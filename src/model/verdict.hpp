@@ -169,6 +169,8 @@ struct Assessment {
   LeaderAssessment leader;
   PeerMatrix peers;
   PartitionAssessment partition;
+  /// No majority has agreed on anything since then. It is set seconds before any verdict.
+  std::optional<WallTime> outage_since;
 };
 
 }  // namespace etcdmon::model

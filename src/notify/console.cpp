@@ -8,7 +8,6 @@
 #include "alert/rule.hpp"
 #include "alert/runbook_reference.hpp"
 #include "base/printable_text.hpp"
-#include "notify/pending_outages.hpp"
 #include "notify/text.hpp"
 
 namespace etcdmon::notify {
@@ -147,10 +146,13 @@ void Console::print(const model::Notification& message) {
   }
 }
 
+void Console::note(const model::ClusterView& view) {
+  router_.note_outage(view.cluster, view.assessment);
+}
+
 void Console::print(const std::string& cluster, const std::vector<AlertEvent>& events,
                     const alert::EngineState& state, Now now) {
   auto& routed = clusters_[cluster].routed;
-  note_pending_outages(state, now, router_);
   for (const auto& event : events) {
     write_to_log(event);
     const auto& alert = event.alert;

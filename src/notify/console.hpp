@@ -37,6 +37,8 @@ class Console {
   /// Call it after each step of the cluster's engine, with its events and its state.
   void print(const std::string& cluster, const std::vector<model::AlertEvent>& events,
              const alert::EngineState& state, Now now);
+  /// Call it for each new view. It prints nothing, but the end of an outage states the total.
+  void note(const model::ClusterView& view);
   /// `view`: of the step that has found the event; nullptr: there is none.
   void print(const model::Event& event, const model::ClusterView* view);
 

@@ -132,6 +132,7 @@ class Cluster {
   /// Short after a change, long in quiet hours.
   SteadyTime next_observation() const;
   const std::string& name() const { return sim_.observation.cluster; }
+  const model::Assessment& assessment() const { return sim_.assessment; }
   const alert::EngineState& alerts() const { return engine_.state(); }
   /// As after a restart of the monitor, which saved these alerts.
   void restore(alert::EngineState alerts, Now now);

@@ -52,7 +52,7 @@ void Simulation::run(Duration duration) {
       const auto events = cluster->observe(next);
       truth_.observe(*cluster, now.wall);
       history_.insert(history_.begin(), events.rbegin(), events.rend());
-      for (const auto& change : cluster->take_changes()) notifier_->handle_change(change);
+      notifier_->handle_judgement(cluster->name(), cluster->assessment(), cluster->take_changes());
       notifier_->handle_step(cluster->name(), events, cluster->alerts());
     }
     notifier_->route();

@@ -106,13 +106,17 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
   put(alert, now);
 }
 
-void IncidentBook::note_pending_outage(const model::Alert& alert, Now now) {
-  const model::Outage outage{alert.pending_since, now.wall};
+void IncidentBook::note_outage(const std::string& cluster, model::Outage outage) {
+  model::Alert alert;
+  alert.cluster = cluster;
+  alert.rule = name_of(model::Check::kQuorumLost);
+  alert.severity = Severity::kCritical;
   const auto same = find_same_problem(alert);
-  if (same == parts_.end()) return unclaimed_[alert.cluster].add(outage);
+  if (same == parts_.end()) return unclaimed_[cluster].add(outage);
   auto& incident = entries_.at(same->second.incident).record.incident;
   auto& outages = incident.outages;
-  if (!outages || outages->ongoing_since.value_or(WallTime::max()) <= outage.since) return;
+  // An alert that fires counts its own outage.
+  if (!outages || outages->ongoing_since) return;
   outages->add(outage);
   note_change(incident.id);
 }

@@ -49,9 +49,9 @@ class IncidentBook {
   /// The same for an alert that has fired before, and usually has only a new value.
   void update(const model::Alert& alert, Now now);
   void resolve(const model::Alert& alert, Now now);
-  /// Writes have failed until now, but the alert has not fired. The time counts for the incident
-  /// that the alert would join, even if that one opens only later.
-  void note_pending_outage(const model::Alert& alert, Now now);
+  /// A time without quorum, which may be too short for an alert. It counts for the incident that
+  /// QuorumLost would join, even if that one opens only later.
+  void note_outage(const std::string& cluster, model::Outage outage);
   /// Ids of alerts that belong to another incident since the last call: those of which the cause
   /// has ended, and that the alert of the last put() explains.
   std::vector<std::string> take_moved() { return std::exchange(moved_, {}); }

@@ -22,6 +22,7 @@
 #include "alert/routing/silence_set.hpp"
 #include "model/alert.hpp"
 #include "model/notification.hpp"
+#include "model/verdict.hpp"
 
 namespace etcdmon::alert {
 
@@ -43,9 +44,10 @@ class NotificationRouter {
   void handle(const model::AlertEvent& event, Now now);
   /// The condition of a pending alert no longer holds.
   void forget_pending(const std::string& alert_id) { pending_.erase(alert_id); }
-  /// As IncidentBook::note_pending_outage().
-  void note_pending_outage(const model::Alert& alert, Now now) {
-    incidents_.note_pending_outage(alert, now);
+  /// Call it after each judgement, so that incidents also count outages that cause no alert.
+  void note_outage(const std::string& cluster, const model::Assessment& assessment) {
+    if (const auto& since = assessment.outage_since)
+      incidents_.note_outage(cluster, {*since, assessment.at.wall});
   }
   /// Ends of its alerts that are not sent yet must not say that it works.
   void note_removed_member(const std::string& cluster, MemberId member);

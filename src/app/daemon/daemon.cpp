@@ -227,6 +227,7 @@ ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
   };
   listener.on_view = [this](const model::ClusterViewPtr& view) {
     history_->record(*view);
+    if (console_) console_->note(*view);
     if (workers_.repairs) workers_.repairs->look_at_database(*view);
     if (insight_) insight_->add(*view);
     if (api_) api_->publish(*view);

@@ -64,4 +64,8 @@ std::string with_effect_of_loss(const CheckContext& context, const Subject& subj
 /// The verdicts of all checks.
 std::vector<model::Verdict> find_verdicts(const CheckContext& context);
 
+/// For Assessment::outage_since, after find_verdicts().
+std::optional<WallTime> find_outage(const CheckContext& context,
+                                    const std::vector<model::Verdict>& verdicts);
+
 }  // namespace etcdmon::collect

@@ -177,6 +177,7 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   const CheckContext context{
       input, reachable, assessment.quorum, assessment.leader, assessment.partition, *state};
   assessment.verdicts = find_verdicts(context);
+  assessment.outage_since = find_outage(context, assessment.verdicts);
   assessment.members = assess_members(context, assessment.verdicts);
   const auto not_down = std::ranges::count_if(assessment.members, [](const auto& member) {
     return member.voter && member.presence != model::Presence::kDown;

@@ -27,6 +27,54 @@ TEST(Outage, OneFailedReadIsNotALostQuorum) {
   EXPECT_LT(cluster.observation.at.steady - cluster.verdict(Check::kQuorumLost).since, 6s);
 }
 
+TEST(Outage, AStandstillCountsBeforeQuorumIsLost) {
+  const struct {
+    const char* name;
+    Mode third;
+    bool second_reads;
+    bool commits;
+    int seconds;
+    bool is_outage;
+  } rows[] = {
+      {"a stall without a spare member", Mode::kDead, false, false, 4, true},
+      {"as short as an election", Mode::kDead, false, false, 2, false},
+      {"writes continue", Mode::kDead, false, true, 4, false},
+      {"another member serves reads", Mode::kDead, true, false, 4, false},
+      {"one member fails alone", Mode::kUp, true, false, 4, false},
+  };
+  for (const auto& row : rows) {
+    TestCluster cluster(3);
+    cluster.run(10);
+    if (row.third == Mode::kDead) cluster.kill("c");
+    cluster.run(20);
+    cluster["a"].reads = false;
+    cluster["b"].reads = row.second_reads;
+    const auto began = cluster.observation.at.wall;
+    for (int second = 0; second < row.seconds; ++second) {
+      for (const auto* name : {"a", "b"}) cluster[name].applied += row.commits;
+      cluster.run(1);
+    }
+    EXPECT_EQ(cluster.assessment.quorum.has_quorum, true) << row.name;
+    ASSERT_EQ(cluster.assessment.outage_since.has_value(), row.is_outage) << row.name;
+    if (!row.is_outage) continue;
+    EXPECT_LT(std::chrono::abs(*cluster.assessment.outage_since - began), 1500ms);
+    cluster["a"].reads = cluster["b"].reads = true;
+    cluster.run(1);
+    EXPECT_EQ(cluster.assessment.outage_since, std::nullopt);
+  }
+}
+
+TEST(Outage, BeginsWhenItsVerdictSays) {
+  TestCluster cluster(3);
+  cluster.run(10);
+  cluster.kill("b");
+  cluster.kill("c");
+  cluster.run(30);
+  const auto& now = cluster.observation.at;
+  EXPECT_EQ(cluster.assessment.outage_since,
+            now.wall - (now.steady - cluster.verdict(Check::kQuorumLost).since));
+}
+
 TEST(Outage, OnlyAnElectionAfterALongTimeEndsAnOutage) {
   TestCluster cluster(3);
   cluster.run(10);

@@ -238,6 +238,34 @@ SteadyTime start_of_outage(const CheckContext& context) {
   return std::clamp<SteadyTime>(all_fail.value_or(doubted), doubted - kJudgedWithin, doubted);
 }
 
+// Since when nothing is committed, and every majority has a voter that is down or whose reads fail.
+// That may be an election or a stalled disk, so it is too early to say that quorum is lost.
+std::optional<SteadyTime> start_of_standstill(const CheckContext& context) {
+  const auto& input = context.input;
+  std::optional<SteadyTime> since;
+  int may_work = input.voters;
+  for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
+    if (!input.subjects[i].voter) continue;
+    const auto& member = context.memory.members[i];
+    const auto& reach = member.reach;
+    const auto& read = input.subjects[i].facts->linearizable_read;
+    // The next read begins a pulse later, and may wait twice as long.
+    const bool fails = reach.reach == Reach::kReachable && member.linearizable.failures > 0 &&
+                       read && read->error && is_lack_of_quorum(*read->error) &&
+                       input.now - read->finished <= 2 * input.two_election_timeouts() + seconds(1);
+    if (fails) since = std::max(since, std::optional(member.linearizable.failing_since));
+    const bool is_lost = is_down(reach.reach) && !reach.undecided && !reach.runs_by_peers &&
+                         !context.reachable_by_peers[i];
+    may_work -= fails || is_lost;
+  }
+  if (!since || may_work >= input.quorum) return std::nullopt;
+  for (const auto& member : context.memory.members)
+    since = std::max(since, member.linearizable.ok_sent);
+  if (const auto raised = context.memory.quorum.progress.raised_after)
+    since = std::max(*since, *raised + input.pulse_interval());
+  return input.now - *since >= input.two_election_timeouts() ? since : std::nullopt;
+}
+
 }  // namespace
 
 bool is_lack_of_quorum(const Error& error) {
@@ -295,6 +323,19 @@ void discount_cut_off_voters(const JudgeInput& input, MemberId leader,
   }
   quorum.failures_tolerated =
       std::max(0, quorum.failures_tolerated - static_cast<int>(cut_off.size()));
+}
+
+std::optional<WallTime> find_outage(const CheckContext& context,
+                                    const std::vector<model::Verdict>& verdicts) {
+  if (context.input.monitor_lagged) return std::nullopt;
+  std::optional<SteadyTime> since;
+  for (const auto& verdict : verdicts) {
+    if (verdict.check == Check::kQuorumLost || verdict.check == Check::kNoLeader)
+      since = std::min(verdict.since, since.value_or(verdict.since));
+  }
+  if (!since) since = start_of_standstill(context);
+  if (!since) return std::nullopt;
+  return context.input.observation.at.wall - (context.input.now - *since);
 }
 
 void report_quorum(const CheckContext& context, VerdictCollector& verdicts) {

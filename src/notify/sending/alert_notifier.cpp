@@ -8,7 +8,6 @@
 #include "alert/routing/monitor_routes.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/about_monitor.hpp"
-#include "notify/pending_outages.hpp"
 #include "notify/sending/alert_records.hpp"
 #include "store/json.hpp"
 #include "store/run_marks.hpp"
@@ -205,9 +204,14 @@ Task<> AlertNotifier::run() {
   }
 }
 
-void AlertNotifier::handle_change(const model::Event& event) {
-  if (event.kind == model::EventKind::kMemberRemoved)
-    router_.note_removed_member(event.cluster, event.member);
+void AlertNotifier::handle_judgement(const std::string& cluster,
+                                     const model::Assessment& assessment,
+                                     const std::vector<model::Event>& changes) {
+  router_.note_outage(cluster, assessment);
+  for (const auto& change : changes) {
+    if (change.kind == model::EventKind::kMemberRemoved)
+      router_.note_removed_member(cluster, change.member);
+  }
 }
 
 alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
@@ -215,7 +219,6 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
                                               const alert::EngineState& state) {
   const auto now = clock_.now();
   auto& saved = saved_[cluster];
-  note_pending_outages(state, now, router_);
   // Pending alerts disappear without an event.
   if (!events.empty() || saved.ids.size() != state.size() || has_turned(state)) {
     store::Change change;

@@ -65,8 +65,9 @@ class AlertNotifier {
   /// Calls route() when something is due. Ends when it is cancelled.
   Task<> run();
 
-  /// A change of the cluster, before the step of the engine that follows it.
-  void handle_change(const model::Event& event);
+  /// A judgement of the cluster and the changes that it found, before the step of the engine.
+  void handle_judgement(const std::string& cluster, const model::Assessment& assessment,
+                        const std::vector<model::Event>& changes);
   /// One step of the engine of this cluster: its events, and its state after them. Returns the
   /// incidents of the firing alerts that have none yet.
   alert::IncidentIds handle_step(const std::string& cluster,

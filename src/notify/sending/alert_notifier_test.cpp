@@ -239,7 +239,7 @@ TEST_F(AlertNotifierTest, ThePauseOfTheMonitorIsNoEvidenceForAPendingAlert) {
 }
 
 // One character for each second. '.': the problem is not found; 'p': its alert is pending;
-// 'F': it fires; 'r': it was pending before a restart, and has not been found since.
+// 'F': it fires.
 void play_second(const char* rule, char now, const StoppedClock& clock, alert::EngineState& state,
                  std::vector<model::AlertEvent>& events) {
   using enum model::AlertState;
@@ -258,7 +258,6 @@ void play_second(const char* rule, char now, const StoppedClock& clock, alert::E
     alert.subject = alert::scope_of(rule) == alert::Scope::kCluster ? "" : "s2";
     alert.pending_since = clock.time.wall;
   }
-  found->second.remembered = now == 'r';
   const auto before = std::exchange(alert.state, now == 'F' ? kFiring : kPending);
   if (is_new || before != alert.state)
     events.push_back({model::AlertEvent::What::kFiring, alert, clock.time.wall});
@@ -284,18 +283,23 @@ TEST(AlertNotifier, AnIncidentCountsOutagesThatEndBeforeTheirAlertFires) {
        "write for at least 4 s"},
       {"beside a long one", "FFFFFFFFFFFFFFFFFFF.", "..pppp..ppppppppp...", "........ppppFFFFF...",
        "could not write for 12 s"},
-      {"not while unobserved", "FFFFFFFFFFFFFFFFFFF.", "..pppprrrrrrrr......",
-       "....................", "write for at least 3 s"},
   };
   for (const auto& row : rows) {
     StoppedClock clock;
     AlertNotifier notifier([](const store::Change&) {}, clock, {});
     alert::EngineState state;
+    model::Assessment assessment;
     for (std::size_t second = 0; second < row.flapping.size(); ++second) {
       std::vector<model::AlertEvent> events;
       play_second("MemberFlapping", row.flapping[second], clock, state, events);
       play_second("NoLeader", row.no_leader[second], clock, state, events);
       play_second("QuorumLost", row.quorum_lost[second], clock, state, events);
+      if (row.no_leader[second] == '.' && row.quorum_lost[second] == '.')
+        assessment.outage_since.reset();
+      else if (!assessment.outage_since)
+        assessment.outage_since = clock.time.wall;
+      assessment.at = clock.time;
+      notifier.handle_judgement("prod", assessment, {});
       notifier.handle_step("prod", events, state);
       clock.time.steady += 1s;
       clock.time.wall += 1s;
