@@ -26,6 +26,15 @@ std::string join_names(Condition condition) {
   return names;
 }
 
+// Only its host or its peers can prove that a silent member is down.
+bool may_be_monitor_only(const model::Verdict& verdict, const model::Assessment& assessment) {
+  if (verdict.check != model::Check::kMemberUnreachable) return verdict.monitor_only;
+  return verdict.monitor_only || std::ranges::any_of(assessment.members, [&](const auto& member) {
+           return member.id == verdict.member && member.presence == model::Presence::kUnknown &&
+                  !model::is_alive(member.reach);
+         });
+}
+
 void add_verdicts(model::Check check, const RuleInput& input, std::vector<Finding>& findings) {
   for (const auto& verdict : input.assessment.verdicts) {
     if (verdict.check != check) continue;
@@ -37,7 +46,7 @@ void add_verdicts(model::Check check, const RuleInput& input, std::vector<Findin
                         .value = std::nullopt,
                         .threshold = std::nullopt,
                         .since = verdict.since,
-                        .monitor_only = verdict.monitor_only});
+                        .monitor_only = may_be_monitor_only(verdict, input.assessment)});
   }
 }
 

@@ -88,6 +88,25 @@ TEST(EndOfALostMember, DescribesWhatWasTrueMostOfTheTime) {
   }
 }
 
+TEST(EndOfALostMember, SaysThatItWasDownOnlyIfThatWasProven) {
+  for (const auto& [presence, text] :
+       {std::pair(model::Presence::kDown, "It was down for"),
+        std::pair(model::Presence::kUnknown, "This monitor could not reach it")}) {
+    Watched watched("MemberUnreachable");
+    auto& member = watched.scene.assessment.members[1];
+    const auto working = member;
+    member.reach = model::Reach::kUnreachable;
+    member.presence = presence;
+    watched.scene.verdict(Check::kMemberUnreachable, Severity::kWarning, "infra2", member.id);
+    watched.run(120s);
+    member = working;
+    watched.scene.assessment.verdicts.clear();
+    watched.run(120s);
+    ASSERT_TRUE(watched.resolved);
+    EXPECT_THAT(watched.resolved->summary, testing::HasSubstr(text));
+  }
+}
+
 TEST(EndOfAnOutage, NeedsOnlyOneHealthCheckAfterARestart) {
   for (const auto check : {Check::kQuorumLost, Check::kAlarmNospace}) {
     for (const bool is_checked : {true, false}) {
