@@ -87,6 +87,13 @@ void note_missing(AlertRecord& record, const Rule& rule, bool is_in_doubt,
   }
 }
 
+// What clients and operators do ends regardless of the state of the members.
+bool is_caused_from_outside(std::string_view rule) {
+  const auto* const known = find_rule(rule);
+  const auto cause = known == nullptr ? kNoCause : known->relations.cause.value_or(kNoCause);
+  return cause != kNoCause && stage_of(cause) <= stage_of(CauseKind::kLoad);
+}
+
 // From the beginning of the problem until its end.
 Duration lasted(const Alert& alert) {
   return std::max<Duration>(std::chrono::seconds(1),
@@ -135,6 +142,7 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
 bool Engine::has_pending_cause(const Alert& alert) const {
   // That requests succeed again is news at once.
   if (impact_of(alert.rule, alert.subject) > model::Impact::kSlow) return false;
+  if (is_caused_from_outside(alert.rule)) return false;
   const bool concerns_member = scope_of(alert.rule) == Scope::kSubject;
   return std::ranges::any_of(explanations_of(alert.rule), [&](const Consequence& row) {
     if (row.joins != Joins::kEither || (row.cause == alert.rule && concerns_member)) return false;

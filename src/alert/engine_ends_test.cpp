@@ -107,6 +107,27 @@ TEST(EndOfALostMember, SaysThatItWasDownOnlyIfThatWasProven) {
   }
 }
 
+TEST(EndOfSlowWatchers, DoesNotWaitForOtherAlertsAboutSlowness) {
+  auto scene = Scene::of(1);
+  Engine engine("prod");
+  const auto alerts_after_3min = [&] {
+    for (auto left = 180s; left > 0s; left -= 5s) {
+      scene.advance(5s);
+      (void)engine.step(scene.now, scene.input());
+    }
+    std::vector<std::string> alerts;
+    for (const auto& [id, record] : engine.state())
+      alerts.push_back(record.alert.rule + " " + std::string(name_of(record.alert.state)));
+    return alerts;
+  };
+  scene.set(model::Metric::kSlowWatchers, 1);
+  ASSERT_THAT(alerts_after_3min(), testing::Contains("SlowWatchers firing"));
+  scene.set(model::Metric::kSlowWatchers, 0).set(model::Metric::kWalFsyncP99, 0.6);
+  const auto alerts = alerts_after_3min();
+  EXPECT_THAT(alerts, testing::Contains("etcdHighFsyncDurations pending"));
+  EXPECT_THAT(alerts, testing::Not(testing::Contains("SlowWatchers firing")));
+}
+
 TEST(EndOfAnOutage, NeedsOnlyOneHealthCheckAfterARestart) {
   for (const auto check : {Check::kQuorumLost, Check::kAlarmNospace}) {
     for (const bool is_checked : {true, false}) {
