@@ -265,9 +265,13 @@ std::optional<Diagnosis> find_direct_cause(const IncidentPast& past) {
       past.diagnosis.blocks)
     return diagnosis;
   const auto& last = missing.front();
+  // Most clusters keep their quorum if only one member is missing, so something else has failed
+  // too.
+  const bool suffices =
+      missing.size() > 1 || alert::kind_of(effect.rule, {}) != ProblemKind::kQuorumLost;
   Diagnosis cause{.kind = CauseKind::kMemberDown,
                   .text = fmt::format("{} stopped responding.", last.subject),
-                  .certainty = Certainty::kCertain};
+                  .certainty = suffices ? Certainty::kCertain : Certainty::kPossible};
   const auto disk = change_until(past, model::Metric::kDiskFree, last.subject, last.at);
   if (disk && disk->now < kFullDisk) {
     cause.kind = CauseKind::kDiskFull;

@@ -165,6 +165,14 @@ TEST(IncidentCause, IsNotAMemberThatIsDownUnlessThatExplainsIt) {
   }
 }
 
+TEST(IncidentCause, OneMissingMemberIsOnlyAPossibleCauseOfALostQuorum) {
+  Scene scene;
+  scene.outages = {event(-3s, "member_down", "m3", "m3 refuses connections.")};
+  EXPECT_EQ(name_of(scene.cause().certainty), "possible");
+  scene.outages.push_back(event(-1h, "member_down", "m2", "m2 refuses connections."));
+  EXPECT_EQ(name_of(scene.cause().certainty), "certain");
+}
+
 TEST(IncidentCause, IsTheDiagnosisThatWasRecordedAtItsStart) {
   Scene scene;
   scene.incident.effect.rule = "HighLatency";
