@@ -27,7 +27,7 @@ constexpr std::string_view kWriteProbeKey = "etcd-monitor/write-probe";
 // An advertised URL that did not work is tried again after this time.
 constexpr std::chrono::minutes kAdvertisedAgain{10};
 constexpr std::size_t kReconnectAfterOthers = 5;
-// The pause between two attempts while new connections fail.
+// The pause between two attempts while new connections fail, or are likely to fail soon.
 constexpr std::chrono::seconds kNewConnectionAgain{5};
 constexpr std::uint32_t kMissesOfLostMember = 3;
 
@@ -323,8 +323,11 @@ Task<> MemberWatch::read_rejected_certificate() {
 Task<> MemberWatch::check_new_connections() {
   const auto last = facts_.new_connection ? facts_.new_connection->sent : facts_.connection.since;
   // Health checks are more frequent while the cluster is in trouble.
-  const bool is_due =
-      steady_clock::now() - last >= context_.options.monitoring.health_check_interval / 2;
+  Duration pause = context_.options.monitoring.health_check_interval / 2;
+  if (may_lack_descriptors(view(SystemClock{}.now())) ||
+      (!facts_.new_connection && has_timed_out(facts_.scrape)))
+    pause = std::min<Duration>(pause, kNewConnectionAgain);
+  const bool is_due = steady_clock::now() - last >= pause;
   if (checks_new_connections_ || !is_due || !answering()) co_return;
   checks_new_connections_ = true;
   // A single failure proves nothing, so the first attempt need not wait for the dial timeout.
