@@ -27,12 +27,12 @@ std::string join_names(Condition condition) {
 }
 
 // Only its host or its peers can prove that a silent member is down.
-bool may_be_monitor_only(const model::Verdict& verdict, const model::Assessment& assessment) {
-  if (verdict.check != model::Check::kMemberUnreachable) return verdict.monitor_only;
-  return verdict.monitor_only || std::ranges::any_of(assessment.members, [&](const auto& member) {
-           return member.id == verdict.member && member.presence == model::Presence::kUnknown &&
-                  !model::is_alive(member.reach);
-         });
+model::Presence presence_in(const model::Verdict& verdict, const model::Assessment& assessment) {
+  using enum model::Presence;
+  const bool is_unknown = verdict.check == model::Check::kMemberUnreachable &&
+                          assessment.is_presence_unknown(verdict.subject);
+  if (is_unknown) return kUnknown;
+  return verdict.monitor_only ? kWorks : kDown;
 }
 
 void add_verdicts(model::Check check, const RuleInput& input, std::vector<Finding>& findings) {
@@ -46,7 +46,7 @@ void add_verdicts(model::Check check, const RuleInput& input, std::vector<Findin
                         .value = std::nullopt,
                         .threshold = std::nullopt,
                         .since = verdict.since,
-                        .monitor_only = may_be_monitor_only(verdict, input.assessment)});
+                        .presence = presence_in(verdict, input.assessment)});
   }
 }
 

@@ -93,6 +93,26 @@ bool is_of(const Alert& alert, const ActiveRule& active) {
          alert.subject.ends_with(active.tag);
 }
 
+// True if the presence of the alert has changed.
+bool note_presence(AlertRecord& record, model::Presence found, Now now) {
+  using enum model::Presence;
+  const auto time_as = [&record](model::Presence presence) -> Duration& {
+    return record.time_by_presence.at(static_cast<std::size_t>(presence));
+  };
+  auto& alert = record.alert;
+  // Only the result is saved, so it stands for all the time before a restart.
+  if (record.remembered)
+    time_as(alert.presence) = std::max<Duration>(now.wall - alert.pending_since, Duration(0));
+  time_as(found) +=
+      record.remembered ? Duration(1) : std::max(now.steady - record.last_true, Duration(1));
+  const auto total = time_as(kUnknown) + time_as(kWorks) + time_as(kDown);
+  auto mostly = kUnknown;
+  for (const auto known : {kWorks, kDown}) {
+    if (2 * time_as(known) > total) mostly = known;
+  }
+  return std::exchange(alert.presence, mostly) != mostly;
+}
+
 }  // namespace
 
 Engine::Engine(std::string cluster, const std::vector<ActiveRule>& rules, EtcdAccess access)
@@ -419,8 +439,7 @@ void Engine::found(Slot& slot, Finding finding, Now now, Events& events) {
   const bool may_fire = !finding.stays_pending || record.alert.state == AlertState::kFiring;
   if (may_fire && finding.since)
     note_return(record.alert, now.wall - (now.steady - *finding.since));
-  const auto elapsed = std::max(now.steady - record.last_true, Duration(1));
-  record.monitor_only_lead += finding.monitor_only ? elapsed : -elapsed;
+  if (note_presence(record, finding.presence, now)) touch(record);
   record.has_own_next = finding.next.has_value();
   if (finding.next && *finding.next != *record.alert.next) {
     record.alert.next = *finding.next;

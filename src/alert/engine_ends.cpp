@@ -211,7 +211,7 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     }
     if (firing && has_pending_cause(alert)) return false;
     if (firing) {
-      const Ending ending{lasted(alert), !unread, record->monitor_only_lead > Duration(0)};
+      const Ending ending{lasted(alert), !unread};
       resolve(*record,
               slot.active.user ? ended_user_text(alert, ending, slot.active.user->has_summary())
                                : ended_text(input, alert, ending),

@@ -89,21 +89,48 @@ TEST(EndOfALostMember, DescribesWhatWasTrueMostOfTheTime) {
 }
 
 TEST(EndOfALostMember, SaysThatItWasDownOnlyIfThatWasProven) {
-  for (const auto& [presence, text] :
-       {std::pair(model::Presence::kDown, "It was down for"),
-        std::pair(model::Presence::kUnknown, "This monitor could not reach it")}) {
-    Watched watched("MemberUnreachable");
-    auto& member = watched.scene.assessment.members[1];
-    const auto working = member;
-    member.reach = model::Reach::kUnreachable;
-    member.presence = presence;
-    watched.scene.verdict(Check::kMemberUnreachable, Severity::kWarning, "infra2", member.id);
-    watched.run(120s);
-    member = working;
-    watched.scene.assessment.verdicts.clear();
-    watched.run(120s);
-    ASSERT_TRUE(watched.resolved);
-    EXPECT_THAT(watched.resolved->summary, testing::HasSubstr(text));
+  using enum model::Presence;
+  constexpr auto kCutOff = "The monitor could not reach infra2.";
+  const struct {
+    model::Presence presence;
+    const char* summary;
+    const char* text;
+    const char* impact;
+  } rows[] = {
+      {kDown, "It was down for", "One member was down.", "Applications worked. infra2 was down"},
+      {kWorks, "This monitor could not reach it", kCutOff,
+       "Applications worked. The other members could reach it."},
+      {kUnknown, "This monitor could not reach it", kCutOff, "The state of infra2 was unknown for"},
+  };
+  for (const auto& row : rows) {
+    for (const bool restarts : {false, true}) {
+      SCOPED_TRACE(testing::Message() << name_of(row.presence) << ", restart: " << restarts);
+      Watched watched("MemberUnreachable");
+      auto& member = watched.scene.assessment.members[1];
+      auto& verdicts = watched.scene.assessment.verdicts;
+      const auto working = member;
+      member.reach = model::Reach::kUnreachable;
+      member.presence = row.presence;
+      watched.scene.verdict(Check::kMemberUnreachable, Severity::kWarning, "infra2", member.id);
+      verdicts.back().monitor_only = row.presence == kWorks;
+      watched.run(120s);
+      if (restarts) {
+        auto saved = watched.engine.state();
+        for (auto& [id, record] : saved) record.time_by_presence = {};
+        watched.engine.restore(std::move(saved), watched.scene.now.steady + 90s);
+        member.presence = kUnknown;
+        watched.run(10s);
+      }
+      member = working;
+      verdicts.clear();
+      watched.run(120s);
+      ASSERT_TRUE(watched.resolved);
+      EXPECT_THAT(watched.resolved->summary, testing::HasSubstr(row.summary));
+      EXPECT_EQ(headline_of(*watched.resolved, nullptr).text, row.text);
+      const auto headline = headline_of(*watched.book.all().at(0), {}, nullptr, {});
+      EXPECT_EQ(headline.text, row.text);
+      EXPECT_THAT(headline.impact, testing::StartsWith(row.impact));
+    }
   }
 }
 

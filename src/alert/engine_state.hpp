@@ -23,9 +23,9 @@ struct AlertRecord {
   /// Since when the condition has held with at least this severity, by severity.
   std::array<SteadyTime, kSeverities> held_since{kNotHeld, kNotHeld, kNotHeld};
   model::Severity at_most = model::Severity::kCritical;  ///< as in the last Reading
-  /// How much longer its findings have been `monitor_only` than not. Those of a dead member are,
-  /// for a few seconds: before its peers notice, and before the monitor connects again.
-  Duration monitor_only_lead{0};
+  /// How long its findings have had each model::Presence. Even a dead member seems to work for a
+  /// few seconds: until its peers notice, and between its start and the monitor's next attempt.
+  std::array<Duration, 3> time_by_presence{};
   bool remembered = false;    ///< restored after a restart and not found since
   bool has_own_next = false;  ///< the last Finding had a next step
   model::AlertPtr shown;      ///< `alert` as it was last published; null: it has changed since

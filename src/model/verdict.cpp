@@ -1,5 +1,8 @@
 #include "model/verdict.hpp"
 
+#include <algorithm>
+#include <array>
+
 namespace etcdmon::model {
 
 std::string_view name_of(Severity severity) {
@@ -93,6 +96,23 @@ bool is_alive(Reach reach) {
     default:
       return false;
   }
+}
+
+std::string_view name_of(Presence presence) {
+  constexpr auto kNames = std::to_array<std::string_view>({"unknown", "works", "down"});
+  return kNames.at(static_cast<std::size_t>(presence));
+}
+
+Presence parse_presence(std::string_view name, Presence otherwise) {
+  for (const auto presence : {Presence::kUnknown, Presence::kWorks, Presence::kDown}) {
+    if (name_of(presence) == name) return presence;
+  }
+  return otherwise;
+}
+
+bool Assessment::is_presence_unknown(std::string_view member) const {
+  const auto found = std::ranges::find(members, member, &MemberAssessment::name);
+  return found != members.end() && !is_alive(found->reach) && found->presence == Presence::kUnknown;
 }
 
 }  // namespace etcdmon::model

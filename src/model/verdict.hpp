@@ -58,6 +58,8 @@ enum class Presence : std::uint8_t {
   kWorks,    ///< it answers the monitor or its peers
   kDown,
 };
+std::string_view name_of(Presence presence);  ///< "works"
+Presence parse_presence(std::string_view name, Presence otherwise);
 
 /// A member that lacks at most this many entries of the log has caught up.
 inline constexpr std::uint64_t kCaughtUp = 1'000;
@@ -169,8 +171,11 @@ struct Assessment {
   LeaderAssessment leader;
   PeerMatrix peers;
   PartitionAssessment partition;
-  /// No majority has agreed on anything since then. It is set seconds before any verdict.
+  /// When the current outage began. It is known a few seconds before QuorumLost or NoLeader.
   std::optional<WallTime> outage_since;
+
+  /// Whether the member with this name does not answer, and nothing shows whether it works.
+  bool is_presence_unknown(std::string_view member) const;
 };
 
 }  // namespace etcdmon::model

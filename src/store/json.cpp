@@ -115,6 +115,7 @@ Json encode(const Alert& alert) {
   put(out, "cleared_at", alert.cleared_at);
   put(out, "returned_at", alert.returned_at);
   if (alert.paused > Duration(0)) out["paused"] = alert.paused.count();
+  if (alert.presence != model::Presence::kDown) out["presence"] = name_of(alert.presence);
   return out;
 }
 
@@ -134,6 +135,7 @@ Alert decode_alert(const Json& from) {
   get(from, "cleared_at", alert.cleared_at);
   get(from, "returned_at", alert.returned_at);
   alert.paused = Duration(from.value("paused", Duration::rep{0}));
+  get_named(from, "presence", model::Presence::kDown, alert.presence);
   return alert;
 }
 

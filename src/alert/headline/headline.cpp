@@ -88,9 +88,10 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
         problem.kind = kMonitorCutOff;
       else if (is_at_risk(cluster))
         problem.kind = kOneMoreFailure;
+      problem.is_unproven = cluster.assessment.is_presence_unknown(subject);
       return;
     case kMemberNotServing:
-      problem.may_only_be_slow = may_only_be_slow(cluster, subject);
+      problem.is_unproven = may_only_be_slow(cluster, subject);
       return;
     case kMemberUnstarted:
       if (is_at_risk(cluster)) problem.kind = kOneMoreFailure;
@@ -122,6 +123,14 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
     default:
       return;
   }
+}
+
+// The same for a problem that is over.
+void add_past_state(model::Presence presence, Problem& problem) {
+  using enum ProblemKind;
+  if (problem.kind != kMemberDown && problem.kind != kOneMoreFailure) return;
+  if (presence == model::Presence::kWorks) problem.kind = kMonitorCutOff;
+  problem.is_unproven = presence == model::Presence::kUnknown;
 }
 
 // After a start of the monitor, a silent member may be down, or may hang with its clients.
@@ -180,6 +189,7 @@ Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
 // Of an alert that still fires: the state of the cluster no longer adds to it.
 Problem recovered_problem(const model::Alert& alert, const ClusterView& cluster) {
   auto problem = problem_of(alert, nullptr);
+  add_past_state(alert.presence, problem);
   problem.otherwise = effect_of_others(cluster);
   return problem;
 }
@@ -193,6 +203,7 @@ Problem problem_of(const model::Incident& incident) {
   problem.paused = effect.paused;
   problem.worst_of_incident = effect.level;
   problem.summary = incident.title;
+  add_past_state(effect.presence, problem);
   return problem;
 }
 
@@ -310,7 +321,7 @@ bool comes_before(const Problem& a, const Problem& b) {
 void merge(const Problem& from, Problem& problem) {
   problem.kind = std::min(problem.kind, from.kind);
   problem.severity = std::max(problem.severity, from.severity);
-  problem.may_only_be_slow |= from.may_only_be_slow;
+  problem.is_unproven |= from.is_unproven;
   if (from.members.empty() && !problem.members.empty()) return;
   // "infra1 and infra2 have been down since …": since the later one is. Where requests fail, the
   // first failure counts.
@@ -485,6 +496,7 @@ Headline headline_of(const ClusterView& cluster) {
 Headline headline_of(const model::Alert& alert, const ClusterView* cluster) {
   auto problem = problem_of(alert, alert.resolved_at ? nullptr : cluster);
   if (alert.resolved_at) {
+    add_past_state(alert.presence, problem);
     problem.otherwise = {};
     return describe_end(problem, end_of_problem(alert));
   }
@@ -535,6 +547,7 @@ void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {
   effect.threshold = alert.threshold;
   effect.since = alert.pending_since;
   effect.paused = {};
+  effect.presence = alert.presence;
 }
 
 void end_effect(std::string_view rule, WallTime cleared_at, model::IncidentEffect& effect) {

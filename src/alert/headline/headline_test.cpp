@@ -359,6 +359,23 @@ TEST(AlertHeadline, DoesNotSayThatApplicationsWorkBeforeItKnowsEachMember) {
   }
 }
 
+TEST(AlertHeadline, SaysThatAMemberIsDownOnlyIfThatIsProven) {
+  using enum model::Presence;
+  for (const auto& [presence, spare, text, impact] :
+       {std::tuple(kDown, 1, "One member is down.", "has been down"),
+        std::tuple(kUnknown, 1, "One member may be down.", "has not responded"),
+        std::tuple(kUnknown, 0, "One more failure stops the cluster.", "has not responded")}) {
+    ClusterState cluster;
+    auto& member = cluster.tolerates(spare).view.assessment.members[2];
+    member.reach = model::Reach::kUnreachable;
+    member.presence = presence;
+    cluster.finds(Check::kMemberUnreachable, kWarning, "infra3");
+    const auto found = headline_of(cluster.view);
+    EXPECT_EQ(found.text, text);
+    EXPECT_THAT(found.impact, testing::EndsWith(fmt::format("infra3 {} since {{since}}.", impact)));
+  }
+}
+
 TEST(AlertHeadline, DoesNotSayAfterItsEndThatApplicationsWorked) {
   const ClusterState cluster;
   for (const auto& [rule, subject, impact] :

@@ -86,6 +86,21 @@ const Texts& texts_of(ProblemKind kind) {
   return kTexts.at(static_cast<std::size_t>(kind));
 }
 
+// What is not proven is not claimed.
+Texts texts_of(const Problem& problem) {
+  auto texts = texts_of(problem.kind);
+  if (!problem.is_unproven) return texts;
+  if (problem.kind == kMemberNotServing) {
+    texts.impact = "Requests to {members} have been slow or failing since {since}.";
+  } else if (problem.kind == kMemberDown || problem.kind == kOneMoreFailure) {
+    if (problem.kind == kMemberDown) texts.text = "{number} may be down.";
+    texts.impact = "{members} {have} not responded since {since}.";
+    texts.past_text = texts_of(kMonitorCutOff).past_text;
+    texts.past_impact = "The state of {members} was unknown for {lasted}.";
+  }
+  return texts;
+}
+
 // `lasted`: how long the problem lasted, for texts in the past tense.
 std::string fill(std::string_view text, const Problem& problem, std::string_view members,
                  Duration lasted) {
@@ -147,7 +162,7 @@ void describe_other(const Problem& problem, Headline& out) {
 
 // Empty: its rule has no such text.
 std::string past_text_of(const Problem& problem) {
-  if (problem.kind != kOther) return fit(texts_of(problem.kind).past_text, problem, kLongestText);
+  if (problem.kind != kOther) return fit(texts_of(problem).past_text, problem, kLongestText);
   return std::string(problem.meaning == nullptr ? "" : problem.meaning->past.headline);
 }
 
@@ -229,12 +244,9 @@ Headline describe(const Problem& problem) {
     describe_other(problem, out);
     return out;
   }
-  const auto& texts = texts_of(problem.kind);
+  const auto texts = texts_of(problem);
   out.text = fit(texts.text, problem, kLongestText);
-  constexpr std::string_view kUnproven =
-      "Requests to {members} have been slow or failing since {since}.";
-  out.impact =
-      fit_impact(problem.may_only_be_slow ? kUnproven : texts.impact, problem.otherwise, problem);
+  out.impact = fit_impact(texts.impact, problem.otherwise, problem);
   return out;
 }
 
@@ -266,8 +278,9 @@ Headline describe_end(const Problem& problem, WallTime ended) {
   if (problem.kind == kOther) {
     describe_end_of_other(problem, lasted, out);
   } else {
-    out.impact = fit_impact(texts_of(problem.kind).past_impact,
-                            past_otherwise(problem, PastMeaning{}.impact), problem, lasted);
+    const auto unaffected = problem.is_unproven ? std::string_view() : PastMeaning{}.impact;
+    out.impact = fit_impact(texts_of(problem).past_impact, past_otherwise(problem, unaffected),
+                            problem, lasted);
   }
   // Outages that end before their alert fires are noticed late, and the shortest ones not at all.
   if (had_outage && out.level < Impact::kWritesFail)

@@ -30,7 +30,8 @@ struct Problem {
   std::optional<double> limit{};    ///< seconds that slow requests exceed
   std::string_view summary{};       ///< of the alert
   bool fires = true;                ///< false: its alert is still pending
-  bool may_only_be_slow = false;    ///< no failed read proves yet that requests fail
+  /// Its members may only be slow, or may work although the monitor cannot reach them.
+  bool is_unproven = false;
   /// The impact of a problem that applications do not notice; empty: not known.
   std::string_view otherwise = kApplicationsWork;
   /// Of all alerts of its incident, which may have had more impact than this problem.

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "alert/headline/headline.hpp"
+#include "alert/headline/problem.hpp"
 #include "alert/incident/situation.hpp"
 #include "alert/rule.hpp"
 
@@ -369,6 +370,8 @@ void IncidentBook::resolve(const model::Alert& alert, Now now) {
   auto& effect = incident.effect;
   end_effect(alert.rule, alert.cleared_at.value_or(now.wall), effect);
   if (effect.rule == alert.rule && effect.subject == alert.subject) effect.paused += alert.paused;
+  if (effect.subject == alert.subject && kind_of(alert.rule, {}) == ProblemKind::kMemberDown)
+    effect.presence = alert.presence;
   if (entry.firing == decltype(entry.firing){}) {
     end(entry, now);
   } else if (incident != before) {

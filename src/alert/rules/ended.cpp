@@ -181,7 +181,7 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
                        alert.cluster, duration);
   }
   if (rule->ended.describe_subject != nullptr) subject = rule->ended.describe_subject(subject);
-  if (ending.monitor_only) {
+  if (alert.presence != model::Presence::kDown) {
     return fmt::format("{} of {} is responding again. This monitor could not reach it for {}.",
                        subject, alert.cluster, duration);
   }

@@ -14,7 +14,6 @@ struct Ending {
   Duration lasted{0};
   /// False: the alert ends because its rule has had no new values of the member for long.
   bool has_values = true;
-  bool monitor_only = false;  ///< the member has not answered the monitor, but may have worked
 };
 
 /// A rule also stops finding a problem because something worse hides it, or because no member

@@ -267,10 +267,12 @@ bool AlertNotifier::has_turned(const alert::EngineState& state) const {
 }
 
 void AlertNotifier::update_values(const model::Alert& alert, Now now, store::Change& change) {
-  // That a problem pauses or clears is no event, but its duration needs that after a restart too.
+  // These change without an event, but the text of the end needs them after a restart too.
+  const auto course_of = [](const model::Alert& one) {
+    return std::tie(one.paused, one.cleared_at, one.presence);
+  };
   const auto* const known = router_.find_firing(alert.id);
-  if (known != nullptr && (known->paused != alert.paused || known->cleared_at != alert.cleared_at))
-    add_record(alert, change);
+  if (known != nullptr && course_of(*known) != course_of(alert)) add_record(alert, change);
   router_.update(alert, now);
 }
 

@@ -25,6 +25,11 @@ CLAIMS = (
      lambda truth, window, member: not window & (truth.failing[member] | truth.slow_at[member]), "{member} served its clients quickly"),
     (r"\b{member} of \w+ is responding again\. It was (down|unresponsive)",
      lambda truth, window, member: not any(second < max(window) for second in truth.failing[member]), "{member} had served its clients"),
+    (r"\b{member}\b( and \w+)? (was|were) down for",
+     lambda truth, window, member: not window & truth.failing[member], "{member} served its clients"),
+    (r"(One member was|\d members were) down",
+     lambda truth, window, _: not any(second < max(window) for failing in truth.failing.values() for second in failing),
+     "all members had served their clients"),
     (r"monitor cannot reach [^.]*\b{member}\b[^.]*\. The other members can reach|\b{member} is up: its peers can reach it",
      lambda truth, window, member: window <= truth.absent[member], "{member} had no process"),
     (r"although \d of its \d members are running",
@@ -75,3 +80,5 @@ def check(record, truth):
         lasted = set(range(int(seconds_of(since)) + TIMEOUT, int(seconds_of(until)) - 10)) if since and until else None
         for claim in false_claims(page["title"], lasted, record, truth):
             yield record.ended, f"the title of an incident {claim}"
+        for claim in false_claims(headline(page), lasted, record, truth):
+            yield record.ended, f"the headline of an incident {claim}"
