@@ -32,6 +32,10 @@ def cause(kind, certainty="likely"):
     return {"kind": kind, "certainty": certainty, "text": f"It is the {kind}."}
 
 
+def ended_headline(member):
+    return {"text": "One member was down.", "impact": f"{member} was down for 2 min.", "since": stamp(DIES), "until": stamp(RETURNS)}
+
+
 B_IS_DOWN = status("One member is down.", "Applications work. b has been down since {since}.", healthy=False)
 DATA_DIFFERS = status("Members have different data.", "", healthy=False)
 
@@ -52,7 +56,7 @@ def right_answers():
     record.typed = [Typed(215, "b", "systemctl start etcd", True, 0, ""), Typed(216, "b", "nc -z a 2380", False, 1, "")]
     record.followed = [Followed(220, "Start b.", True)]
     record.incidents = [{"id": "i", "title": "b of prod is down.", "started_at": stamp(162), "ended_at": stamp(230), "unavailable_seconds": None,
-                         "headline": {"since": stamp(DIES), "until": stamp(RETURNS)}, "likely_cause": cause("member_down", "certain")}]
+                         "headline": ended_headline("b"), "likely_cause": cause("member_down", "certain")}]
     record.report = [{"id": "i", "started_at": stamp(DIES), "resolved_after_seconds": 130}]
     record.backups_made, record.backups, record.silences_made, record.silences = ["one.db"], ["one.db"], ["s"], ["s"]
     return record
@@ -151,6 +155,8 @@ WRONG = (
     ("a split brain that is none", first_message(162, "b: the cluster has two leaders."), "true: .* one cluster"),
     ("an alert about an innocent member", sends(170, "Metrics are missing.", subject="c"), "true: .* c, which had no trouble"),
     ("a false title of an incident", incident(title="c of prod is down."), "true: the title"),
+    ("a false headline of an incident", incident(headline=ended_headline("c")), "true: the headline of an incident"),
+    ("a recovery of nothing", shows(50, "One member was down.", "Applications work."), "true: .* had served their clients"),
     ("no notification", sets(messages=[]), "complete: requests to b failed"),
     ("a late notification", first_message(215, "b of prod is down."), "complete: requests to b failed"),
     ("an outage without a page", clients_see(300, 360, error="timed out"), "complete: all writes failed"),
@@ -198,6 +204,7 @@ ALSO_RIGHT = (
     ("the headline is a few seconds behind", shows(DIES + 20)),
     ("a forecast is not an outage", shows(50, "The database is nearly full.", "When it is full, all writes fail.")),
     ("the cause is only possible", incident(likely_cause=cause("network", "possible"))),
+    ("an open incident shows a later problem", incident(ended_at=None, headline={**ended_headline("b"), "since": stamp(450), "until": None})),
     ("the cause is not known", incident(likely_cause=None)),
     ("another certificate expires too", certificates_are_reported("a", "b")),
     ("the severity rises", sends(190, "b of prod is down.", severity="critical")),

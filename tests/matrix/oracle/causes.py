@@ -43,8 +43,9 @@ def claimed(record):
             yield at, "the API", status["cause"]["kind"], status["cause"]["text"]
     for page in record.incidents:
         if confident(page["likely_cause"]):
-            # It explains the worst problem of the incident, which may begin later.
-            at = max(seconds_of(time) for time in (page["started_at"], page["headline"]["since"]) if time)
+            # It explains the worst problem of the incident, which may begin later. Until the end, the headline shows what is left instead.
+            began = page["headline"]["since"] if page["ended_at"] else None
+            at = max(seconds_of(time) for time in (page["started_at"], began) if time)
             yield at, "the incident page", page["likely_cause"]["kind"], page["likely_cause"]["text"]
     for at, message in record.messages:
         for step in filter(None, (alert["next"] for alert in firing(message))):
