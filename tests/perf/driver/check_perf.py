@@ -59,6 +59,8 @@ def measure(quick: bool) -> Section:
         "1000 clients with a connection each, 15 000 writes a second asked for, keys of 256 bytes, values of 1 KiB: `etcd-monitor bench "
         f"--preset=xl` and `etcdctl check perf --load=xl` in turn, each on a fresh etcd of one member. {seconds} seconds of each run, {WARM_UP} "
         "after it began to write; writes are those that etcd counted.", quick=quick)
+    section.notes.append("A profile shows 71 % of the benchmark's CPU in the kernel and 11 % in libc, mostly to send and receive. Without any code of its "
+                         "own, its share of etcdctl's would be about 0.12.")
     rows = []
     with scratch() as top:
         for version in etcds.versions():
