@@ -23,8 +23,8 @@ def status(text="Healthy.", impact="Tolerates the loss of 1 member.", healthy=Tr
     return {"state": "healthy" if healthy else "degraded", "healthy": healthy, "cause": cause, "headline": {"text": text, "impact": impact}}
 
 
-def message(at, title, state="firing", subject="b", step="Start b.", severity="warning"):
-    alert = {"id": "1", "status": state, "rule": "MemberUnreachable", "subject": subject, "summary": title, "detail": "", "next": {"text": step}}
+def message(at, title, state="firing", subject="b", step="Start b.", severity="warning", rule="MemberUnreachable"):
+    alert = {"id": "1", "status": state, "rule": rule, "subject": subject, "summary": title, "detail": "", "next": {"text": step}}
     return Seen(at, {"id": str(at), "dedup_key": "key", "status": state, "severity": severity, "title": title, "alerts": [alert]})
 
 
@@ -138,6 +138,13 @@ def clients_see(first, until, members=MEMBERS, **result):
     return change
 
 
+def outage_returns(*more):
+    """The first outage is reported, and then something else."""
+    return both(clients_see(300, 330, error="timed out"), clients_see(345, 400, error="timed out"),
+                sends(310, "CRITICAL: no writes.", subject="", severity="critical", rule="QuorumLost"), sends(335, "b is back.", "resolved"),
+                sets(statuses=[]), *more)
+
+
 def both(*changes):
     return lambda record: [change(record) for change in changes]
 
@@ -160,6 +167,8 @@ WRONG = (
     ("no notification", sets(messages=[]), "complete: requests to b failed"),
     ("a late notification", first_message(215, "b of prod is down."), "complete: requests to b failed"),
     ("an outage without a page", clients_see(300, 360, error="timed out"), "complete: all writes failed"),
+    ("an outage returns after its end was sent", outage_returns(sends(336, "Resolved.", "resolved", subject="", rule="QuorumLost")),
+     "complete: all writes failed"),
     ("an outage that outlasts a restore", both(clients_see(300, 360, error="timed out"), sets(restores=[(290, 320)])), "complete: all writes failed"),
     ("slowness without a notification", clients_see(300, 500, seconds=0.3), "complete: .* were slow"),
     ("an invisible fault without a notification", lambda r: r.faults.append(Fault("watcher", ["c"], 300, 500, "watch", 180)), "complete: the fault"),
@@ -205,6 +214,7 @@ ALSO_RIGHT = (
     ("a forecast is not an outage", shows(50, "The database is nearly full.", "When it is full, all writes fail.")),
     ("the cause is only possible", incident(likely_cause=cause("network", "possible"))),
     ("an open incident shows a later problem", incident(ended_at=None, headline={**ended_headline("b"), "since": stamp(450), "until": None})),
+    ("an outage returns before its end was sent", outage_returns(sends(410, "Resolved.", "resolved", subject="", rule="QuorumLost"))),
     ("the cause is not known", incident(likely_cause=None)),
     ("another certificate expires too", certificates_are_reported("a", "b")),
     ("the severity rises", sends(190, "b of prod is down.", severity="critical")),

@@ -20,11 +20,19 @@ TOO_LATE = 90
 SETTLE = 300
 
 
+def is_reported_as_down(record, since, until):
+    """Whether the reader was told of an earlier outage, and has not heard of its end: writes worked only for a moment."""
+    def told(by):
+        return {alert["id"]: alert["status"] for at, message in record.messages if at <= by
+                for alert in message["alerts"] if alert["rule"] in ("QuorumLost", "NoLeader")}
+    return all("firing" in told(by).values() for by in (since, until))
+
+
 def due_news(record, truth):
     """Yields when something began, the seconds for its notification, a pattern for that, and a description."""
     for episode in episodes(truth.outage, 2):
         is_intended = any(first <= episode[0] and episode[-1] <= until for first, until in record.restores)
-        if len(episode) >= OUTAGE and not is_intended:
+        if len(episode) >= OUTAGE and not is_intended and not is_reported_as_down(record, episode[0], episode[0] + OUTAGE):
             yield episode[0], OUTAGE, "(?i)critical", "all writes failed"
     for member in record.members:
         for episode in episodes(truth.failing[member] - truth.outage, 30):
