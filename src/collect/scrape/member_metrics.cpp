@@ -87,6 +87,7 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   if (is_restart(row, wall)) {
     series_.note_restart();
     reader_.forget();
+    last_sync_ = {};
   }
   // After failed scrapes, the counts since the last page are still needed.
   series_.set_retention(options_.rate_window + (at - page_.at.value_or(at)));

@@ -295,6 +295,17 @@ TEST_F(MemberMetricsTest, RatesBeginAgainAfterARestart) {
   EXPECT_NEAR(*get(kPutRate), 5, 1e-9);
 }
 
+// A member in a crash loop reaches the same totals after each start.
+TEST_F(MemberMetricsTest, TheTimeWithoutASyncBeginsAgainAfterARestart) {
+  const auto body = with_value(test_pages::load("3.4.23"), "process_cpu_seconds_total", "50");
+  page(body, 0s);
+  page(body, 10s);
+  ASSERT_EQ(view().recent.since_last_sync.lasted, 10s);
+  const auto restarted = with_value(body, "process_start_time_seconds", "1.79542924e+09");
+  page(with_value(restarted, "process_cpu_seconds_total", "1"), 50s);
+  EXPECT_EQ(view().recent.since_last_sync.lasted, 0s);
+}
+
 TEST_F(MemberMetricsTest, AClockStepIsNoRestart) {
   auto body = test_pages::load("3.4.23");
   page(with_value(body, "process_cpu_seconds_total", "50"), 0s);
