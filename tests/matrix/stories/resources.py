@@ -153,6 +153,7 @@ def free_space(stage):
     if accepts_writes(stage) and not stage.overlapping:
         return
     stage.wait_for_other_story()
+    poll(lambda: all(member.works() for member in stage.members), 60)  # it may still be catching up
     with suppress(Failed):  # the repair has compacted this revision
         Client(deployment.leader(), timeout=60).call("kv/compaction", revision=deployment.leader().status()["header"]["revision"], physical=True)
     for member in filter(lambda member: member.works(), stage.members):
