@@ -161,6 +161,9 @@ def failed_restore(stage):
     stage.wait_for_other_story()
     with stage.fault("data"):
         for host in (stage.monitor.host, *(member.host for member in stage.members)):
+            # On a node without etcd's programs, the plan would copy working ones from the pod.
+            if not os.path.lexists(host.file("/usr/local/bin/etcdctl")) and host is not stage.monitor.host:
+                host.install(*stage.deployment.cell.etcd.programs)
             fail_restores(host)
         paste_restore_plan(stage, backup)
         for member in stage.members:
