@@ -364,7 +364,7 @@ TEST(AlertHeadline, SaysThatAMemberIsDownOnlyIfThatIsProven) {
   for (const auto& [presence, spare, text, impact] :
        {std::tuple(kDown, 1, "One member is down.", "has been down"),
         std::tuple(kUnknown, 1, "One member may be down.", "has not responded"),
-        std::tuple(kUnknown, 0, "One more failure stops the cluster.", "has not responded")}) {
+        std::tuple(kUnknown, 0, "One more failure may stop the cluster.", "has not responded")}) {
     ClusterState cluster;
     auto& member = cluster.tolerates(spare).view.assessment.members[2];
     member.reach = model::Reach::kUnreachable;

@@ -93,7 +93,8 @@ Texts texts_of(const Problem& problem) {
   if (problem.kind == kMemberNotServing) {
     texts.impact = "Requests to {members} have been slow or failing since {since}.";
   } else if (problem.kind == kMemberDown || problem.kind == kOneMoreFailure) {
-    if (problem.kind == kMemberDown) texts.text = "{number} may be down.";
+    texts.text = problem.kind == kMemberDown ? "{number} may be down."
+                                             : "One more failure may stop the cluster.";
     texts.impact = "{members} {have} not responded since {since}.";
     texts.past_text = texts_of(kMonitorCutOff).past_text;
     texts.past_impact = "The state of {members} was unknown for {lasted}.";
