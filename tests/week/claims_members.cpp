@@ -282,7 +282,7 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     {"The cluster is not accepting writes", kRefusesWrites, kWritesFail},
     // Leaders.
     {"The cluster {shop} has no leader, so writes fail", kHasNoQuorum, kWritesFail},
-    {"The cluster {shop} has no leader, so writes fail: the old leader {s3} [is down|is not "
+    {"The cluster {shop} has no leader, so writes fail: the old leader {s3} [went down|stopped "
      "responding]",
      &all<kHasNoQuorum, kIsDown>, kWritesFail},
     {"{s3} of {shop} has no leader, so writes through it fail", kIsCutOff, kSomeFail},

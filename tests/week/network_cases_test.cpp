@@ -48,7 +48,7 @@ const FaultCase kNetworkCases[] = {
       {1562s, kHealNetwork, 0},
       {1567s, kReplace, 1}},
      {"Warning: Network fault in shop: s2 and s3 cannot reach each other. The cluster still works.",
-      "CRITICAL: the cluster shop has no leader, so writes fail: the old leader s1 is down.",
+      "CRITICAL: the cluster shop has no leader, so writes fail: the old leader s1 went down.",
       "Resolved: the cluster shop has a leader again. It had none for 8 min 20 s. Not resolved: s1 "
       "of shop is down.",
       "CRITICAL: the cluster shop has no leader, so writes fail.",

@@ -94,7 +94,7 @@ TEST(Judge, TwoOfThreeDeadLoseQuorum) {
   cluster.run(15);
   expect_healthy(cluster);
   EXPECT_EQ(cluster.assessment.leader.changes, 1U);
-  EXPECT_EQ(cluster.assessment.leader.history.back().reason, "the old leader a is down");
+  EXPECT_EQ(cluster.assessment.leader.history.back().reason, "the old leader a went down");
 }
 
 // Votes may be split once; the second round ends within four election timeouts.

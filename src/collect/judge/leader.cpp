@@ -109,8 +109,13 @@ const Candidate* elected(const JudgeInput& input, const Views& views, const Lead
   return nullptr;
 }
 
+// In the past tense, because the text is still shown after the member has returned.
 std::string describe_old_leader(const Subject& subject, const ReachMemory& reach) {
-  return fmt::format("the old leader {} {}", subject.label, describe(reach));
+  std::string_view what = "stopped responding";
+  if (reach.is_gone || reach.cause == Cause::kRefused) what = "went down";
+  if (reach.reach == model::Reach::kBackendBusy) what = "was busy";
+  if (reach.reach == model::Reach::kDefragmenting) what = "was defragmenting its database";
+  return fmt::format("the old leader {} {}", subject.label, what);
 }
 
 std::string change_reason(const JudgeInput& input, std::span<const MemberMemory> members,
