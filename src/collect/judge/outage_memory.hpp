@@ -14,7 +14,7 @@ struct ShortOutage {
   SteadyTime began;
   std::optional<SteadyTime> ended;
   bool refused = false;  ///< its host refused connections, so its process had ended
-  bool hung = false;     ///< its connection stayed open, so its process had not ended
+  bool silent = false;   ///< it did not close its connection, so its process had not ended
 };
 
 /// How long a stall counts.

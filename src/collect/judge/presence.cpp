@@ -6,14 +6,20 @@
 
 namespace etcdmon::collect {
 
+namespace {
+
+// A silent member gets a TCP handshake more often than this.
+constexpr std::chrono::seconds kHandshakeCounts{15};
+
+}  // namespace
+
+bool was_just_silent(const model::PathFacts& path) {
+  return path.silent_at && path.tried_at < *path.silent_at + kHandshakeCounts;
+}
+
 bool only_host_answers(const JudgeInput& input, const model::MemberFacts& facts, Cause cause) {
-  // A silent member gets a TCP handshake more often than this.
-  constexpr std::chrono::seconds kHandshakeCounts{15};
   if (cause != Cause::kTimeout || !facts.path.round_trip ||
-      facts.path.tried_at < input.now - kHandshakeCounts)
-    return false;
-  // The network has just returned, and TCP has not retransmitted the requests yet.
-  if (facts.path.silent_at && facts.path.tried_at < *facts.path.silent_at + kHandshakeCounts)
+      facts.path.tried_at < input.now - kHandshakeCounts || was_just_silent(facts.path))
     return false;
   // At a load balancer, the host of another member may have answered.
   return std::ranges::none_of(input.observation.endpoints, [&facts](const auto& endpoint) {

@@ -179,6 +179,37 @@ TEST(Presence, ASilentMemberIsNotDeadBecauseItsOnlyWitnessHasDied) {
   }
 }
 
+// A connection stays open for some time after its path was cut, or its host lost power.
+TEST(Presence, AMemberWhoseHostIsSilentDoesNotHang) {
+  for (int witness_dies = 1; witness_dies < 10; ++witness_dies) {
+    SCOPED_TRACE(witness_dies);
+    test::TestCluster cluster(3);
+    cluster.run(40);
+    cluster["c"].mode = test::Mode::kBlackHoled;
+    cluster.run(60);
+    cluster["a"].mode = test::Mode::kBlackHoled;
+    cluster["a"].loses_handshakes = true;
+    for (int second = 0; second < 20; ++second) {
+      if (second == witness_dies) cluster.kill("b");
+      cluster.run(1);
+      ASSERT_FALSE(cluster.has(model::Check::kMemberHung, "a")) << second;
+      ASSERT_NE(cluster.assessment.members[0].presence, Presence::kDown) << second;
+      ASSERT_EQ(cluster.assessment.outage_since, std::nullopt) << second;
+    }
+  }
+}
+
+TEST(Presence, PeersShowThatAHostHasLostPower) {
+  test::TestCluster cluster(3);
+  cluster.counts_cut_peers_active = true;
+  cluster.run(40);
+  cluster["c"].mode = test::Mode::kStopped;
+  cluster["c"].loses_handshakes = true;
+  cluster.run(10);
+  EXPECT_EQ(cluster.problems(), "MemberUnreachable(c)");
+  EXPECT_EQ(cluster.assessment.members[2].presence, Presence::kDown);
+}
+
 // The host completes handshakes at once, while TCP waits before it repeats the monitor's requests.
 TEST(Presence, AMemberWhoseNetworkHasJustReturnedDoesNotHang) {
   for (const bool was_silent : {false, true}) {

@@ -91,6 +91,14 @@ ReachResult busy(const model::MemberFacts& facts) {
   return {Reach::kBackendBusy, Cause::kTimeout, "/metrics responds, but Status does not", false};
 }
 
+// A connection stays open for some time after its path was cut or its host lost power. The
+// handshake that follows the first missed pulse tells that from a process that hangs.
+bool misses_handshakes(const JudgeInput& input, const model::PathFacts& path, SteadyTime since) {
+  if (path.tried_at < since) return false;
+  return (path.silent_at >= since && was_just_silent(path)) ||
+         (!path.round_trip && input.now - *path.tried_at >= kLate);
+}
+
 // The connection seems to be open, but pulses are not answered.
 ReachResult from_silence(const JudgeInput& input, const model::MemberFacts& facts,
                          const Error& error, const ReachMemory& memory) {
@@ -109,7 +117,8 @@ ReachResult from_silence(const JudgeInput& input, const model::MemberFacts& fact
   }
   const auto misses = facts.missed - memory.missed_before_connect;
   if (misses < kFailuresAsProof) return {Reach::kSuspect, error.cause, error.message, true};
-  if (facts.connection.state != ConnectionFacts::State::kUp || !is_host_silent(error.cause))
+  if (facts.connection.state != ConnectionFacts::State::kUp || !is_host_silent(error.cause) ||
+      misses_handshakes(input, facts.path, first_miss))
     return unreachable(error);
   return {Reach::kHung, error.cause, error.message, true};
 }

@@ -226,7 +226,7 @@ void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& 
     outages.push_back({reach.not_well_since,
                        {},
                        reach.cause == Cause::kRefused,
-                       reach.reach == Reach::kHung && !reach.closed_at});
+                       reach.cause == Cause::kTimeout && !reach.closed_at});
   }
   std::erase_if(outages, [now](const ShortOutage& old) { return now - old.began >= kWindow; });
 }
@@ -355,7 +355,7 @@ void report_failures(const CheckContext& context, const Subject& subject,
     add(Check::kCrashLoop, has("restarted", starts.size()), first);
   } else if (is_failing && are_too_many(outages, context.input.now)) {
     // The start after the last outage may not have happened yet.
-    const std::size_t awaited = outages.back().hung ? 0 : 1;
+    const std::size_t awaited = outages.back().silent ? 0 : 1;
     const bool restarts = starts.size() + awaited >= outages.size() ||
                           std::ranges::all_of(outages, &ShortOutage::refused);
     add(restarts ? Check::kCrashLoop : Check::kMemberFlapping,

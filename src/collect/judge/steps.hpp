@@ -28,6 +28,9 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
                     std::span<MemberMemory> members);
 /// By subject: the monitor cannot reach it, but its peers exchange messages with it.
 std::vector<bool> find_reachable_by_peers(const JudgeInput& input, std::span<MemberMemory> members);
+/// One of the last handshakes got no response. If the network has returned since, TCP may not have
+/// retransmitted the monitor's requests yet.
+bool was_just_silent(const model::PathFacts& path);
 /// The kernel completes a TCP handshake also for a process that is starved or accepts no
 /// connections.
 bool only_host_answers(const JudgeInput& input, const model::MemberFacts& facts, Cause cause);

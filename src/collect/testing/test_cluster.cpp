@@ -222,6 +222,10 @@ void TestCluster::miss(SimMember& member, MemberFacts& facts) {
     return;
   }
   facts.pulse = model::ProbeOutcome{now_, now_ + 900ms, kTimeoutError};
+  if (member.loses_handshakes) {
+    if (member.silent_steps % 10 == 1) facts.path.tried_at = facts.pulse->finished;
+    if (member.silent_steps % 10 == 4) facts.path.silent_at = facts.path.tried_at;
+  }
   // After a while TCP closes the connection, and new attempts time out.
   if (member.mode == Mode::kBlackHoled && member.silent_steps > 10) {
     if (facts.connection.state == ConnectionFacts::State::kUp) facts.connection.last_ended = now_;

@@ -49,9 +49,10 @@ struct SimMember {
   MemberId counted_inactive{};      ///< a peer that its /metrics always shows as inactive
   Cause refusal = Cause::kRefused;  ///< why connections fail with kDead and kRefusing
   int silent_steps = 0;
-  Duration answer_time = 2ms;                     ///< of Status
-  Duration read_time = 3ms;                       ///< of a linearizable read that succeeds
-  double round_trip = 0.0005;                     ///< of the probes from its peers, in seconds
+  bool loses_handshakes = false;  ///< while it is silent, the monitor's TCP handshakes time out
+  Duration answer_time = 2ms;     ///< of Status
+  Duration read_time = 3ms;       ///< of a linearizable read that succeeds
+  double round_trip = 0.0005;     ///< of the probes from its peers, in seconds
   model::MetricValues values = healthy_values();  ///< what its metrics and the probes measure
   /// The median of the monitor's linearizable reads: MemberView::read_probe_median_1m_ms.
   double read_median_ms = 2;
