@@ -146,7 +146,7 @@ TEST_F(Overload, ASlowStartIsNoHang) {
   connection.state = model::ConnectionFacts::State::kUp;
   connection.last_up = connection.since = cluster_.observation.at.steady;
   ++connection.connects;
-  for (int second = 0; second < 9; ++second) {
+  for (int second = 0; second < 29; ++second) {
     run_with(Mode::kStopped, 1);
     ASSERT_EQ(cluster_.problems(), "MemberUnreachable(b)") << second;
   }

@@ -349,9 +349,10 @@ bool is_chance_answer(const model::MemberFacts& facts, Reach found, const ReachM
          facts.answers - memory.answers_at_miss < kFailuresAsProof;
 }
 
-// etcd accepts connections before it has read its log.
+// etcd accepts connections before it has opened its database and read its log.
 bool is_starting(const JudgeInput& input, Reach found, const ReachMemory& memory) {
-  return found == Reach::kHung && memory.refused_at && input.now - *memory.refused_at < kStartTakes;
+  constexpr seconds kSlowStart{30};
+  return found == Reach::kHung && memory.refused_at && input.now - *memory.refused_at < kSlowStart;
 }
 
 // A published port or a tunnel says nothing about the path behind it.
