@@ -225,6 +225,8 @@ ALSO_RIGHT = (
      both(clients_see(8, 9, setup=2.5), lambda record: record.keys.remove("a8"), sets(rollbacks=[(10, 50)]))),
     ("check connects first", outputs(check=check_finds_b("reachable"), at=RETURNS + 2, until=RETURNS + 3)),
     ("the majority is gone for a moment", both(clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
+    ("the same beside a frozen member",
+     both(clients_see(DIES, RETURNS, ["b"], error="timed out"), clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
     ("writes wait for an election", both(clients_see(150, 151, seconds=2.5), incident(unavailable_seconds=3))),
     ("a fault ends during a comparison", outputs(check=status(), at=RETURNS - 5, until=RETURNS + 5)),
     ("the API changes and changes back during a comparison",

@@ -33,7 +33,7 @@ class Truth:
     def __init__(self, record):
         self.members = record.members
         self.failing, self.unreachable, self.absent, self.slow_at = (defaultdict(set) for _ in range(4))
-        no_writes, waiting, refused, durations = defaultdict(set), defaultdict(set), defaultdict(set), defaultdict(list)
+        no_writes, waiting, stopped, durations = defaultdict(set), defaultdict(set), defaultdict(set), defaultdict(list)
         for request in record.requests:
             # A client sends one request a second, so a result stands until the next one.
             covered = range(int(request.began), int(request.began + request.seconds) + 2)
@@ -49,7 +49,7 @@ class Truth:
                 if not request.connected:
                     self.unreachable[request.member].add(second)
                 if "refused" in request.error:
-                    refused[request.member].add(second)
+                    stopped[request.member].add(second)
         for sample in record.processes:
             for member in sample.absent:
                 self.absent[member] |= {int(sample.at), int(sample.at) + 1}
@@ -59,8 +59,6 @@ class Truth:
         self.outage = set.intersection(*(no_writes[member] for member in record.members))
         # If the outage is shorter than its timeout, a write only waits.
         self.standstill = set.intersection(*(no_writes[member] | waiting[member] for member in record.members))
-        self.without_majority = {second for second in set().union(*refused.values())
-                                 if 2 * sum(second in seconds for seconds in refused.values()) > len(self.members)}
         self.slow = set().union(*self.slow_at.values())
         self.very_slow = {second for (_, _, second), taken in durations.items() if statistics.mean(taken) > 10 * SLOW}
         self.slow_everywhere = set.intersection(*(self.slow_at[member] for member in record.members))
@@ -72,6 +70,10 @@ class Truth:
             self.injected[fault.cause] |= lasted
             for member in fault.members or record.members:
                 self.touched[member] |= lasted
+                if fault.cause == "process":  # a frozen process refuses no connection
+                    stopped[member] |= lasted & no_writes[member]
+        self.without_majority = {second for second in set().union(*stopped.values())
+                                 if 2 * sum(second in seconds for seconds in stopped.values()) > len(self.members)}
         # One slow request is no slowness.
         self.sluggish = {second for episode in episodes(self.slow, 3) if len(episode) >= 8 for second in episode}
         self.trouble = set().union(*self.failing.values(), *self.injected.values())
