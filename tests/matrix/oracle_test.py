@@ -111,6 +111,11 @@ def very_slow_again(record):
     sends(460, "Resolved.", "resolved")(record)
 
 
+def late_heartbeats(logged, *sent):
+    return both(sets(late_heartbeats=[340 + n for n in range(logged)]), sends(500, "Resolved.", "resolved"),
+                *(sends(at, "Heartbeats are late.", rule="HeartbeatFailures") for at in sent))
+
+
 def b_is_slow_first(record):
     sends(105, "b is slow.")(record)
     record.messages[0].body["alerts"][0]["rule"] = "MemberSlow"
@@ -176,6 +181,8 @@ WRONG = (
     ("the same news twice", sends(190, "b of prod is down."), "quiet: .* without a new fact"),
     ("the same certificate twice", certificates_are_reported("a", "a"), "quiet: .* without a new fact"),
     ("the same end twice", sends(260, "Resolved.", "resolved"), "quiet: the end .* without a new fact"),
+    ("few heartbeats were late", late_heartbeats(3, 400), "quiet: .* although everything works"),
+    ("late heartbeats twice", late_heartbeats(20, 400, 410), "quiet: .* without a new fact"),
     ("news after the fact", sends(400, "b restarts."), "quiet: .* although everything works"),
     ("an alert stays open", sets(open_alerts=[{"id": "2", "rule": "CrashLoop"}]), "quiet: CrashLoop is still open"),
     ("the state stays unknown", shows(ENDS - 1, "Status unknown.", "", healthy=None), "quiet: .* the headline is"),
@@ -227,6 +234,7 @@ ALSO_RIGHT = (
     ("the majority is gone for a moment", both(clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
     ("the same beside a frozen member",
      both(clients_see(DIES, RETURNS, ["b"], error="timed out"), clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
+    ("only etcd's log shows late heartbeats", late_heartbeats(20, 400)),
     ("writes wait for an election", both(clients_see(150, 151, seconds=2.5), incident(unavailable_seconds=3))),
     ("a fault ends during a comparison", outputs(check=status(), at=RETURNS - 5, until=RETURNS + 5)),
     ("the API changes and changes back during a comparison",

@@ -2,6 +2,7 @@
 
 import http.server
 import json
+import re
 import sys
 import threading
 import time
@@ -10,7 +11,7 @@ from pathlib import Path
 
 from cells import Cell
 from oracle import news
-from oracle.record import Processes, Record, Seen, firing
+from oracle.record import Processes, Record, Seen, firing, seconds_of
 from rig.clients import Applications, decode, prefix_range
 from rig.host import run
 from rig.monitor import WEBHOOK_PORT
@@ -23,6 +24,7 @@ WARM_UP = 22
 # After the end of all alerts, time for a late notification.
 TAIL = 30
 STATUS_FIELDS = ("state", "headline", "cause")
+LATE_HEARTBEAT = re.compile(r'"ts":"([^"]+)".*leader failed to send out heartbeat on time')
 
 
 def receive_notifications(record):
@@ -94,6 +96,7 @@ def settle(stage):
 def read_final_state(stage):
     record, monitor = stage.record, stage.monitor
     record.open_alerts = open_alerts(monitor)
+    record.late_heartbeats = [seconds_of(stamp) for member in stage.members for stamp in LATE_HEARTBEAT.findall(member.log())]
     stored = stage.deployment.call("kv/range", **prefix_range(Applications.PREFIX), keys_only=True)
     record.keys = [decode(entry["key"]) for entry in stored.get("kvs", [])]
     record.voters = sum(not member.get("isLearner") for member in stage.deployment.call("cluster/member/list")["members"])

@@ -85,6 +85,8 @@ def steps_of(message, at, record, truth):
     if any(not is_about_slowness(alert) and last(SAME_FACT, at + 1) & truth.failing[alert["subject"]]
            for alert in firing(message) if alert["subject"] in record.members):
         yield "requests fail"
+    if firing(message) and all(truth.is_in_log(alert, last(TOO_LATE, at + 1)) for alert in firing(message)):
+        yield "only heartbeats are late"
     # Each member has its own certificate, which cannot be read while the member is down.
     if any(fault.cause == "certificate" and fault.began <= at <= fault.ended for fault in record.faults):
         yield from re.findall(r"TLS certificate of \w+", bad_news(message))

@@ -84,6 +84,7 @@ class Record:
     restarts: list = field(default_factory=list)      # times at which the monitor was restarted
     rollbacks: list = field(default_factory=list)     # (from, until): writes that a restore announced it would lose
     restores: list = field(default_factory=list)      # (from, until): a script of the product ran, which stops the cluster on purpose
+    late_heartbeats: list = field(default_factory=list)  # times at which a leader logged one
     backups_made: list = field(default_factory=list)
     silences_made: list = field(default_factory=list)
     # The state at the end.

@@ -6,6 +6,8 @@ from collections import defaultdict
 
 # The default of --max-latency-ms.
 SLOW = 0.1
+# The limit of HeartbeatFailures, in a minute.
+LATE_HEARTBEATS = 6
 
 
 def is_about_slowness(alert):
@@ -63,6 +65,7 @@ class Truth:
         self.very_slow = {second for (_, _, second), taken in durations.items() if statistics.mean(taken) > 10 * SLOW}
         self.slow_everywhere = set.intersection(*(self.slow_at[member] for member in record.members))
         self.overloaded = {int(sample.at) for sample in record.processes if sample.late > SLOW}
+        self._late_heartbeats = [int(at) for at in record.late_heartbeats]
         self.injected = defaultdict(set)  # by cause
         self.touched = defaultdict(set)   # by member
         for fault in record.faults:
@@ -78,6 +81,11 @@ class Truth:
         self.sluggish = {second for episode in episodes(self.slow, 3) if len(episode) >= 8 for second in episode}
         self.trouble = set().union(*self.failing.values(), *self.injected.values())
 
+    def is_in_log(self, alert, window):
+        """Clients need not notice late heartbeats, so etcd's own log decides about them."""
+        return alert["rule"] == "HeartbeatFailures" and sum(second in window for second in self._late_heartbeats) > LATE_HEARTBEATS
+
     def explains(self, alert, window):
         """Whether anything in these seconds could make the alert true. A busy machine makes real members slow."""
-        return bool(window & self.trouble or (is_about_slowness(alert) and window & (self.sluggish | self.overloaded)))
+        was_slow = is_about_slowness(alert) and window & (self.sluggish | self.overloaded)
+        return bool(window & self.trouble or was_slow or self.is_in_log(alert, window))
