@@ -63,6 +63,13 @@ void add_membership_events(const JudgeInput& input, EventMemory& reported,
   const auto& now = input.observation.membership.members;
   if (now.empty() || now == reported.members) return;
   if (!reported.members.empty()) {
+    // Removals come first, because a replacement often has the same name.
+    for (const auto& entry : reported.members) {
+      if (std::ranges::find(now, entry.id, &model::MemberEntry::id) != now.end()) continue;
+      const auto label = input.label_of(entry.id);
+      recorder.add(EventKind::kMemberRemoved, Severity::kInfo, entry.id, label,
+                   fmt::format("The member {} was removed.", label));
+    }
     for (const auto& entry : now) {
       const auto before = std::ranges::find(reported.members, entry.id, &model::MemberEntry::id);
       const auto label = input.label_of(entry.id);
@@ -80,12 +87,6 @@ void add_membership_events(const JudgeInput& input, EventMemory& reported,
         recorder.add(EventKind::kMemberRenamed, Severity::kInfo, entry.id, label,
                      fmt::format("The member {} was renamed to {}.", before->name, label));
       }
-    }
-    for (const auto& entry : reported.members) {
-      if (std::ranges::find(now, entry.id, &model::MemberEntry::id) != now.end()) continue;
-      const auto label = input.label_of(entry.id);
-      recorder.add(EventKind::kMemberRemoved, Severity::kInfo, entry.id, label,
-                   fmt::format("The member {} was removed.", label));
     }
   }
   reported.members = now;

@@ -238,6 +238,16 @@ TEST(RemovedMember, LeavesAnInfoAboutItsEndpoint) {
             "The endpoint http://old:2379 belonged to c, which is no longer a member of test.");
 }
 
+TEST(RemovedMember, IsReportedBeforeItsReplacement) {
+  test::TestCluster cluster(3);
+  cluster.run(31);
+  cluster.remove("c");
+  cluster.add("d", false, true);
+  cluster.run(1);
+  EXPECT_THAT(cluster.event_texts(),
+              testing::HasSubstr("The member c was removed.\nThe member d was added."));
+}
+
 TEST(RestartedMonitor, ReportsWhatChangedWhileItWasStopped) {
   test::TestCluster cluster(4);
   auto state = make_judge_state();
