@@ -15,6 +15,7 @@ enum class Topic : std::uint8_t {
   kCorruptAlarm,
   kDifferentData,
   kNetwork,
+  kMonitorIsolated,
   kLostMember,    ///< it is down, hangs, or fails repeatedly
   kCutOffMember,  ///< it runs, but does not work with its leader
   kFewerMembers,  ///< than the cluster has or needs
@@ -22,7 +23,6 @@ enum class Topic : std::uint8_t {
   kLittleSpace,
   kGrowth,  ///< each rule has its own reason why the database grows
   kCertificate,
-  kMonitorIsolated,
   kMonitorSlow,
   kSymptom,     ///< requests are slow or fail, or the leader changes
   kSideEffect,  ///< as kOwn, but to be expected while a member or the network fails

@@ -30,9 +30,17 @@ bool is_about_one_member(const Fact& fact) {
   return is_one_of(fact.topic, {Topic::kLostMember, Topic::kCutOffMember});
 }
 
+// Late heartbeats, for example: requests may be slow, but the rule does not measure them.
+bool is_early_sign(const Fact& fact) {
+  if (fact.topic != Topic::kSymptom) return false;
+  const auto& meaning = find_rule(fact.rule)->meaning;
+  return meaning.problem == ProblemKind::kOther && meaning.level == Impact::kNone;
+}
+
 // How much of the effect a reader expects who knows the cause. A member that fails delays some
 // requests to the others, but not most of their reads.
 Impact expected_impact(const Fact& cause, const Fact& effect) {
+  if (is_early_sign(cause) && !is_early_sign(effect)) return Impact::kNone;
   const auto* const rule = find_rule(effect.rule);
   const bool slows_most_reads = rule != nullptr && rule->meaning.problem == ProblemKind::kReadsSlow;
   const bool is_elsewhere = is_about_one_member(cause) && effect.subject != cause.subject;
@@ -152,7 +160,9 @@ bool fades_after(const Fact& cause, const Fact& effect) {
   // A problem that began earlier has another cause, but an outage spoils its measurement too.
   const bool follows = effect.since >= cause.since - kNoticed || is_outage(cause);
   const bool may_fade = follows && (is_consequence(effect) || effect.topic == Topic::kGrowth);
-  return may_fade && cause.topic != effect.topic && accounts_for(cause, effect);
+  const bool are_alike =
+      cause.topic == effect.topic && is_early_sign(cause) == is_early_sign(effect);
+  return may_fade && !are_alike && accounts_for(cause, effect);
 }
 
 bool may_hold(const Fact& fact, model::Evidence evidence) {

@@ -110,6 +110,28 @@ TEST(IncidentMessages, EndWhenOnlyMilderAftereffectsLast) {
   EXPECT_THAT(scene.run(1h), ElementsAre("slack resolved resolved: HighLatency/b-"));
 }
 
+TEST(IncidentMessages, LateHeartbeatsDoNotHideTheEndOfSlowReads) {
+  RouterScene scene;
+  scene.fire("HighLatency", "a");
+  scene.run(1min);
+  scene.fire("HeartbeatFailures", "b");
+  EXPECT_THAT(scene.run(1min), IsEmpty());
+  scene.resolve("HighLatency", "a");
+  EXPECT_THAT(scene.run(1min), ElementsAre("slack resolved resolved: HighLatency/a-"));
+  EXPECT_THAT(scene.run(10min), ElementsAre("slack firing new: HeartbeatFailures/b"));
+}
+
+TEST(IncidentMessages, TheEndOfTheMonitorsIsolationComesFirst) {
+  RouterScene scene;
+  scene.fire("MemberUnreachable", "a");
+  scene.run(1min);
+  scene.fire("MonitorIsolated", "", Severity::kCritical);
+  scene.run(1min);
+  scene.resolve("MemberUnreachable", "a");
+  scene.resolve("MonitorIsolated", "");
+  EXPECT_THAT(scene.run(1min), ElementsAre(StartsWith("slack resolved resolved: MonitorIsolated")));
+}
+
 TEST(IncidentMessages, AreNamedByTheirCause) {
   RouterScene scene;
   const auto first = scene.fire("HighLatency", "", Severity::kWarning);
