@@ -264,7 +264,8 @@ bool is_over(const model::Alert& alert, const Problem& problem, const ClusterVie
   if (cluster == nullptr) return false;
   const auto check = model::parse_check(alert.rule);
   const bool is_about_health =
-      check && definition_of(*check).effect == model::CheckEffect::kUnhealthy;
+      check == model::Check::kMonitorIsolated ||
+      (check && definition_of(*check).effect == model::CheckEffect::kUnhealthy);
   const bool is_slowness = level_of(problem) == Impact::kSlow && !check;
   const bool is_not_found =
       alert.evidence == model::Evidence::kEnding || alert.evidence == model::Evidence::kHidden;

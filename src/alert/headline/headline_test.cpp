@@ -320,6 +320,12 @@ TEST(AlertHeadline, DoesNotSayThatSlownessIsOverWhileAnotherMemberIsSlow) {
   EXPECT_EQ(headline_of(alert, &cluster.view).text, while_slow);
 }
 
+TEST(AlertHeadline, SaysThatTheIsolationIsOverAsSoonAsMembersRespond) {
+  const ClusterState cluster;
+  const auto alert = cluster.alert_of("MonitorIsolated", kCritical, "");
+  EXPECT_EQ(headline_of(alert, &cluster.view).text, "The monitor could not reach any member.");
+}
+
 TEST(AlertHeadline, DependsOnTheCluster) {
   ClusterState cluster(3);
   cluster.tolerates(0).finds(Check::kMemberUnreachable, kWarning, "infra3");
