@@ -68,6 +68,7 @@ struct Work {
   }
   void stop(std::size_t number) {
     member(number).reach = Reach::kUnreachable;
+    member(number).presence = model::Presence::kDown;
     member(number).since = view.assessment.at.steady;
     auto& quorum = view.assessment.quorum;
     --quorum.available;
@@ -78,6 +79,7 @@ struct Work {
   }
   void start(std::size_t number, std::uint64_t lag = 0) {
     member(number).reach = Reach::kReachable;
+    member(number).presence = model::Presence::kWorks;
     member(number).lag = lag;
     auto& quorum = view.assessment.quorum;
     ++quorum.available;
