@@ -61,9 +61,14 @@ std::string Patient::compare(std::string_view what, const Highest& seconds) cons
 
 bool Patient::reads_slowly(std::size_t i) const {
   const auto& read = facts(i).linearizable_read;
-  if (!read || read->rtt() < kSlowRead || !model::is_alive(judged(i).reach)) return false;
-  // The median alone stays high after the end, and a single slow read means little.
-  return !read->ok() || view(i).read_probe_median_1m_ms >= static_cast<double>(kSlowRead.count());
+  if (!read || !model::is_alive(judged(i).reach)) return false;
+  const auto is_slow = [](const std::optional<model::ProbeOutcome>& request) {
+    return request && request->rtt() >= kSlowRead;
+  };
+  if (!read->ok()) return is_slow(read);
+  // The median alone stays high after the end, and a single request, slow or fast, means little.
+  return view(i).read_probe_median_1m_ms >= static_cast<double>(kSlowRead.count()) &&
+         (is_slow(read) || is_slow(facts(i).pulse) || is_slow(facts(i).scrape));
 }
 
 std::optional<double> Patient::slow_answer(std::size_t i) const {

@@ -368,6 +368,13 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
   expect_causes({
       {"large reads", second_is_slow, reads(12), "large_reads likely infra2",
        "infra2 sends 120 MB per second, 10 MB for an average read"},
+      {"one read of the monitor was fast",
+       {{}, {.metrics = 300}, {}},
+       [&](Scene& s) {
+         reads(12)(s);
+         s.members[1].read_probe_median_1m_ms = 160;
+       },
+       "large_reads likely infra2"},
       {"its work is not known yet",
        {{}, {.read = 160, .metrics = 300}, {}},
        [](Scene& s) { s.members[1].recent = {}; },
