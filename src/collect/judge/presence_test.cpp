@@ -43,6 +43,17 @@ TEST(Presence, PeersDecideAboutAMemberWithoutAnAddress) {
   }
 }
 
+TEST(Presence, AStoppedContainerStaysDownWhileThereIsNoLeader) {
+  test::TestCluster cluster(3);
+  cluster.run(40);
+  cluster["c"].refusal = Cause::kDns;
+  cluster.kill("c");
+  cluster.run(20);
+  cluster.follow({"a", "b"}, "", 5);
+  cluster.run(30);
+  EXPECT_EQ(cluster.assessment.members[2].presence, Presence::kDown);
+}
+
 TEST(Presence, IsUnknownWhenNoPeerCanReport) {
   test::TestCluster cluster(3);
   cluster.run(40);

@@ -271,7 +271,8 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
 }
 
 // A container that stops loses its name, and another one may get its address. Its peers can tell
-// this from a wrong address. If they have stopped too, the end of its connection does.
+// this from a wrong address. If they have stopped too or have no leader, the end of its connection
+// does.
 void recognise_stopped_container(const JudgeInput& input, MemberMemories members,
                                  const model::MemberFacts& facts, const ReachMemory& memory,
                                  ReachResult& found) {
@@ -279,11 +280,12 @@ void recognise_stopped_container(const JudgeInput& input, MemberMemories members
                          facts.answered_cluster == input.observation.membership.cluster_id;
   const bool has_no_name = found.reach == Reach::kUnreachable && found.cause == Cause::kDns;
   if (facts.entry.id.none() || (!is_reused && !has_no_name)) return;
-  const auto answers = [](const MemberMemory& peer) {
-    return peer.reach.reach == Reach::kReachable;
+  const auto may_reach_it = [&](const MemberMemory& peer) {
+    const auto* const link = find_peer(peer.page.peers, facts.entry.id);
+    return peer.reach.reach == Reach::kReachable && (link == nullptr || is_active(link));
   };
   found.is_gone = is_lost_by_peers(input, members, facts.entry.id) ||
-                  (has_no_name && memory.closed_at && std::ranges::none_of(members, answers));
+                  (has_no_name && memory.closed_at && std::ranges::none_of(members, may_reach_it));
   if (!found.is_gone) return;
   found.reach = Reach::kUnreachable;
   found.cause = Cause::kDns;
