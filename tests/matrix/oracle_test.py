@@ -235,6 +235,8 @@ ALSO_RIGHT = (
     ("the same beside a frozen member",
      both(clients_see(DIES, RETURNS, ["b"], error="timed out"), clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
     ("only etcd's log shows late heartbeats", late_heartbeats(20, 400)),
+    ("slow requests are sent after late heartbeats",
+     both(clients_see(340, 450, seconds=0.5), late_heartbeats(20, 400), sends(420, "Slow.", rule="HighLatency"))),
     ("writes wait for an election", both(clients_see(150, 151, seconds=2.5), incident(unavailable_seconds=3))),
     ("a fault ends during a comparison", outputs(check=status(), at=RETURNS - 5, until=RETURNS + 5)),
     ("the API changes and changes back during a comparison",

@@ -85,8 +85,6 @@ def steps_of(message, at, record, truth):
     if any(not is_about_slowness(alert) and last(SAME_FACT, at + 1) & truth.failing[alert["subject"]]
            for alert in firing(message) if alert["subject"] in record.members):
         yield "requests fail"
-    if firing(message) and all(truth.is_in_log(alert, last(TOO_LATE, at + 1)) for alert in firing(message)):
-        yield "only heartbeats are late"
     # Each member has its own certificate, which cannot be read while the member is down.
     if any(fault.cause == "certificate" and fault.began <= at <= fault.ended for fault in record.faults):
         yield from re.findall(r"TLS certificate of \w+", bad_news(message))
@@ -133,6 +131,8 @@ def quiet(record, truth):
             yield at, f"{rules} is sent although everything works"
         elif rules == "RepairProposed":
             pass  # a question to the operator is a fact of its own
+        elif rules == "HeartbeatFailures" and rules not in steps and truth.is_in_log(alerts[0], last(TOO_LATE, at + 1)):
+            steps.add(rules)  # so is this early sign, which does not say that requests are slow
         elif worse and worse[0] <= at:
             worse.pop(0)
         elif not rises:
