@@ -111,8 +111,15 @@ def very_slow_again(record):
     sends(460, "Resolved.", "resolved")(record)
 
 
-def late_heartbeats(logged, *sent):
-    return both(sets(late_heartbeats=[340 + n for n in range(logged)]), sends(500, "Resolved.", "resolved"),
+def quorum_is_lost_beside_silent_b(frozen):
+    def change(record):
+        record.processes = [sample._replace(absent=[], frozen=sample.absent * frozen) for sample in record.processes]
+    return both(change, clients_see(DIES, RETURNS, ["b"], error="timed out"), clients_see(150, 152, ["c"], error="refused"),
+                shows(152, "Quorum is lost.", ""))
+
+
+def late_heartbeats(logged, *sent, member="b", every=1):
+    return both(sets(late_heartbeats={member: [390 - every * n for n in range(logged)]}), sends(500, "Resolved.", "resolved"),
                 *(sends(at, "Heartbeats are late.", rule="HeartbeatFailures") for at in sent))
 
 
@@ -182,6 +189,9 @@ WRONG = (
     ("the same certificate twice", certificates_are_reported("a", "a"), "quiet: .* without a new fact"),
     ("the same end twice", sends(260, "Resolved.", "resolved"), "quiet: the end .* without a new fact"),
     ("few heartbeats were late", late_heartbeats(3, 400), "quiet: .* although everything works"),
+    ("heartbeats were seldom late", late_heartbeats(8, 400, every=11), "quiet: .* although everything works"),
+    ("another member's heartbeats were late", late_heartbeats(20, 400, member="c"), "quiet: .* although everything works"),
+    ("a silent member runs, and is part of a majority", quorum_is_lost_beside_silent_b(frozen=False), "true: .* writes succeeded"),
     ("late heartbeats twice", late_heartbeats(20, 400, 410), "quiet: .* without a new fact"),
     ("news after the fact", sends(400, "b restarts."), "quiet: .* although everything works"),
     ("an alert stays open", sets(open_alerts=[{"id": "2", "rule": "CrashLoop"}]), "quiet: CrashLoop is still open"),
@@ -232,8 +242,7 @@ ALSO_RIGHT = (
      both(clients_see(8, 9, setup=2.5), lambda record: record.keys.remove("a8"), sets(rollbacks=[(10, 50)]))),
     ("check connects first", outputs(check=check_finds_b("reachable"), at=RETURNS + 2, until=RETURNS + 3)),
     ("the majority is gone for a moment", both(clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
-    ("the same beside a frozen member",
-     both(clients_see(DIES, RETURNS, ["b"], error="timed out"), clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
+    ("the same beside a frozen member", quorum_is_lost_beside_silent_b(frozen=True)),
     ("only etcd's log shows late heartbeats", late_heartbeats(20, 400)),
     ("slow requests are sent after late heartbeats",
      both(clients_see(340, 450, seconds=0.5), late_heartbeats(20, 400), sends(420, "Slow.", rule="HighLatency"))),

@@ -13,7 +13,7 @@ from cells import Cell
 from oracle import news
 from oracle.record import Processes, Record, Seen, firing, seconds_of
 from rig.clients import Applications, decode, prefix_range
-from rig.host import run
+from rig.host import is_frozen, run
 from rig.monitor import WEBHOOK_PORT
 from rig.network import Network
 from rig.stage import Stage
@@ -47,7 +47,9 @@ def observe(stage):
     def look_at_processes():
         began = time.time()
         time.sleep(0.5)
-        record.processes.append(Processes(time.time(), [m.name for m in stage.members if not m.pid()], time.time() - began - 0.5))
+        at, pids = time.time(), {member.name: member.pid() for member in stage.members}
+        record.processes.append(Processes(at, [name for name, pid in pids.items() if not pid], time.time() - began - 0.5,
+                                          [name for name, pid in pids.items() if pid and is_frozen(pid)]))
 
     def look_at_headline():
         if status := stage.monitor.get("/api/v1/cluster/status"):
@@ -96,7 +98,7 @@ def settle(stage):
 def read_final_state(stage):
     record, monitor = stage.record, stage.monitor
     record.open_alerts = open_alerts(monitor)
-    record.late_heartbeats = [seconds_of(stamp) for member in stage.members for stamp in LATE_HEARTBEAT.findall(member.log())]
+    record.late_heartbeats = {member.name: [seconds_of(stamp) for stamp in LATE_HEARTBEAT.findall(member.log())] for member in stage.members}
     stored = stage.deployment.call("kv/range", **prefix_range(Applications.PREFIX), keys_only=True)
     record.keys = [decode(entry["key"]) for entry in stored.get("kvs", [])]
     record.voters = sum(not member.get("isLearner") for member in stage.deployment.call("cluster/member/list")["members"])

@@ -1,6 +1,7 @@
 """Everything that happened in a cell. It is saved as JSON, and is all that the oracle reads. Times are Unix seconds."""
 
 import json
+from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field
 from datetime import datetime
 from typing import NamedTuple
@@ -32,6 +33,7 @@ class Processes(NamedTuple):
     at: float
     absent: list       # members without a process
     late: float        # seconds by which the rig itself was late
+    frozen: Sequence[str] = ()  # members whose process a signal has stopped
 
 
 class Seen(NamedTuple):
@@ -84,7 +86,7 @@ class Record:
     restarts: list = field(default_factory=list)      # times at which the monitor was restarted
     rollbacks: list = field(default_factory=list)     # (from, until): writes that a restore announced it would lose
     restores: list = field(default_factory=list)      # (from, until): a script of the product ran, which stops the cluster on purpose
-    late_heartbeats: list = field(default_factory=list)  # times at which a leader logged one
+    late_heartbeats: dict = field(default_factory=dict)  # by member: the times at which it logged one
     backups_made: list = field(default_factory=list)
     silences_made: list = field(default_factory=list)
     # The state at the end.

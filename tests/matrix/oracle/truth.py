@@ -35,7 +35,8 @@ class Truth:
     def __init__(self, record):
         self.members = record.members
         self.failing, self.unreachable, self.absent, self.slow_at = (defaultdict(set) for _ in range(4))
-        no_writes, waiting, stopped, durations = defaultdict(set), defaultdict(set), defaultdict(set), defaultdict(list)
+        no_writes, waiting, stopped, frozen = (defaultdict(set) for _ in range(4))
+        durations = defaultdict(list)
         for request in record.requests:
             # A client sends one request a second, so a result stands until the next one.
             covered = range(int(request.began), int(request.began + request.seconds) + 2)
@@ -55,6 +56,8 @@ class Truth:
         for sample in record.processes:
             for member in sample.absent:
                 self.absent[member] |= {int(sample.at), int(sample.at) + 1}
+            for member in sample.frozen:
+                frozen[member] |= {int(sample.at), int(sample.at) + 1}
         for (member, _, second), taken in durations.items():
             if statistics.mean(taken) > SLOW:
                 self.slow_at[member].add(second)
@@ -65,7 +68,7 @@ class Truth:
         self.very_slow = {second for (_, _, second), taken in durations.items() if statistics.mean(taken) > 10 * SLOW}
         self.slow_everywhere = set.intersection(*(self.slow_at[member] for member in record.members))
         self.overloaded = {int(sample.at) for sample in record.processes if sample.late > SLOW}
-        self._late_heartbeats = [int(at) for at in record.late_heartbeats]
+        self._late_heartbeats = record.late_heartbeats
         self.injected = defaultdict(set)  # by cause
         self.touched = defaultdict(set)   # by member
         for fault in record.faults:
@@ -74,7 +77,7 @@ class Truth:
             for member in fault.members or record.members:
                 self.touched[member] |= lasted
                 if fault.cause == "process":  # a frozen process refuses no connection
-                    stopped[member] |= lasted & no_writes[member]
+                    stopped[member] |= lasted & frozen[member] & no_writes[member]
         self.without_majority = {second for second in set().union(*stopped.values())
                                  if 2 * sum(second in seconds for seconds in stopped.values()) > len(self.members)}
         # One slow request is no slowness.
@@ -83,7 +86,10 @@ class Truth:
 
     def is_in_log(self, alert, window):
         """Clients need not notice late heartbeats, so etcd's own log decides about them."""
-        return alert["rule"] == "HeartbeatFailures" and sum(second in window for second in self._late_heartbeats) > LATE_HEARTBEATS
+        if alert["rule"] != "HeartbeatFailures":
+            return False
+        times = sorted(at for at in self._late_heartbeats.get(alert["subject"], ()) if int(at) in window)
+        return any(later - first <= 60 for first, later in zip(times, times[LATE_HEARTBEATS:], strict=False))
 
     def explains(self, alert, window):
         """Whether anything in these seconds could make the alert true. A busy machine makes real members slow."""

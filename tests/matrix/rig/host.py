@@ -32,6 +32,12 @@ def processes():
                 yield int(entry), name, state, int(parent)
 
 
+def is_frozen(pid):
+    with suppress(OSError):
+        return "State:\tT" in Path(f"/proc/{pid}/status").read_text()
+    return False
+
+
 def end(process, how=signal.SIGKILL):
     """Ends a process of Host.spawn() with its children."""
     with suppress(ProcessLookupError):
