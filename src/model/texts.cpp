@@ -27,7 +27,8 @@ std::string describe_margin(const QuorumAssessment& quorum) {
   if (quorum.available < quorum.quorum_size)
     return "It is not known yet whether the cluster still works.";
   if (quorum.failures_tolerated == 0)
-    return "The cluster still works, but stops if one more member fails.";
+    return fmt::format("The cluster still works, but {} if one more member fails.",
+                       quorum.unknown > 0 ? "may stop" : "stops");
   if (quorum.failures_tolerated == 1)
     return "The cluster still works, and can lose one more member.";
   return fmt::format("The cluster still works, and can lose {} more members.",

@@ -406,6 +406,16 @@ TEST(AvailableNodes, CountsVotersThatMayWork) {
   EXPECT_FALSE(scene.fires("AvailableNodes", 2min));
 }
 
+TEST(QuorumAtRisk, DoesNotClaimALossThatIsUnproven) {
+  auto scene = Scene::of(3);
+  scene.stop(2);
+  scene.assessment.quorum = {
+      .voters = 3, .quorum_size = 2, .available = 2, .has_quorum = true, .unknown = 1};
+  EXPECT_EQ(scene.fires("QuorumAtRisk", 6min).value_or(model::Alert{}).summary,
+            "infra3 of prod is not responding. The cluster still works, but may stop if one more "
+            "member fails.");
+}
+
 TEST(HighLatency, NeedsAMedian) {
   auto scene = Scene::of(1);
   EXPECT_FALSE(scene.fires("HighLatency", 1min));

@@ -96,23 +96,21 @@ std::string describe_loss(const RuleInput& input) {
   }
   // Others were never started, or are reached by their peers only.
   if (std::ssize(down) != missing)
-    return fmt::format("Only {} of the {} members of {} are up.", quorum.available, quorum.voters,
-                       input.seen.cluster);
-  return fmt::format("{} of {} {} down.", model::join_names(down), input.seen.cluster,
-                     missing > 1 ? "are" : "is");
+    return fmt::format("Only {} of the {} members of {} are {}.", quorum.available, quorum.voters,
+                       input.seen.cluster, quorum.unknown > 0 ? "known to be up" : "up");
+  return fmt::format("{} of {} {} {}.", model::join_names(down), input.seen.cluster,
+                     missing > 1 ? "are" : "is", quorum.unknown > 0 ? "not responding" : "down");
 }
 
-std::string_view describe_risk(const RuleInput& input) {
+std::string describe_risk(const RuleInput& input) {
   const bool refuses_writes =
       std::ranges::any_of(input.assessment.verdicts, [](const model::Verdict& verdict) {
         return verdict.check == model::Check::kAlarmNospace ||
                verdict.check == model::Check::kAlarmCorrupt;
       });
   const auto& quorum = input.assessment.quorum;
-  if (quorum.available < quorum.quorum_size)
-    return "It is not known yet whether the cluster still works.";
-  return refuses_writes ? "One more failure stops the cluster."
-                        : "The cluster still works, but stops if one more member fails.";
+  if (quorum.has_quorum == true && !refuses_writes) return model::describe_margin(quorum);
+  return fmt::format("One more failure {} the cluster.", quorum.unknown > 0 ? "may stop" : "stops");
 }
 
 void quorum_at_risk(const RuleInput& input, std::vector<Finding>& findings) {

@@ -74,6 +74,16 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
   return found;
 }
 
+int count_unknown_voters(const CheckContext& context) {
+  int not_down = 0;
+  for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
+    const auto presence =
+        judge_presence(context.input, context.memory.members, i, context.reachable_by_peers[i]);
+    not_down += context.input.subjects[i].voter && presence != model::Presence::kDown;
+  }
+  return std::max(0, not_down - context.quorum.available);
+}
+
 // A read that ends with its connection, for example, does not undo an earlier success.
 bool has_failed(const model::ProbeOutcome& read, const ReadMemory& memory) {
   if (read.ok() || etcd::is_not_authorised(*read.error)) return false;
@@ -176,13 +186,10 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
 
   const CheckContext context{
       input, reachable, assessment.quorum, assessment.leader, assessment.partition, *state};
+  assessment.quorum.unknown = count_unknown_voters(context);
   assessment.verdicts = find_verdicts(context);
   assessment.outage_since = find_outage(context, assessment.verdicts);
   assessment.members = assess_members(context, assessment.verdicts);
-  const auto not_down = std::ranges::count_if(assessment.members, [](const auto& member) {
-    return member.voter && member.presence != model::Presence::kDown;
-  });
-  assessment.quorum.unknown = std::max(0, static_cast<int>(not_down) - assessment.quorum.available);
   assessment.healthy = cluster_health(context, assessment.verdicts);
   result.events = find_events(input, reachable, assessment, *state);
   result.state = std::move(state);

@@ -66,6 +66,19 @@ TEST(Presence, IsUnknownWhenNoPeerCanReport) {
   EXPECT_EQ(cluster.assessment.quorum.unknown, 2);
 }
 
+TEST(Presence, OnlyAProvenLossIsSaidToEndTheRedundancy) {
+  for (const auto& [mode, margin] : {std::pair(test::Mode::kDead, "but stops if"),
+                                     std::pair(test::Mode::kBlackHoled, "but may stop if")}) {
+    test::TestCluster cluster(3);
+    for (const auto* name : {"a", "b", "c"}) cluster[name].metrics = false;
+    cluster.run(40);
+    cluster["c"].mode = mode;
+    cluster.run(90);
+    EXPECT_THAT(cluster.verdict(model::Check::kMemberUnreachable, "c").summary,
+                testing::HasSubstr(margin));
+  }
+}
+
 // Its peers reach a member that starts before it serves clients.
 TEST(Presence, AMemberThatHungDoesNotWorkAsSoonAsItsPeersReachIt) {
   test::TestCluster cluster(3);
