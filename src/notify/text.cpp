@@ -180,6 +180,13 @@ std::vector<std::string> further_alerts(const NotifiedIncident& incident) {
   return texts;
 }
 
+// Good news does not name a consequence that is about to end, so advice on it would puzzle readers.
+bool has_only_unnamed_consequence(const Notification& notification,
+                                  const NotifiedIncident& incident) {
+  return incident.begins_with_end() && notification.remains.empty() &&
+         alert::is_consequence(alert::fact_of(incident.cause()));
+}
+
 std::string rules_of(const NotifiedIncident& incident) {
   std::vector<std::string> rules;
   for (const auto* alert : incident.alerts) {
@@ -357,6 +364,11 @@ std::vector<MessagePart> parts_of(const Notification& notification, std::string_
     for (const auto& incident : incidents_of(notification)) {
       auto& part = parts.emplace_back(part_of(incident, external_url));
       if (parts.size() > 1) part.headline = headline_of(state_of(incident), incident);
+      if (has_only_unnamed_consequence(notification, incident)) {
+        part.next = {};
+        part.runbook.clear();
+        part.detail.clear();
+      }
     }
   }
   fit(parts, max_size);

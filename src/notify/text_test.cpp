@@ -287,6 +287,29 @@ TEST(Text, TruncatedCutsBetweenCharacters) {
   EXPECT_EQ(truncated("abc", 2), "");
 }
 
+TEST(Text, GoodNewsHasNoStepForAConsequenceThatItDoesNotName) {
+  const struct {
+    const char* rule;
+    std::vector<std::string> remains;
+    bool has_step;
+  } table[] = {{"HighLatency", {}, false},
+               {"HighLatency", {"Not resolved: reads are slow."}, true},
+               {"RuleOfUser", {}, true}};
+  for (const auto& [rule, remains, has_step] : table) {
+    model::Notification message;
+    message.remains = remains;
+    for (const auto* name : {"MemberHung", rule}) {
+      auto& alert = message.alerts.emplace_back();
+      alert.incident = "one";
+      alert.rule = alert.detail = alert.runbook = alert.next.text = name;
+    }
+    message.alerts.front().resolved = true;
+    const auto part = parts_of(message, "", 3'000).at(0);
+    for (const auto& text : {part.next.text, part.detail, part.runbook})
+      EXPECT_EQ(text, has_step ? rule : "");
+  }
+}
+
 TEST(Text, ListsEachFactOfAnIncidentOnce) {
   const struct {
     bool resolved;
