@@ -44,7 +44,11 @@ bool is_member_in_doubt(const model::ClusterView& view) {
     const auto lost_for = view.assessment.at.steady - member.since;
     if (member.cause == Cause::kRefused)
       return member.presence == model::Presence::kWorks && lost_for < kShutdownTakes;
-    return member.cause == Cause::kTimeout && !member.healthy && lost_for < kPeersDecideWithin;
+    const bool is_undecided = member.cause == Cause::kTimeout && !member.healthy;
+    const bool is_unproven = member.voter && member.reach == model::Reach::kUnreachable &&
+                             member.presence == model::Presence::kUnknown &&
+                             view.assessment.quorum.has_quorum == true;
+    return (is_undecided || is_unproven) && lost_for < kPeersDecideWithin;
   });
 }
 

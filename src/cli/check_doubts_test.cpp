@@ -38,6 +38,32 @@ TEST(CheckDoubts, LastUntilEveryMemberHasServedARequest) {
     EXPECT_EQ(is_in_doubt(*checked_view(state)), state != 'w') << state;
 }
 
+TEST(CheckDoubts, LastUntilThePeersHaveHadTimeToProveALoss) {
+  using enum model::Presence;
+  const struct {
+    model::Presence presence;
+    int seconds;
+    bool is_in_doubt;
+  } table[] = {{kUnknown, 1, true}, {kUnknown, 8, false}, {kDown, 1, false}};
+  for (const auto& row : table) {
+    auto view = *checked_view('h');
+    view.assessment.verdicts.push_back({model::Check::kMemberUnreachable,
+                                        model::Severity::kWarning,
+                                        MemberId{2},
+                                        "infra2",
+                                        {},
+                                        {},
+                                        {}});
+    auto& member = view.assessment.members[1];
+    member.reach = model::Reach::kUnreachable;
+    member.cause = Cause::kUnreachable;
+    member.healthy = false;
+    member.presence = row.presence;
+    member.since = view.assessment.at.steady - std::chrono::seconds(row.seconds);
+    EXPECT_EQ(is_in_doubt(view), row.is_in_doubt) << name_of(row.presence) << row.seconds;
+  }
+}
+
 TEST(CheckResult, IsTheLastFailureUntilTheMemberWorks) {
   const struct {
     std::string_view states;
