@@ -25,6 +25,7 @@
 #include "cli/start_up.hpp"
 #include "config/list.hpp"
 #include "etcd/member_connections.hpp"
+#include "model/texts.hpp"
 #include "prefixes/filling.hpp"
 
 namespace etcdmon::cli {
@@ -83,9 +84,19 @@ std::vector<config::FlagSpec> check_flags() {
 
 // What only a running monitor can know.
 constexpr std::array kNotChecked{"data", "history", "links"};
-constexpr std::string_view kNotCheckedText =
-    "Not checked: whether the members have the same data, the links between them, and what "
-    "happened earlier. Use `etcd-monitor status` to get this from a running monitor.";
+
+void print_not_checked(const model::ClusterView& view) {
+  const auto names = members_without_connection(view);
+  std::string what;
+  if (!names.empty())
+    what = fmt::format("whether existing connections to {} still work", model::join_names(names));
+  else if (view.assessment.healthy == true)
+    what =
+        "whether the members have the same data, the links between them, and what happened earlier";
+  if (what.empty()) return;
+  fmt::print("  Not checked: {}. Use `etcd-monitor status` to get this from a running monitor.\n",
+             printable_line(what));
+}
 
 json to_json(const model::Verdict& verdict) {
   return {{"check", model::name_of(verdict.check)},
@@ -160,6 +171,7 @@ json to_json(const model::ClusterView& view, const std::vector<SilentServer>& si
     out["silent"].push_back(
         {{"name", server.name}, {"accepts_connections", server.accepts_connections}});
   out["not_checked"] = kNotChecked;
+  if (!members_without_connection(view).empty()) out["not_checked"].push_back("connections");
   out["next"] = to_json(view.next);
   out["cause"] = json::parse(api::rest::cause_json(view));
   out["healthy"] = assessment.healthy ? json(*assessment.healthy) : json();
@@ -214,7 +226,7 @@ void print(const model::ClusterView& view, const std::vector<SilentServer>& sile
     if (!verdict.detail.empty()) fmt::print("           {}\n", printable_line(verdict.detail));
   }
   for (const auto& server : silent) fmt::print("  {}\n", describe(server));
-  if (assessment.healthy == true) fmt::print("  {}\n", kNotCheckedText);
+  print_not_checked(view);
   print(alert::diagnose(alert::symptoms_of(view)));
   if (view.next) print(*view.next);
 }

@@ -106,6 +106,18 @@ bool is_slowness_unexplained(const model::ClusterView& view) {
          std::ranges::count(view.members, 1U, &model::MemberView::scrapes) > 0;
 }
 
+std::vector<std::string> members_without_connection(const model::ClusterView& view) {
+  const auto& judged = view.assessment.members;
+  const auto& observed = view.observation.members;
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < std::min(judged.size(), observed.size()); ++i) {
+    if (judged[i].reach == model::Reach::kHung && judged[i].presence != model::Presence::kDown &&
+        !observed[i].connection.last_up)
+      names.push_back(judged[i].name);
+  }
+  return names;
+}
+
 bool is_in_doubt(const model::ClusterView& view) {
   return alert::headline_of(view).tone == model::Tone::kUnknown || is_quorum_in_doubt(view) ||
          is_member_in_doubt(view) || is_unchecked(view) || is_read_in_doubt(view) ||

@@ -64,6 +64,26 @@ TEST(CheckDoubts, LastUntilThePeersHaveHadTimeToProveALoss) {
   }
 }
 
+TEST(CheckDoubts, NameMembersWhoseOlderConnectionsMayWork) {
+  using enum model::Presence;
+  const struct {
+    char state;
+    model::Presence presence;
+    std::optional<SteadyTime> connected;
+    std::vector<std::string> names;
+  } table[] = {{'h', kWorks, {}, {"infra2"}},
+               {'h', kUnknown, {}, {"infra2"}},
+               {'h', kWorks, SteadyTime{}, {}},
+               {'h', kDown, {}, {}},
+               {'w', kWorks, {}, {}}};
+  for (const auto& row : table) {
+    auto view = *checked_view(row.state);
+    view.assessment.members[1].presence = row.presence;
+    view.observation.members[1].connection.last_up = row.connected;
+    EXPECT_EQ(members_without_connection(view), row.names) << row.state << name_of(row.presence);
+  }
+}
+
 TEST(CheckResult, IsTheLastFailureUntilTheMemberWorks) {
   const struct {
     std::string_view states;

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <memory>
+#include <string>
+#include <vector>
 
 #include "model/cluster_view.hpp"
 
@@ -13,6 +15,9 @@ bool has_no_member(const model::ClusterView& view);
 bool is_in_doubt(const model::ClusterView& view);
 /// The first page has only totals since the start of etcd, which hide what makes it slow now.
 bool is_slowness_unexplained(const model::ClusterView& view);
+/// The members that run, but have answered no new connection. Only an older connection would show
+/// whether they still serve their clients.
+std::vector<std::string> members_without_connection(const model::ClusterView& view);
 
 /// An overloaded member answers now and then. If it failed during the check, it must show that it
 /// works: the time may otherwise run out between two of its failures.
