@@ -252,6 +252,8 @@ ALSO_RIGHT = (
      both(clients_see(8, 9, setup=2.5), lambda record: record.keys.remove("a8"), sets(rollbacks=[(10, 50)]))),
     ("check connects first", outputs(check=check_finds_b("reachable"), at=RETURNS + 2, until=RETURNS + 3)),
     ("the majority is gone for a moment", both(clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
+    ("the same beside a removed container",
+     both(clients_see(DIES, RETURNS, ["b"], error="no address"), clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
     ("the same beside a frozen member", quorum_is_lost_beside_silent_b(frozen=True)),
     ("only etcd's log shows late heartbeats", late_heartbeats(20, 400)),
     ("slow requests are sent after late heartbeats",

@@ -76,8 +76,8 @@ class Truth:
             self.injected[fault.cause] |= lasted
             for member in fault.members or record.members:
                 self.touched[member] |= lasted
-                if fault.cause == "process":  # a frozen process refuses no connection
-                    stopped[member] |= lasted & frozen[member] & no_writes[member]
+                if fault.cause == "process":  # neither a frozen process nor a removed container refuses connections
+                    stopped[member] |= lasted & (frozen[member] | self.absent[member]) & no_writes[member]
         self.without_majority = {second for second in set().union(*stopped.values())
                                  if 2 * sum(second in seconds for seconds in stopped.values()) > len(self.members)}
         # One slow request is no slowness.
