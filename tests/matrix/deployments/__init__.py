@@ -4,6 +4,7 @@ import os
 import shlex
 import shutil
 import signal
+import threading
 from contextlib import suppress
 
 from rig.clients import Client, Failed, encode
@@ -26,6 +27,7 @@ class Member:
         self.deployment, self.host, self.name = deployment, host, host.name
         self.etcd, self.flags, self.open_files = deployment.cell.first_etcd, {}, None
         self.data = host.file(DATA_DIR)
+        self.changing = threading.Lock()  # a story and the operator may start a container at the same moment
         host.run(f"mkdir -p {DATA_DIR}; mount -t tmpfs -o mode=700,size={DISK_SIZE} tmpfs {DATA_DIR}")
 
     @property

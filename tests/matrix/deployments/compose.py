@@ -35,15 +35,17 @@ class ComposeService(Member):
                          for host in self.deployment.monitor.hosts]
 
     def start(self):
-        self.attach()
-        super().start()
+        with self.changing:
+            self.attach()
+            super().start()
 
     def stop(self, how=signal.SIGKILL):
-        super().stop(how)
-        while self._proxies:
-            end(self._proxies.pop())
-        self.deployment.container_dns.set(self.name, None)
-        self.host.move_to(None)
+        with self.changing:
+            super().stop(how)
+            while self._proxies:
+                end(self._proxies.pop())
+            self.deployment.container_dns.set(self.name, None)
+            self.host.move_to(None)
 
 
 class Compose(Deployment):

@@ -26,17 +26,19 @@ class Pod(Member):
         return f"http://{self.dns_name}:2380"
 
     def start(self):
-        if not self.host.address:
-            taken = {self._last_address, *(host.address for host in self.deployment.network.hosts)}
-            self.host.move_to(next(address for n in range(11, 100) if (address := f"{PREFIX}.{n}") not in taken))
-        self.deployment.update_services()
-        super().start()
+        with self.changing:
+            if not self.host.address:
+                taken = {self._last_address, *(host.address for host in self.deployment.network.hosts)}
+                self.host.move_to(next(address for n in range(11, 100) if (address := f"{PREFIX}.{n}") not in taken))
+            self.deployment.update_services()
+            super().start()
 
     def stop(self, how=signal.SIGKILL):
-        super().stop(how)
-        self._last_address = self.host.address or self._last_address
-        self.host.move_to(None)
-        self.deployment.update_services()
+        with self.changing:
+            super().stop(how)
+            self._last_address = self.host.address or self._last_address
+            self.host.move_to(None)
+            self.deployment.update_services()
 
 
 class StatefulSet(Deployment):
