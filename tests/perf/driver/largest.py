@@ -88,9 +88,9 @@ def measure_memory(quick: bool) -> Section:
     section.row(f"RSS, {clusters * MEMBERS} members, after {'30 s' if quick else 'an hour'}", "≤ 1000 MB", f"{memory:.0f} MB", memory <= 1000)
     section.table("While the hour fills", ["after, minutes", "RSS, MB", "healthy clusters"],
                   [[f"{at}", f"{used:.0f}", f"{count}"] for at, used, count in grown])
-    section.notes.append("A heap profile of 200 members after 19 minutes shows, for each member, 37 KB for collecting, 20 KB for anomaly baselines, "
-                         "18 KB for HTTP/2 and 18 KB for recent values. That is 93 of the 101 KB that the goal allows, before rules, alerts and "
-                         "stored state.")
+    section.notes.append("A heap profile of 200 members after 19 minutes (sampled by jemalloc, shared data included) shows, "
+                         "for each member, 37 KB for collecting, 20 KB for anomaly baselines, 18 KB for HTTP/2 and 18 KB for recent values. "
+                         "That is 93 of the 101 KB that the goal allows, before rules, alerts and stored state.")
     return section
 
 
