@@ -288,6 +288,10 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
       reach.worked_for_peers = !is_proven_dead(reach) || input.now - *isolated < kAllHung;
     const bool has_no_witness =
         std::ranges::none_of(members, reports) && std::ranges::none_of(members, is_back);
+    // Behind a published port, only a peer can tell a process that hangs from a cut path.
+    const bool may_be_cut_off = reach.reach == Reach::kHung && !is_proven_dead(reach) &&
+                                !reach.lost_by_peers_at && input.subjects[i].facts->answers > 0;
+    reach.worked_for_peers |= may_be_cut_off && has_no_witness && members.size() > 1;
     // Messages may pause for a page, during an election for example.
     const bool may_work =
         reach.worked_for_peers || (!shows_live_host(reach.cause) && !reach.lost_by_peers_at &&

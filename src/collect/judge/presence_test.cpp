@@ -172,6 +172,23 @@ TEST(Presence, AnOpenConnectionToAPublishedPortProvesNothing) {
   }
 }
 
+TEST(Presence, AMemberBehindAPublishedPortDoesNotHangWithoutAWitness) {
+  test::TestCluster cluster(3);
+  for (auto& facts : cluster.observation.members) facts.fallback = true;
+  cluster.run(40);
+  cluster["b"].mode = test::Mode::kBlackHoled;
+  cluster.run(40);
+  cluster.kill("c");
+  cluster.run(15);
+  cluster["a"].mode = test::Mode::kStopped;
+  cluster.run(10);
+  cluster.start("c");
+  cluster.run(3);
+  EXPECT_FALSE(cluster.has(model::Check::kMemberHung, "a")) << cluster.problems();
+  cluster.run(40);
+  EXPECT_TRUE(cluster.has(model::Check::kMemberHung, "a")) << cluster.problems();
+}
+
 TEST(Presence, AMemberThatWorkedIsNotDownBecauseItsPeersAreLostToo) {
   test::TestCluster cluster(3);
   cluster.run(40);
