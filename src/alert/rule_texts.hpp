@@ -16,7 +16,7 @@ namespace etcdmon::alert {
 struct AdviceCase;
 
 /// Problems with texts of their own in headline/problem.cpp. Of several problems, the first one
-/// here decides the headline of a cluster, except that failing requests come before slow ones.
+/// here decides the headline of a cluster. From kFollowersApart on, failing requests come first.
 enum class ProblemKind : std::uint8_t {
   kQuorumLost,
   kCorruptAlarm,  ///< etcd has found different data itself, and refuses writes

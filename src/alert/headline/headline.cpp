@@ -304,7 +304,7 @@ class Problems {
 
 // The lowest one decides a headline.
 auto place_of(ProblemKind kind, Impact level) {
-  return std::tuple(std::min(kind, ProblemKind::kReadsSlow), level <= Impact::kSlow, kind);
+  return std::tuple(std::min(kind, ProblemKind::kFollowersApart), level <= Impact::kSlow, kind);
 }
 
 bool comes_before(const Problem& a, const Problem& b) {

@@ -211,6 +211,16 @@ INSTANTIATE_TEST_SUITE_P(
                     },
                     "The monitor cannot reach infra3.",
                     "Applications work. The other members can reach it.", Tone::kWarning},
+        ClusterCase{"FailingRequestsBesideAMemberThatOnlyTheMonitorMisses",
+                    [](ClusterState& c) {
+                      c.finds(Check::kMemberUnreachable, kWarning, "infra3");
+                      c.view.assessment.verdicts.back().monitor_only = true;
+                      c.fires("MemberUnreachable", kWarning, "infra3");
+                      c.finds(Check::kMemberFlapping, kWarning, "infra1");
+                    },
+                    "One member keeps dropping out.",
+                    "Requests to it have failed repeatedly since {since}.", Tone::kWarning,
+                    Impact::kSomeFail},
         ClusterCase{"SlowRequests",
                     [](ClusterState& c) { c.fires("etcdGRPCRequestsSlow", kWarning, "infra1"); },
                     "Requests are slow.", "The p99 latency has been above 0.14 s since {since}.",
