@@ -77,6 +77,7 @@ struct MemberAssessment {
   std::uint64_t restarts_15m = 0;
   std::optional<std::uint64_t> lag;  ///< leader's applied index − this one's, entries
   Presence presence = Presence::kUnknown;
+  bool is_often_slow = false;  ///< several of its recent pulses took kSlowAnswer or longer
 };
 
 struct QuorumAssessment {

@@ -23,21 +23,24 @@ bool has_very_slow_reads(const model::ProbeOutcome& last, const model::MemberVie
           std::chrono::duration<double, std::milli>(*median) >= Thresholds{}.max_latency);
 }
 
-// Either its last two requests were very slow, or most were slow and one of these still is. A
-// throttled member answers some requests at once, and the median stays high after the end.
+// Either it is often very slow, as its last two requests may show, or most were slow and one of
+// these still is: the median stays high after the end.
 bool has_slow_answers(const model::ClusterView& cluster, std::size_t i) {
   using Time = std::chrono::duration<double>;
   const auto& facts = cluster.observation.members[i];
   const auto [faster, slower] = std::minmax<Time>(
       {facts.linearizable_read->rtt(), facts.pulse ? facts.pulse->rtt() : Duration(0)});
+  const Time often = cluster.assessment.members[i].is_often_slow
+                         ? std::max<Time>(faster, model::kSlowAnswer)
+                         : faster;
   const Time median(cluster.members[i].values.get(model::Metric::kProbeStatusP50).value_or(0));
-  if (faster < model::kSlowAnswer && std::min(median, slower) < Thresholds{}.max_latency)
+  if (often < model::kSlowAnswer && std::min(median, slower) < Thresholds{}.max_latency)
     return false;
   // A member in another region is only as slow as the path to it, and for a distant monitor all
   // are.
-  if (facts.path.round_trip && 2 * *facts.path.round_trip >= std::max(median, faster)) return false;
+  if (facts.path.round_trip && 2 * *facts.path.round_trip >= std::max(median, often)) return false;
   constexpr int kStandsOut = 4;
-  const double fast = std::max(median, faster).count() / kStandsOut;
+  const double fast = std::max(median, often).count() / kStandsOut;
   return std::ranges::any_of(cluster.members, [fast](const model::MemberView& other) {
     return other.values.get(model::Metric::kProbeStatusP50).value_or(fast) < fast;
   });
@@ -49,8 +52,12 @@ std::string_view describe_slow_members(const model::ClusterView& cluster) {
   std::string_view impact;
   for (std::size_t i = 0; i < count_members(cluster); ++i) {
     const auto& read = cluster.observation.members[i].linearizable_read;
-    if (!read || !model::is_alive(cluster.assessment.members[i].reach)) continue;
-    if (has_very_slow_reads(*read, cluster.members[i])) return "Some reads take over a second.";
+    const auto& judged = cluster.assessment.members[i];
+    const bool answers = model::is_alive(judged.reach);
+    const bool may_be_late = judged.is_often_slow && judged.presence != model::Presence::kDown;
+    if (!read || !(answers || may_be_late)) continue;
+    if (answers && has_very_slow_reads(*read, cluster.members[i]))
+      return "Some reads take over a second.";
     if (has_slow_answers(cluster, i)) impact = "Some requests are slow.";
   }
   return impact;

@@ -28,6 +28,28 @@ TEST(OverloadedMember, FailsRequestsOnlyIfAReadHasFailedOrItIsDown) {
   }
 }
 
+TEST(OverloadedMember, StaysSlowWhateverItsLastAnswerWas) {
+  using model::Presence;
+  using model::Reach;
+  const struct {
+    Reach reach;
+    Presence presence;
+    bool is_slow;
+  } table[] = {{Reach::kReachable, Presence::kWorks, true},
+               {Reach::kHung, Presence::kUnknown, true},
+               {Reach::kUnreachable, Presence::kDown, false}};
+  for (const auto& row : table) {
+    auto view = ClusterState().view;
+    for (auto& member : view.members) member.values.set(model::Metric::kProbeStatusP50, 0.002);
+    view.observation.members[1].linearizable_read.emplace();
+    auto& judged = view.assessment.members[1];
+    judged.reach = row.reach;
+    judged.presence = row.presence;
+    judged.is_often_slow = true;
+    EXPECT_EQ(headline_of(view).text == "A member is slow.", row.is_slow) << name_of(row.reach);
+  }
+}
+
 TEST(OverloadedMember, IsNotHealthyBetweenTwoTimeouts) {
   const struct {
     const char* name;

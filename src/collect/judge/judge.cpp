@@ -63,6 +63,7 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
                                    context.input.observation.at.wall, verdicts);
     member.presence =
         judge_presence(context.input, context.memory.members, i, context.reachable_by_peers[i]);
+    member.is_often_slow = memory.reach.slow_pulses.are_frequent(context.input.now);
     member.restarts_15m = memory.starts.recent.size();
     const auto& status = subject.facts->status;
     if (lead && status) {

@@ -65,6 +65,26 @@ TEST_F(Overload, EndsWithOneFastAnswerOrThreeSlowOnes) {
   }
 }
 
+TEST_F(Overload, IsRememberedBetweenSlowAnswers) {
+  const struct {
+    std::string pulses;  ///< (s)low, (f)ast or (m)issed
+    bool is_often_slow;
+  } table[] = {{"ss", false},
+               {"sfsffsffff", true},
+               {"sssfffff", false},
+               {"ssfffffs", false},
+               {"smmsmmsmmmm", true},
+               {"mmmmf", false},
+               {"sss" + std::string(22, 'm'), false}};
+  for (const auto& row : table) {
+    for (const char pulse : "ffffffffff" + row.pulses) {
+      cluster_["b"].answer_time = pulse == 's' ? 400ms : 2ms;
+      run_with(pulse == 'm' ? Mode::kStopped : Mode::kUp, 1);
+    }
+    EXPECT_EQ(cluster_.assessment.members[1].is_often_slow, row.is_often_slow) << row.pulses;
+  }
+}
+
 TEST_F(Overload, CountsOutagesThatEndBeforeThePeersHaveReported) {
   for (int i = 0; i < 3; ++i) {
     run_with(Mode::kBlackHoled, 3);

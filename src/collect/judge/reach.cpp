@@ -72,6 +72,7 @@ void count_misses(const model::MemberFacts& facts, ReachMemory& memory) {
 
   if (!facts.pulse || facts.pulse->sent == memory.last_pulse) return;
   memory.last_pulse = facts.pulse->sent;
+  memory.slow_pulses.add(*facts.pulse);
   const bool refused_to_answer = facts.pulse->error && facts.pulse->error->cause == Cause::kNone;
   memory.error_answers = refused_to_answer ? memory.error_answers + 1 : 0;
 }

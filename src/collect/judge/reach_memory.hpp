@@ -7,6 +7,7 @@
 
 #include "base/clock.hpp"
 #include "base/error.hpp"
+#include "collect/judge/slow_pulses.hpp"
 #include "model/verdict.hpp"
 
 namespace etcdmon::collect {
@@ -54,6 +55,7 @@ struct ReachMemory {
   std::uint32_t missed_before_connect = 0;
   std::uint64_t answers_at_miss = 0;  ///< MemberFacts::answers when it last missed a pulse
   SteadyTime last_pulse;
+  SlowPulses slow_pulses;
   std::uint32_t error_answers = 0;  ///< consecutive pulses answered with a gRPC error
 };
 
