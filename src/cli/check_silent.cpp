@@ -57,7 +57,7 @@ std::string describe(const SilentServer& server) {
   return fmt::format(
       "{} {}", printable_line(server.name),
       server.accepts_connections
-          ? "accepts connections but does not respond: its host is up, but etcd is hung."
+          ? "accepts connections but does not respond: its host is up, but etcd may be hung."
           : "does not accept connections: its host is down, or the network is dropping them.");
 }
 

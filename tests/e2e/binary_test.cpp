@@ -192,8 +192,9 @@ TEST(Binary, CheckNamesAMemberThatHangs) {
   EXPECT_EQ(hung.status.code, 1) << hung.out << hung.err;
   EXPECT_THAT(
       hung.out,
-      HasSubstr(cluster.member(2).name +
-                " accepts connections but does not respond: its host is up, but etcd is hung."));
+      HasSubstr(
+          cluster.member(2).name +
+          " accepts connections but does not respond: its host is up, but etcd may be hung."));
 }
 
 TEST(Binary, CheckPermissionsTestsBothUsers) {
