@@ -88,13 +88,6 @@ def all_but_check_say(answer, **check):
     return outputs(before=answer, after=answer, status=answer, top=answer["headline"]["text"], check=status() | check)
 
 
-def b_hangs_and_check_cannot_connect(member, not_checked):
-    def answer(text, check, subject):
-        return status(text, "", healthy=False) | {"verdicts": [{"check": check, "subject": subject, "severity": "warning"}]}
-    return all_but_check_say(answer("b is not responding.", "MemberHung", "b"), not_checked=not_checked,
-                             **answer("New connections to a member are failing.", "NewConnectionsFailing", member))
-
-
 def check_finds_b(reach):
     return status() | {"members": [{"name": "b", "reach": reach}]}
 
@@ -209,9 +202,7 @@ WRONG = (
     ("lost quorum with one dead member", shows(152, "Quorum is lost.", ""), "true: .* but writes succeeded"),
     ("check has another cause", all_but_check_say(status(), cause=cause("disk")), "consistent: `check` has"),
     ("check hides what it has not checked", all_but_check_say(DATA_DIFFERS), "consistent: .* `check` says"),
-    ("check does not say that it lacks a connection", b_hangs_and_check_cannot_connect("b", []), "consistent: .* `check` says"),
-    ("check cannot connect to another member", b_hangs_and_check_cannot_connect("c", ["connections"]), "consistent: .* `check` says"),
-    ("check misses what needs no history", all_but_check_say(B_IS_DOWN, not_checked=["data", "history"]), "consistent: .* `check` says"),
+    ("check misses what needs no history", all_but_check_say(B_IS_DOWN, not_checked=["data", "history", "connections"]), "consistent: .* `check` says"),
     ("check knows nothing although members answer", outputs(check=status("Status unknown.", healthy=None)), "consistent: .* `check` says"),
     ("status disagrees", outputs(status=status()), "consistent: .* `status` says"),
     ("top disagrees", outputs(top="Healthy"), "consistent: .* `top`"),
@@ -245,7 +236,6 @@ ALSO_RIGHT = (
     ("another certificate expires too", certificates_are_reported("a", "b")),
     ("the severity rises", sends(190, "b of prod is down.", severity="critical")),
     ("slowness reaches ten times the limit", both(clients_see(300, 400, seconds=1.5), very_slow_again)),
-    ("check says that it lacks a connection", b_hangs_and_check_cannot_connect("b", ["connections"])),
     ("check says what it has not checked", all_but_check_say(DATA_DIFFERS, not_checked=["data"])),
     ("requests to a slow member begin to fail", b_is_slow_first),
     ("a write connects before a backup and ends after it",

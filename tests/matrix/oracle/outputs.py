@@ -33,14 +33,6 @@ def judgement(output):
     return state(output), output["headline"]["text"], cause(output)
 
 
-def blame_same_silent_members(check, api):
-    """Whether they differ only in which connections get no answer: all, or new ones."""
-    def blamed(output):
-        return {verdict["subject"] for verdict in output.get("verdicts", ()) if verdict["check"] in ("MemberHung", "NewConnectionsFailing")}
-    are_silent = all(re.match(r"New connections to a member|\S+ is not responding", output["headline"]["text"]) for output in (check, api))
-    return are_silent and state(check) == state(api) and blamed(check) == blamed(api)
-
-
 def is_beyond_check(check, api, at, truth):
     """Whether `check` says that it cannot know what the monitor knows."""
     no_member_connects = all(last(TIMEOUT + 2, at + 1) & truth.unreachable[member] for member in truth.members)
@@ -51,8 +43,6 @@ def is_beyond_check(check, api, at, truth):
         return True
     # It sees the requests that fail, but not why.
     if "links" in check.get("not_checked", ()) and problems == {"Partition"} and state(check) == "unhealthy":
-        return True
-    if "connections" in check.get("not_checked", ()) and blame_same_silent_members(check, api):
         return True
     return any(re.match(headline, api["headline"]["text"]) for part, headline in NEEDS.items() if part in check.get("not_checked", ()))
 
