@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "collect/first_read.hpp"
 #include "collect/judge/checks.hpp"
 #include "collect/judge/links.hpp"
 #include "collect/judge/steps.hpp"
@@ -111,7 +112,8 @@ bool awaits_first_proof(const CheckContext& context) {
     const bool is_late = reach.reach == Reach::kSuspect && reach.cause == Cause::kTimeout;
     if (is_late && !members[i].linearizable.ok_sent) return true;
     const bool has_not_served =
-        read ? has_failed(*read, members[i].linearizable) : !input.observation.last_health_check;
+        read ? has_failed(*read, members[i].linearizable)
+             : !input.observation.last_health_check || awaits_first_read(*input.subjects[i].facts);
     if (reach.reach == Reach::kReachable && has_not_served) return true;
   }
   return false;

@@ -365,5 +365,16 @@ TEST(Presence, ARenewedCertificateIsSeenBeforeTheNextConnection) {
   EXPECT_EQ(cluster.problems(), "MemberUnreachable(c)") << "the new one is rejected too";
 }
 
+// A health check does not wait for the read of a member that is still catching up.
+TEST(Presence, ANewMonitorWaitsForAReadThroughEveryVoter) {
+  test::TestCluster cluster(3);
+  cluster.run(3);
+  cluster.observation.last_health_check.emplace();
+  ASSERT_EQ(cluster.assessment.healthy, true);
+  cluster.observation.members[2].linearizable_read.reset();
+  cluster.judge_again();
+  EXPECT_EQ(cluster.assessment.healthy, std::nullopt);
+}
+
 }  // namespace
 }  // namespace etcdmon::collect
