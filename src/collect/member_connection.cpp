@@ -90,15 +90,16 @@ Task<> MemberConnection::close_one(Ptr connection) {
 void MemberConnection::set_urls(std::vector<std::string> urls) {
   const std::string present = urls_.empty() ? std::string() : url();
   urls_ = std::move(urls);
+  const bool keeps_usual = std::ranges::find(urls_, usual_url_) != urls_.end();
+  // A connection through a load balancer does not show that the member's own URL accepts any.
+  if (!keeps_usual) facts_.connection.last_up.reset();
   const auto same = std::ranges::find(urls_, present);
   if (same != urls_.end()) {
     url_index_ = static_cast<std::size_t>(same - urls_.begin());
-    if (std::ranges::find(urls_, usual_url_) == urls_.end()) make_usual();
+    if (!keeps_usual) make_usual();
     return;
   }
   url_index_ = 0;
-  // A connection through a load balancer does not show that the member's own URL accepts any.
-  facts_.connection.last_up.reset();
   reopen();
 }
 
