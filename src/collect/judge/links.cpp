@@ -274,7 +274,8 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& reach = members[i].reach;
     reach.undecided = false;
-    if (!is_down(reach.reach) || reach.cause == Cause::kRefused) reach.worked_for_peers = false;
+    if (!is_down(reach.reach) || reach.cause == Cause::kRefused || reach.is_gone)
+      reach.worked_for_peers = false;
     if (!is_down(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
     const auto reports = [&](const MemberMemory& peer) {
       return &peer != &members[i] && reports_peers(input, peer);

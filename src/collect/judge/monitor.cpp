@@ -5,6 +5,7 @@
 
 #include "base/units.hpp"
 #include "collect/judge/checks.hpp"
+#include "collect/judge/steps.hpp"
 
 namespace etcdmon::collect {
 
@@ -62,6 +63,23 @@ void report_stall(const CheckContext& context, VerdictCollector& verdicts) {
   }
 }
 
+std::string describe_silence(const CheckContext& context) {
+  const auto& input = context.input;
+  for (const auto& subject : input.subjects) {
+    // An earlier handshake says nothing about the network now.
+    if (!subject.listed || subject.facts->path.tried_at < context.memory.monitor.silent_since ||
+        !only_host_answers(input, *subject.facts, Cause::kTimeout))
+      continue;
+    return fmt::format(
+        "This monitor gets no response from any member of {}, although it can connect to the "
+        "address of {}.",
+        input.cluster(), subject.label);
+  }
+  return fmt::format(
+      "This monitor can no longer reach any member of {}: its own network is probably down.",
+      input.cluster());
+}
+
 }  // namespace
 
 void report_monitor(const CheckContext& context, VerdictCollector& verdicts) {
@@ -78,9 +96,7 @@ void report_monitor(const CheckContext& context, VerdictCollector& verdicts) {
        severity,
        {},
        {},
-       fmt::format(
-           "This monitor can no longer reach any member of {}: its own network is probably down.",
-           context.input.cluster()),
+       describe_silence(context),
        "All members became silent at once, and none refuses connections. If the network is fine, "
        "all members are hanging or their hosts failed together. The state of the cluster is "
        "unknown.",

@@ -3,6 +3,7 @@
 
 #include "collect/judge/links.hpp"
 #include "collect/membership.hpp"
+#include "net/endpoint.hpp"
 
 namespace etcdmon::collect {
 
@@ -10,6 +11,13 @@ namespace {
 
 // A silent member gets a TCP handshake more often than this.
 constexpr std::chrono::seconds kHandshakeCounts{15};
+
+// The end of a name in the DNS of Kubernetes, such as ".svc.cluster.local."; otherwise empty.
+std::string cluster_domain_of(const std::string& url) {
+  const auto endpoint = net::parse_endpoint(url);
+  const auto host = endpoint ? endpoint->host + "." : std::string();
+  return host.substr(std::min(host.find(".svc."), host.size()));
+}
 
 }  // namespace
 
@@ -25,6 +33,18 @@ bool only_host_answers(const JudgeInput& input, const model::MemberFacts& facts,
   return std::ranges::none_of(input.observation.endpoints, [&facts](const auto& endpoint) {
     return same_authority(endpoint.url, facts.endpoint) &&
            std::ranges::count(endpoint.answered, facts.entry.id) < std::ssize(endpoint.answered);
+  });
+}
+
+bool has_working_cluster_dns(const JudgeInput& input, const std::string& url) {
+  const auto domain = cluster_domain_of(url);
+  if (domain.empty()) return false;
+  return std::ranges::any_of(input.observation.members, [&](const model::MemberFacts& other) {
+    const auto& error = other.connection.last_error;
+    const auto resolved = cluster_domain_of(other.endpoint);
+    // The search path completes a name that ends with ".svc".
+    return error && only_host_answers(input, other, error->cause) && !resolved.empty() &&
+           (resolved.starts_with(domain) || domain.starts_with(resolved));
   });
 }
 

@@ -273,7 +273,7 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
 
 // A container that stops loses its name, and another one may get its address. Its peers can tell
 // this from a wrong address. If they have stopped too or have no leader, the end of its connection
-// does.
+// does, or the DNS of Kubernetes.
 void recognise_stopped_container(const JudgeInput& input, MemberMemories members,
                                  const model::MemberFacts& facts, const ReachMemory& memory,
                                  ReachResult& found) {
@@ -285,9 +285,12 @@ void recognise_stopped_container(const JudgeInput& input, MemberMemories members
     const auto* const link = find_peer(peer.page.peers, facts.entry.id);
     return peer.reach.reach == Reach::kReachable && (link == nullptr || is_active(link));
   };
+  const bool is_deleted = has_no_name && has_working_cluster_dns(input, facts.endpoint);
+  const bool has_stopped = is_deleted || (has_no_name && memory.closed_at);
   found.is_gone = is_lost_by_peers(input, members, facts.entry.id) ||
-                  (has_no_name && memory.closed_at && std::ranges::none_of(members, may_reach_it));
+                  (has_stopped && std::ranges::none_of(members, may_reach_it));
   if (!found.is_gone) return;
+  if (is_deleted) found.silent = false;
   found.reach = Reach::kUnreachable;
   found.cause = Cause::kDns;
 }

@@ -34,6 +34,9 @@ bool was_just_silent(const model::PathFacts& path);
 /// The kernel completes a TCP handshake also for a process that is starved or accepts no
 /// connections.
 bool only_host_answers(const JudgeInput& input, const model::MemberFacts& facts, Cause cause);
+/// `url` is in the DNS of Kubernetes, which has just led to the host of a silent member. That DNS
+/// lists the existing pods, so a name that it lacks is no fault of the monitor.
+bool has_working_cluster_dns(const JudgeInput& input, const std::string& url);
 /// Then the member itself is slow, whatever the path from the monitor to it does.
 bool is_slow_for_all_peers(const JudgeInput& input, MemberMemories members, MemberId id);
 /// True if a member that has a leader reports that it has no contact with this one.

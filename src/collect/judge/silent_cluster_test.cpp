@@ -1,0 +1,64 @@
+// No member responds, and the monitor has not seen why.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "collect/testing/test_cluster.hpp"
+
+namespace etcdmon::collect {
+namespace {
+
+using namespace std::chrono_literals;
+using model::Check;
+using test::Mode;
+using test::TestCluster;
+
+// Only the host of a answers TCP handshakes.
+void run_with_one_live_host(TestCluster& cluster, int seconds) {
+  for (; seconds > 0; --seconds) {
+    cluster.observation.members[0].path = {
+        .round_trip = 1ms, .tried_at = cluster.observation.at.steady, .silent_at = {}};
+    cluster.run(1);
+  }
+}
+
+TEST(SilentCluster, HasLostPodsWithoutANameIfClusterDnsWorks) {
+  const struct {
+    std::string url_of_a;
+    std::string domain_of_others;
+    bool host_answers;
+    bool is_lost;
+  } table[] = {{"http://a.etcd.db.svc:2379", ".etcd.db.svc", true, true},
+               {"http://etcd.db.svc.cluster.local:2379", ".etcd.db.svc.cluster.local", true, true},
+               {"http://a.etcd.db.svc:2379", ".etcd.db.svc", false, false},
+               {"http://localhost:2379", ".etcd.db.svc", true, false},
+               {"http://etcd.db.svc.east:2379", ".etcd.db.svc.west", true, false},
+               {"http://a.example.com:2379", ".example.com", true, false}};
+  for (const auto& row : table) {
+    SCOPED_TRACE(row.url_of_a);
+    TestCluster cluster(3);
+    for (auto& facts : cluster.observation.members) {
+      facts.endpoint = "http://" + facts.entry.name + row.domain_of_others + ":2379";
+      cluster[facts.entry.name].mode = Mode::kDead;
+      cluster[facts.entry.name].refusal = Cause::kDns;
+    }
+    cluster.observation.members[0].endpoint = row.url_of_a;
+    cluster["a"].refusal = Cause::kTimeout;
+    cluster.run(5);
+    row.host_answers ? run_with_one_live_host(cluster, 4) : cluster.run(4);
+    EXPECT_EQ(cluster.has(Check::kQuorumLost), row.is_lost);
+    EXPECT_EQ(cluster.has(Check::kMonitorIsolated), !row.is_lost);
+  }
+}
+
+TEST(SilentCluster, IsNotBlamedOnTheMonitorsNetworkIfAHostAnswers) {
+  TestCluster cluster(3);
+  cluster.run(40);
+  for (const auto* name : {"a", "b", "c"}) cluster[name].mode = Mode::kStopped;
+  run_with_one_live_host(cluster, 5);
+  EXPECT_EQ(cluster.verdict(Check::kMonitorIsolated).summary,
+            "This monitor gets no response from any member of test, although it can connect to "
+            "the address of a.");
+}
+
+}  // namespace
+}  // namespace etcdmon::collect
