@@ -343,13 +343,13 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     }
     const double limit = reading.limit.value_or(*slot.active.tuning.limits[at(*severity)]);
     finding.threshold = limit;
-    const auto present =
-        reading.recent ? severity_of(slot.active, {.value = *reading.recent}) : severity;
     auto* const known = record_about(slot.records, finding.subject);
     // The values of the last minutes say nothing about a member that is down now.
     const bool is_dead = reading.member < input.assessment.members.size() &&
                          is_down(input.assessment.members[reading.member].reach);
     const bool is_new = known == nullptr || known->alert.state == AlertState::kPending;
+    const auto current = is_new && reading.latest ? reading.latest : reading.recent;
+    const auto present = current ? severity_of(slot.active, {.value = *current}) : severity;
     if (is_dead && is_new) continue;
     if (is_dead && rule.topic == Topic::kSymptom) {
       known->end_delay = {};  // it lasted until the member went down

@@ -108,6 +108,9 @@ struct Reading {
   /// The value of the last minute, if `value` covers a longer time: while it is within the limit,
   /// no alert starts or becomes more severe.
   std::optional<double> recent = {};
+  /// The newest of the samples in `value`: while it is within the limit, no alert starts. Unlike
+  /// `recent`, it proves too little to end one.
+  std::optional<double> latest = {};
   /// The highest severity that the value proves, unless the user has fixed the severity.
   model::Severity at_most = model::Severity::kCritical;
 };

@@ -359,6 +359,7 @@ void Cluster::measure(const std::string& member, Host& host, SteadyTime at) {
   set(kHeartbeatFailureRate, is_slow(5min) && leader_ == member ? kLateHeartbeats : 0);
   sim.recent.failed_heartbeats = is_slow(1min) && leader_ == member ? kLateHeartbeats : 0;
   sim.read_median_ms = is_slow(30s) && requests.rate > 0 ? 1e3 * kSlowMedianRead : 2;
+  sim.read_time = std::chrono::milliseconds(std::lround(sim.read_median_ms));
   sim.durations = last_minute(is_slow(1min));
   const double sync = is_slow(1min) ? kSlowFsync : 0.003;
   sim.recent.syncs = {.count = 60, .p50 = sync, .p90 = sync, .p95 = sync, .p99 = sync};

@@ -65,7 +65,10 @@ void say_slow_requests(const RuleInput& input, const Reading& reading, double li
 void median_read(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
   for (std::size_t i = 0; i < input.members.size(); ++i) {
     const auto median = input.members[i].read_probe_median_1m_ms;
-    if (median) readings.push_back({.member = i, .value = *median / 1e3});
+    if (!median) continue;
+    readings.push_back({.member = i, .value = *median / 1e3});
+    if (const auto& read = input.seen.members[i].linearizable_read; read && read->ok())
+      readings.back().latest = Seconds(read->rtt()).count();
   }
 }
 

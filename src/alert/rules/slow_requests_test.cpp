@@ -114,5 +114,25 @@ TEST(SlowReads, NeverSeemToBeAtTheirLimit) {
   }
 }
 
+TEST(SlowReads, AreNotReportedAfterTheyHaveEnded) {
+  const auto* const rule = find_rule("HighLatency");
+  auto scene = Scene::of(3);
+  scene.members[0].read_probe_median_1m_ms = 900;
+  Engine engine("prod", {{rule, rule->tuning}});
+  const struct {
+    Duration last_read;
+    bool fires;
+  } steps[] = {{900ms, false}, {900ms, false}, {3ms, false},
+               {3ms, false},   {900ms, true},  {3ms, true}};
+  for (const auto& step : steps) {
+    scene.advance(30s);
+    const auto now = scene.now.steady;
+    scene.seen.members[0].linearizable_read = model::ProbeOutcome{now - step.last_read, now, {}};
+    (void)engine.step(scene.now, scene.input());
+    EXPECT_EQ(engine.active()->at(0)->state == model::AlertState::kFiring, step.fires);
+  }
+  EXPECT_EQ(engine.active()->at(0)->evidence, model::Evidence::kFound) << "one read is no recovery";
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -53,6 +53,15 @@ std::uint64_t whole(std::optional<double> value, std::uint64_t otherwise = 0) {
   return value && *value >= 0 ? static_cast<std::uint64_t>(*value) : otherwise;
 }
 
+// All reads take as long as their median.
+void set_read_time(double seconds, model::MemberFacts& facts, model::MemberView& view) {
+  constexpr double kLongest = 86'400;
+  view.read_probe_median_1m_ms = seconds * 1e3;
+  const std::chrono::duration<double> took(seconds > 0 ? std::min(seconds, kLongest) : 0);
+  if (auto& read = facts.linearizable_read; read && read->ok())
+    read->sent = read->finished - std::chrono::ceil<Duration>(took);
+}
+
 }  // namespace
 
 SimulatedCluster::SimulatedCluster(Millis interval, Millis step)
@@ -259,7 +268,8 @@ void SimulatedCluster::apply_given_values(std::size_t i) {
     if (!cluster && series.metric.starts_with(kOwnPrefix)) {
       const auto metric = model::parse_metric(series.metric.substr(kOwnPrefix.size()));
       if (metric) views_[i].values.set(*metric, *value);
-      if (metric == model::Metric::kProbeReadP50) views_[i].read_probe_median_1m_ms = *value * 1e3;
+      if (metric == model::Metric::kProbeReadP50)
+        set_read_time(*value, seen_.members[i], views_[i]);
     }
     if (series.metric != kVerdict || *value == 0) continue;
     const auto severity = label_in(series.labels, "severity");
