@@ -73,7 +73,7 @@ std::string value_of_placeholder(std::string_view name, const AdviceCase& about)
   if (name == "etcdctl_member") return etcdctl(about.access, urls);
   if (name == "data_dir") return shell_word(about.access.data_dir);
   if (member == nullptr) return {};
-  if (name == "client_port") return port_or(member->url, "2379");
+  if (name == "client_port") return listening_port(*member);
   if (name == "peer_port")
     return port_or(member->peer_urls.empty() ? "" : member->peer_urls.front(), "2380");
   if (name == "curl_metrics") {
@@ -81,26 +81,6 @@ std::string value_of_placeholder(std::string_view name, const AdviceCase& about)
                 member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url);
   }
   return {};
-}
-
-// Braces around other text, as in `awk '{print $4}'`, stay.
-std::string fill(std::string_view text, const AdviceCase& about) {
-  constexpr std::string_view kName = "abcdefghijklmnopqrstuvwxyz_";
-  std::string out;
-  while (!text.empty()) {
-    const auto open = text.find('{');
-    out += text.substr(0, open);
-    if (open == std::string_view::npos) break;
-    text.remove_prefix(open + 1);
-    const auto end = text.find_first_not_of(kName);
-    if (end == std::string_view::npos || text[end] != '}') {
-      out += '{';
-      continue;
-    }
-    out += value_of_placeholder(text.substr(0, end), about);
-    text.remove_prefix(end + 1);
-  }
-  return out;
 }
 
 std::string host_of(Place place, const AdviceCase& about) {
@@ -113,7 +93,7 @@ std::string host_of(Place place, const AdviceCase& about) {
 Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
   constexpr std::string_view kLog = "{log}";
   if (next.make != nullptr) return next.make(about);
-  auto text = fill(next.text, about);
+  auto text = fill_placeholders(next.text, about);
   const auto* const member = member_or_leader(about);
   const bool reads_log = next.command.starts_with(kLog);
   if (reads_log && member != nullptr)
@@ -121,7 +101,7 @@ Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
   if (reads_log || next.command.empty()) return {.text = std::move(text)};
   return {.text = std::move(text),
           .host = host_of(next.place, about),
-          .command = fill(next.command, about),
+          .command = fill_placeholders(next.command, about),
           .touches = "nothing"};
 }
 
@@ -162,6 +142,29 @@ std::vector<std::string> answering_urls(const AdviceFacts& facts) {
 
 std::string etcdctl_for_all(const AdviceCase& about, Role role) {
   return etcdctl(about.access, answering_urls(about.facts), role);
+}
+
+std::string fill_placeholders(std::string_view text, const AdviceCase& about) {
+  constexpr std::string_view kName = "abcdefghijklmnopqrstuvwxyz_";
+  std::string out;
+  while (!text.empty()) {
+    const auto open = text.find('{');
+    out += text.substr(0, open);
+    if (open == std::string_view::npos) break;
+    text.remove_prefix(open + 1);
+    const auto end = text.find_first_not_of(kName);
+    if (end == std::string_view::npos || text[end] != '}') {
+      out += '{';
+      continue;
+    }
+    out += value_of_placeholder(text.substr(0, end), about);
+    text.remove_prefix(end + 1);
+  }
+  return out;
+}
+
+std::string listening_port(const AdvisedMember& member) {
+  return member.advertises_url ? port_or(member.url, "2379") : "2379";
 }
 
 Advice advise(const AdviceCase& about) {

@@ -41,18 +41,13 @@ const AdvisedMember* member_to_inspect(const AdviceCase& about, bool prefers_lea
   return running == members.end() ? nullptr : &*running;
 }
 
-std::string port_of(std::string_view url, std::string_view usual) {
-  auto port = address_of(url).port;
-  return port.empty() ? std::string(usual) : port;
-}
-
 // gRPC's flow control stops etcd before the kernel queues anything, so Send-Q alone shows nothing.
 std::string list_clients(const AdvisedMember& member) {
   return fmt::format(R"(ss -HtniO state established '( sport = :{} )' | awk '{{split("", v); )"
                      R"(for (i = 5; i <= NF; i++) {{split($i, f, ":"); v[f[1]] = f[2]}} )"
                      R"(printf "%.0f bytes sent to %s, silent for %d s\n", v["bytes_sent"], $4, )"
                      R"(v["lastsnd"] / 1000}}' | sort -rn | head)",
-                     member.advertises_url ? port_of(member.url, "2379") : "2379");
+                     listening_port(member));
 }
 
 Inspection inspection_of(CauseKind kind, const AdviceFacts& facts, const AdvisedMember& member) {

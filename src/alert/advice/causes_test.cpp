@@ -1,3 +1,4 @@
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "alert/advice/advice.hpp"
@@ -103,6 +104,17 @@ TEST(Advice, AboutOneMemberYieldsToAnOutageThatOthersCause) {
   for (const auto* rule : {"MemberFlapping", "MemberHung", "MemberUnreachable", "CrashLoop",
                            "NewConnectionsFailing", "ReadFailing"})
     EXPECT_EQ(cluster.about(rule, "s2"), cluster.about("QuorumLost", "")) << rule;
+}
+
+TEST(Advice, AboutFailingConnectionsConsidersAPublishedPort) {
+  AdvisedCluster cluster;
+  cluster["s2"].url = "http://localhost:22379";
+  cluster["s2"].advertises_url = false;
+  EXPECT_THAT(cluster.about("NewConnectionsFailing", "s2"), testing::HasSubstr("sport = :2379 "));
+  cluster["s2"].reach = model::Reach::kHung;
+  EXPECT_THAT(
+      cluster.about("NewConnectionsFailing", "s2"),
+      testing::StartsWith("Check the published port or the tunnel at http://localhost:22379"));
 }
 
 }  // namespace

@@ -67,6 +67,12 @@ Address client_address(const AdvisedMember& member) {
   return address;
 }
 
+std::string check_published_port(const AdvisedMember& member) {
+  return fmt::format(
+      "Check the published port or the tunnel at {}, and the path from there to the member.",
+      member.url);
+}
+
 // Only the monitor cannot reach it.
 Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
   const auto address = client_address(member);
@@ -96,11 +102,7 @@ Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
         "getent hosts " + shell_word(address.host));
   }
   if (is_local_host(address.host) && !member.advertises_url) {
-    return advise(
-        fmt::format(
-            "Check the published port or the tunnel at {}, and the path from there to the member.",
-            member.url),
-        etcdctl(access, {member.url}) + " endpoint status");
+    return advise(check_published_port(member), etcdctl(access, {member.url}) + " endpoint status");
   }
   if (is_local_host(address.host)) {
     return advise(fmt::format("It advertises {}, which only its own machine can use: add a "
@@ -333,6 +335,20 @@ Advice start_member(const AdviceCase& about) {
 Advice look_at_hung_member(const AdviceCase& about) {
   const auto* const member = member_in(about);
   return member == nullptr ? start_missing_voters(about) : look_at_hung(about, *member);
+}
+
+Advice find_why_connections_fail(const AdviceCase& about) {
+  const auto* const member = member_in(about);
+  if (member == nullptr) return start_missing_voters(about);
+  const auto leak = fmt::format(
+      "If a client leaks connections to {}, restart that client: this command counts them.",
+      member->name);
+  const bool may_be_cut_off = !member->advertises_url && !model::is_alive(member->reach);
+  return {.text = may_be_cut_off ? fmt::format("{} {}", check_published_port(*member), leak)
+                                 : leak + " Otherwise check the certificate and the firewall.",
+          .host = member->host,
+          .command = fill_placeholders(kConnectionsCommand, about),
+          .touches = "nothing"};
 }
 
 Advice find_crash_reason(const AdviceCase& about) {

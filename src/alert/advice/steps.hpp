@@ -14,6 +14,10 @@ namespace etcdmon::alert {
 
 /// Shows how busy the disk is and which programs wait for it. `iostat` is often not installed.
 inline constexpr std::string_view kDiskCommand = "vmstat 1 5; ps -eo stat,pid,args | grep ^D";
+/// Counts the connections of each client.
+inline constexpr std::string_view kConnectionsCommand =
+    "ss -tn state established '( sport = :{client_port} )' | awk '{print $4}' | sed 's/:[0-9]*$//' "
+    "| sort | uniq -c | sort -n | tail";
 
 /// The member that a case concerns; nullptr: none, or it has left the cluster.
 const AdvisedMember* member_in(const AdviceCase& about);
@@ -22,12 +26,17 @@ const AdvisedMember* member_in(const AdviceCase& about);
 std::vector<std::string> answering_urls(const AdviceFacts& facts);
 /// "etcdctl --endpoints=…" for the voters that answer.
 std::string etcdctl_for_all(const AdviceCase& about, Role role = Role::kReader);
+/// Replaces placeholders such as `{member}`. Other braces, as in `awk '{print $4}'`, stay.
+std::string fill_placeholders(std::string_view text, const AdviceCase& about);
+/// The client port on the member's own host, which may differ from the published one.
+std::string listening_port(const AdvisedMember& member);
 
 // members.cpp: members that are down, were never started, or cannot reach each other.
 /// The step that restores quorum, if the case is about one member while other voters are missing.
 std::optional<model::Advice> end_outage(const AdviceCase& about);
 model::Advice start_member(const AdviceCase& about);
 model::Advice look_at_hung_member(const AdviceCase& about);
+model::Advice find_why_connections_fail(const AdviceCase& about);
 model::Advice find_crash_reason(const AdviceCase& about);
 model::Advice correct_client_url(const AdviceCase& about);
 model::Advice start_missing_voters(const AdviceCase& about);

@@ -50,9 +50,6 @@ constexpr RuleAdvice without_command(std::string_view text) {
 }
 inline constexpr std::string_view kStatusCommand = "{etcdctl} endpoint status -w table";
 inline constexpr std::string_view kLoadCommand = "top -b -n 1 | head -n 15; vmstat 1 3";
-inline constexpr std::string_view kConnectionsCommand =
-    "ss -tn state established '( sport = :{client_port} )' | awk '{print $4}' | sed 's/:[0-9]*$//' "
-    "| sort | uniq -c | sort -n | tail";
 
 /// `part` as a percentage of `whole`.
 constexpr Chart share_of(model::Metric part, model::Metric whole) {

@@ -388,8 +388,8 @@ TEST(StarvedMember, IsNotTakenForACutLinkOfTheMonitor) {
     facts.fallback = is_forwarded;
     facts.path = {.round_trip = 1ms, .tried_at = cluster.observation.at.steady, .silent_at = {}};
     cluster.judge_again();
-    EXPECT_EQ(cluster.has(Check::kMemberHung, "b"), hangs);
-    EXPECT_EQ(cluster.assessment.healthy, !hangs);
+    EXPECT_EQ(cluster.problems(), hangs ? "MemberHung(b)" : "NewConnectionsFailing(b)");
+    EXPECT_EQ(cluster.assessment.healthy, false);
   }
 }
 

@@ -4,6 +4,7 @@
 #include "collect/judge/checks.hpp"
 #include "collect/judge/links.hpp"
 #include "collect/judge/steps.hpp"
+#include "model/slow_answer.hpp"
 
 namespace etcdmon::collect {
 
@@ -33,6 +34,17 @@ void report_undecided(const CheckContext& context, std::size_t i, VerdictCollect
                 last_error(reach.reason), reach.not_well_since, true});
 }
 
+// Its address accepts connections and leaves them unanswered. That affects every client of this
+// address, whether etcd is at fault or the path behind a published port.
+bool fails_new_connections(const JudgeInput& input, const model::MemberFacts& facts,
+                           const ReachMemory& reach) {
+  if (!reach.worked_for_peers || !only_host_answers(input, facts, reach.cause)) return false;
+  if (facts.connection.last_up && input.now - reach.not_well_since < model::kLongestStall)
+    return false;
+  // Behind a published port, its peers must have heard from it since.
+  return reach.is_own_silence || reach.has_broken_path;
+}
+
 // Of a silent member that its peers have not lost. False: the monitor's path may be at fault.
 bool report_failing_clients(const CheckContext& context, std::size_t i,
                             VerdictCollector& verdicts) {
@@ -53,18 +65,17 @@ bool report_failing_clients(const CheckContext& context, std::size_t i,
          reach.not_well_since});
     return true;
   }
-  if (facts.connection.last_up || !reach.worked_for_peers ||
-      !only_host_answers(context.input, facts, reach.cause))
-    return false;
-  // Behind a published port, only its peers' present reports count.
-  if (!reach.is_own_silence && !context.reachable_by_peers[i]) return false;
+  if (!fails_new_connections(context.input, facts, reach)) return false;
   verdicts.add(
       {Check::kNewConnectionsFailing, Severity::kWarning, facts.entry.id, subject.label,
-       fmt::format("New connections to {} are failing, although it communicates with its peers.",
-                   name),
-       reach.is_forwarded ? "A published port or a tunnel accepts them, but there is no "
-                            "response. The path behind it may be cut."
-                          : "They are accepted, but get no response.",
+       fmt::format(
+           "New connections to {} are failing{}.", name,
+           context.reachable_by_peers[i] ? ", although it communicates with its peers" : ""),
+       reach.is_forwarded
+           ? fmt::format("This monitor uses {}, which accepts connections but does not respond. "
+                         "Clients that use another address may still work.",
+                         facts.endpoint)
+           : "They are accepted, but get no response.",
        reach.not_well_since});
   return true;
 }

@@ -1,0 +1,65 @@
+// A published port accepts connections, whatever happens behind it.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "collect/testing/test_cluster.hpp"
+
+namespace etcdmon::collect {
+namespace {
+
+using namespace std::chrono_literals;
+using model::Check;
+using test::Mode;
+using test::TestCluster;
+
+class PublishedPort : public testing::Test {
+ protected:
+  void run(int seconds) {
+    for (; seconds > 0; --seconds) {
+      for (auto& facts : cluster_.observation.members) {
+        facts.fallback = true;
+        facts.path = {
+            .round_trip = 1ms, .tried_at = cluster_.observation.at.steady, .silent_at = {}};
+      }
+      cluster_.run(1);
+    }
+  }
+
+  TestCluster cluster_{3};
+};
+
+TEST_F(PublishedPort, ThatIsSilentHasTheSameFindingWithAndWithoutAnEarlierConnection) {
+  for (const int monitor_age : {0, 40}) {
+    cluster_ = TestCluster(3);
+    run(monitor_age);
+    cluster_["b"].mode = Mode::kBlackHoled;
+    run(20);
+    EXPECT_EQ(cluster_.problems(), "NewConnectionsFailing(b)") << monitor_age;
+    EXPECT_EQ(cluster_.assessment.quorum.failures_tolerated, 1) << monitor_age;
+  }
+}
+
+TEST_F(PublishedPort, KeepsItsFindingWhenTheMonitorLosesTheOtherMembers) {
+  run(40);
+  cluster_["b"].mode = Mode::kBlackHoled;
+  run(20);
+  for (const auto* name : {"a", "c"}) cluster_[name].mode = Mode::kBlackHoled;
+  for (int second = 0; second < 60; ++second) {
+    run(1);
+    ASSERT_TRUE(cluster_.has(Check::kNewConnectionsFailing, "b")) << second;
+    ASSERT_FALSE(cluster_.has(Check::kNewConnectionsFailing, "a")) << second;
+  }
+  EXPECT_EQ(cluster_.verdict(Check::kNewConnectionsFailing, "b").summary,
+            "New connections to b of test are failing.");
+  EXPECT_EQ(cluster_.assessment.healthy, std::nullopt);
+}
+
+TEST_F(PublishedPort, DoesNotHideAMemberThatHangs) {
+  run(40);
+  cluster_["b"].mode = Mode::kStopped;
+  run(20);
+  EXPECT_EQ(cluster_.problems(), "MemberHung(b)");
+}
+
+}  // namespace
+}  // namespace etcdmon::collect
