@@ -87,15 +87,17 @@ constexpr std::array kNotChecked{"data", "history", "links"};
 
 void print_not_checked(const model::ClusterView& view) {
   const auto names = members_without_connection(view);
-  std::string what;
+  std::vector<std::string> what;
+  if (view.assessment.healthy == true)
+    what = {
+        "whether the members have the same data, the links between them, and what happened "
+        "earlier"};
   if (!names.empty())
-    what = fmt::format("whether existing connections to {} still work", model::join_names(names));
-  else if (view.assessment.healthy == true)
-    what =
-        "whether the members have the same data, the links between them, and what happened earlier";
+    what.push_back(
+        fmt::format("whether existing connections to {} still work", model::join_names(names)));
   if (what.empty()) return;
   fmt::print("  Not checked: {}. Use `etcd-monitor status` to get this from a running monitor.\n",
-             printable_line(what));
+             printable_line(fmt::to_string(fmt::join(what, "; "))));
 }
 
 json to_json(const model::Verdict& verdict) {

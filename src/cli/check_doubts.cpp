@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <utility>
 
 #include "alert/headline/headline.hpp"
+#include "alert/headline/slow_members.hpp"
 #include "alert/rule_input.hpp"
 #include "collect/first_read.hpp"
 #include "etcd/errors.hpp"
+#include "model/slow_answer.hpp"
 
 namespace etcdmon::cli {
 
@@ -50,6 +53,33 @@ bool is_member_in_doubt(const model::ClusterView& view) {
                              view.assessment.quorum.has_quorum == true;
     return (is_undecided || is_unproven) && lost_for < kPeersDecideWithin;
   });
+}
+
+// How long a member that is not known to be down has failed its requests; nullopt: none does.
+std::optional<Duration> longest_stall(const model::Assessment& assessment) {
+  std::optional<Duration> longest;
+  for (const auto& verdict : assessment.verdicts) {
+    if (verdict.check != model::Check::kMemberHung && verdict.check != model::Check::kReadFailing)
+      continue;
+    const auto member =
+        std::ranges::find(assessment.members, verdict.member, &model::MemberAssessment::id);
+    if (member != assessment.members.end() && member->presence != model::Presence::kDown)
+      longest = std::max(longest, std::optional(assessment.at.steady - verdict.since));
+  }
+  return longest;
+}
+
+// A member that is only slow also misses a few requests in a row.
+bool is_stall_in_doubt(const model::ClusterView& view) {
+  const auto stall = longest_stall(view.assessment);
+  return stall && *stall < model::kLongestStall;
+}
+
+// After a stall that applications have noticed, a slow answer is no recovery.
+bool has_recovered(const model::ClusterView& failed, const model::ClusterView& view) {
+  constexpr std::chrono::seconds kNoticedStall{6};
+  return !is_in_doubt(view) && (longest_stall(failed.assessment) < kNoticedStall ||
+                                alert::describe_slow_members(view).empty());
 }
 
 // A voter that answers Status may still fail every request. The verdict needs two failed reads.
@@ -121,7 +151,7 @@ std::vector<std::string> members_without_connection(const model::ClusterView& vi
 bool is_in_doubt(const model::ClusterView& view) {
   return alert::headline_of(view).tone == model::Tone::kUnknown || is_quorum_in_doubt(view) ||
          is_member_in_doubt(view) || is_unchecked(view) || is_read_in_doubt(view) ||
-         is_status_in_doubt(view) || is_write_in_doubt(view);
+         is_status_in_doubt(view) || is_write_in_doubt(view) || is_stall_in_doubt(view);
 }
 
 void CheckResult::add(std::shared_ptr<const model::ClusterView> view) {
@@ -129,7 +159,7 @@ void CheckResult::add(std::shared_ptr<const model::ClusterView> view) {
   const bool has_quorum = assessment.quorum.has_quorum == true && assessment.leader.leader;
   if (has_quorum && assessment.healthy == false)
     failed_ = view;
-  else if (!has_quorum || !is_in_doubt(*view))
+  else if (!has_quorum || (failed_ && has_recovered(*failed_, *view)))
     failed_.reset();
   last_ = std::move(view);
 }

@@ -139,5 +139,44 @@ TEST(CheckDoubts, LastUntilANewLeaderHasServedARead) {
   EXPECT_TRUE(is_in_doubt(view));
 }
 
+std::shared_ptr<model::ClusterView> failing_for(int seconds, model::Check check) {
+  auto view = std::make_shared<model::ClusterView>(*checked_view('h'));
+  view->assessment.members[1].presence = model::Presence::kWorks;
+  view->assessment.verdicts.push_back(
+      {.check = check,
+       .severity = model::Severity::kWarning,
+       .member = MemberId{2},
+       .subject = "infra2",
+       .since = view->assessment.at.steady - std::chrono::seconds(seconds)});
+  return view;
+}
+
+TEST(CheckDoubts, OutlastAShortStallOfAMember) {
+  for (const auto check : {model::Check::kMemberHung, model::Check::kReadFailing}) {
+    EXPECT_FALSE(is_in_doubt(*failing_for(10, check)));
+    const auto view = failing_for(4, check);
+    EXPECT_TRUE(is_in_doubt(*view));
+    view->assessment.members[1].presence = model::Presence::kDown;
+    EXPECT_FALSE(is_in_doubt(*view)) << "its peers have lost it";
+  }
+}
+
+TEST(CheckResult, IsALongStallUnlessTheMemberIsFastAgain) {
+  const struct {
+    int stalled_seconds;
+    int last_read_ms;
+    bool is_healthy;
+  } table[] = {{4, 2'000, true}, {7, 2'000, false}, {7, 3, true}};
+  for (const auto& row : table) {
+    const auto after = std::make_shared<model::ClusterView>(*checked_view('w'));
+    after->observation.members[1].linearizable_read.emplace().finished +=
+        std::chrono::milliseconds(row.last_read_ms);
+    CheckResult result;
+    result.add(failing_for(row.stalled_seconds, model::Check::kMemberHung));
+    result.add(after);
+    EXPECT_EQ(result.view()->assessment.healthy, row.is_healthy) << row.stalled_seconds;
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::cli

@@ -31,7 +31,7 @@ class CheckResult {
 
  private:
   std::shared_ptr<const model::ClusterView> last_;
-  std::shared_ptr<const model::ClusterView> failed_;  ///< all views since then were in doubt
+  std::shared_ptr<const model::ClusterView> failed_;  ///< no later view has shown a recovery
   bool has_timed_out_ = false;
 };
 
