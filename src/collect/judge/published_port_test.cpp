@@ -61,5 +61,18 @@ TEST_F(PublishedPort, DoesNotHideAMemberThatHangs) {
   EXPECT_EQ(cluster_.problems(), "MemberHung(b)");
 }
 
+TEST_F(PublishedPort, IsolatesAMonitorThatLosesTheMembersOneByOne) {
+  run(40);
+  cluster_.kill("c");
+  cluster_["b"].mode = Mode::kBlackHoled;
+  run(30);
+  for (const auto* name : {"a", "c"}) {
+    cluster_[name].mode = Mode::kBlackHoled;
+    run(20);
+  }
+  EXPECT_TRUE(cluster_.has(Check::kMonitorIsolated)) << cluster_.problems();
+  EXPECT_EQ(cluster_.assessment.healthy, std::nullopt);
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

@@ -312,14 +312,16 @@ bool were_seen_to_stop(const JudgeInput& input, MemberMemories members) {
   int asked = 0;
   int down = 0;
   int closed = 0;
+  int may_work = 0;
   for (std::size_t i = 0; i < members.size(); ++i) {
     if (!input.subjects[i].listed || input.subjects[i].facts->endpoint.empty()) continue;
     const auto& reach = members[i].reach;
     ++asked;
     down += is_down(reach.reach);
+    may_work += reach.worked_for_peers;
     closed += reach.closed_at && input.now - *reach.closed_at < kStopTakes;
   }
-  return down == asked || 2 * closed > asked;
+  return (down == asked && 2 * may_work <= asked) || 2 * closed > asked;
 }
 
 void detect_own_isolation(const JudgeInput& input, MemberMemories members,
