@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "base/clock.hpp"
+#include "base/ids.hpp"
 
 namespace etcdmon::collect {
 
@@ -20,6 +21,8 @@ struct WaitingWrites {
 /// The highest commit index of any voter. Only a majority can raise it.
 struct LogProgress {
   std::uint64_t index = 0;
+  MemberId seen_by;
+  bool is_witnessed = false;               ///< one voter has reported both it and the index before
   std::optional<SteadyTime> seen_at;       ///< when a voter last reported that index
   std::optional<SteadyTime> raised_after;  ///< it was still lower at this time
   SteadyTime rising_since;                 ///< without a pause of more than two pulses

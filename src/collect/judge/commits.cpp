@@ -59,8 +59,10 @@ void remember_log_progress(const JudgeInput& input, MemberMemories members, LogP
     if (!progress.raised_after || after - *progress.raised_after > input.max_status_age())
       progress.rising_since = after;
     progress.raised_after = after;
+    progress.is_witnessed = newest->member_id == progress.seen_by;
   }
   progress.index = newest->raft_index;
+  progress.seen_by = newest->member_id;
   progress.seen_at = newest->sent;
 }
 

@@ -115,5 +115,26 @@ TEST(Commits, AMemberThatCatchesUpProvesNoQuorum) {
   EXPECT_EQ(cluster.assessment.quorum.has_quorum, false);
 }
 
+TEST(Commits, ProveAQuorumToANewMonitorToo) {
+  TestCluster cluster(3);
+  for (const auto* name : {"a", "b", "c"}) cluster[name].reads = false;
+  for (int round = 0; round < 5; ++round) {
+    cluster.run(2);
+    commit_for(cluster, 1);
+    ASSERT_EQ(cluster.assessment.quorum.has_quorum, true) << round;
+  }
+}
+
+TEST(Commits, TheFirstAnswerOfAMemberThatIsAheadProvesNoQuorum) {
+  TestCluster cluster(5);
+  for (const auto* name : {"a", "c", "d", "e"}) cluster[name].mode = test::Mode::kDead;
+  cluster["a"].applied += 100;
+  for (int second = 0; second < 10; ++second) {
+    cluster.run(1);
+    cluster["a"].mode = test::Mode::kUp;
+    ASSERT_NE(cluster.assessment.quorum.has_quorum, true) << second;
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

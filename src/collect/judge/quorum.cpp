@@ -147,7 +147,8 @@ bool ends_outage(const JudgeInput& input, const Reads& reads, SteadyTime oldest,
 bool commits_prove_quorum(const JudgeInput& input, SteadyTime oldest, const QuorumMemory& memory) {
   const auto& progress = memory.progress;
   if (progress.raised_after < oldest) return false;
-  return memory.has_quorum == true ||
+  // The index also rises when a new monitor first reaches a member that is ahead.
+  return memory.has_quorum.value_or(progress.is_witnessed) ||
          *progress.raised_after - progress.rising_since >= 2 * input.two_election_timeouts();
 }
 
