@@ -340,9 +340,8 @@ Advice look_at_hung_member(const AdviceCase& about) {
 Advice find_why_connections_fail(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
-  const auto leak = fmt::format(
-      "If a client leaks connections to {}, restart that client: this command counts them.",
-      member->name);
+  const auto leak =
+      fmt::format("If a client leaks connections to {}, restart that client.", member->name);
   const bool may_be_cut_off = !member->advertises_url && !model::is_alive(member->reach);
   return {.text = may_be_cut_off ? fmt::format("{} {}", check_published_port(*member), leak)
                                  : leak + " Otherwise check the certificate and the firewall.",

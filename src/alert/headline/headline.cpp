@@ -145,16 +145,29 @@ bool has_unseen_voter(const ClusterView& cluster) {
   return false;
 }
 
+// Applications may use another address than the monitor does.
+bool concerns_published_port(const model::Verdict& verdict, const ClusterView& cluster) {
+  return verdict.check == model::Check::kNewConnectionsFailing &&
+         std::ranges::any_of(cluster.observation.members, [&](const model::MemberFacts& member) {
+           return member.fallback && subject_of(member) == verdict.subject;
+         });
+}
+
 // What applications notice although a problem does not affect them.
 std::string_view effect_of_others(const ClusterView& cluster) {
   const auto& assessment = cluster.assessment;
-  const auto affects = [](const model::Verdict& verdict) {
+  const auto may_affect = [](const model::Verdict& verdict) {
     return counts_against_health(verdict) &&
            (kind_of(name_of(verdict.check), verdict.subject) <= ProblemKind::kMemberNotServing ||
             verdict.check == model::Check::kNewConnectionsFailing);
   };
+  const auto affects = [&](const model::Verdict& verdict) {
+    return may_affect(verdict) && !concerns_published_port(verdict, cluster);
+  };
   if (std::ranges::any_of(assessment.verdicts, affects) || !assessment.partition.cut_off.empty())
     return kOthersAffect;
+  if (std::ranges::any_of(assessment.verdicts, may_affect))
+    return "Another problem may be affecting applications.";
   if (may_lack_quorum(cluster) || has_unseen_voter(cluster))
     return "Applications may not be working.";
   const auto slow = describe_slow_members(cluster);

@@ -288,6 +288,16 @@ INSTANTIATE_TEST_SUITE_P(
             "Another problem is affecting applications. infra3 has been down since {since}.",
             Tone::kWarning, Impact::kSomeFail},
         ClusterCase{
+            "OneMemberIsDownAndThePublishedPortOfAnotherIsSilent",
+            [](ClusterState& c) {
+              c.finds(Check::kMemberUnreachable, kWarning, "infra3")
+                  .finds(Check::kNewConnectionsFailing, kWarning, "infra2");
+              c.view.observation.members[1].fallback = true;
+            },
+            "One member is down.",
+            "Another problem may be affecting applications. infra3 has been down since {since}.",
+            Tone::kWarning, Impact::kSomeFail},
+        ClusterCase{
             "TheDatabaseIsNearlyFull",
             [](ClusterState& c) { c.has_size(86).fires("QuotaSteps", kCritical, "infra1"); },
             "The database is nearly full.", "Applications work. When it is full, all writes fail.",
