@@ -67,8 +67,13 @@ bool may_only_be_slow(const model::ClusterView& cluster, std::string_view member
   for (std::size_t i = 0; i < count_members(cluster); ++i) {
     const auto& facts = cluster.observation.members[i];
     if (subject_of(facts) != member) continue;
-    return cluster.assessment.members[i].presence != model::Presence::kDown &&
-           facts.linearizable_read && facts.linearizable_read->ok();
+    const auto& judged = cluster.assessment.members[i];
+    const bool has_just_stalled =
+        judged.reach == model::Reach::kHung &&
+        cluster.assessment.at.steady - judged.since < model::kLongestStall;
+    const bool has_served = facts.linearizable_read && facts.linearizable_read->ok();
+    return judged.presence != model::Presence::kDown &&
+           (has_served || has_just_stalled || judged.is_often_slow);
   }
   return false;
 }

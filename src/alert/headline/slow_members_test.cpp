@@ -78,5 +78,27 @@ TEST(OverloadedMember, IsNotHealthyBetweenTwoTimeouts) {
   }
 }
 
+// The monitor gives up on a read before applications do.
+TEST(OverloadedMember, MayStillServeApplicationsDuringAStall) {
+  const struct {
+    Duration silent_for;
+    bool is_often_slow;
+    bool is_hedged;
+  } table[] = {{2s, false, true}, {12s, true, true}, {12s, false, false}};
+  for (const auto& row : table) {
+    ClusterState cluster;
+    cluster.finds(model::Check::kMemberHung, model::Severity::kWarning, "infra2");
+    auto& member = cluster.view.assessment.members[1];
+    member.reach = model::Reach::kHung;
+    member.since = cluster.view.assessment.at.steady - row.silent_for;
+    member.presence = model::Presence::kWorks;
+    member.is_often_slow = row.is_often_slow;
+    cluster.view.observation.members[1].linearizable_read.emplace().error = Error{};
+    EXPECT_EQ(headline_of(cluster.view).impact,
+              row.is_hedged ? "Requests to infra2 have been slow or failing since {since}."
+                            : "Requests to infra2 have failed since {since}.");
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::alert
