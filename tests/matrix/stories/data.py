@@ -96,7 +96,7 @@ def fetch_from_pod(stage):
 @story(settings={"monitoring": {"hash_check_interval": "20s"}})
 def members_diverge(stage):
     member, good, bad = stage.follower(), b"value that is right", b"value that is wrong"
-    Client(member).put("/diverges", good)
+    Client(member, timeout=20).put("/diverges", good)
     time.sleep(2)
     with stage.fault("data", member, news="(?i)different data|diverge|differs", within=150) as fault:
         member.stop(signal.SIGTERM)
@@ -113,7 +113,7 @@ def members_diverge(stage):
 def total_loss(stage):
     backup = back_up(stage)
     # A real cluster is older than the monitor's login, which therefore has a raft index that the restored cluster lacks.
-    client = Client(stage.deployment.leader())
+    client = Client(stage.deployment.leader(), timeout=20)
     for _ in range(1000):
         client.put("/history", "x")
     stage.restart_monitor()
