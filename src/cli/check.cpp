@@ -358,7 +358,7 @@ int check_clusters(const app::Settings& settings, const CheckOptions& options, c
   int code = kOk;
   json all = json::array();
   for (std::size_t i = 0; i < checked.clusters.size(); ++i) {
-    checked.results[i].add(checked.clusters[i]->view());
+    checked.results[i].refresh(checked.clusters[i]->view());
     const auto result = checked.results[i].view();
     const auto& view = *result;
     if (!options.down.empty()) {

@@ -164,6 +164,12 @@ void CheckResult::add(std::shared_ptr<const model::ClusterView> view) {
   last_ = std::move(view);
 }
 
+void CheckResult::refresh(std::shared_ptr<const model::ClusterView> view) {
+  const bool was_healthy = last_ && last_->assessment.healthy == true && !has_timed_out_;
+  if (!was_healthy || view->assessment.healthy == false || !is_in_doubt(*view))
+    add(std::move(view));
+}
+
 std::shared_ptr<const model::ClusterView> CheckResult::view() const {
   if (failed_) return failed_;
   if (!has_timed_out_ || last_->assessment.healthy != true || !is_in_doubt(*last_)) return last_;

@@ -178,5 +178,19 @@ TEST(CheckResult, IsALongStallUnlessTheMemberIsFastAgain) {
   }
 }
 
+TEST(CheckResult, IsNotReopenedByADoubtAfterTheCheck) {
+  const struct {
+    char checked;
+    char later;
+    char result;
+  } table[] = {{'w', 'b', 'w'}, {'w', 'q', 'q'}, {'q', 'l', 'l'}};
+  for (const auto& row : table) {
+    CheckResult result;
+    result.add(checked_view(row.checked));
+    result.refresh(checked_view(row.later));
+    EXPECT_EQ(result.view()->cluster.front(), row.result) << row.checked << row.later;
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::cli

@@ -24,6 +24,8 @@ std::vector<std::string> members_without_connection(const model::ClusterView& vi
 class CheckResult {
  public:
   void add(std::shared_ptr<const model::ClusterView> view);
+  /// Adds a view from after the check, unless it only raises a doubt that nobody will wait for.
+  void refresh(std::shared_ptr<const model::ClusterView> view);
   /// The time is over. A cluster that is still in doubt is not known to be healthy.
   void time_out() { has_timed_out_ = true; }
   /// Null before the first add().
