@@ -213,6 +213,10 @@ TEST(Diagnosis, TellsDisksFromCpu) {
        "cpu likely infra3",
        "",
        "QuorumLost"},
+      {"a small delay just after a slow disk, measured",
+       {{.metrics = 29}, {.metrics = 20}, {.read = 500, .metrics = 105, .handshake = 0.04}},
+       [](Scene& s) { s.members[2].recent.failed_heartbeats = 1; },
+       "cpu possible infra3"},
       {"a follower without CPU",
        {{}, {}, {.read = 500, .metrics = 900, .handshake = 0.03}},
        slow_links_of_third,
@@ -385,6 +389,13 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
          s.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
        },
        "cpu likely infra2"},
+      {"a new monitor counts the keys, measured", second_is_slow,
+       [&](Scene& s) {
+         reads(5)(s);
+         s.members[1].recent.client_sent_bytes = 1.3e6;
+         s.members[1].scrapes = 2;
+       },
+       "large_reads possible infra2"},
       {"large reads just after a restart", second_is_slow,
        [&](Scene& s) {
          reads(12)(s);

@@ -39,6 +39,10 @@ constexpr double kManyRequests = 1'000;
 constexpr double kBusyCores = 0.7;
 // The work of clients explains a slow disk or process, and so must outweigh them.
 constexpr int kExplainsOthers = 6;
+// With fewer pages, a single slow answer or a short burst of requests decides a value.
+constexpr std::uint64_t kPagesForConfidence = 4;
+// Seconds. Smaller delays also occur on a host that is only busy.
+constexpr double kClearDelay = 0.2;
 
 // Seconds. Longer than an election timeout, and than most clients wait.
 constexpr double kPausedSync = 2;
@@ -164,8 +168,11 @@ void add_large_reads(const Patient& patient, Candidates& candidates) {
     found.weigh(kExplainsOthers, fmt::format("Small requests to {} are slow too", name));
   else
     found.weigh(-1, fmt::format("Small requests to {} are fast", name));
-  // After a restart, clients fill their caches.
-  if (patient.has_just_restarted(sent->member)) found.cause.certainty = Certainty::kPossible;
+  // After a restart, clients fill their caches, and a new monitor counts the keys.
+  const bool may_be_burst =
+      patient.view(sent->member).scrapes < kPagesForConfidence && sent->value < 10 * kMuchSent;
+  if (may_be_burst || patient.has_just_restarted(sent->member))
+    found.cause.certainty = Certainty::kPossible;
   // The same counter has the bytes of watches.
   if (recent.events > 100 * reads ||
       (recent.events > 0 && written_to_cluster(patient) > sent->value / 2))
@@ -218,10 +225,8 @@ std::string own_delay(const Patient& patient, const Highest& answer) {
   return {};
 }
 
-// The monitor itself may be slow, which only the other members can show. Of a few pages, a single
-// slow one decides the time.
+// The monitor itself may be slow, which only the other members can show.
 bool is_comparable(const Patient& patient, const Highest& answer) {
-  constexpr std::uint64_t kPagesForConfidence = 4;
   return (answer.next || patient.size() == 1) && !patient.has_just_restarted(answer.member) &&
          patient.view(answer.member).scrapes >= kPagesForConfidence;
 }
@@ -282,7 +287,7 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
               human_seconds(*status)));
   }
   cpu.weigh(0, fmt::format("etcd on {} is using {:.2f} cores", name, *patient.recent(i).cpu_cores));
-  if (!is_one) cpu.cause.certainty = Certainty::kPossible;
+  if (!is_one || answer->value < kClearDelay) cpu.cause.certainty = Certainty::kPossible;
   if (!is_comparable(patient, *answer))
     cpu.cause.certainty = path.cause.certainty = Certainty::kPossible;
 }
