@@ -92,6 +92,13 @@ bool has_failed(const model::ProbeOutcome& read, const ReadMemory& memory) {
   return !memory.ok_sent || is_lack_of_quorum(*read.error);
 }
 
+// An overloaded member answers now and then.
+bool may_stall_again(const model::MemberFacts& facts, const MemberMemory& member) {
+  constexpr std::uint64_t kAnswersAsProof = 5;
+  return !member.outages.empty() && member.outages.back().silent && facts.answers > 0 &&
+         facts.answers - member.reach.answers_at_miss < kAnswersAsProof;
+}
+
 // It takes some seconds to confirm a fault, and the cluster usually keeps its last state meanwhile.
 // Just after the monitor has started there is no such state, and the fault may be hours old.
 bool awaits_first_proof(const CheckContext& context) {
@@ -107,7 +114,9 @@ bool awaits_first_proof(const CheckContext& context) {
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& reach = members[i].reach;
     const auto& read = input.subjects[i].facts->linearizable_read;
-    if (!input.subjects[i].voter || context.reachable_by_peers[i]) continue;
+    if (!input.subjects[i].voter) continue;
+    if (may_stall_again(*input.subjects[i].facts, members[i])) return true;
+    if (context.reachable_by_peers[i]) continue;
     if ((reach.undecided && !has_probes) || reach.reach == Reach::kBackendBusy) return true;
     const bool is_late = reach.reach == Reach::kSuspect && reach.cause == Cause::kTimeout;
     if (is_late && !members[i].linearizable.ok_sent) return true;

@@ -208,5 +208,15 @@ TEST_F(Overload, TheEndOfAHungProcessIsNoFailedStart) {
   EXPECT_FALSE(cluster_.has(Check::kCrashLoop, "b"));
 }
 
+TEST_F(Overload, ANewMonitorNeedsSeveralAnswersAfterAStall) {
+  cluster_ = TestCluster(3);
+  cluster_.run(1);
+  run_with(Mode::kBlackHoled, 6);
+  run_with(Mode::kUp, 2);
+  EXPECT_EQ(cluster_.assessment.healthy, std::nullopt);
+  run_with(Mode::kUp, 3);
+  EXPECT_EQ(cluster_.assessment.healthy, true);
+}
+
 }  // namespace
 }  // namespace etcdmon::collect
