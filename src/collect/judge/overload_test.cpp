@@ -218,5 +218,26 @@ TEST_F(Overload, ANewMonitorNeedsSeveralAnswersAfterAStall) {
   EXPECT_EQ(cluster_.assessment.healthy, true);
 }
 
+TEST_F(Overload, OfAMajorityIsAnOutageUnlessCommitsContinue) {
+  const struct {
+    int monitor_age;  ///< seconds
+    int commit_each;  ///< seconds
+    bool has_quorum;
+  } table[] = {{0, 1, true}, {40, 1, true}, {0, 4, false}, {40, 4, false}};
+  for (const auto& row : table) {
+    cluster_ = TestCluster(3);
+    cluster_.run(row.monitor_age);
+    cluster_["c"].mode = Mode::kDead;
+    cluster_["a"].reads = false;
+    for (int second = 0; second < 30; ++second) {
+      if (second % row.commit_each == 0) ++cluster_["a"].applied;
+      run_with(Mode::kBlackHoled, 1);
+      if (second < 15) continue;
+      ASSERT_EQ(cluster_.assessment.quorum.has_quorum, row.has_quorum)
+          << row.monitor_age << ", " << row.commit_each << ", " << second;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

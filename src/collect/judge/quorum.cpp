@@ -22,6 +22,7 @@ struct Count {
   int unknown = 0;  ///< may be alive: never asked, or cut off from the monitor only
   int dead = 0;
   int unstarted = 0;
+  int not_serving = 0;  ///< dead, or silent although the path to them works
 
   /// No majority can be alive. While a voter answers, its reads decide about unstarted ones: only
   /// the member list says that they never started.
@@ -36,6 +37,8 @@ Count count_voters(const JudgeInput& input, MemberMemories members,
   for (std::size_t i = 0; i < members.size(); ++i) {
     if (!input.subjects[i].voter) continue;
     const auto& reach = members[i].reach;
+    count.not_serving += reach.is_own_silence ||
+                         (is_proven_dead(reach) && !reach.undecided && !reachable_by_peers[i]);
     if (model::is_alive(reach.reach) || reach.runs_by_peers || reachable_by_peers[i]) {
       ++count.alive;
     } else if (reach.reach == Reach::kUnstarted) {
@@ -144,11 +147,15 @@ bool ends_outage(const JudgeInput& input, const Reads& reads, SteadyTime oldest,
 }
 
 // Each commit shows that a quorum continues. As with reads, a single one does not end an outage.
-bool commits_prove_quorum(const JudgeInput& input, SteadyTime oldest, const QuorumMemory& memory) {
+// Nor does it prevent one while no majority serves requests: starved members commit now and then.
+bool commits_prove_quorum(const JudgeInput& input, const Count& count, SteadyTime oldest,
+                          const QuorumMemory& memory) {
   const auto& progress = memory.progress;
   if (progress.raised_after < oldest) return false;
   // The index also rises when a new monitor first reaches a member that is ahead.
-  return memory.has_quorum.value_or(progress.is_witnessed) ||
+  const bool one_suffices = memory.has_quorum.value_or(progress.is_witnessed) &&
+                            input.voters - count.not_serving >= input.quorum;
+  return one_suffices ||
          *progress.raised_after - progress.rising_since >= 2 * input.two_election_timeouts();
 }
 
@@ -159,7 +166,7 @@ std::optional<bool> resolve_doubt(const JudgeInput& input, const Count& count, c
   // While in doubt, reads are repeated with every pulse, so that an older success proves nothing.
   const SteadyTime oldest = std::max(
       since, input.now - input.two_election_timeouts() - 2 * input.pulse_interval() - seconds(1));
-  if (commits_prove_quorum(input, oldest, memory)) {
+  if (commits_prove_quorum(input, count, oldest, memory)) {
     memory.doubt_since = memory.progress.raised_after;
     return true;
   }
