@@ -38,11 +38,10 @@ void report_undecided(const CheckContext& context, std::size_t i, VerdictCollect
 // address, whether etcd is at fault or the path behind a published port.
 bool fails_new_connections(const JudgeInput& input, const model::MemberFacts& facts,
                            const ReachMemory& reach) {
-  if (!reach.worked_for_peers || !only_host_answers(input, facts, reach.cause)) return false;
-  if (facts.connection.last_up && input.now - reach.not_well_since < model::kLongestStall)
-    return false;
-  // Behind a published port, its peers must have heard from it since.
-  return reach.is_own_silence || reach.has_broken_path;
+  const bool may_be_stall =
+      facts.connection.last_up && input.now - reach.not_well_since < model::kLongestStall;
+  return reach.worked_for_peers && reach.has_broken_path && !may_be_stall &&
+         only_host_answers(input, facts, reach.cause);
 }
 
 // Of a silent member that its peers have not lost. False: the monitor's path may be at fault.

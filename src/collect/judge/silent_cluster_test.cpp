@@ -47,6 +47,7 @@ TEST(SilentCluster, HasLostPodsWithoutANameIfClusterDnsWorks) {
     row.host_answers ? run_with_one_live_host(cluster, 4) : cluster.run(4);
     EXPECT_EQ(cluster.has(Check::kQuorumLost), row.is_lost);
     EXPECT_EQ(cluster.has(Check::kMonitorIsolated), !row.is_lost);
+    EXPECT_FALSE(cluster.has(Check::kNewConnectionsFailing, "a")) << "no peer has heard from it";
   }
 }
 
