@@ -164,7 +164,8 @@ std::string fill_placeholders(std::string_view text, const AdviceCase& about) {
 }
 
 std::string listening_port(const AdvisedMember& member) {
-  return member.advertises_url ? port_or(member.url, "2379") : "2379";
+  const bool is_published = !member.advertises_url && is_local_host(address_of(member.url).host);
+  return is_published ? "2379" : port_or(member.url, "2379");
 }
 
 Advice advise(const AdviceCase& about) {

@@ -108,8 +108,10 @@ TEST(Advice, AboutOneMemberYieldsToAnOutageThatOthersCause) {
 
 TEST(Advice, AboutFailingConnectionsConsidersAPublishedPort) {
   AdvisedCluster cluster;
-  cluster["s2"].url = "http://localhost:22379";
   cluster["s2"].advertises_url = false;
+  cluster["s2"].url = "http://10.0.0.2:4001";
+  EXPECT_THAT(cluster.about("NewConnectionsFailing", "s2"), testing::HasSubstr("sport = :4001 "));
+  cluster["s2"].url = "http://localhost:22379";
   EXPECT_THAT(cluster.about("NewConnectionsFailing", "s2"), testing::HasSubstr("sport = :2379 "));
   cluster["s2"].reach = model::Reach::kHung;
   EXPECT_THAT(
