@@ -142,7 +142,7 @@ function verdicts(each) {
       return [of("CertificateExpiry", "warning", last, `The certificate of ${last} expires in 11 days.`)];
     case "unknown":
       return [
-        of("MonitorIsolated", "warning", each.name, "All members became silent at once: this monitor may be cut off."),
+        of("MonitorIsolated", "warning", each.name, "None of the members is responding: this monitor may be cut off."),
       ];
     default:
       return [];

@@ -31,7 +31,7 @@ std::vector<Rule> monitor_rules() {
                      .uses_up_budgets = true,
                      .cause = CauseKind::kMonitor}},
       {.name = "MonitorIsolated",
-       .help = "All members became silent at once: probably the monitor's own network.",
+       .help = "None of the members is responding: probably the monitor's own network.",
        .tuning = after(30s, 10s),
        .check = model::Check::kMonitorIsolated,
        .topic = Topic::kMonitorIsolated,

@@ -97,7 +97,7 @@ void report_monitor(const CheckContext& context, VerdictCollector& verdicts) {
        {},
        {},
        describe_silence(context),
-       "All members became silent at once, and none refuses connections. If the network is fine, "
+       "None of the members is responding, and none refuses connections. If the network is fine, "
        "all members are hanging or their hosts failed together. The state of the cluster is "
        "unknown.",
        *monitor.silent_since});
