@@ -22,13 +22,17 @@ struct Candidate {
   bool is_healthy() const {
     return assessment->healthy.value_or(false) && assessment->lag.value_or(0) <= kMaxLag;
   }
+  // The lag is unknown if the leader does not answer.
+  bool may_lag() const { return !is_healthy() || !assessment->lag; }
+  std::uint64_t applied() const { return facts->status->raft_applied_index; }
+  // A new backup of old data would be worse than a failure, which is reported and repeated.
+  bool can_replace(const Candidate& best) const {
+    return is_healthy() == best.is_healthy() && (!may_lag() || applied() >= best.applied());
+  }
   // The lowest is the best.
   auto rank() const {
     const int kind = !is_healthy() ? 2 : is_leader() ? 1 : 0;
-    // The lag is unknown if the leader does not answer.
-    const bool may_lag = kind == 2 || !assessment->lag;
-    const auto applied = may_lag ? facts->status->raft_applied_index : 0;
-    return std::make_tuple(kind, ~applied, std::string_view(assessment->name));
+    return std::make_tuple(kind, ~(may_lag() ? applied() : 0), std::string_view(assessment->name));
   }
 };
 
@@ -50,9 +54,21 @@ std::string obstacle(const model::Observation& seen, const Candidate& candidate)
   return {};
 }
 
+SourceMember source_of(const Candidate& candidate, const model::Observation& seen) {
+  const auto& status = *candidate.facts->status;
+  return {.name = candidate.assessment->name,
+          .endpoint = candidate.facts->endpoint,
+          .version = status.version,
+          .db_size = status.db_size,
+          .revision = status.revision,
+          .cluster_id = status.cluster_id,
+          .is_leader = candidate.is_leader(),
+          .members = seen.membership.members};
+}
+
 }  // namespace
 
-Result<SourceMember> choose_source(const model::ClusterView& view) {
+Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view) {
   const auto& seen = view.observation;
   std::vector<Candidate> candidates;
   std::vector<std::string> obstacles;
@@ -76,22 +92,19 @@ Result<SourceMember> choose_source(const model::ClusterView& view) {
                  fmt::format("no member of {} can send a snapshot{}{}", view.cluster,
                              obstacles.empty() ? "" : ": ", fmt::join(obstacles, "; "))};
   }
-  const auto& best = *std::ranges::min_element(candidates, {}, &Candidate::rank);
-  const auto& status = *best.facts->status;
-  SourceMember source{.name = best.assessment->name,
-                      .endpoint = best.facts->endpoint,
-                      .version = status.version,
-                      .db_size = status.db_size,
-                      .revision = status.revision,
-                      .cluster_id = status.cluster_id,
-                      .is_leader = best.is_leader(),
-                      .members = seen.membership.members};
-  if (!best.is_healthy()) {
-    source.caveat = "no member is healthy; this one has the newest data";
-  } else if (best.is_leader() && view.assessment.members.size() > 1) {
-    source.caveat = "no follower is healthy; this is the leader";
+  std::ranges::sort(candidates, {}, &Candidate::rank);
+  const auto& best = candidates.front();
+  std::vector<SourceMember> sources;
+  for (const auto& candidate : candidates) {
+    if (candidate.can_replace(best)) sources.push_back(source_of(candidate, seen));
   }
-  return source;
+  if (!best.is_healthy()) {
+    for (auto& source : sources)
+      source.caveat = "no member is healthy; this one has the newest data";
+  } else if (best.is_leader() && view.assessment.members.size() > 1) {
+    sources.front().caveat = "no follower is healthy; this is the leader";
+  }
+  return sources;
 }
 
 }  // namespace etcdmon::backup

@@ -1,4 +1,4 @@
-// backup/source_member.hpp: the member that a snapshot is taken from.
+// backup/source_member.hpp: the members that a snapshot can be taken from.
 #pragma once
 
 #include <cstdint>
@@ -19,14 +19,14 @@ struct SourceMember {
   ClusterId cluster_id{};
   bool is_leader = false;
   std::vector<model::MemberEntry> members{};  ///< of the cluster; empty: unknown
-  /// Why it is not a healthy follower; empty: it is one.
+  /// Why no healthy follower was available; empty: there was one.
   std::string caveat{};
 };
 
-/// A healthy follower that has all data, since a snapshot loads the member's disk. Otherwise the
-/// leader, or else the member with the newest data: a backup matters most when a cluster fails.
-/// Never a learner, nor a member with a CORRUPT alarm.
+/// At least one member, in the order to try: the healthy followers, since a snapshot loads the
+/// member's disk, and then the leader. If none is healthy, those with the newest data: a backup
+/// matters most when a cluster fails. Never a learner, nor a member with a CORRUPT alarm.
 /// Errors: kUnavailable: no member can send a snapshot, with the reason of each.
-Result<SourceMember> choose_source(const model::ClusterView& view);
+Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view);
 
 }  // namespace etcdmon::backup

@@ -51,7 +51,7 @@ model::ClusterView view_of(const std::vector<Member>& members) {
 struct SourceCase {
   const char* name;
   std::vector<Member> members;
-  std::string chosen;
+  std::string chosen;  ///< one letter for each member, in the order to try
   std::string caveat;
   friend std::ostream& operator<<(std::ostream& os, const SourceCase& c) { return os << c.name; }
 };
@@ -59,12 +59,16 @@ struct SourceCase {
 class ChooseSource : public testing::TestWithParam<SourceCase> {};
 
 TEST_P(ChooseSource, TakesTheMemberThatSuffersLeast) {
-  const auto source = choose_source(view_of(GetParam().members));
-  ASSERT_TRUE(source) << source.error().message;
-  EXPECT_EQ(source->name, GetParam().chosen);
-  EXPECT_EQ(source->endpoint, "http://" + GetParam().chosen + ":2379");
-  EXPECT_THAT(source->caveat, testing::StartsWith(GetParam().caveat));
-  EXPECT_EQ(source->caveat.empty(), GetParam().caveat.empty());
+  const auto sources = choose_sources(view_of(GetParam().members));
+  ASSERT_TRUE(sources) << sources.error().message;
+  std::string chosen;
+  for (const auto& source : *sources) {
+    chosen += source.name;
+    EXPECT_EQ(source.endpoint, "http://" + source.name + ":2379");
+    EXPECT_THAT(source.caveat, testing::StartsWith(GetParam().caveat));
+    EXPECT_EQ(source.caveat.empty(), GetParam().caveat.empty());
+  }
+  EXPECT_EQ(chosen, GetParam().chosen);
 }
 
 constexpr const char* kNoFollower = "no follower is healthy";
@@ -74,11 +78,11 @@ INSTANTIATE_TEST_SUITE_P(
     Table, ChooseSource,
     testing::Values(
         SourceCase{
-            "Follower", {{.name = "a", .leader = true}, {.name = "b"}, {.name = "c"}}, "b", ""},
+            "Follower", {{.name = "a", .leader = true}, {.name = "b"}, {.name = "c"}}, "bca", ""},
         SourceCase{"SingleMember", {{.name = "a", .leader = true}}, "a", ""},
         SourceCase{"NoLearner",
                    {{.name = "a", .leader = true}, {.name = "b", .voter = false}, {.name = "c"}},
-                   "c",
+                   "ca",
                    ""},
         SourceCase{"NoneThatLagsBehind",
                    {{.name = "a", .leader = true}, {.name = "b", .lag = 900'000}},
@@ -86,7 +90,7 @@ INSTANTIATE_TEST_SUITE_P(
                    kNoFollower},
         SourceCase{"NoneWithCorruptData",
                    {{.name = "a", .leader = true}, {.name = "b", .corrupt = true}, {.name = "c"}},
-                   "c",
+                   "ca",
                    ""},
         SourceCase{"LeaderIsTheOnlyOneLeft",
                    {{.name = "a", .leader = true}, {.name = "b", .reach = Reach::kUnreachable}},
@@ -98,6 +102,10 @@ INSTANTIATE_TEST_SUITE_P(
                     {.name = "c", .applied = 90, .lag = std::nullopt}},
                    "c",
                    ""},
+        SourceCase{"SameDataWithoutQuorum",
+                   {{.name = "a", .healthy = false}, {.name = "b", .healthy = false}},
+                   "ab",
+                   kNoneHealthy},
         // The last chance to save the data.
         SourceCase{"NewestDataWithoutQuorum",
                    {{.name = "a", .healthy = false, .applied = 70},
@@ -109,10 +117,10 @@ INSTANTIATE_TEST_SUITE_P(
 
 TEST(ChooseSource, SaysWhyNoMemberCan) {
   const auto source =
-      choose_source(view_of({{.name = "a", .reach = Reach::kUnreachable},
-                             {.name = "n", .reach = Reach::kUnreachable, .voter = false},
-                             {.name = "b", .voter = false},
-                             {.name = "c", .corrupt = true}}));
+      choose_sources(view_of({{.name = "a", .reach = Reach::kUnreachable},
+                              {.name = "n", .reach = Reach::kUnreachable, .voter = false},
+                              {.name = "b", .voter = false},
+                              {.name = "c", .corrupt = true}}));
   ASSERT_FALSE(source);
   EXPECT_EQ(source.error().message,
             "no member of prod can send a snapshot: a: refused; n: refused; b: is a learner; c: "

@@ -120,6 +120,38 @@ Result<backup::BackupRecord> receive_backup(Loop& loop, const app::ClusterSettin
                       "took longer than `backup.timeout`; nothing was stored"};
 }
 
+// A rejected login or a full local disk would be the same with every member.
+bool is_fault_of_member(const Error& error) {
+  using enum ErrorCode;
+  return error.cause != Cause::kLocal &&
+         (error.code == kUnavailable || error.code == kDeadlineExceeded || error.code == kDataLoss);
+}
+
+// Tries `sources`, of which there is at least one, in their order.
+Result<backup::BackupRecord> receive_from_any(const BackupRequest& request,
+                                              const app::ClusterSettings& cluster,
+                                              const backup::WorkDirectory& work,
+                                              const std::vector<backup::SourceMember>& sources,
+                                              const std::atomic<bool>& stop, Deadline deadline) {
+  backup::TakeBackupOptions options{.cluster = cluster.name};
+  if (!request.settings.backup.verify.enabled) {
+    options.verification = {.state = backup::Verification::State::kNotVerified,
+                            .why = std::string(backup::kVerificationIsOff)};
+  }
+  for (std::size_t i = 0;; ++i) {
+    const auto& source = sources[i];
+    options.source = source;
+    auto record = receive_backup(request.loop, cluster, work, options, stop, deadline);
+    if (record && !source.caveat.empty())
+      fmt::print(stderr, "etcd-monitor backup: {}: taken from {}: {}\n", cluster.name, source.name,
+                 source.caveat);
+    const bool is_last = i + 1 == sources.size() || steady_clock::now() >= deadline;
+    if (record || is_last || !is_fault_of_member(record.error())) return record;
+    fmt::print(stderr, "etcd-monitor backup: {}: {} failed to send a snapshot, trying {}: {}\n",
+               cluster.name, source.name, sources[i + 1].name, record.error().message);
+  }
+}
+
 // Runs one step of making the stored file.
 template <class T>
 Result<T> run_packing(Loop& loop, Task<Result<T>> step, std::string_view doing,
@@ -223,23 +255,15 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
   }
   std::vector<std::string> warnings;
   ETCDMON_TRY(const auto view, inspect_cluster(settings, as_root(cluster), stop, warnings));
-  ETCDMON_TRY(auto source, backup::choose_source(*view));
+  ETCDMON_TRY(const auto sources, backup::choose_sources(*view));
   for (const auto& warning : warnings) fmt::print(stderr, "etcd-monitor backup: {}\n", warning);
-  if (!source.caveat.empty())
-    fmt::print(stderr, "etcd-monitor backup: {}: taken from {}: {}\n", cluster.name, source.name,
-               source.caveat);
   if (auto usable = check_storage(loop, *storage, stop, deadline); !usable)
     return std::move(usable).error();
   // Also before the backup, so that a full disk does not keep expired ones.
   auto deleted = delete_expired(loop, *storage, settings.backup, stop, deadline);
   BackupResult result{.location = storage->location()};
   if (deleted) result.deleted = std::move(deleted->names);
-  backup::TakeBackupOptions options{.cluster = cluster.name, .source = std::move(source)};
-  if (!settings.backup.verify.enabled) {
-    options.verification = {.state = backup::Verification::State::kNotVerified,
-                            .why = std::string(backup::kVerificationIsOff)};
-  }
-  ETCDMON_TRY(auto record, receive_backup(loop, cluster, work, std::move(options), stop, deadline));
+  ETCDMON_TRY(auto record, receive_from_any(request, cluster, work, sources, stop, deadline));
   ETCDMON_TRY(auto file, pack_backup(request, cluster, {work, target ? *target : work}, record,
                                      stop, deadline));
   ETCDMON_TRY(result.record,

@@ -55,7 +55,8 @@ std::optional<Survivor> find_survivor(Loop& loop, const model::ClusterViewPtr& v
       quorum.quorum_size > 0 &&
       std::ranges::count_if(view->assessment.members, responds) >= quorum.quorum_size;
   if (quorum.has_quorum.value_or(has_majority)) return std::nullopt;
-  if (auto source = backup::choose_source(*view)) return Survivor{source->name, *source};
+  if (const auto sources = backup::choose_sources(*view))
+    return Survivor{sources->front().name, sources->front()};
   for (const auto& member : view->assessment.members) {
     if (responds(member) && !member.name.empty()) return Survivor{member.name};
   }

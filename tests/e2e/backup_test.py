@@ -69,7 +69,7 @@ class BackupCase(unittest.TestCase):
         for number in range(count):
             key = base64.b64encode(str(number).encode()).decode()
             body = json.dumps({"key": key, "value": value}).encode()
-            urllib.request.urlopen(f"{self.cluster.urls}/v3/kv/put", body, timeout=20).close()
+            urllib.request.urlopen(f"{self.cluster.url('m1')}/v3/kv/put", body, timeout=20).close()
 
     def start_monitor(self) -> Callable[[str], Dict[str, Any]]:
         """Returns a function that requests a page; empty: it does not answer yet."""
@@ -257,6 +257,22 @@ class BadDays(BackupCase):
         self.assertEqual(self.names(), [second["name"]])
         self.assertEqual(sorted(each.name for each in self.backups.iterdir()),
                          sorted([".unfinished", "copy.db", "mine.db", "notes.json", second["name"], f"{second['name']}.json"]))
+
+    def test_another_member_takes_over_from_one_that_dies(self) -> None:
+        self.start_cluster(3)
+        self.put_megabytes(40)
+        first = self.backup_json("now", "--no-verify")
+        running = subprocess.Popen([MONITOR, "backup", "now", "-w=json", f"--config={self.config}"],
+                                   stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        while running.poll() is None and not list((self.backups / ".unfinished").glob("*.part.*")):
+            time.sleep(0.001)
+        self.cluster.kill(first["member"])
+        output, errors = running.communicate(timeout=60)
+        self.assertEqual(running.returncode, 0, errors)
+        second = json.loads(output)
+        self.assertRegex(errors, f"{first['member']} failed to send a snapshot, trying {second['member']}: ")
+        self.assertEqual(second["revision"], first["revision"])
+        self.assertEqual(self.unfinished(), [])
 
     def test_sigterm_leaves_nothing(self) -> None:
         self.start_cluster(1)
