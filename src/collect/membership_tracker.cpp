@@ -38,6 +38,7 @@ void MembershipTracker::remember(const model::KnownCluster& known, SteadyTime un
   facts_.cluster_id = known.id;
   revision_ = known.revision;
   in_doubt_until_ = until;
+  is_remembered_ = true;
   for (const auto& [url, answered] : known.endpoints) {
     const auto endpoint = std::ranges::find(endpoints_, url, &model::EndpointFacts::url);
     if (endpoint == endpoints_.end()) continue;
@@ -58,6 +59,7 @@ bool MembershipTracker::on_answer(const std::string& url, const model::StatusSam
   if (endpoint != endpoints_.end() && sample.sent < std::exchange(in_doubt_until_, {}) &&
       sample.cluster_id != facts_.cluster_id)
     start_over();
+  new_answers_ |= std::exchange(is_remembered_, false);
   if (!facts_.cluster_id) facts_.cluster_id = sample.cluster_id;
   if (sample.cluster_id == facts_.cluster_id) {
     revision_ = std::max(revision_, sample.revision);
@@ -89,6 +91,12 @@ void MembershipTracker::on_failure(const std::string& url, const Error& error) {
   endpoint->last_error = error;
 }
 
+// The member that once answered behind a load balancer may be gone, and another one silent there.
+bool MembershipTracker::may_lead_elsewhere(const model::EndpointFacts& endpoint) const {
+  return is_remembered_ && !etcd::is_local_address(endpoint.url) &&
+         addresses_.kind_of(endpoint.url) == etcd::AddressKind::kShared;
+}
+
 // Of the members that answered at an endpoint, only those that are still in the list count.
 std::vector<KnownEndpoint> MembershipTracker::known_endpoints() const {
   std::vector<KnownEndpoint> known;
@@ -96,15 +104,16 @@ std::vector<KnownEndpoint> MembershipTracker::known_endpoints() const {
     auto& row = known.emplace_back(KnownEndpoint{endpoint.url, std::nullopt});
     const auto present =
         std::ranges::find_if(endpoint.answered, [this](MemberId id) { return is_listed(id); });
-    if (present != endpoint.answered.end()) row.member = *present;
+    if (present != endpoint.answered.end() && !may_lead_elsewhere(endpoint)) row.member = *present;
   }
   return known;
 }
 
 std::vector<WatchTarget> MembershipTracker::targets(bool plain_by_default) {
   new_answers_ = false;
-  for (auto& endpoint : endpoints_) endpoint.tried |= !endpoint.answered.empty();
   addresses_.set_members(facts_.members);
+  for (auto& endpoint : endpoints_)
+    endpoint.tried |= !endpoint.answered.empty() && !may_lead_elsewhere(endpoint);
   auto targets = plan_targets(addresses_, known_endpoints(), plain_by_default);
   if (!is_lost_) std::erase_if(targets, [](const auto& target) { return target.only_discovers; });
   return targets;

@@ -65,6 +65,7 @@ class MembershipTracker {
   const std::vector<model::EndpointFacts>& endpoints() const { return endpoints_; }
 
  private:
+  bool may_lead_elsewhere(const model::EndpointFacts& endpoint) const;
   std::vector<KnownEndpoint> known_endpoints() const;
 
   model::MembershipFacts facts_;
@@ -79,6 +80,7 @@ class MembershipTracker {
   std::uint64_t generation_ = 0;
   bool new_answers_ = false;
   bool is_lost_ = false;
+  bool is_remembered_ = false;  ///< all answers are from an earlier run
 };
 
 }  // namespace etcdmon::collect

@@ -84,6 +84,24 @@ TEST(RememberedMembers, AreWatchedUnlessAnEndpointLeadsToAnotherClusterAtTheStar
   }
 }
 
+TEST(RememberedMembers, AreNotAskedAtAServiceBeforeOneAnswersThere) {
+  using testing::ElementsAre;
+  std::vector members{entry_of(1), entry_of(2)};
+  for (auto& member : members) member.client_urls = {member.name + ":2379", "service:2379"};
+  MembershipTracker tracker({"service:2379"});
+  tracker.remember(
+      {.id = kCluster, .members = members, .endpoints = {{"service:2379", {MemberId{1}}}}}, kStart);
+  const auto targets = tracker.targets();
+  ASSERT_THAT(targets, SizeIs(3));
+  EXPECT_THAT(targets[0].urls, ElementsAre("m1:2379"));
+  EXPECT_THAT(targets[2].urls, ElementsAre("service:2379"));
+  EXPECT_FALSE(tracker.endpoints().front().tried) << "it may be the only way to the members";
+
+  tracker.on_answer("service:2379", status_of(1));
+  EXPECT_TRUE(tracker.has_new_answers());
+  EXPECT_THAT(tracker.targets().front().urls, ElementsAre("service:2379", "m1:2379"));
+}
+
 TEST_F(MembershipTrackerTest, KnowsWhenMembersLastChanged) {
   EXPECT_EQ(tracker_.facts().changed_at, std::nullopt) << "the first list is no change";
   tracker_.confirm({entry_of(1), entry_of(2)}, kStart + 5s);
