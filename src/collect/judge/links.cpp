@@ -201,6 +201,11 @@ struct PeerReports {
   bool sends_messages = false;  ///< one of them received raft messages from it
 };
 
+// A published port accepts a connection, and closes it if the member refuses.
+bool is_not_listening(const ReachMemory& lost) {
+  return lost.cause == Cause::kRefused || (lost.is_forwarded && lost.cause == Cause::kReset);
+}
+
 // Earlier pages of its peers say nothing about a member that the monitor has lost.
 SteadyTime evidence_since(const ReachMemory& lost) {
   return std::max(*lost.down_since, lost.not_well_since + kLastMessages);
@@ -220,7 +225,7 @@ PeerReports reports_of_peers(const JudgeInput& input, MemberMemories members,
     reports.answers_probes =
         reports.answers_probes || probes_succeeded_since(page, lost.id, *lost.reach.down_since);
     const bool may_have_stopped =
-        lost.reach.cause == Cause::kRefused &&
+        is_not_listening(lost.reach) &&
         (!active || (lost.reach.closed_at && page.at < *lost.reach.closed_at + kShutdownTakes));
     reports.sends_messages =
         reports.sends_messages ||
@@ -236,7 +241,7 @@ bool shows_live_host(Cause cause) {
 
 // The monitor should reach it soon after its peers do: a stopped process explains its failures.
 bool is_expected_back(const model::MemberFacts& facts, const ReachMemory& lost) {
-  const bool is_refused = lost.cause == Cause::kRefused;
+  const bool is_refused = is_not_listening(lost);
   if (facts.answers > 0 && (is_refused || lost.cause == Cause::kTimeout)) return true;
   return (is_refused || lost.is_gone) && !lost.has_broken_path;
 }
@@ -338,8 +343,7 @@ std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
     reach.has_broken_path = reach.has_broken_path || reachable[i];
     if (reachable[i] || !reach.undecided) reach.worked_for_peers = reachable[i];
     // When it starts again, its peers may notice that before the monitor does.
-    if (!reachable[i] && (reach.cause == Cause::kRefused || reach.is_gone))
-      reach.disturbed_at = input.now;
+    if (!reachable[i] && (is_not_listening(reach) || reach.is_gone)) reach.disturbed_at = input.now;
   }
   return reachable;
 }

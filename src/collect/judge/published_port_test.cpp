@@ -74,5 +74,19 @@ TEST_F(PublishedPort, IsolatesAMonitorThatLosesTheMembersOneByOne) {
   EXPECT_EQ(cluster_.assessment.healthy, std::nullopt);
 }
 
+TEST_F(PublishedPort, ThatClosesConnectionsDoesNotMakeAStartingMemberLookCutOff) {
+  run(40);
+  cluster_["c"].refusal = Cause::kReset;
+  cluster_["c"].mode = Mode::kDead;
+  run(40);
+  cluster_["c"].mode = Mode::kRefusing;
+  for (int second = 0; second < 15; ++second) {
+    run(1);
+    ASSERT_NE(cluster_.assessment.members[2].presence, model::Presence::kWorks) << second;
+  }
+  run(40);
+  EXPECT_EQ(cluster_.assessment.members[2].presence, model::Presence::kWorks);
+}
+
 }  // namespace
 }  // namespace etcdmon::collect
