@@ -205,6 +205,15 @@ TEST(Diagnosis, FindsASyncThatDoesNotReturn) {
              {s.assessment.members[0].id, s.assessment.members[1].id}};
        },
        ""},
+      {"it has lost its leader, and serves its metrics slowly",
+       {{.read = 900, .metrics = 400, .handshake = 0.03}, {}, {}},
+       [](Scene& s) {
+         stall_first(s);
+         s.seen.members[0].metrics->has_leader = false;
+         s.members[0].recent.syncs.reset();
+         s.members[0].recent.failed_heartbeats = 1;
+       },
+       "cpu possible infra1"},
       {"it applies a snapshot", kWell,
        [](Scene& s) {
          stall_first(s);

@@ -231,6 +231,13 @@ bool is_comparable(const Patient& patient, const Highest& answer) {
          patient.view(answer.member).scrapes >= kPagesForConfidence;
 }
 
+// It has work, but no completed sync rules out the disk.
+bool may_wait_for_disk(const Patient& patient, std::size_t i) {
+  const auto& since = patient.recent(i).since_last_sync;
+  return since.lasted > 0s &&
+         (since.proposals_pending_for > 0s || since.sent_bytes < since.received_bytes);
+}
+
 // A member whose answers are slow lacks CPU, or the way to it is slow.
 void add_slow_process(const Patient& patient, Candidates& candidates) {
   const auto answer =
@@ -287,7 +294,8 @@ void add_slow_process(const Patient& patient, Candidates& candidates) {
               human_seconds(*status)));
   }
   cpu.weigh(0, fmt::format("etcd on {} is using {:.2f} cores", name, *patient.recent(i).cpu_cores));
-  if (!is_one || answer->value < kClearDelay) cpu.cause.certainty = Certainty::kPossible;
+  if (!is_one || answer->value < kClearDelay || may_wait_for_disk(patient, i))
+    cpu.cause.certainty = Certainty::kPossible;
   if (!is_comparable(patient, *answer))
     cpu.cause.certainty = path.cause.certainty = Certainty::kPossible;
 }
