@@ -34,12 +34,14 @@ std::optional<LastSync::Totals> LastSync::totals_of(const Digest& digest,
   }
   totals->peers = digest.peers().size();
   totals->has_pending_proposals = value(digest.column(Family::kProposalsPending)) > 0;
+  totals->has_leader = value(digest.column(Family::kHasLeader)) > 0;
   return totals;
 }
 
 model::SinceLastSync LastSync::add(SteadyTime at, const std::optional<Totals>& totals) {
   // Smaller totals are those of a new process.
   const bool stands_still = totals && first_ && totals->syncs == first_->syncs &&
+                            totals->has_leader == first_->has_leader &&
                             totals->sent_bytes >= first_->sent_bytes &&
                             totals->sent_bytes - first_->sent_bytes <=
                                 bytes_of_idle_streams(totals->peers, at - first_at_);

@@ -20,12 +20,13 @@ class LastSync {
     double sent_bytes = 0;
     bool has_pending_proposals = false;
     std::size_t peers = 0;
+    bool has_leader = true;
   };
   /// `row`: the values of a page. nullopt: it does not count syncs.
   static std::optional<Totals> totals_of(const Digest& digest, std::span<const double> row);
 
-  /// Call it for each page. A member that sends raft messages is not waiting for its disk, so the
-  /// count also begins again then.
+  /// Call it for each page. A member that sends raft messages, or finds or loses its leader, is not
+  /// waiting for its disk, so the count also begins again then.
   model::SinceLastSync add(SteadyTime at, const std::optional<Totals>& totals);
 
  private:

@@ -29,6 +29,9 @@ TEST(LastSync, CountsFromTheFirstPageWithoutANewSync) {
                          {"it still waits", {{7, 9900, 9400, true, 2}}, 30s, 3300, 10s},
                          {"synced", {{8, 9900, 9500, true, 2}}, 0s, 0, 0s},
                          {"restarted", {{8, 100, 100, true, 2}}, 0s, 0, 0s},
+                         {"cut off", {{8, 100, 200, false, 2, false}}, 0s, 0, 0s},
+                         {"still cut off", {{8, 100, 300, false, 2, false}}, 10s, 0, 0s},
+                         {"its link has just recovered", {{8, 9000, 400, false, 2}}, 0s, 0, 0s},
                          {"no histogram", std::nullopt, 0s, 0, 0s}}) {
     const auto since = sync.add(test::at(at += 10s), page.totals);
     EXPECT_EQ(since.lasted, page.lasted) << page.name;
