@@ -307,6 +307,12 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
        ""},
       {"one link", third_reads_slowly, [](Scene& s) { set_link(s, 2, 0, 45); },
        "network likely infra1", "The link between infra1 and infra3"},
+      {"etcd may have measured it before one end restarted", third_reads_slowly,
+       [](Scene& s) {
+         set_link(s, 2, 0, 200);
+         s.assessment.members[0].restarts_15m = 1;
+       },
+       "network possible infra1"},
       {"members far apart",
        {{.read = 60}, {.read = 60}, {.read = 60}},
        [](Scene& s) { s.assessment.peers.rtt_ms.assign(9, 60.0); },

@@ -56,6 +56,8 @@ void add_slow_link(const Patient& patient, std::size_t a, std::size_t b, Candida
               fmt::format("A round trip between them takes {}, and {} through a third member",
                           human_seconds(*time), human_seconds(*detour)));
   for (const auto end : {a, b}) {
+    // The average still contains the round trips to its previous process.
+    if (patient.judged(end).restarts_15m > 0) found.cause.certainty = model::Certainty::kPossible;
     if (const auto answer = patient.slow_answer(end))
       found.weigh(-kSign, fmt::format("{} also takes {} to respond to this monitor",
                                       patient.name(end), human_seconds(*answer)));
