@@ -45,6 +45,16 @@ TEST_F(Overload, IsUnhealthyBeforeThePeersHaveReported) {
   }
 }
 
+TEST_F(Overload, CountsStallsWithAndWithoutMetricsTogether) {
+  for (const auto mode : {Mode::kBusy, Mode::kBlackHoled, Mode::kBlackHoled, Mode::kBusy}) {
+    run_with(Mode::kUp, 15);
+    ASSERT_FALSE(cluster_.has(Check::kMemberFlapping, "b"));
+    run_with(mode, 5);
+  }
+  EXPECT_THAT(cluster_.verdict(Check::kMemberFlapping, "b").summary,
+              testing::HasSubstr("has stalled 4 times"));
+}
+
 TEST_F(Overload, IsNoFaultOfTheMonitorsNetwork) {
   run_with(Mode::kBlackHoled, 30);
   EXPECT_THAT(cluster_.event_texts(), testing::Not(testing::HasSubstr("cannot reach")));

@@ -259,7 +259,7 @@ void remember_stalls(const CheckContext& context, std::size_t i, MemberMemory& m
   const auto now = context.input.now;
   const auto& subject = context.input.subjects[i];
   auto& stalls = member.stalls;
-  bool is_stalled = member.reach.reach == Reach::kBackendBusy;
+  bool is_stalled = member.reach.reach == Reach::kBackendBusy || member.reach.is_own_silence;
   if (has_fresh_status(context.input, subject, member)) {
     remember_progress(context, i, stalls);
     is_stalled = subject.voter && stalls.behind_since &&
