@@ -196,7 +196,10 @@ void Collector::follow_up() {
   for (const auto& watch : watches) {
     // The read of the health check may have gone to another member behind a load balancer.
     const bool was_missed = health_checks_.last_end && awaits_first_read(watch->facts());
-    if ((in_doubt || was_missed) && watch->answering())
+    const auto& last = watch->facts().linearizable_read;
+    const bool was_slow =
+        last && watch->scraper().metrics().needs_another_read(last->finished, steady_clock::now());
+    if ((in_doubt || was_missed || was_slow) && watch->answering())
       scope_.spawn("read in doubt", watch, watch->linearizable_read());
   }
   if (in_doubt != pulses_.in_doubt || !membership_.has_members() || !health_checks_.last_start)

@@ -146,10 +146,18 @@ void MemberMetrics::on_node_page(std::string_view body, SteadyTime at) {
 
 void MemberMetrics::on_probe(ProbeKind kind, Duration took, SteadyTime ended) {
   probes_.at(static_cast<std::size_t>(kind)).add(took, ended);
+  constexpr std::chrono::milliseconds kSlowRead{100};
+  if (kind == ProbeKind::kLinearizableRead && took > kSlowRead) slow_read_at_ = ended;
   // Without pages, probes end the period.
   if (ended - durations_.period_start >=
       std::max<Duration>(kLongestPeriod, options_.page_stale_after))
     end_period(ended);
+}
+
+bool MemberMetrics::needs_another_read(SteadyTime last_read, SteadyTime now) const {
+  constexpr std::chrono::seconds kPause{3};
+  return slow_read_at_ && now - *slow_read_at_ < ProbeWindow::kShortWindow &&
+         now - last_read >= kPause;
 }
 
 bool MemberMetrics::is_page_fresh(SteadyTime now) const {

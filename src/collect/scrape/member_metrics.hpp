@@ -53,6 +53,9 @@ class MemberMetrics {
   void on_node_page(std::string_view body, SteadyTime at);
   /// Adds the latency of a successful probe.
   void on_probe(ProbeKind kind, Duration took, SteadyTime ended);
+  /// Whether an additional linearizable read is due, if the last one ended at `last_read`. After a
+  /// slow one, the five regular reads of a minute are too few for a reliable median.
+  bool needs_another_read(SteadyTime last_read, SteadyTime now) const;
 
   /// The metrics at `now`. Rates and quantiles are computed once for each page, not here.
   model::MemberView view(Now now, const std::optional<model::StatusSample>& status) const;
@@ -97,6 +100,7 @@ class MemberMetrics {
   SizeTrend size_trend_;
   LastSync last_sync_;
   std::array<ProbeWindow, kProbeKinds> probes_;
+  std::optional<SteadyTime> slow_read_at_;
   ProbeWindow page_times_{ProbeWindow::kShortWindow};
 
   std::optional<model::MetricsFacts> facts_;

@@ -315,6 +315,24 @@ TEST_F(MemberMetricsTest, AClockStepIsNoRestart) {
   EXPECT_NEAR(*get(kCpuCores), 0.1, 1e-9);
 }
 
+TEST_F(MemberMetricsTest, AFewSlowReadsDoNotDecideTheMedian) {
+  SteadyTime last_read{};
+  std::vector<int> additional;
+  for (int second = 0; second < 240; ++second) {
+    now_ = second * 1s;
+    const bool is_regular = second % 18 == 0;
+    if (!is_regular && !metrics_.needs_another_read(last_read, at(now_))) continue;
+    if (!is_regular) additional.push_back(second);
+    last_read = at(now_);
+    const bool is_slow = is_regular && second >= 72 && second <= 108;
+    metrics_.on_probe(ProbeKind::kLinearizableRead, is_slow ? 300ms : 2ms, last_read);
+    ASSERT_THAT(view().read_probe_median_1m_ms, testing::Optional(testing::Lt(3))) << second;
+  }
+  ASSERT_THAT(additional, testing::SizeIs(26));
+  EXPECT_EQ(additional.front(), 75);
+  EXPECT_EQ(additional.back(), 165);
+}
+
 TEST_F(MemberMetricsTest, OldPagesAreIgnored) {
   const auto body = test_pages::load("3.4.23");
   page(body, 0s);
