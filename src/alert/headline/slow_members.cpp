@@ -28,11 +28,14 @@ bool has_very_slow_reads(const model::ProbeOutcome& last, const model::MemberVie
 bool has_slow_answers(const model::ClusterView& cluster, std::size_t i) {
   using Time = std::chrono::duration<double>;
   const auto& facts = cluster.observation.members[i];
-  const auto [faster, slower] = std::minmax<Time>(
-      {facts.linearizable_read->rtt(), facts.pulse ? facts.pulse->rtt() : Duration(0)});
-  const Time often = cluster.assessment.members[i].is_often_slow
-                         ? std::max<Time>(faster, model::kSlowAnswer)
-                         : faster;
+  const auto& judged = cluster.assessment.members[i];
+  const auto& read = *facts.linearizable_read;
+  const auto [faster, slower] =
+      std::minmax<Time>({read.rtt(), facts.pulse ? facts.pulse->rtt() : Duration(0)});
+  // Requests from before its return may have waited for the network.
+  const bool is_outdated = judged.reach == model::Reach::kReachable && read.sent < judged.since;
+  const Time last_two = is_outdated ? Time(0) : faster;
+  const Time often = judged.is_often_slow ? std::max<Time>(faster, model::kSlowAnswer) : last_two;
   const Time median(cluster.members[i].values.get(model::Metric::kProbeStatusP50).value_or(0));
   if (often < model::kSlowAnswer && std::min(median, slower) < Thresholds{}.max_latency)
     return false;

@@ -59,8 +59,10 @@ TEST(OverloadedMember, IsNotHealthyBetweenTwoTimeouts) {
     std::string_view text;
     Duration last_pulse = 2ms;
     std::optional<Duration> handshake{};
+    Duration back_after_read{0};
   } table[] = {{"one read is fast", 0.2, 0.002, 3ms, "A member is slow.", 400ms},
                {"it has just begun", 0.002, 0.002, 600ms, "A member is slow.", 400ms},
+               {"its path has just recovered", 0.002, 0.002, 600ms, "Healthy.", 400ms, {}, 90s},
                {"in another region", 0.15, 0.002, 300ms, "Healthy.", 150ms, 148ms},
                {"starved", 0.5, 0.002, 600ms, "A member is slow."},
                {"fast again", 0.5, 0.002, 3ms, "Healthy."},
@@ -74,6 +76,7 @@ TEST(OverloadedMember, IsNotHealthyBetweenTwoTimeouts) {
     view.observation.members[1].linearizable_read.emplace().finished += row.last_read;
     view.observation.members[1].pulse.emplace().finished += row.last_pulse;
     view.observation.members[1].path.round_trip = row.handshake;
+    view.assessment.members[1].since = SteadyTime(row.back_after_read);
     EXPECT_EQ(headline_of(view).text, row.text) << row.name;
   }
 }
