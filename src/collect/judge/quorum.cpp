@@ -218,6 +218,14 @@ std::optional<bool> find_quorum(const JudgeInput& input, MemberMemories members,
   return resolve_doubt(input, count, reads, memory);
 }
 
+// Clients may already use a restored cluster, although the members of the old one are down.
+bool is_replaced(const model::Observation& seen) {
+  const auto& restored = seen.membership.restored_as;
+  return restored &&
+         2 * std::ranges::count(seen.endpoints, restored, &model::EndpointFacts::cluster_id) >
+             std::ssize(seen.endpoints);
+}
+
 std::vector<std::string> missing_voters(const CheckContext& context) {
   std::vector<std::string> missing;
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
@@ -296,7 +304,7 @@ model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories mem
   }
   const Count count = count_voters(input, members, reachable_by_peers);
   found.available = count.alive;
-  if (input.voters == 0) {
+  if (input.voters == 0 || is_replaced(input.observation)) {
     memory = QuorumMemory{};
     return found;
   }

@@ -54,6 +54,31 @@ TEST(RestoredCluster, IsNoOtherCluster) {
   EXPECT_THAT(cluster.problems(), testing::Not(HasSubstr("ClusterIdMismatch")));
 }
 
+TEST(RestoredCluster, EndsTheOutageIfItAnswersAtMostEndpoints) {
+  for (const std::size_t replaced : {1U, 2U}) {
+    TestCluster cluster(3);
+    cluster.run(30);
+    for (const auto* name : {"a", "b", "c"}) {
+      cluster.kill(name);
+      if (cluster["b"].mode == test::Mode::kDead) cluster.follow({"c"}, "", 5);
+      cluster.run(5);
+    }
+    auto& endpoints = cluster.observation.endpoints;
+    for (const auto& member : cluster.observation.members) {
+      const ClusterId answers{endpoints.size() < replaced ? 88U : 77U};
+      endpoints.push_back({.url = member.endpoint,
+                           .answered = {member.entry.id},
+                           .cluster_id = answers,
+                           .last_error = {}});
+    }
+    cluster.observation.membership.restored_as = ClusterId{88};
+    cluster.run(1);
+    EXPECT_EQ(cluster.assessment.quorum.has_quorum,
+              replaced == 1 ? std::optional(false) : std::nullopt);
+    EXPECT_EQ(cluster.assessment.outage_since.has_value(), replaced == 1) << cluster.problems();
+  }
+}
+
 // The new leader may not know for a moment what the old one had committed.
 TEST(RestoredCluster, IsNotALeaderThatIsBehindForAMoment) {
   TestCluster cluster(3);
