@@ -28,6 +28,13 @@ bool valid_metadata(const Metadata* metadata) {
   return metadata->size() <= kMaxMetadata && std::ranges::all_of(*metadata, valid_field);
 }
 
+// Depending on its version, grpc-go resets the stream or sends the error of the call's context.
+bool is_given_up_by_server(const Error& error) {
+  if (error.cause == Cause::kReset) return error.code == ErrorCode::kCancelled;
+  return error.cause == Cause::kNone && (error.code == ErrorCode::kDeadlineExceeded ||
+                                         error.message == "context deadline exceeded");
+}
+
 }  // namespace
 
 void Exchange::reset(std::size_t max_message, bool partial_messages) {
@@ -230,6 +237,9 @@ void Http2Session::cancel(Exchange& exchange) {
 // Every call ends here. `reset`: the error code of a RST_STREAM for a stream that is still open.
 void Http2Session::finish(Exchange& exchange, std::optional<Error> error,
                           std::optional<std::uint32_t> reset) {
+  // The server knows the deadline too, and its timer may win the race against ours.
+  if (error && exchange.deadline <= now_ && is_given_up_by_server(*error))
+    error = deadline_error(exchange);
   exchange.done_ = true;
   exchange.outgoing_.incomplete = false;
   exchange.error_ = std::move(error);

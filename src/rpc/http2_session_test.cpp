@@ -185,6 +185,32 @@ TEST(Http2Session, ResetsTheStreamAtTheDeadline) {
   EXPECT_EQ(pair.session.state(), State::kUp);
 }
 
+TEST(Http2Session, ReportsTheSameTimeoutIfTheServerNoticesItFirst) {
+  const struct {
+    std::string status;
+    std::string message;
+    std::chrono::milliseconds after;
+    Cause cause;
+  } table[] = {{"4", "context deadline exceeded", 900ms, Cause::kTimeout},
+               {"2", "context deadline exceeded", 900ms, Cause::kTimeout},
+               {"4", "the timeout of a proxy", 500ms, Cause::kNone},
+               {"7", "etcdserver: permission denied", 900ms, Cause::kNone}};
+  for (const auto& row : table) {
+    Http2SessionPair pair;
+    pair.connect();
+    TestUnary call;
+    call.deadline = pair.now + 900ms;
+    pair.submit(call);
+    pair.run();
+    pair.now += row.after;
+    pair.server.head(1);
+    pair.server.end(1, {{"grpc-status", row.status}, {"grpc-message", row.message}});
+    pair.run();
+    ASSERT_TRUE(call.error());
+    EXPECT_EQ(call.error()->cause, row.cause) << row.status << ": " << row.message;
+  }
+}
+
 TEST(Http2Session, IgnoresTheResponseToACancelledCall) {
   Http2SessionPair pair;
   pair.connect();

@@ -309,9 +309,6 @@ void Http2Callbacks::report_close(Http2Session& session, Exchange& exchange,
   const auto name = name_of_http2_error(error_code);
   Error error{code_of_http2_error(error_code), fmt::format("the server reset the call: {}", name),
               Cause::kReset};
-  if (error_code == NGHTTP2_CANCEL && exchange.deadline <= session.now_) {
-    error = session.deadline_error(exchange);
-  }
   session.finish(exchange, std::move(error));
 }
 
