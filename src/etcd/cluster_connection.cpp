@@ -49,17 +49,11 @@ void add_failure(std::string& failures, const net::Endpoint& endpoint, const Err
   failures += fmt::format("{}{}: {}", failures.empty() ? "" : "; ", endpoint.url(), error.message);
 }
 
-// Replaces the causes that is_outcome_unknown() looks for: a call that was not sent has no outcome.
+// A call that was not sent has no outcome, whatever became of its connection or its login.
 Error as_not_sent(Error error) {
-  switch (error.cause) {
-    case Cause::kTimeout:
-    case Cause::kReset:
-    case Cause::kGoAway:
-      error.code = ErrorCode::kUnavailable;
-      error.cause = Cause::kUnreachable;
-      break;
-    default:
-      break;
+  if (is_outcome_unknown(error)) {
+    error.code = ErrorCode::kUnavailable;
+    error.cause = Cause::kUnreachable;
   }
   return error;
 }
@@ -132,7 +126,12 @@ Task<Result<std::string>> ClusterConnection::attempt(Endpoint& endpoint,
                                                      Deadline login_deadline, bool& sent) {
   sent = false;
   const auto logged_in = co_await log_in(endpoint.connection, login_deadline);
-  if (!logged_in) co_return logged_in.error();
+  if (!logged_in) {
+    const auto& error = logged_in.error();
+    // call() repeats a temporary failure until an election is over.
+    const bool keeps_cause = request.idempotency == Idempotency::kIdempotent || is_temporary(error);
+    co_return keeps_cause ? error : as_not_sent(error);
+  }
   const auto begun = steady_now();
   const UnaryOutputs outputs{&sent, request.rest};
   auto response = co_await unary_with_token(endpoint.connection, tokens_, request.path,
@@ -201,7 +200,7 @@ Task<Result<std::string>> ClusterConnection::call(UnaryRequest request) {
     }
     const auto pause = *kElectionBackoff.next(round, random);
     if (!temporary || steady_now() + pause >= request.deadline)
-      co_return all_endpoints_failed(std::move(last), std::move(failures));
+      co_return all_endpoints_failed(idempotent ? last : as_not_sent(last), std::move(failures));
     use_next_endpoint();
     co_await async::sleep_for(pause);
   }

@@ -202,6 +202,17 @@ TEST_P(EtcdOperations, LargeRangesAreReadInPages) {
   EXPECT_EQ((*page)->kvs_size(), 2);
 }
 
+TEST_P(EtcdOperations, AChangeWhoseLoginTimesOutWasNotMade) {
+  EtcdCluster cluster(options(1));
+  cluster.enable_auth("secret");
+  BlockingClient etcd(logged_in(cluster, "root", "secret"));
+  cluster.stop(0);
+  const auto reply = etcd(Kv(etcd.connection()).put({.key = "k", .value = "v"}, in_time(300ms)));
+  cluster.cont(0);
+  ASSERT_FALSE(reply);
+  EXPECT_FALSE(is_outcome_unknown(reply.error())) << reply.error().message;
+}
+
 TEST_P(EtcdOperations, AChangeWithoutAnAnswerIsReportedAsUnknown) {
   EtcdCluster cluster(options(1));
   BlockingClient etcd(channel_to(cluster.endpoints()));
