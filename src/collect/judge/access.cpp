@@ -8,6 +8,7 @@
 #include "collect/judge/checks.hpp"
 #include "collect/judge/links.hpp"
 #include "etcd/client.hpp"
+#include "model/slow_answer.hpp"
 
 namespace etcdmon::collect {
 
@@ -68,9 +69,28 @@ void count_failures(const std::optional<model::ProbeOutcome>& probe, const Reach
   if (memory.failures++ == 0) memory.failing_since = probe->sent;
 }
 
-bool keeps_failing(const JudgeInput& input, const ReadMemory& memory) {
+bool keeps_failing(const JudgeInput& input, const ReadMemory& memory, Duration excused = {}) {
   return memory.failures >= kConfirmedFailures &&
-         input.now - memory.failing_since >= kFailingFor + input.two_election_timeouts();
+         input.now - memory.failing_since >= kFailingFor + input.two_election_timeouts() + excused;
+}
+
+// A follower's linearizable read waits for the leader, so it fails during each stall of the leader.
+Duration wait_for_leader(const CheckContext& context, std::size_t member) {
+  const auto& id = context.leader.leader;
+  const auto leader = id ? context.input.index_of(*id) : std::nullopt;
+  if (!leader || *leader == member) return {};
+  const auto& reach = context.memory.members[*leader].reach;
+  const auto& pulse = context.input.subjects[*leader].facts->pulse;
+  const bool may_stall = reach.reach == Reach::kSuspect || reach.is_own_silence ||
+                         reach.slow_pulses.are_frequent(context.input.now) ||
+                         (pulse && pulse->ok() && pulse->rtt() >= model::kSlowAnswer);
+  return may_stall ? Duration(model::kLongestStall) : Duration{};
+}
+
+bool was_reported(const CheckContext& context, Check check, const Subject& subject) {
+  return std::ranges::any_of(context.memory.reported.verdicts, [&](const model::Verdict& earlier) {
+    return earlier.check == check && earlier.subject == subject.label;
+  });
 }
 
 // Linearizable reads fail on a member that is cut off: Partition reports that already.
@@ -90,8 +110,12 @@ void report_reads(const CheckContext& context, std::size_t i, const MemberMemory
   // A read that was sent during an outage or an election may fail after it.
   const bool had_quorum = member.linearizable.sent > context.memory.quorum.unavailable_at;
   const bool local = keeps_failing(context.input, member.serializable);
-  const bool through_quorum = keeps_failing(context.input, member.linearizable) && had_quorum &&
-                              !subject.learner && !is_cut_off(context, facts.entry.id);
+  const auto excused = was_reported(context, Check::kReadFailing, subject)
+                           ? Duration{}
+                           : wait_for_leader(context, i);
+  const bool through_quorum = keeps_failing(context.input, member.linearizable, excused) &&
+                              had_quorum && !subject.learner &&
+                              !is_cut_off(context, facts.entry.id);
   if (!local && !through_quorum) return;
   const auto name = context.input.name_of(subject);
   const auto& error = local ? *facts.serializable_read->error : *facts.linearizable_read->error;
@@ -119,10 +143,7 @@ void report_new_connections(const CheckContext& context, std::size_t i, const Re
   // It may have failed because the member was down or busy, which other checks report.
   const bool answers = reach.reach == Reach::kReachable || reach.reach == Reach::kNotAuthorised;
   const bool continues =
-      model::is_alive(reach.reach) &&
-      std::ranges::any_of(context.memory.reported.verdicts, [&](const model::Verdict& earlier) {
-        return earlier.check == Check::kNewConnectionsFailing && earlier.subject == subject.label;
-      });
+      model::is_alive(reach.reach) && was_reported(context, Check::kNewConnectionsFailing, subject);
   if (!continues && (!answers || attempt->sent < reach.since)) return;
   if (attempt->error->cause == Cause::kTls &&
       has_invalid_certificate(*subject.facts, context.input.observation.at.wall))

@@ -169,6 +169,20 @@ TEST_F(Overload, ReadsThatFailedDuringAnOutageBlameNoMember) {
   EXPECT_TRUE(cluster_.has(Check::kReadFailing, "b")) << "its later reads fail too";
 }
 
+TEST_F(Overload, AFollowerIsNotBlamedForOneStallOfItsLeader) {
+  const auto seconds_until_blamed = [](const char* slow, const char* failing) {
+    TestCluster cluster(3);
+    cluster[slow].answer_time = 600ms;
+    cluster.run(40);
+    cluster[failing].reads = false;
+    int seconds = 0;
+    for (; seconds < 90 && !cluster.has(Check::kReadFailing, failing); ++seconds) cluster.run(1);
+    return seconds;
+  };
+  EXPECT_EQ(seconds_until_blamed("a", "b"), seconds_until_blamed("c", "b") + 10);
+  EXPECT_EQ(seconds_until_blamed("a", "a"), seconds_until_blamed("c", "a"));
+}
+
 TEST_F(Overload, ASlowStartIsNoHang) {
   cluster_.kill("b");
   cluster_.run(70);
