@@ -62,6 +62,28 @@ Advice read_metrics_page(const AdviceCase& about) {
           .touches = "nothing"};
 }
 
+Advice test_monitors_network(const AdviceCase& about) {
+  const auto& access = about.access;
+  const auto is_local = [](const std::string& url) { return is_local_host(address_of(url).host); };
+  const auto urls = answering_urls(about.facts);
+  Advice advice{.text =
+                    "Run this command on another machine. If the members respond there, "
+                    "repair the monitor's network; otherwise check their hosts.",
+                .host = etcdctl_host(access),
+                .command = etcdctl_for_all(about) + " endpoint health",
+                .touches = "nothing"};
+  const bool has_local_urls = !urls.empty() && std::ranges::all_of(urls, is_local);
+  // The command needs the monitor's addresses, files or container.
+  if (access.client == nullptr &&
+      (has_local_urls || !advice.host.empty() || !access.enter.empty())) {
+    advice.text =
+        "Check whether applications can reach the members. If they can, repair the "
+        "monitor's connection, which this command tests; otherwise check the members' hosts.";
+    advice.host = access.monitor_host;
+  }
+  return advice;
+}
+
 Advice correct_rule(const AdviceCase& about) {
   if (find_rule(about.subject) != nullptr) {
     return {.text =

@@ -77,6 +77,7 @@ model::Advice renew_certificate(const AdviceCase& about);
 model::Advice read_metrics_page(const AdviceCase& about);
 model::Advice correct_rule(const AdviceCase& about);
 model::Advice test_endpoint(const AdviceCase& about);
+model::Advice test_monitors_network(const AdviceCase& about);
 model::Advice correct_login(const AdviceCase& about);
 /// Prints the certificate that a server shows.
 std::string certificate_command(std::string_view url);

@@ -43,9 +43,7 @@ std::vector<Rule> monitor_rules() {
        .ended = {Condition::kAnyMemberAnswers,
                  "This monitor can reach {cluster} again. It could not reach any member for "
                  "{duration}."},
-       .next = with_etcdctl("Run this command on another machine. If the members respond there, "
-                            "repair the monitor's network; otherwise check their hosts.",
-                            "{etcdctl} endpoint health"),
+       .next = {&test_monitors_network},
        .relations = {.explains = consequences,
                      .mutes = Muted::kWhileMonitorIsInTrouble,
                      .uses_up_budgets = true,
