@@ -101,6 +101,10 @@ Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view)
   if (!best.is_healthy()) {
     for (auto& source : sources)
       source.caveat = "no member is healthy; this one has the newest data";
+  } else if (view.assessment.quorum.has_quorum == false || best.facts->status->leader.none()) {
+    // A member that responds is healthy even then.
+    for (auto& source : sources)
+      source.caveat = "it is not part of a quorum, so it may lack the latest writes";
   } else if (best.is_leader() && view.assessment.members.size() > 1) {
     sources.front().caveat = "no follower is healthy; this is the leader";
   }

@@ -19,7 +19,7 @@ struct SourceMember {
   ClusterId cluster_id{};
   bool is_leader = false;
   std::vector<model::MemberEntry> members{};  ///< of the cluster; empty: unknown
-  /// Why no healthy follower was available; empty: there was one.
+  /// Why it is not a healthy follower within a quorum; empty: one was available.
   std::string caveat{};
 };
 

@@ -17,6 +17,7 @@ struct Member {
   std::uint64_t applied = 100;
   std::optional<std::uint64_t> lag = 0;
   bool corrupt = false;
+  bool has_leader = true;
 };
 
 model::ClusterView view_of(const std::vector<Member>& members) {
@@ -31,6 +32,7 @@ model::ClusterView view_of(const std::vector<Member>& members) {
     facts.endpoint = "http://" + member.name + ":2379";
     if (model::is_alive(member.reach)) {
       facts.status.emplace();
+      if (member.has_leader) facts.status->leader = MemberId{1};
       facts.status->version = "3.5.16";
       facts.status->raft_applied_index = member.applied;
     }
@@ -102,6 +104,11 @@ INSTANTIATE_TEST_SUITE_P(
                     {.name = "c", .applied = 90, .lag = std::nullopt}},
                    "c",
                    ""},
+        SourceCase{
+            "SurvivorWithoutALeader",
+            {{.name = "a", .reach = Reach::kUnreachable}, {.name = "b", .has_leader = false}},
+            "b",
+            "it is not part of a quorum"},
         SourceCase{"SameDataWithoutQuorum",
                    {{.name = "a", .healthy = false}, {.name = "b", .healthy = false}},
                    "ab",
