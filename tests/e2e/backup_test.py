@@ -167,6 +167,16 @@ class Restore(BackupCase):
 
 
 class Failures(BackupCase):
+    def test_the_monitor_logs_the_warnings_of_a_successful_backup(self) -> None:
+        self.start_cluster(3)
+        self.write_config(interval="1m")
+        for name in ("m2", "m3"):
+            self.cluster.kill(name)
+        self.start_monitor()
+        log = self.folder / "monitor.log"
+        wait_for(lambda: "backup created" in log.read_text(), 60, "a backup")
+        self.assertRegex(log.read_text(), "succeeded with a warning.*taken from m1: ")
+
     def test_the_second_failure_in_a_row_is_an_alert(self) -> None:
         self.start_cluster(1)
         self.write_config(interval="1m")

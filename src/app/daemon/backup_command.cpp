@@ -3,7 +3,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstddef>
-#include <string_view>
+#include <sstream>
 #include <utility>
 
 #include <fmt/format.h>
@@ -18,13 +18,16 @@ namespace {
 constexpr std::chrono::milliseconds kEndGrace{1'500};
 constexpr std::size_t kMaxOutput = 64U << 20U;  // about 40,000 backups
 
-// "etcd-monitor backup: prod: the disk is full" in the last line: "the disk is full".
-std::string reason_in(std::string_view text, const std::string& cluster) {
-  while (text.ends_with('\n')) text.remove_suffix(1);
-  auto line = text.substr(text.rfind('\n') + 1);
+// "etcd-monitor backup: prod: the disk is full" becomes "the disk is full".
+std::vector<std::string> messages_in(const std::string& text, const std::string& cluster) {
   const auto prefix = fmt::format("etcd-monitor backup: {}: ", cluster);
-  if (line.starts_with(prefix)) line.remove_prefix(prefix.size());
-  return std::string(line);
+  std::vector<std::string> messages;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.empty())
+      messages.push_back(line.substr(line.starts_with(prefix) ? prefix.size() : 0));
+  }
+  return messages;
 }
 
 Task<std::string> read_output(async::Subprocess& child, async::Subprocess::Output from) {
@@ -50,8 +53,8 @@ Result<std::shared_ptr<async::Subprocess>> start_backup_command(
   return std::make_shared<async::Subprocess>(std::move(child));
 }
 
-Task<Result<std::string>> finish_backup_command(std::shared_ptr<async::Subprocess> child,
-                                                BackupInput input, Deadline deadline) {
+Task<Result<BackupOutput>> finish_backup_command(std::shared_ptr<async::Subprocess> child,
+                                                 BackupInput input, Deadline deadline) {
   // If the child does not read its input, its exit code and its messages say why.
   (void)co_await child->write(std::move(input.configuration));
   child->close_input();
@@ -63,9 +66,9 @@ Task<Result<std::string>> finish_backup_command(std::shared_ptr<async::Subproces
   if (!texts) (void)child->signal(SIGTERM);
   const auto status = co_await child->stop(kEndGrace, 0);
   if (!texts) co_return Error{ErrorCode::kDeadlineExceeded, "the backup timed out"};
-  if (status.ok()) co_return std::move((*texts)[0]);
-  const auto why = reason_in((*texts)[1], input.cluster);
-  co_return Error{ErrorCode::kUnavailable, why.empty() ? to_string(status) : why};
+  auto messages = messages_in((*texts)[1], input.cluster);
+  if (status.ok()) co_return BackupOutput{std::move((*texts)[0]), std::move(messages)};
+  co_return Error{ErrorCode::kUnavailable, messages.empty() ? to_string(status) : messages.back()};
 }
 
 }  // namespace etcdmon::app

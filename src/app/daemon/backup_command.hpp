@@ -23,9 +23,13 @@ struct BackupInput {
   std::string cluster{};
   std::string configuration{};  ///< see child_configuration()
 };
+struct BackupOutput {
+  std::string json{};
+  std::vector<std::string> warnings{};  ///< the lines of its standard error
+};
 /// Passes the configuration, with the secrets, on standard input, and returns the output.
 /// Errors: kDeadlineExceeded, after the child was ended; kUnavailable with the child's reason.
-Task<Result<std::string>> finish_backup_command(std::shared_ptr<async::Subprocess> child,
-                                                BackupInput input, Deadline deadline);
+Task<Result<BackupOutput>> finish_backup_command(std::shared_ptr<async::Subprocess> child,
+                                                 BackupInput input, Deadline deadline);
 
 }  // namespace etcdmon::app

@@ -49,11 +49,6 @@ std::string location_in(const std::string& page) {
   return nlohmann::json::parse(page).value("location", std::string());
 }
 
-std::string warning_in(const std::string& made) {
-  const auto json = nlohmann::json::parse(made, nullptr, false);
-  return json.is_object() ? json.value("warning", std::string()) : std::string();
-}
-
 }  // namespace
 
 Backups::Backups(Executor executor, Parts parts, const Logger& logger)
@@ -248,6 +243,15 @@ Task<Result<void>> Backups::read_backups(std::string name) {
   co_return Result<void>{};
 }
 
+void Backups::log_warnings(const std::string& name, Cluster& cluster,
+                           std::vector<std::string> warnings) const {
+  for (const auto& warning : warnings) {
+    if (warning != cluster.notice && std::ranges::count(cluster.warnings, warning) == 0)
+      logger_.warn("the backup succeeded with a warning", {{"cluster", name}, {"why", warning}});
+  }
+  cluster.warnings = std::move(warnings);
+}
+
 void Backups::log_wrong_clock(const std::string& name, Cluster& cluster) const {
   auto notice = clock_notice(cluster.page.backups, SystemClock{}.now().wall);
   if (!notice.empty() && notice != cluster.notice)
@@ -291,11 +295,6 @@ Task<> Backups::make_backup(std::string name) {
   if (output) {
     forget_failures(name, cluster);
     logger_.info("backup created", {{"cluster", name}});
-    auto warning = warning_in(*output);
-    if (!warning.empty() && warning != cluster.warning) {
-      logger_.warn("check the backup storage", {{"cluster", name}, {"why", warning}});
-      cluster.warning = std::move(warning);
-    }
   } else {
     note_failure(name, cluster, output.error().message);
   }
@@ -359,7 +358,9 @@ Task<Backups::Output> Backups::run(std::string name, std::string subcommand, std
   cluster.page.activity.clear();
   if (!output && output.error().code == ErrorCode::kDeadlineExceeded)
     co_return Error{ErrorCode::kDeadlineExceeded, "took longer than `backup.timeout`"};
-  co_return output;
+  if (!output) co_return std::move(output).error();
+  if (subcommand == "now") log_warnings(name, cluster, std::move(output->warnings));
+  co_return std::move(output->json);
 }
 
 void Backups::publish(const std::string& name, const Cluster& cluster) {

@@ -10,6 +10,7 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "api/cluster/backups.hpp"
 #include "app/settings.hpp"
@@ -80,8 +81,8 @@ class Backups final : public api::BackupService {
     std::string verified{};            ///< name of the last backup whose verification was tried
     std::set<std::string> repeated{};  ///< older ones whose verification was repeated
     std::optional<SteadyTime> next_repeat{};
-    std::string notice{};   ///< the last one of clock_notice()
-    std::string warning{};  ///< the last one of `backup now` that was logged
+    std::string notice{};                 ///< the last one of clock_notice()
+    std::vector<std::string> warnings{};  ///< of the last backup; they are not logged again
     /// When the newest backup was made that needs no event any more; nullopt: not read yet.
     std::optional<WallTime> reported{};
     std::shared_ptr<async::Subprocess> child{};  ///< null: none runs
@@ -104,6 +105,8 @@ class Backups final : public api::BackupService {
   void forget_failures(const std::string& name, Cluster& cluster);
   void report_failures(const std::string& name, const backup::Failures& failures) const;
   void publish(const std::string& name, const Cluster& cluster);
+  void log_warnings(const std::string& name, Cluster& cluster,
+                    std::vector<std::string> warnings) const;
   /// Logs once that a backup has a time in the future.
   void log_wrong_clock(const std::string& name, Cluster& cluster) const;
   /// Also for a backup that an operator made with `etcd-monitor backup now`.
