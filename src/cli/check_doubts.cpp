@@ -16,13 +16,26 @@ namespace etcdmon::cli {
 
 namespace {
 
+// The last read has timed out at every voter that answers.
+bool do_all_reads_time_out(const model::Observation& seen) {
+  bool has_timeout = false;
+  for (const auto& member : seen.members) {
+    const auto& read = member.linearizable_read;
+    if (member.entry.learner || !member.pulse || !member.pulse->ok() || !read) continue;
+    if (read->ok() || read->error->cause != Cause::kTimeout) return false;
+    has_timeout = true;
+  }
+  return has_timeout;
+}
+
 // Some seconds pass until a lost quorum is certain, or until the members have elected a new leader.
 bool is_quorum_in_doubt(const model::ClusterView& view) {
   const auto& quorum = view.assessment.quorum;
   // A read that succeeded before the leader was lost proves nothing.
   const bool has_lost_leader = std::ranges::count(view.assessment.verdicts, model::Check::kNoLeader,
                                                   &model::Verdict::check) > 0;
-  return !quorum.has_quorum || (*quorum.has_quorum && has_lost_leader);
+  return !quorum.has_quorum ||
+         (*quorum.has_quorum && (has_lost_leader || do_all_reads_time_out(view.observation)));
 }
 
 // The leader has committed nothing since it reported a pending write. Reads may still succeed.
@@ -44,6 +57,8 @@ constexpr std::chrono::seconds kShutdownTakes{10};
 bool is_member_in_doubt(const model::ClusterView& view) {
   return std::ranges::any_of(view.assessment.members, [&view](const auto& member) {
     if (model::is_alive(member.reach)) return false;
+    // Its first request has not ended yet. A member that cannot be asked has a reason.
+    if (member.reach == model::Reach::kUnknown && member.reason.empty()) return member.voter;
     const auto lost_for = view.assessment.at.steady - member.since;
     if (member.cause == Cause::kRefused)
       return member.presence == model::Presence::kWorks && lost_for < kShutdownTakes;

@@ -161,6 +161,26 @@ TEST(CheckDoubts, OutlastAShortStallOfAMember) {
   }
 }
 
+TEST(CheckDoubts, LastUntilEveryVoterIsJudgedAlthoughOneHasFailed) {
+  const auto view = failing_for(10, model::Check::kMemberHung);
+  auto& other = view->assessment.members[2];
+  other.reach = model::Reach::kUnknown;
+  EXPECT_TRUE(is_in_doubt(*view));
+  other.reason = "the member list has no client URL for it";
+  EXPECT_FALSE(is_in_doubt(*view));
+}
+
+TEST(CheckDoubts, LastWhileAllReadsTimeOutAlthoughAMemberHasFailed) {
+  const auto view = failing_for(10, model::Check::kMemberHung);
+  for (auto& facts : view->observation.members) {
+    facts.pulse.emplace();
+    facts.linearizable_read.emplace().error = {ErrorCode::kDeadlineExceeded, "", Cause::kTimeout};
+  }
+  EXPECT_TRUE(is_in_doubt(*view));
+  view->observation.members[0].linearizable_read.emplace();
+  EXPECT_FALSE(is_in_doubt(*view));
+}
+
 TEST(CheckResult, IsALongStallUnlessTheMemberIsFastAgain) {
   const struct {
     int stalled_seconds;
