@@ -188,6 +188,7 @@ std::string describe_refusal(const std::string& cluster, bool monitored, bool lo
 
 // One verdict for the cluster, since users and roles belong to the cluster.
 void report_authorisation(const CheckContext& context, VerdictCollector& verdicts) {
+  const auto& login = context.input.observation.login_error;
   std::vector<std::string> names;
   std::string why;
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
@@ -196,19 +197,19 @@ void report_authorisation(const CheckContext& context, VerdictCollector& verdict
     if (subject.identified && !subject.listed) continue;
     auto refusal = refusal_of(facts, context.memory.members[i], context.input.now);
     if (!refusal) continue;
+    // Its request failed for lack of a login, which has succeeded since.
+    if (!login && etcd::login_failure({ErrorCode::kUnauthenticated, *refusal})) continue;
     why = *std::move(refusal);
     names.push_back(subject.label);
   }
-  const auto& login = context.input.observation.login_error;
   if (names.empty() && !login) return;
   if (login) why = login->message;
-  const bool login_failed = login || etcd::login_failure({ErrorCode::kUnauthenticated, why});
   const bool monitored = std::ranges::any_of(context.input.subjects, &Subject::identified);
   verdicts.add({Check::kNotAuthorised,
                 monitored ? Severity::kWarning : Severity::kCritical,
                 {},
                 {},
-                describe_refusal(context.input.cluster(), monitored, login_failed, why),
+                describe_refusal(context.input.cluster(), monitored, login.has_value(), why),
                 fmt::format("{}{}. The members are running; /metrics shows part of their state.",
                             names.empty() ? "" : join_names(names) + ": ", why),
                 {}});

@@ -127,6 +127,19 @@ TEST_F(Overload, AnOutageEndsWithOneFastReadOrSeveralSlowOnes) {
   }
 }
 
+TEST_F(Overload, ALoginThatTimedOutIsOverOnceAnotherHasSucceeded) {
+  const Error late{ErrorCode::kUnauthenticated, "logging in as monitor: no response in time"};
+  const auto now = cluster_.observation.at.steady;
+  cluster_.observation.auth_required = true;
+  cluster_.observation.members[0].serializable_read = model::ProbeOutcome{now, now, late};
+  cluster_.judge_again();
+  EXPECT_EQ(cluster_.problems(), "");
+  EXPECT_THAT(cluster_.events(), testing::Not(testing::Contains(model::EventKind::kAuthRequired)));
+  cluster_.observation.login_error = late;
+  cluster_.judge_again();
+  EXPECT_EQ(cluster_.problems(), "NotAuthorised()");
+}
+
 TEST_F(Overload, ALoginThatTimesOutIsNoChangeOfTheCluster) {
   cluster_.observation.auth_required = true;
   cluster_.observation.login_error = Error{ErrorCode::kDeadlineExceeded, "late", Cause::kTimeout};
