@@ -12,6 +12,7 @@ from rig.versions import SOURCE
 from rig.waiting import RigError
 from stories import story
 from stories.operations import replace
+from stories.resources import write_all_values
 
 NO_SCHEDULE = {"backup": {"interval": "0s"}}
 DATABASE = "member/snap/db"
@@ -113,9 +114,7 @@ def members_diverge(stage):
 def total_loss(stage):
     backup = back_up(stage)
     # A real cluster is older than the monitor's login, which therefore has a raft index that the restored cluster lacks.
-    client = Client(stage.deployment.leader(), timeout=20)
-    for _ in range(1000):
-        client.put("/history", "x")
+    write_all_values(stage.deployment.leader(), 1000, 1, keys=1, prefix="/history/")
     stage.restart_monitor()
     time.sleep(15)
     stage.wait_for_other_story()

@@ -35,15 +35,27 @@ def delayed_syncs(member, seconds):
                    "-e", f"inject=fdatasync:delay_enter={int(seconds * 1e6)}")
 
 
-def write_values(member, count, size, keys, prefix="/bulk/"):
+def write_values(member, count, size, keys):
     """Returns the error that ended the writes early, or None."""
     client = Client(member, timeout=20)
     try:
         for n in range(count):
-            client.put(f"{prefix}{n % keys}", os.urandom(size))
+            client.put(f"/bulk/{n % keys}", os.urandom(size))
     except Failed as error:
         return str(error)
     return None
+
+
+def write_all_values(member, count, size, keys, prefix):
+    """Repeats the writes that another story interrupts."""
+    client = Client(member, timeout=20)
+
+    def write(n):
+        with suppress(Failed):
+            return client.put(f"{prefix}{n % keys}", os.urandom(size))
+
+    for n in range(count):
+        require(partial(write, n), 300, f"a write to {member.name}")
 
 
 @story(overlaps=True)
@@ -130,7 +142,7 @@ def frozen_watcher(stage):
         time.sleep(5)
         with stage.fault("watcher", member, news="(?i)watch", within=QUEUE_WAIT + 30) as fault:
             watcher.send_signal(signal.SIGSTOP)
-            write_values(member, 700, 9000, keys=50, prefix="/events/")
+            write_all_values(member, 700, 9000, keys=50, prefix="/events/")
             stage.follow_advice(fault)
 
 
