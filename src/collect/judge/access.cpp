@@ -81,7 +81,7 @@ Duration wait_for_leader(const CheckContext& context, std::size_t member) {
   if (!leader || *leader == member) return {};
   const auto& reach = context.memory.members[*leader].reach;
   const auto& pulse = context.input.subjects[*leader].facts->pulse;
-  const bool may_stall = reach.reach == Reach::kSuspect || reach.is_own_silence ||
+  const bool may_stall = reach.reach != Reach::kReachable ||
                          reach.slow_pulses.are_frequent(context.input.now) ||
                          (pulse && pulse->ok() && pulse->rtt() >= model::kSlowAnswer);
   return may_stall ? Duration(model::kLongestStall) : Duration{};

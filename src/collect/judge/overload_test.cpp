@@ -196,6 +196,18 @@ TEST_F(Overload, AFollowerIsNotBlamedForOneStallOfItsLeader) {
   EXPECT_EQ(seconds_until_blamed("a", "a"), seconds_until_blamed("c", "a"));
 }
 
+TEST_F(Overload, AFollowerIsNotBlamedWhileItsLeaderHangsBehindAPublishedPort) {
+  cluster_.observation.members[0].fallback = true;
+  cluster_["a"].mode = Mode::kBlackHoled;
+  cluster_["b"].reads = false;
+  for (int second = 0; second < 14; ++second) {
+    cluster_.run(1);
+    ASSERT_FALSE(cluster_.has(Check::kReadFailing, "b")) << second;
+  }
+  cluster_.run(40);
+  EXPECT_TRUE(cluster_.has(Check::kReadFailing, "b"));
+}
+
 TEST_F(Overload, ASlowStartIsNoHang) {
   cluster_.kill("b");
   cluster_.run(70);
