@@ -69,22 +69,20 @@ void count_failures(const std::optional<model::ProbeOutcome>& probe, const Reach
   if (memory.failures++ == 0) memory.failing_since = probe->sent;
 }
 
-bool keeps_failing(const JudgeInput& input, const ReadMemory& memory, Duration excused = {}) {
+bool keeps_failing(const JudgeInput& input, const ReadMemory& memory, Duration patience) {
   return memory.failures >= kConfirmedFailures &&
-         input.now - memory.failing_since >= kFailingFor + input.two_election_timeouts() + excused;
+         input.now - memory.failing_since >= patience + input.two_election_timeouts();
 }
 
 // A follower's linearizable read waits for the leader, so it fails during each stall of the leader.
-Duration wait_for_leader(const CheckContext& context, std::size_t member) {
+bool may_wait_for_leader(const CheckContext& context, std::size_t member) {
   const auto& id = context.leader.leader;
   const auto leader = id ? context.input.index_of(*id) : std::nullopt;
-  if (!leader || *leader == member) return {};
+  if (!leader || *leader == member) return false;
   const auto& reach = context.memory.members[*leader].reach;
   const auto& pulse = context.input.subjects[*leader].facts->pulse;
-  const bool may_stall = reach.reach != Reach::kReachable ||
-                         reach.slow_pulses.are_frequent(context.input.now) ||
-                         (pulse && pulse->ok() && pulse->rtt() >= model::kSlowAnswer);
-  return may_stall ? Duration(model::kLongestStall) : Duration{};
+  return reach.reach != Reach::kReachable || reach.slow_pulses.are_frequent(context.input.now) ||
+         (pulse && pulse->ok() && pulse->rtt() >= model::kSlowAnswer);
 }
 
 bool was_reported(const CheckContext& context, Check check, const Subject& subject) {
@@ -109,11 +107,11 @@ void report_reads(const CheckContext& context, std::size_t i, const MemberMemory
   if (!subject.listed || !model::is_alive(member.reach.reach)) return;
   // A read that was sent during an outage or an election may fail after it.
   const bool had_quorum = member.linearizable.sent > context.memory.quorum.unavailable_at;
-  const bool local = keeps_failing(context.input, member.serializable);
-  const auto excused = was_reported(context, Check::kReadFailing, subject)
-                           ? Duration{}
-                           : wait_for_leader(context, i);
-  const bool through_quorum = keeps_failing(context.input, member.linearizable, excused) &&
+  const bool local = keeps_failing(context.input, member.serializable, kFailingFor);
+  const bool is_new = !was_reported(context, Check::kReadFailing, subject);
+  const auto patience =
+      is_new && may_wait_for_leader(context, i) ? model::kLongestStall : kFailingFor;
+  const bool through_quorum = keeps_failing(context.input, member.linearizable, patience) &&
                               had_quorum && !subject.learner &&
                               !is_cut_off(context, facts.entry.id);
   if (!local && !through_quorum) return;

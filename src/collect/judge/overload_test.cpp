@@ -188,19 +188,24 @@ TEST_F(Overload, AFollowerIsNotBlamedForOneStallOfItsLeader) {
     cluster[slow].answer_time = 600ms;
     cluster.run(40);
     cluster[failing].reads = false;
-    int seconds = 0;
-    for (; seconds < 90 && !cluster.has(Check::kReadFailing, failing); ++seconds) cluster.run(1);
+    const auto has_failed = [](const auto& member) { return !member.linearizable_read->ok(); };
+    int seconds = 0;  // since the first read failed
+    for (int i = 0; i < 90 && !cluster.has(Check::kReadFailing, failing); ++i) {
+      if (std::ranges::any_of(cluster.observation.members, has_failed)) ++seconds;
+      cluster.run(1);
+    }
     return seconds;
   };
-  EXPECT_EQ(seconds_until_blamed("a", "b"), seconds_until_blamed("c", "b") + 10);
-  EXPECT_EQ(seconds_until_blamed("a", "a"), seconds_until_blamed("c", "a"));
+  EXPECT_EQ(seconds_until_blamed("a", "b"), 12) << "`check` ends after 15 s by default";
+  for (const auto& [slow, failing] : {std::pair("c", "b"), {"a", "a"}, {"c", "a"}})
+    EXPECT_EQ(seconds_until_blamed(slow, failing), 5) << slow << ", " << failing;
 }
 
 TEST_F(Overload, AFollowerIsNotBlamedWhileItsLeaderHangsBehindAPublishedPort) {
   cluster_.observation.members[0].fallback = true;
   cluster_["a"].mode = Mode::kBlackHoled;
   cluster_["b"].reads = false;
-  for (int second = 0; second < 14; ++second) {
+  for (int second = 0; second < 12; ++second) {
     cluster_.run(1);
     ASSERT_FALSE(cluster_.has(Check::kReadFailing, "b")) << second;
   }
