@@ -54,6 +54,17 @@ std::string obstacle(const model::Observation& seen, const Candidate& candidate)
   return {};
 }
 
+std::string_view caveat_of(const Candidate& source, const Candidate& best,
+                           const model::Assessment& cluster) {
+  if (!best.is_healthy()) return "no member is healthy; this one has the newest data";
+  // A member that responds is healthy even then.
+  if (cluster.quorum.has_quorum == false || source.facts->status->leader.none())
+    return "it is not part of a quorum, so it may lack the latest writes";
+  if (best.is_leader() && cluster.members.size() > 1)
+    return "no follower is healthy; this is the leader";
+  return {};
+}
+
 SourceMember source_of(const Candidate& candidate, const model::Observation& seen) {
   const auto& status = *candidate.facts->status;
   return {.name = candidate.assessment->name,
@@ -96,17 +107,9 @@ Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view)
   const auto& best = candidates.front();
   std::vector<SourceMember> sources;
   for (const auto& candidate : candidates) {
-    if (candidate.can_replace(best)) sources.push_back(source_of(candidate, seen));
-  }
-  if (!best.is_healthy()) {
-    for (auto& source : sources)
-      source.caveat = "no member is healthy; this one has the newest data";
-  } else if (view.assessment.quorum.has_quorum == false || best.facts->status->leader.none()) {
-    // A member that responds is healthy even then.
-    for (auto& source : sources)
-      source.caveat = "it is not part of a quorum, so it may lack the latest writes";
-  } else if (best.is_leader() && view.assessment.members.size() > 1) {
-    sources.front().caveat = "no follower is healthy; this is the leader";
+    if (!candidate.can_replace(best)) continue;
+    sources.push_back(source_of(candidate, seen));
+    sources.back().caveat = caveat_of(candidate, best, view.assessment);
   }
   return sources;
 }

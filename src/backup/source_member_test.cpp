@@ -122,6 +122,18 @@ INSTANTIATE_TEST_SUITE_P(
                    kNoneHealthy}),
     testing::PrintToStringParamName());
 
+TEST(ChooseSource, WarnsOnlyAboutTheMemberThatHasNoLeader) {
+  for (const std::string alone : {"b", "c"}) {
+    const auto sources = choose_sources(view_of({{.name = "a", .leader = true},
+                                                 {.name = "b", .has_leader = alone != "b"},
+                                                 {.name = "c", .has_leader = alone != "c"}}));
+    ASSERT_TRUE(sources);
+    ASSERT_EQ(sources->size(), 3U);
+    for (const auto& source : *sources)
+      EXPECT_EQ(source.caveat.empty(), source.name != alone) << source.name << ", " << alone;
+  }
+}
+
 TEST(ChooseSource, SaysWhyNoMemberCan) {
   const auto source =
       choose_sources(view_of({{.name = "a", .reach = Reach::kUnreachable},
