@@ -53,8 +53,8 @@ struct Distribution {
   std::string (*status)(const Member& member) = nullptr;
   /// Also ends a process that hangs.
   std::string (*restart)(const Member& member) = nullptr;
-  /// Seconds between the end of `start` or `restart` and the new process, which a kubelet starts.
-  int start_delay = 0;
+  /// The service `kubelet` starts the new process some seconds after `start` or `restart`.
+  bool is_started_by_kubelet = false;
   std::string (*log)(const Member& member, int lines) = nullptr;
   std::string (*api_server_log)(int lines) = nullptr;
   std::string_view

@@ -10,7 +10,7 @@ const Distribution& kops() {
       .is_kubernetes = true,
       .start = [](const Member&) { return std::string("systemctl start kubelet"); },
       .status = [](const Member&) { return std::string("systemctl status kubelet"); },
-      .start_delay = 10,
+      .is_started_by_kubelet = true,
       .log = [](const Member&,
                 int lines) { return fmt::format("tail -n {} /var/log/etcd*.log", lines); },
       .note = "etcd-manager starts and restarts etcd.",

@@ -14,7 +14,7 @@ const Distribution& kubeadm() {
       .stop = [](const Member&) { return "systemctl stop kubelet && " + end_process(kProcess); },
       .status = [](const Member&) { return std::string("systemctl status kubelet"); },
       .restart = [](const Member&) { return end_process(kProcess); },
-      .start_delay = 10,
+      .is_started_by_kubelet = true,
       .log = [](const Member&,
                 int lines) { return static_pod_log("kube-system_etcd", "etcd", lines); },
       .api_server_log =

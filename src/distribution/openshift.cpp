@@ -17,7 +17,7 @@ const Distribution& openshift() {
       .status = [](const Member&) { return std::string("crictl ps -a --name '^etcd$'"); },
       .restart =
           [](const Member&) { return std::string("crictl stop $(crictl ps --name '^etcd$' -q)"); },
-      .start_delay = 10,
+      .is_started_by_kubelet = true,
       .log = [](const Member&,
                 int lines) { return static_pod_log("openshift-etcd_etcd", "etcd", lines); },
       .rejoin =

@@ -124,7 +124,8 @@ const std::vector<StepCase> kSteps = {
      "\"is "
      "out of range\", its data is lost or too old: use `etcd-monitor member remove s3`.\n"
      "10.0.0.3$ systemctl start kubelet; sleep 10; tail -n 20 \"$(ls -t "
-     "/var/log/pods/kube-system_etcd-*/etcd/*.log | head -n 1)\"\n"
+     "/var/log/pods/kube-system_etcd-*/etcd/*.log | head -n 1)\" || journalctl -u kubelet -n 20 "
+     "--no-pager\n"
      "(s3 only)"},
     {"QuorumAtRisk", "", s3_is_down,
      "Start s3, and do not restart anything else. If its log says \"has already been "

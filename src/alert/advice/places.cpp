@@ -44,10 +44,12 @@ Advice run_and_read_log(const AdviceFacts& facts, const Members& members, std::s
                         std::string (*command)(const distribution::Member&), bool changes) {
   const auto line = [&](const distribution::Member& member) {
     if (command == nullptr) return std::string();
-    const int delay = changes ? facts.run_by->start_delay : 0;
-    return fmt::format("{}; {}{}", command(member),
-                       delay > 0 ? fmt::format("sleep {}; ", delay) : "",
-                       facts.run_by->log(member, kLinesAfterStart));
+    const auto log = facts.run_by->log(member, kLinesAfterStart);
+    if (!changes || !facts.run_by->is_started_by_kubelet)
+      return fmt::format("{}; {}", command(member), log);
+    // A pod that has not started may have no log.
+    return fmt::format("{}; sleep 10; {} || journalctl -u kubelet -n {} --no-pager",
+                       command(member), log, kLinesAfterStart);
   };
   return with_command(facts, members, std::move(text), line, changes);
 }
