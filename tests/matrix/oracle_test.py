@@ -213,6 +213,7 @@ WRONG = (
     ("a shortened outage", both(clients_see(DIES, RETURNS, error="timed out"), incident(unavailable_seconds=30)), "consistent: .* clients saw"),
     ("an omitted outage", both(clients_see(150, 180, error="timed out"), incident(unavailable_seconds=0)), "consistent: .* of 0 s, and clients saw"),
     ("a missing program", sets(typed=[Typed(215, "b", "crictl ps; true", False, 0, "bash: crictl: command not found")]), "advice: .* cannot be run"),
+    ("a rejected login", sets(typed=[Typed(215, "b", "etcdctl get a", False, 2, "Error: etcdserver: authentication failed")]), "advice: .* cannot be run"),
     ("a command fails", sets(typed=[Typed(215, "b", "systemctl start etcd", True, 5, "Unit not found.")]), "advice: .* fails on b"),
     ("a command hangs", sets(typed=[Typed(215, "b", "ss -t", False, None, "")]), "advice: .* does not end"),
     ("the advice does not help", sets(followed=[Followed(220, "Correct the name.", False)]), "advice: the problem remains"),

@@ -6,7 +6,7 @@ import re
 def works(record, _):
     for typed in record.typed:
         program = " ".join(typed.command.split()[:2])
-        if missing := re.search(r"(\S+): command not found|Unit \S+ not found|there is no host .*", typed.output):
+        if missing := re.search(r"(\S+): command not found|Unit \S+ not found|there is no host .*|Error: etcdserver: authentication failed", typed.output):
             yield typed.at, f"`{program}` cannot be run on {typed.host}: {missing[0]}"
         elif typed.code is None:
             yield typed.at, f"`{program}` does not end on {typed.host}"

@@ -30,9 +30,11 @@ class Operator:
             succeeded &= code == 0
         return succeeded
 
-    def _answer(self, output):
+    def _answer(self, command, output):
         if prompt := re.search(r"Password(?: of (\S+))?: $", output):
-            return self._deployment.passwords[prompt[1] or "root"]
+            # etcdctl does not name the user in its prompt.
+            flag = re.search(r"--user[= ]([\w-]+)", command)
+            return self._deployment.passwords[prompt[1] or (flag[1] if flag else "root")]
         return "y" if output.endswith("[y/N] ") else None
 
     def _in_terminal(self, host, command, patience):
@@ -43,7 +45,7 @@ class Operator:
         while time.monotonic() < deadline:
             if select.select([terminal], [], [], 0.1)[0]:
                 output += os.read(terminal, 65536).decode(errors="replace").replace("\r", "")
-                if answer := self._answer(output):
+                if answer := self._answer(command, output):
                     os.write(terminal, f"{answer}\n".encode())
             elif shell.poll() is not None:
                 break
