@@ -219,6 +219,9 @@ WRONG = (
     ("the advice does not help", sets(followed=[Followed(220, "Correct the name.", False)]), "advice: the problem remains"),
     ("a voter is gone", sets(voters=2), "advice: .* 2 of its 3 voters"),
     ("the incident has a wrong cause", incident(likely_cause=cause("network")), "cause: the incident page blames network"),
+    ("the incident describes the repaired database", both(
+        lambda record: record.faults.append(Fault("database full", [], DIES, RETURNS, None, 115)),
+        incident(likely_cause=cause("database") | {"text": "Live keys are filling the database."})), "cause: .*Live keys"),
     ("the API has a wrong cause", shows(50, cause=cause("disk")), "cause: the API blames disk instead of nothing"),
     ("the next step has a wrong cause", first_message(162, "b is down.", step="Repair the network."), "cause: the next step"),
     ("a write is lost", lambda record: record.keys.pop(), "lost: 1 acknowledged"),

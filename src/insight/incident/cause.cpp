@@ -234,6 +234,11 @@ Diagnosis reported_cause(const IncidentPast& past) {
   return {.kind = CauseKind::kAlert, .text = past.alert->detail, .certainty = Certainty::kCertain};
 }
 
+// Found while the problem lasted. Only evidence from the history has a time.
+bool is_diagnosis(const Diagnosis& cause) {
+  return cause.evidence.empty() || !cause.evidence.front().at;
+}
+
 bool may_end_a_problem(std::string_view type) {
   constexpr auto kTypes = std::to_array<std::string_view>(
       {"alarm_cleared", "cluster_restored", "defrag_ended", "member_added", "member_removed",
@@ -313,6 +318,13 @@ bool is_better_cause(const Diagnosis& later, const Diagnosis& earlier, bool has_
   // Events show that members stopped responding, but only a diagnosis of one says why.
   if (later.kind == CauseKind::kMemberDown && later.member.empty() && !earlier.member.empty())
     return false;
+  // A repair removes the evidence for a diagnosis before the alert resolves.
+  if (is_diagnosis(earlier)) {
+    if (later.kind == CauseKind::kAlert || (!is_diagnosis(later) && !later.is_confident()))
+      return false;
+    // Each step of the repair changes what the database contains.
+    if (earlier.kind == CauseKind::kDatabase) return false;
+  }
   return later.is_confident() || (later.is_known() && !has_ended);
 }
 

@@ -360,7 +360,12 @@ TEST(IncidentCause, IsReplacedOnlyByABetterOne) {
   using model::Diagnosis;
   const Diagnosis stopped{.kind = kMemberDown, .certainty = Certainty::kCertain};
   const Diagnosis starved{.kind = kCpu, .member = "m3"};
-  const Diagnosis first_change{.kind = kLoad};
+  const Diagnosis first_change{.kind = kLoad,
+                               .evidence = {{.text = "Requests", .at = WallTime(1s)}}};
+  const Diagnosis growth{.kind = kDatabase, .evidence = first_change.evidence};
+  const Diagnosis old_revisions{.kind = kDatabase};
+  const Diagnosis free_space{.kind = kDatabase, .certainty = Certainty::kLikely};
+  const Diagnosis alert_text{.kind = kAlert, .certainty = Certainty::kCertain};
   const Diagnosis full_disk{.kind = kDiskFull, .certainty = Certainty::kLikely};
   const struct {
     const char* name;
@@ -371,6 +376,11 @@ TEST(IncidentCause, IsReplacedOnlyByABetterOne) {
                {"only that it stopped", starved, stopped, true, false},
                {"a fact after a guess", first_change, stopped, false, true},
                {"a guess afterwards", starved, first_change, true, false},
+               {"a guess before the alert resolves", starved, first_change, false, false},
+               {"a better guess", first_change, growth, false, true},
+               {"the text of the alert", starved, alert_text, false, false},
+               {"why the database grew", growth, old_revisions, false, true},
+               {"the database during its repair", old_revisions, free_space, false, false},
                {"more evidence", starved, full_disk, true, true},
                {"nothing", starved, {}, false, false}};
   for (const auto& row : table)

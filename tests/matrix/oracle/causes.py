@@ -23,6 +23,8 @@ ACCEPTED = {
     "replacement": {"change", "member_down"},
     "planned work": {"change", "member_down"},
 }
+# What the stories fill a database with.
+DATABASE_CONTENT = "Old revisions"
 # These repeat what was seen.
 SYMPTOMS = {"alert", "latency", "leader", "errors"}
 # A next step that orders a repair claims a cause.
@@ -66,5 +68,5 @@ def check(record, truth):
             accepted |= {"compaction", "defragmentation"}
         if window & truth.overloaded:
             accepted |= {"cpu", "load"}
-        if kind not in accepted:
+        if kind not in accepted or (kind == "database" and not text.startswith(DATABASE_CONTENT)):
             yield at, f'{where} blames {kind} instead of {" or ".join(injected) or "nothing"}: "{text}"'
