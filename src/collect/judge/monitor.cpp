@@ -23,7 +23,8 @@ void report_stall(const CheckContext& context, VerdictCollector& verdicts) {
   // A void round is void because all members were silent, or because this process was late.
   if (context.input.monitor_lagged || (observation.round_void && !monitor.silent_since)) {
     monitor.stalled_round = observation.pulse_rounds;
-    monitor.lag = std::max(monitor.lag, observation.loop_lag);
+    // Otherwise the round began in time, and the length of the later delay is unknown.
+    if (context.input.monitor_lagged) monitor.lag = std::max(monitor.lag, observation.loop_lag);
   } else if (monitor.stalled_round &&
              observation.pulse_rounds - *monitor.stalled_round >= kPunctualRounds) {
     monitor.stalled_round.reset();

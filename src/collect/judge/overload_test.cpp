@@ -213,6 +213,13 @@ TEST_F(Overload, AFollowerIsNotBlamedWhileItsLeaderHangsBehindAPublishedPort) {
   EXPECT_TRUE(cluster_.has(Check::kReadFailing, "b"));
 }
 
+TEST_F(Overload, APunctualStartIsNotReportedAsTheDelayOfTheMonitor) {
+  cluster_.observation.round_void = true;
+  cluster_.observation.loop_lag = 6ms;
+  cluster_.judge_again();
+  EXPECT_THAT(cluster_.verdict(Check::kMonitorStalled).summary, testing::EndsWith("was late."));
+}
+
 TEST_F(Overload, ASlowStartIsNoHang) {
   cluster_.kill("b");
   cluster_.run(70);
