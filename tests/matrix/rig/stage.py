@@ -74,7 +74,7 @@ class Stage:
         try:
             yield injected
         finally:
-            self.record.faults.append(Fault(cause, names, injected.began, time.time(), news, within))
+            self.record.faults.append(Fault(cause, names, injected.began, time.time(), news, injected.within))
             self.note(f"fault ends: {cause} {' '.join(names)}")
 
     def notification_of(self, fault):
@@ -82,7 +82,7 @@ class Stage:
         return next((message for at, message in reversed(self.record.messages)
                      if at >= fault.began and re.search(pattern, bad_news(message))
                      # On a busy machine, a member may be slow for another reason.
-                     and not (fault.cause in ("process", "database full") and all(map(is_about_slowness, firing(message))))), None)
+                     and not (fault.cause in ("process", "database full") and all(map(is_about_slowness, firing(message)[:1])))), None)
 
     def wait_for_notification(self, fault):
         """Returns when the fault was reported or its time is over, after a look at all outputs."""

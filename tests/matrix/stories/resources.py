@@ -176,8 +176,9 @@ def free_space(stage):
 
 @story(flags=SMALL_QUOTA)
 def database_full(stage):
-    with stage.fault("database full", news="(?i)database.*full", within=60) as fault:
+    with stage.fault("database full", news="(?i)database.*full") as fault:
         fill_database(stage)
+        fault.within = time.time() - fault.began + 45  # on a busy machine, filling takes minutes
         stage.follow_advice(fault, ends=lambda: accepts_writes(stage))
         free_space(stage)
 
