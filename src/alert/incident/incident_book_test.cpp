@@ -119,6 +119,8 @@ INSTANTIATE_TEST_SUITE_P(
         BookCase{"ALostQuorumNamesTheIncidentOfAMemberThatFlaps", "MemberFlapping/a QuorumLost!",
                  "+QuorumLost  2"},
         BookCase{"ALostQuorumExplainsTheMissingLeader", "NoLeader! QuorumLost!", "+QuorumLost  2"},
+        BookCase{"AStalledLeaderStillClaimsToLead", "ReadFailing/a LeaderDisputed",
+                 "+ReadFailing a 2"},
         BookCase{"OnOneClusterOnly", "MemberUnreachable/a users:AvailableNodes",
                  "+MemberUnreachable a 1, +AvailableNodes  1"},
         BookCase{"UnrelatedAlertsAreApart", "CertificateExpiry/a BackupAge MemberUnreachable/a!",

@@ -172,6 +172,8 @@ std::vector<Rule> member_rules() {
                             "{etcdctl_member} get health --consistency=s; {etcdctl_member} get "
                             "health"),
        .relations = {.sign = Sign::kOfMissing,
+                     // A stalled leader does not learn that it was replaced.
+                     .explains = {{.rules = {"LeaderDisputed"}, .joins = Joins::kNewEffect}},
                      .muted_by = Muted::kWithoutQuorum | Muted::kWhileMemberIsBusy,
                      .caused_by_repairs = true,
                      .caused_by_stopped_member = true,

@@ -223,13 +223,14 @@ std::optional<Diagnosis> first_change_as_cause(const IncidentPast& past) {
 
 Diagnosis reported_cause(const IncidentPast& past) {
   if (!past.alert || past.alert->detail.empty()) return {};
-  // The details of these only say what was measured, which request failed, or what is proposed.
+  // The details of these only say what was observed, which request failed, or what is proposed.
   using enum alert::Topic;
   constexpr std::array kObserved{kLostMember,      kCutOffMember, kNetwork,
                                  kMonitorIsolated, kGrowth,       kSymptom};
   const auto* const rule = alert::find_rule(past.alert->rule);
-  if (rule != nullptr &&
-      (rule->measures() || rule->needs_answer || std::ranges::count(kObserved, rule->topic) > 0))
+  if (rule != nullptr && (rule->measures() || rule->needs_answer ||
+                          rule->relations.chain == alert::Chain::kLeadership ||
+                          std::ranges::count(kObserved, rule->topic) > 0))
     return {};
   return {.kind = CauseKind::kAlert, .text = past.alert->detail, .certainty = Certainty::kCertain};
 }

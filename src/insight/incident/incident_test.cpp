@@ -400,12 +400,20 @@ TEST(IncidentCause, IsNotTheDelayThatALostMemberCauses) {
   EXPECT_EQ(scene.cause().text, "");
 }
 
-TEST(IncidentCause, IsNotThePlanOfARepair) {
-  Scene scene;
-  scene.incident.effect = {.rule = "RepairProposed", .subject = "", .since = kOutageBegan};
-  scene.alert.emplace().rule = "RepairProposed";
-  scene.alert->detail = "Steps: defragment m1.";
-  EXPECT_EQ(scene.cause().text, "");
+TEST(IncidentCause, IsNeitherAPlanNorAnObservation) {
+  const struct {
+    const char* rule;
+    const char* detail;
+  } table[] = {{"RepairProposed", "Steps: defragment m1."},
+               {"LeaderDisputed", "Only one of them is known to serve linearizable reads."},
+               {"SplitBrain", "Both complete linearizable reads (split brain)."}};
+  for (const auto& [rule, detail] : table) {
+    Scene scene;
+    scene.incident.effect = {.rule = rule, .subject = "", .since = kOutageBegan};
+    scene.alert.emplace().rule = rule;
+    scene.alert->detail = detail;
+    EXPECT_EQ(scene.cause().text, "") << rule;
+  }
 }
 
 }  // namespace
