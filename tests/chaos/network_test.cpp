@@ -141,8 +141,9 @@ TEST_P(Network, AFollowerWithoutPeersIsIsolated) {
 // The isolated member accepts the connection, and does not respond to the login.
 TEST_P(Network, CommandsLogInAtAnotherMemberIfTheFirstIsIsolated) {
   cluster_.emplace(kit::EtcdCluster::Options{.version = GetParam()});
-  etcd().enable_auth("secret");
+  // With a login, the query for the leader may exceed its timeout of one second.
   const auto [leader, one, other] = roles();
+  etcd().enable_auth("secret");
   cluster_->isolate(one);
   const auto endpoints = fmt::format("--endpoints={},{},{}", etcd().endpoint(one),
                                      etcd().endpoint(leader), etcd().endpoint(other));

@@ -71,10 +71,14 @@ class RepairCase(unittest.TestCase):
         self.cluster.ctl("del", "--prefix", "big")
         revision = json.loads(self.cluster.ctl("endpoint", "status", "-w", "json"))[0]["Status"]["header"]["revision"]
         self.cluster.ctl("compaction", "--physical", str(revision))
-        # etcd counts the pages of deleted keys as free after the next commits.
-        for _ in range(3):
-            self.assertEqual(self.put("small", 10), 200)
-            time.sleep(0.3)
+
+        # The command waits for only one member, and each counts the pages as free only after further commits.
+        def is_free_on_all_members() -> bool:
+            self.put("small", 10)
+            sizes = self.sizes("dbSizeInUse")
+            return len(sizes) == len(self.cluster.names) and max(sizes) < MIB
+
+        wait_for(is_free_on_all_members, 60, "free space on all members", pause=0.3)
 
     def fill(self) -> None:
         for key in range(40):
@@ -92,8 +96,8 @@ class RepairCase(unittest.TestCase):
         cluster.flags += ["--initial-cluster-state", "existing"]
         cluster.start(name)
 
-    def sizes(self) -> List[int]:
-        return [each["Status"]["dbSize"] for each in json.loads(self.cluster.ctl("endpoint", "status", "-w", "json"))]
+    def sizes(self, field: str = "dbSize") -> List[int]:
+        return [each["Status"][field] for each in json.loads(self.cluster.ctl("endpoint", "status", "-w", "json"))]
 
     def repairs(self) -> Dict[str, Any]:
         try:
