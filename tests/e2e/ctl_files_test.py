@@ -5,12 +5,15 @@ import base64
 import json
 import os
 import select
+import shlex
+import shutil
 import signal
 import socket
 import subprocess
 import sys
 import tempfile
 import threading
+import time
 import unittest
 import urllib.request
 from pathlib import Path
@@ -40,6 +43,10 @@ def stored(kind: str, uid: str, owner: str = "", terminating: bool = False, **sp
     if terminating:
         metadata["deletionTimestamp"] = "2026-01-01T00:00:00Z"
     return json.dumps({"kind": kind, "apiVersion": "v1", "metadata": metadata, "spec": spec})
+
+
+def kms(key_id: str) -> str:
+    return f"k8s:enc:kms:v2:vault:\n\x04data\x12{chr(len(key_id))}{key_id}"
 
 
 # In the order in which they must be written.
@@ -99,6 +106,7 @@ class CtlCase(unittest.TestCase):
     def clear(self) -> None:
         self.call("kv/deleterange", key=encoded("/"), range_end=encoded("0"))
         self.compact()
+        shutil.rmtree(self.snapshots, ignore_errors=True)
 
     def command(self, *words: str, endpoint: str = "") -> List[str]:
         return [MONITOR, "ctl", f"--endpoints={endpoint or self.cluster.urls}", *words]
@@ -109,6 +117,23 @@ class CtlCase(unittest.TestCase):
         self.assertEqual(done.returncode, code, f"{words}: {done.stdout}{done.stderr}")
         self.assertIn(says, done.stdout + done.stderr)
         return done.stdout
+
+    def answer(self, words: List[str], question: bytes, meanwhile: Dict[str, str], answer: bytes = b"y\n") -> int:
+        user, terminal = os.openpty()
+        self.addCleanup(os.close, user)
+        with subprocess.Popen(self.command(*words), env=self.environment, stdin=terminal, stdout=terminal, stderr=terminal) as run:
+            os.close(terminal)
+            screen = b""
+            while question not in screen:
+                screen += os.read(user, 4096)
+            self.put(meanwhile)
+            os.write(user, answer)
+            return run.wait(20)
+
+    def type_commands(self, text: str) -> List[str]:
+        """Runs the commands in `text`, and returns their outputs."""
+        return [subprocess.check_output([MONITOR, *shlex.split(line)[1:]], env=self.environment, cwd=self.folder, stdin=subprocess.DEVNULL, text=True)
+                for line in text.splitlines() if line.startswith("  etcd-monitor ")]
 
     def save(self, name: str = "saved.db") -> str:
         self.ctl("snapshot", "save", name)
@@ -231,7 +256,7 @@ class Undelete(CtlCase):
                 self.put({"/app/again": "new"})
                 self.ctl("undelete", *words.format(before_last=before_last).split())
                 self.assertEqual(self.contents(), {"/app/again": "new"} | {key: key for key in wanted.split()})
-                self.assertEqual(len(list(self.snapshots.iterdir())), int("--dry-run" in words))
+                self.assertEqual(len(list(self.snapshots.iterdir())), 1)
 
     def test_from_a_backup(self) -> None:
         self.put({"/app/1": "1", "/app/2": "2", "/app/unwanted": ""})
@@ -253,7 +278,7 @@ class Undelete(CtlCase):
         self.put({"/k": "new"})
         self.compact()
         self.delete("/k")
-        self.ctl("undelete", "/k", says="an earlier deletion")
+        self.ctl("undelete", "/k")
         self.assertEqual(self.contents(), {"/k": "new"})
 
     def test_splits_by_size(self) -> None:
@@ -276,11 +301,11 @@ class Undelete(CtlCase):
         self.compact()
         self.delete(NAMESPACE)
         self.ctl("undelete", "deploy/web", "-n", "shop", "--yes", code=1, says="does not exist: undelete it first")
-        self.ctl("undelete", "ns/shop", "--yes", code=1, says="has been compacted")
+        self.ctl("undelete", "ns/shop", "--yes", "--snapshot-dir=empty", code=1, says="has been compacted")
         self.ctl("undelete", "namespace/shop", code=1, says="bypasses the admission control")
         self.assertEqual(self.contents(), OTHERS)
         self.assertEqual(json.loads(self.ctl("undelete", "namespace/shop", "--dry-run", "-w=json"))["keys"], list(SHOP))
-        self.ctl("undelete", "namespace/shop", "--yes", says="an unfinished run")
+        self.ctl("undelete", "namespace/shop", "--yes", says="From the snapshot that was saved")
         self.assertEqual(self.contents(), OTHERS | SHOP)
 
     def test_one_object_with_its_definition(self) -> None:
@@ -295,6 +320,7 @@ class Undelete(CtlCase):
         token = "/registry/secrets/default/token"
         for secret, other, says in ((SHOP[SECRET], "k8s:enc:aescbc:v1:key2:token", "aescbc:v1:key1"),
                                     (SHOP[SECRET], "k8s:enc:aesgcm:v1:key1:token", "aescbc:v1:key1"),
+                                    (kms("retired"), kms("current"), "kms:v2:vault:retired"),
                                     (stored("Secret", "plain"), OTHERS[token], "is not encrypted")):
             with self.subTest(other):
                 self.clear()
@@ -315,16 +341,7 @@ class Undelete(CtlCase):
         self.delete("/app/1", "/app/2")
         for answer, code, expected in ((b"n\n", 1, {"/app/1": "new"}), (b"y\n", 0, {"/app/1": "new", "/app/2": "old"})):
             self.delete("/app/1")
-            user, terminal = os.openpty()
-            with subprocess.Popen(self.command("undelete", "/app/"), env=self.environment, stdin=terminal, stdout=terminal, stderr=terminal) as run:
-                os.close(terminal)
-                screen = b""
-                while b"Write 2 keys?" not in screen:
-                    screen += os.read(user, 4096)
-                self.put({"/app/1": "new"})
-                os.write(user, answer)
-                self.assertEqual(run.wait(20), code)
-            os.close(user)
+            self.assertEqual(self.answer(["undelete", "/app/"], b"Write 2 keys?", {"/app/1": "new"}, answer), code)
             self.assertEqual(self.contents(), expected)
 
     def test_with_tls_and_login(self) -> None:
@@ -340,6 +357,194 @@ class Undelete(CtlCase):
             ctl("undelete /app/ --file=saved.db", "ann:secret", says="Restored 1 key")
             ctl("del /app/1")
             ctl("undelete /app/", says="Restored 1 key")
+
+
+class ClusterChecks(CtlCase):
+    def test_services_keep_unique_addresses_and_ports(self) -> None:
+        old, new = "/registry/services/specs/shop/old", "/registry/services/specs/default/new"
+        for mine, other, says in (({"clusterIP": "10.0.0.1"}, {"clusterIPs": ["10.0.0.1"]}, "cluster IP 10.0.0.1"),
+                                  ({"clusterIPs": ["10.0.0.1", "fd00::1"]}, {"clusterIPs": ["fd00::1"]}, "cluster IP fd00::1"),
+                                  ({"ports": [{"nodePort": 30080}]}, {"healthCheckNodePort": 30080}, "node port 30080"),
+                                  ({"ports": [{"nodePort": 30053}] * 2}, {"ports": [{"nodePort": 30080}]}, ""),
+                                  ({"clusterIP": "None", "ports": [{"port": 80}]}, {"clusterIP": "None", "ports": [{"port": 80}]}, "")):
+            for deleted in ([old], [old, new]):
+                with self.subTest(mine=mine, deleted=deleted):
+                    self.clear()
+                    self.put(OTHERS | {NAMESPACE: SHOP[NAMESPACE], old: stored("Service", "old", **mine), new: stored("Service", "new", **other)})
+                    self.delete(*deleted)
+                    self.ctl("undelete", "services", "-A", "--yes", code=int(bool(says)), says=says)
+                    self.assertEqual((old in self.contents(), new in self.contents()), (not says, True))
+
+    def test_checks_again_after_the_question(self) -> None:
+        key, service = "/registry/services/specs/shop/old", stored("Service", "old", clusterIP="10.0.0.1")
+        for meanwhile in ({key + "2": service}, {NAMESPACE: stored("Namespace", "ns", terminating=True)}):
+            self.clear()
+            self.put({NAMESPACE: SHOP[NAMESPACE], key: service})
+            self.delete(key)
+            self.assertEqual(self.answer(["undelete", key], b"Write 1 key?", meanwhile), 1)
+            self.assertNotIn(key, self.contents())
+
+    def test_a_kms_key_in_use(self) -> None:
+        self.put({NAMESPACE: SHOP[NAMESPACE], SECRET: kms("current"), SECRET + "2": kms("current").replace("data", "else")})
+        self.delete(SECRET)
+        self.ctl("undelete", SECRET, "--yes", says="Restored 1 key")
+
+    def test_another_etcd_prefix(self) -> None:
+        shop, others = ({key.replace("/registry/", "/k8s/a/"): value for key, value in each.items()} for each in (SHOP, OTHERS))
+        self.put(others | shop | {"/k8s/a/secrets/default/plain": stored("Secret", "plain")})
+        self.delete(*shop, "/k8s/a/secrets/default/plain")
+        self.ctl("history", "secret/plain", "-n", "default", says="deleted")
+        self.ctl("undelete", "secret/plain", "-n", "default", "--yes", code=1, says="is not encrypted")
+        self.ctl("undelete", "/k8s/a/deployments/", "--yes", code=1, says="undelete it first")
+        self.assertEqual(json.loads(self.ctl("undelete", "namespace/shop", "--yes", "-w=json"))["keys"], list(shop))
+        self.put({"/k8s/b/namespaces/default": stored("Namespace", "b")})
+        self.ctl("undelete", "namespace/shop", code=1, says="several Kubernetes clusters")
+
+    def test_objects_without_a_namespace_need_no_flag(self) -> None:
+        objects = OTHERS | SHOP | {"/registry/minions/a": stored("Node", "a")}
+        self.put(objects | {"/registry/minions/ab": stored("Node", "ab"), "node/ab": "a plain key"})
+        self.delete("/registry/minions/ab", "node/ab")
+        self.ctl("undelete", "node/ab", says='"node/ab"')
+        self.ctl("history", "node/ab", says="a plain key")
+        self.addCleanup(self.delete, "node/ab")
+        for name, key in (("crd/widgets.example.com", DEFINITION), ("nodes/a", "/registry/minions/a"), ("namespace/shop", NAMESPACE)):
+            with self.subTest(name):
+                self.delete(key)
+                self.assertEqual(self.ctl("history", name, says="deleted"), self.ctl("history", name, self.save()))
+                self.ctl("undelete", name, "--yes")
+                self.assertEqual(self.contents(), objects)
+
+    def test_names_keys_whose_values_differ(self) -> None:
+        old = {"/app/it's $HOME": "old", "/app/same": "same"}
+        self.put(old)
+        self.compact()
+        file = self.save("a backup.db")
+        self.delete(*old)
+        self.put(old | {"/app/it's $HOME": "new"})
+        plans = [self.ctl("undelete", "/app/", "--dry-run", *source) for source in ([], [file])]
+        different = json.loads(self.ctl("undelete", "/app/", "-w=json"))["different"]
+        self.assertEqual([each["key"] for each in different], ["/app/it's $HOME"])
+        self.compact()
+        for plan in plans:
+            self.assertEqual(self.type_commands(plan), ["/app/it's $HOME\nold\n"])
+
+    def test_a_secret_in_a_recreated_namespace(self) -> None:
+        self.put({NAMESPACE: SHOP[NAMESPACE], SECRET: stored("Secret", "old")})
+        self.delete(NAMESPACE, SECRET)
+        self.put({NAMESPACE: SHOP[NAMESPACE], SECRET: stored("Secret", "new")})
+        [different] = json.loads(self.ctl("undelete", "namespace/shop", "--yes", "-w=json", says=SECRET))["different"]
+        self.compact()
+        self.assertIn('"old"', self.type_commands("  " + different["command"])[0])
+        self.delete(SECRET)
+        self.ctl("undelete", *shlex.split(different["command"])[3:], "--yes")
+        self.assertEqual(self.contents()[SECRET], stored("Secret", "old"))
+
+
+class SavedHistory(CtlCase):
+    def save_deletion(self, *keys: str) -> Path:
+        """Afterwards only the returned snapshot has the keys."""
+        self.put({key: key for key in keys})
+        self.delete(*keys)
+        self.ctl("undelete", keys[0], "--dry-run", says=f"saved in {self.snapshots}/")
+        self.compact()
+        return max(self.snapshots.iterdir())
+
+    def test_serves_every_later_run(self) -> None:
+        file = self.save_deletion("/a/1", "/a/2", "/b")
+        self.assertEqual([each.stat().st_mode & 0o777 for each in (self.snapshots, file)], [0o700, 0o600])
+        self.save_deletion("/a/3")
+        self.ctl("undelete", "/typo", code=1)
+        self.ctl("undelete", "/a/1", says="unknown whether these keys had newer values")
+        self.ctl("undelete", "/a/", says="Restored 2 keys")
+        self.ctl("undelete", "/b")
+        self.assertEqual(self.contents(), {key: key for key in ("/a/1", "/a/2", "/a/3", "/b")})
+        self.assertEqual(len(list(self.snapshots.iterdir())), 3, "one snapshot for each compaction")
+        self.snapshots.rename(self.folder / "moved")
+        lines = self.ctl("history", "/b", "-w=json", "--snapshot-dir=moved", says=file.name).splitlines()
+        self.assertEqual([json.loads(line)["change"] for line in lines], ["created", "deleted", "created"])
+
+    def test_does_not_guess_a_compacted_value(self) -> None:
+        revision = self.put({"/k": "saved"})
+        self.ctl("undelete", "/k", code=1)
+        self.put({"/k": "compacted"})
+        self.delete("/k")
+        after = self.compact()
+        self.ctl("history", "/k", says="deleted at an unknown revision")
+        self.ctl("undelete", "/k", code=1, says=f"--rev={revision} ")
+        self.ctl("undelete", "/k", f"--rev={revision + 1}", code=1, says="has been compacted")
+        self.ctl("undelete", "/k", f"--rev={after}", code=1, says="has no keys")
+        self.ctl("undelete", "/k", f"--rev={revision}")
+        self.assertEqual(self.contents(), {"/k": "saved"})
+
+    def test_an_old_accident_does_not_hide_a_new_one(self) -> None:
+        newer = {WIDGET: stored("Widget", "widget", size=2), WIDGET + "2": stored("Widget", "second")}
+        for accident in (lambda: self.delete(*newer), self.delete_shop):
+            self.clear()
+            self.put(OTHERS | SHOP)
+            self.delete_shop()
+            self.ctl("undelete", "namespace/shop", "--yes")
+            self.put(newer)
+            self.compact()
+            accident()
+            self.ctl("undelete", "namespace/shop", "--yes")
+            self.assertEqual(self.contents(), OTHERS | SHOP | newer)
+
+    def test_ignores_another_cluster_with_the_same_id(self) -> None:
+        self.cluster = etcds.Cluster(self.version, self.folder, members=1)
+        with self.cluster:
+            self.save_deletion("/k")
+            self.cluster.kill("m1")
+            shutil.rmtree(self.folder / "m1")
+            self.cluster.start("m1")
+            self.cluster.await_healthy("m1")
+            self.put({f"/other/{number}": "" for number in range(5)})
+            self.compact()
+            for command in ("history", "undelete"):
+                self.ctl(command, "/k", code=1, says="another cluster with the same ID")
+
+    def test_names_a_damaged_snapshot(self) -> None:
+        file = self.save_deletion("/a")
+        self.save_deletion("/b")
+        os.truncate(file, 5000)
+        self.ctl("undelete", "/b", says=f"not used: {file}")
+
+    def test_retention(self) -> None:
+        file, users = self.save_deletion("/k"), self.snapshots / "undelete-notes.db"
+        users.touch()
+        for days, code in ((6.9, 0), (7.1, 1)):
+            for each in (file, users):
+                os.utime(each, (time.time() - days * 86400,) * 2)
+            self.ctl("undelete", "/k", "--dry-run", code=code)
+            self.assertEqual((file.exists(), users.exists()), (code == 0, True))
+
+    def test_size_limit(self) -> None:
+        needed, large = self.save_deletion("/a/1"), self.save_deletion("/b")
+        large.write_bytes(b"sparse")
+        os.truncate(large, 8_000_000_000)
+        self.ctl("undelete", "/typo", code=1, says="deleted the snapshot of this run")
+        self.assertEqual(set(self.snapshots.iterdir()), {needed, large})
+        self.put({"/a/2": ""})
+        self.delete("/a/2")
+        self.ctl("undelete", "/a/", "--dry-run", says=f"deleted {large}")
+        self.compact()
+        self.ctl("undelete", "/a/", says="Restored 2 keys")
+
+
+class Room(CtlCase):
+    flags = ["--quota-backend-bytes=5000000"]
+
+    def test_refuses_and_says_how_to_make_room(self) -> None:
+        values = {f"/app/{number}": "x" * 10_000 for number in range(270)}
+        self.put(values)
+        file = self.save()
+        self.call("kv/deleterange", key=encoded("/app/"), range_end=encoded("/app0"))
+        for source in ([], [file]):
+            self.ctl("undelete", "/app/", "--yes", *source, code=1, says="To make room")
+        self.assertEqual(self.contents(), {})
+        self.type_commands(self.ctl("undelete", "/app/", "--dry-run"))
+        self.ctl("undelete", "/app/")
+        self.assertTrue(self.contents() == values)
+        self.assertEqual(self.ctl("alarm", "list"), "")
 
 
 class Tripwire:
@@ -413,11 +618,10 @@ class InterruptionCase(CtlCase):
             if code != 0 and (written or any(".part." not in file.name for file in self.snapshots.glob("*"))):
                 self.compact()
             if NAMESPACE in written:  # controllers work on what is back
-                self.put({"/registry/events/shop/e": ""})
+                self.put({"/registry/events/shop/e": ""}, lease=self.call("lease/grant", TTL=600)["ID"])
                 self.delete("/registry/events/shop/e")
             self.ctl("undelete", "namespace/shop", "--yes")
             self.assertEqual(self.contents(), OTHERS | SHOP, f"step {step}")
-            self.assertEqual(list(self.snapshots.iterdir()), [], f"step {step}")
             if proxy.steps_left > 0:
                 break
         if how:
@@ -428,7 +632,7 @@ class Interruptions(InterruptionCase):
     def test_killed_after_each_request(self) -> None:
         self.interrupt_each_step(True, signal.SIGKILL)
 
-    def test_finishes_before_it_turns_to_a_later_deletion(self) -> None:
+    def test_finishes_despite_a_later_deletion(self) -> None:
         values = {f"/app/{number}": "" for number in range(6)}
         self.put(values | {"/app/later": ""})
         self.delete(*values)
@@ -442,10 +646,8 @@ class Interruptions(InterruptionCase):
                 break
         self.compact()
         self.delete("/app/later")
-        self.ctl("undelete", "/app/", says="More keys have been deleted since then")
-        self.assertEqual(self.contents(), values)
-        self.ctl("undelete", "/app/")
-        self.assertIn("/app/later", self.contents())
+        self.ctl("undelete", "/app/", says="deleted at different revisions")
+        self.assertEqual(self.contents(), values | {"/app/later": ""})
 
 
 class InterruptionsNightly(InterruptionCase):

@@ -68,6 +68,26 @@ Task<Result<KubernetesObjects>> count_objects(CommandContext& context, std::stri
 Task<Result<std::optional<KubernetesObjects>>> find_kubernetes(CommandContext& context,
                                                                std::vector<etcd::KeyRange> ranges) {
   using Found = std::optional<KubernetesObjects>;
+  const auto roots = co_await read_possible_roots(context, ranges);
+  if (!roots) co_return roots.error();
+  for (const auto& root : *roots) {
+    auto objects = co_await count_objects(context, root, ranges);
+    if (!objects) co_return objects.error();
+    if (is_nearly_all(objects->deleted, objects->all)) co_return Found(*std::move(objects));
+  }
+  co_return Found{};
+}
+
+// Deleting needs no permission to read, and may be faster than counting. After any other error it
+// would fail too.
+bool may_delete_after(const Error& error) {
+  return error.code == ErrorCode::kPermissionDenied || error.code == ErrorCode::kDeadlineExceeded;
+}
+
+}  // namespace
+
+Task<Result<std::vector<std::string>>> read_possible_roots(
+    CommandContext& context, const std::vector<etcd::KeyRange>& ranges) {
   std::vector<std::string> roots(kUsualRoots.begin(), kUsualRoots.end());
   int directories = 0;
   for (const auto& range : ranges) {
@@ -84,21 +104,8 @@ Task<Result<std::optional<KubernetesObjects>>> find_kubernetes(CommandContext& c
       rest = overlap(*rest, range_after(key));
     }
   }
-  for (const auto& root : roots) {
-    auto objects = co_await count_objects(context, root, ranges);
-    if (!objects) co_return objects.error();
-    if (is_nearly_all(objects->deleted, objects->all)) co_return Found(*std::move(objects));
-  }
-  co_return Found{};
+  co_return roots;
 }
-
-// Deleting needs no permission to read, and may be faster than counting. After any other error it
-// would fail too.
-bool may_delete_after(const Error& error) {
-  return error.code == ErrorCode::kPermissionDenied || error.code == ErrorCode::kDeadlineExceeded;
-}
-
-}  // namespace
 
 Task<Result<DeletionScope>> read_deletion_scope(CommandContext& context,
                                                 std::vector<etcd::KeyRange> ranges) {

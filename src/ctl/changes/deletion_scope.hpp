@@ -15,4 +15,9 @@ namespace etcdmon::ctl {
 Task<Result<DeletionScope>> read_deletion_scope(CommandContext& context,
                                                 std::vector<etcd::KeyRange> ranges);
 
+/// The usual roots of API servers, and the directories in `ranges` that could be one.
+/// Cost: a request for one key in each of the first 16 top-level directories.
+Task<Result<std::vector<std::string>>> read_possible_roots(
+    CommandContext& context, const std::vector<etcd::KeyRange>& ranges);
+
 }  // namespace etcdmon::ctl

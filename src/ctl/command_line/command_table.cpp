@@ -140,7 +140,9 @@ constexpr std::array kGet = {
     number("rev", "0", "revision to read; 0: the latest"),
     text("sort-by", "", "CREATE, KEY, MODIFY, VALUE or VERSION"),
     toggle("stream", "for etcdctl compatibility: keys are always printed as they arrive")};
-constexpr std::array kHistoryFlags = {kAllNamespaces, kFileFlag, kNamespace};
+constexpr Flag kSnapshotDir =
+    text("snapshot-dir", "", "snapshot directory; default: ~/.local/state/etcd-monitor");
+constexpr std::array kHistoryFlags = {kAllNamespaces, kFileFlag, kNamespace, kSnapshotDir};
 constexpr std::array kKeepAlive = {toggle("once", "renew the lease once and exit")};
 constexpr std::array kTimeToLive = {toggle("keys", "print the attached keys too")};
 constexpr std::array kLock = {
@@ -194,7 +196,7 @@ constexpr std::array kUndelete = {
     kNamespace,
     toggle("prefix", "the argument is a prefix, even if it is also a key"),
     number("rev", "0", "select the keys that existed at this revision"),
-    text("snapshot-dir", "", "snapshot directory; default: ~/.local/state/etcd-monitor"),
+    kSnapshotDir,
     kYes};
 constexpr std::array kUserAdd = {
     Flag{"interactive", kSwitch, "true",
@@ -254,12 +256,13 @@ constexpr std::string_view kHistoryDetails =
     "Lists the changes since the last compaction, oldest first. `get --rev` and `decode --rev` "
     "print\n"
     "a whole version, and so does -w json, in base64. Without --file, a member scans its history.\n"
+    "Earlier changes come from the snapshots that `undelete` saved.\n"
     "Exit code 1: the key has no stored versions.\n\n"
     "  history /app/config\n  history deployment/web -n shop --file backup.db";
 constexpr std::string_view kUndeleteDetails =
     "Prints what it can and cannot restore, and asks for confirmation. Never overwrites a key.\n"
-    "Without --file, saves a snapshot and takes the last value of each deleted key in its "
-    "history.\n"
+    "Without --file, saves a snapshot and takes the last value of each deleted key in its\n"
+    "history, or in the snapshots of earlier runs.\n"
     "With --file, takes the keys that exist in the file. Skips keys with a lease, and pods\n"
     "with an owner. After an interruption, run it again. Exit code 1: no keys were found, or some\n"
     "could not be restored.\n\n"

@@ -23,18 +23,6 @@ model::AlarmType to_type(wire::AlarmType type) {
   return model::AlarmType::kUnknown;
 }
 
-// Before 3.6 the quota is only in the metrics.
-Task<> read_missing_quotas(CommandContext& context, etcd::ClusterState& state) {
-  for (auto& member : state.members) {
-    if (!member.up || member.db_size_quota != 0) continue;
-    const auto connection = context.connect_to_member(member.endpoint);
-    if (!connection) continue;
-    const auto metric = co_await read_member_metric(context, (*connection)->endpoint().url(),
-                                                    "etcd_server_quota_backend_bytes");
-    member.db_size_quota = static_cast<std::int64_t>(metric.value_or(0));
-  }
-}
-
 Task<ChangePlan> plan_to_disarm(CommandContext& context, const wire::AlarmResponse& alarms) {
   ChangePlan plan{.question = "Disarm?"};
   bool full = false;

@@ -1,17 +1,21 @@
 // `ctl history`: prints every stored version and deletion of a key.
 #include <chrono>
+#include <map>
 #include <memory>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "async/timeout.hpp"
+#include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "ctl/commands/commands.hpp"
+#include "ctl/commands/object_names.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/files/database_file.hpp"
 #include "ctl/files/key_pages.hpp"
 #include "ctl/text/go_json_writer.hpp"
+#include "ctl/undelete/history_snapshots.hpp"
 #include "ctl/undelete/stored_object.hpp"
 #include "etcd/kubernetes.hpp"
 #include "etcd/redact.hpp"
@@ -24,6 +28,7 @@ namespace etcdmon::ctl {
 namespace {
 
 constexpr std::size_t kShownValueBytes = 60;
+constexpr std::int64_t kComparedKeys = 100;
 // Before 3.4.25 and 3.5.8, etcd reports progress at once, even if past events are still to come. It
 // sends those every 100 ms.
 constexpr std::chrono::seconds kProgressInterval{1};
@@ -51,6 +56,9 @@ class HistoryLines {
   std::int64_t revision() const { return revision_; }
   /// Whether the key exists after the last line.
   bool exists() const { return exists_; }
+
+  /// The key was deleted after the last line, at an unknown revision.
+  void set_deleted() { exists_ = false; }
 
   void print(wire::KeyValue kv, bool is_deletion) {
     if (!as_json_ && revision_ == 0) row("REVISION", "CHANGE", "VERSION", "SIZE", "VALUE");
@@ -137,8 +145,55 @@ Task<Result<void>> print_past_events(CommandContext& context, etcd::Watch& watch
   co_return Result<void>{};
 }
 
-Task<Result<std::int64_t>> print_live_history(CommandContext& context, std::string key,
-                                              HistoryLines& lines) {
+// Whether the snapshot has those of the cluster's keys that have not changed since its revision.
+bool has_unchanged_keys(const etcd::KeyLog& log, const wire::RangeResponse& live) {
+  std::map<std::string_view, std::int64_t> expected;
+  for (const auto& kv : live.kvs())
+    if (kv.mod_revision() <= log.revision()) expected.emplace(kv.key(), kv.mod_revision());
+  std::map<std::string_view, std::int64_t> found;
+  const auto done = log.visit(etcd::KeyRange::all(), [&](const etcd::KeyEntry& entry) {
+    if (expected.contains(entry.key)) found[entry.key] = entry.revision;
+  });
+  return done && log.revision() <= live.header().revision() && found == expected;
+}
+
+// Prints the changes up to the compaction. `oldest`: the key at that revision.
+Task<Result<void>> print_saved_history(CommandContext& context, const FlagValues& flags,
+                                       const etcd::GetOptions& at,
+                                       const wire::RangeResponse& oldest, HistoryLines& lines) {
+  const HistorySnapshots snapshots(flags, oldest.header().cluster_id());
+  if (snapshots.paths().empty()) co_return Result<void>{};
+  etcd::Kv kv(context.cluster());
+  etcd::GetOptions first{.range = etcd::KeyRange::all(), .limit = kComparedKeys, .keys_only = true};
+  auto sample = co_await kv.get(std::move(first), context.deadline());
+  // The user may be allowed to read only this key.
+  const etcd::GetOptions own{.range = at.range};
+  if (!sample) sample = co_await kv.get(own, context.deadline());
+  if (!sample) co_return sample.error();
+  const auto saved = snapshots.read([&](const etcd::KeyLog& log) {
+    return log.compact_revision() <= at.revision && has_unchanged_keys(log, *sample);
+  });
+  const auto end = oldest.kvs().empty() ? at.revision + 1 : oldest.kvs(0).mod_revision();
+  std::map<std::string, std::int64_t> last_in;
+  auto done = saved.visit(at.range, [&](const etcd::KeyEntry& entry) {
+    if (entry.revision >= end) return;
+    lines.print(to_key_value(entry), entry.is_deletion);
+    last_in[saved.part_of(entry).path] = entry.revision;
+  });
+  for (const auto& [path, revision] : last_in) {
+    Terminal::note(fmt::format("Changes up to revision {} are from a saved snapshot: --file={}",
+                               revision, shell_word(path)));
+  }
+  if (lines.exists() && oldest.kvs().empty()) {
+    lines.set_deleted();
+    Terminal::note(fmt::format("The key was deleted at an unknown revision between {} and {}.",
+                               lines.revision(), at.revision));
+  }
+  co_return done;
+}
+
+Task<Result<std::int64_t>> print_live_history(CommandContext& context, const FlagValues& flags,
+                                              std::string key, HistoryLines& lines) {
   etcd::Kv kv(context.cluster());
   etcd::GetOptions options{.range = etcd::KeyRange::one(std::move(key))};
   const auto now = co_await kv.get(options, context.deadline());
@@ -155,9 +210,28 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context, std::stri
     options.revision = compacted = watch->compact_revision();
     const auto oldest = co_await kv.get(options, context.deadline());
     if (!oldest) co_return oldest.error();
+    const auto saved = co_await print_saved_history(context, flags, options, *oldest, lines);
+    if (!saved) co_return saved.error();
     if (!oldest->kvs().empty()) lines.print(oldest->kvs(0), false);
   }
   co_return compacted;
+}
+
+Task<Result<std::int64_t>> print_key_history(CommandContext& context, const Request& request,
+                                             HistoryLines& lines) {
+  const auto& key = request.arguments[0];
+  if (request.file) co_return print_file_history(request.file->log, key, lines);
+  co_return co_await print_live_history(context, request.flags, key, lines);
+}
+
+// "node/a" names an object if no key has that name. nullopt: there is no such resource.
+Task<std::optional<Request>> as_object_request(CommandContext& context, Request request) {
+  if (has_object_names(request.flags) ||
+      !request.flags.set(*request.flags.find("all-namespaces"), "true"))
+    co_return std::nullopt;
+  const auto wrong = co_await replace_object_names(context, "history", request);
+  if (wrong) co_return std::nullopt;
+  co_return std::move(request);
 }
 
 }  // namespace
@@ -165,16 +239,18 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context, std::stri
 Task<Exit> run_history(CommandContext& context, const Request& request, Printer& printer) {
   if (request.arguments.size() != 1 || request.arguments[0].empty())
     co_return bad_arguments("history command needs one key");
+  if (request.file && request.flags.is_set("snapshot-dir"))
+    co_return bad_arguments("--snapshot-dir has no effect with --file");
   const auto format = request.flags.text("write-out");
   if (format != "simple" && format != "json")
     co_return Exit{ExitCode::kBadFeature, "history supports the output formats simple and json"};
   const auto& key = request.arguments[0];
   HistoryLines lines(printer, format == "json");
-  Result<std::int64_t> compacted;
-  if (request.file) {
-    compacted = print_file_history(request.file->log, key, lines);
-  } else {
-    compacted = co_await print_live_history(context, key, lines);
+  auto compacted = co_await print_key_history(context, request, lines);
+  if (lines.revision() == 0 &&
+      (compacted || compacted.error().code == ErrorCode::kPermissionDenied)) {
+    const auto named = co_await as_object_request(context, request);
+    if (named) compacted = co_await print_key_history(context, *named, lines);
   }
   if (!printer.flush()) co_return output_closed();
   if (!compacted) co_return failed(compacted.error());

@@ -8,10 +8,11 @@
 #include <fmt/format.h>
 
 #include "base/key_prefix.hpp"
+#include "ctl/changes/deletion_scope.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/files/database_file.hpp"
 #include "ctl/text/go_text.hpp"
-#include "ctl/undelete/selection.hpp"
+#include "ctl/undelete/kubernetes_roots.hpp"
 #include "etcd/kv.hpp"
 #include "wire/rpc.pb.h"
 
@@ -89,11 +90,32 @@ Task<Result<bool>> begins_a_key(CommandContext& context, const Request& request,
   co_return reply.error();
 }
 
+// The search in a cluster may miss one of several API servers, so it is not for commands that
+// write.
+Task<Result<KubernetesRoots>> find_roots(CommandContext& context, std::string_view command,
+                                         const Request& request) {
+  if (request.file) co_return KubernetesRoots::in(KeyHistory::of(request.file));
+  KubernetesRoots roots;
+  if (command != "history") co_return roots;
+  const std::vector<etcd::KeyRange> everywhere(1, etcd::KeyRange::all());
+  const auto possible = co_await read_possible_roots(context, everywhere);
+  if (!possible && possible.error().code == ErrorCode::kPermissionDenied) co_return roots;
+  if (!possible) co_return possible.error();
+  etcd::Kv kv(context.cluster());
+  for (const auto& root : *possible) {
+    etcd::GetOptions options{.range = etcd::KeyRange::one(root + "namespaces/default")};
+    const auto reply = co_await kv.get(std::move(options), context.deadline());
+    if (!reply) co_return reply.error();
+    for (const auto& each : reply->kvs()) roots.learn(each.key(), each.value());
+  }
+  co_return roots;
+}
+
 // Empty: there are no objects of this resource.
 Task<Result<std::string>> find_objects(CommandContext& context, const Request& request,
-                                       std::string resource) {
-  if (request.file) co_return resource_prefix_in(request.file->log, resource);
-  for (auto& prefix : resource_prefixes(resource)) {
+                                       std::string root, std::string resource) {
+  if (request.file) co_return resource_prefix_in(KeyHistory::of(request.file), root, resource);
+  for (auto& prefix : resource_prefixes_below(root, resource)) {
     const auto found = co_await begins_a_key(context, request, prefix);
     if (!found) co_return found.error();
     if (*found) co_return std::move(prefix);
@@ -103,9 +125,9 @@ Task<Result<std::string>> find_objects(CommandContext& context, const Request& r
 
 // For a resource whose objects may all be deleted: its plural, below the root that has keys.
 Task<Result<std::string>> guess_objects(CommandContext& context, const Request& request,
-                                        std::string resource) {
-  for (auto& prefix : resource_prefixes(resource)) {
-    const auto stored = kubernetes_resource(prefix);
+                                        std::string root, std::string resource) {
+  for (auto& prefix : resource_prefixes_below(root, resource)) {
+    const auto stored = ObjectPath{.root = root, .prefix = prefix}.resource();
     const auto name = std::string_view(stored).substr(0, stored.find('.'));
     if (!name.ends_with('s') || name.ends_with("ss")) continue;
     const auto found =
@@ -137,9 +159,13 @@ Task<std::optional<Exit>> replace_object_names(CommandContext& context, std::str
     if (!is_prefix) co_return failed(is_prefix.error());
     if (*is_prefix) co_return std::nullopt;
   }
-  auto objects = co_await find_objects(context, request, names.resource);
+  const auto roots = co_await find_roots(context, command, request);
+  if (!roots) co_return failed(roots.error());
+  const auto root = roots->root_of_names();
+  if (!root) co_return failed(root.error());
+  auto objects = co_await find_objects(context, request, *root, names.resource);
   if (objects && objects->empty() && command == "history")
-    objects = co_await guess_objects(context, request, names.resource);
+    objects = co_await guess_objects(context, request, *root, names.resource);
   if (!objects) co_return failed(objects.error());
   if (objects->empty()) {
     auto text = fmt::format(

@@ -28,4 +28,15 @@ Task<std::optional<double>> read_member_metric(CommandContext& context, std::str
   co_return value;
 }
 
+Task<> read_missing_quotas(CommandContext& context, etcd::ClusterState& state) {
+  for (auto& member : state.members) {
+    if (!member.up || member.db_size_quota != 0) continue;
+    const auto connection = context.connect_to_member(member.endpoint);
+    if (!connection) continue;
+    const auto metric = co_await read_member_metric(context, (*connection)->endpoint().url(),
+                                                    "etcd_server_quota_backend_bytes");
+    member.db_size_quota = static_cast<std::int64_t>(metric.value_or(0));
+  }
+}
+
 }  // namespace etcdmon::ctl

@@ -7,6 +7,7 @@
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "ctl/context/command_context.hpp"
+#include "etcd/cluster_state.hpp"
 
 namespace etcdmon::ctl {
 
@@ -14,5 +15,8 @@ namespace etcdmon::ctl {
 /// `client_url`: "http://127.0.0.1:2379".
 Task<std::optional<double>> read_member_metric(CommandContext& context, std::string client_url,
                                                std::string name);
+
+/// Before 3.6 the quota is only in the metrics.
+Task<> read_missing_quotas(CommandContext& context, etcd::ClusterState& state);
 
 }  // namespace etcdmon::ctl

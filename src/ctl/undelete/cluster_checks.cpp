@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "base/key_prefix.hpp"
 #include "ctl/analysis/throttled_read.hpp"
+#include "ctl/context/member_metric.hpp"
 #include "ctl/files/key_pages.hpp"
 #include "ctl/text/go_text.hpp"
 #include "wire/rpc.pb.h"
@@ -29,36 +29,66 @@ Task<Result<std::optional<StoredObject>>> read_live_object(CommandContext& conte
   co_return std::optional(read_object(reply->kvs(0).value()).value_or(StoredObject()));
 }
 
-// `keys`: sorted, and not empty.
-Task<Result<void>> add_missing_of_range(CommandContext& context, std::span<const Candidate> keys,
-                                        UndeletePlan& plan) {
-  etcd::GetOptions options{
-      .range = {std::string(keys.front().key), std::string(keys.back().key) + '\0'},
-      .keys_only = true};
-  KeyPages pages(context.cluster(), std::move(options), kSmallPageBytes);
-  auto next = keys.begin();
+using LiveVisitor = std::function<void(const wire::KeyValue&)>;
+
+Task<Result<void>> visit_live_keys(CommandContext& context, const etcd::GetOptions& options,
+                                   const LiveVisitor& visit) {
+  KeyPages pages(context.cluster(), options, kSmallPageBytes);
   while (!pages.done()) {
     const auto page = co_await pages.next(context.deadline());
     if (!page) co_return page.error();
-    for (const auto& live : page->kvs()) {
-      for (; next != keys.end() && next->key < live.key(); ++next) plan.add(*next);
-      if (next == keys.end() || next->key != live.key()) continue;
-      ++plan.existing;
-      ++next;
-    }
+    for (const auto& live : page->kvs()) visit(live);
   }
-  for (; next != keys.end(); ++next) plan.add(*next);
   co_return Result<void>{};
 }
 
+etcd::KeyRange range_through(std::string_view first, std::string_view last) {
+  return {std::string(first), std::string(last) + '\0'};
+}
+
+// `keys`: sorted, and not empty.
+Task<Result<void>> compare_candidates(CommandContext& context, const KeyHistory& history,
+                                      const KubernetesRoots& roots, std::span<const Candidate> keys,
+                                      UndeletePlan& plan) {
+  std::map<std::string_view, const Candidate*> existing;
+  const LiveVisitor find_existing = [&](const wire::KeyValue& live) {
+    const auto found =
+        std::ranges::lower_bound(keys, std::string_view(live.key()), {}, &Candidate::key);
+    if (found != keys.end() && found->key == live.key()) existing.emplace(found->key, &*found);
+  };
+  const etcd::GetOptions names{.range = range_through(keys.front().key, keys.back().key),
+                               .keys_only = true};
+  const auto listed = co_await visit_live_keys(context, names, find_existing);
+  if (!listed) co_return listed.error();
+  for (const auto& each : keys)
+    if (!each.was_recreated && !existing.contains(each.key)) plan.add(each, roots);
+  plan.existing += existing.size();
+  if (existing.empty()) co_return Result<void>{};
+
+  const LiveVisitor find_different = [&](const wire::KeyValue& live) {
+    const auto found = existing.find(live.key());
+    if (found == existing.end()) return;
+    const auto& versions = found->second->versions;
+    if (versions.empty() || versions.back().value == live.value()) return;
+    const auto* const intact = found->second->last_intact_version();
+    const auto& old = intact != nullptr ? *intact : versions.back();
+    if (old.value != live.value()) plan.different.push_back(DifferentKey::of(old, history));
+  };
+  const etcd::GetOptions values{
+      .range = range_through(existing.begin()->first, existing.rbegin()->first)};
+  co_return co_await visit_live_keys(context, values, find_different);
+}
+
 // One range for each resource, since the keys of a namespace are spread over the whole database.
-Task<Result<void>> add_missing_keys(CommandContext& context, std::span<const Candidate> keys,
-                                    UndeletePlan& plan) {
-  while (!keys.empty()) {
-    const auto resource = kubernetes_prefix(keys.front().key);
+Task<Result<void>> compare_selection(CommandContext& context, const KeyHistory& history,
+                                     const Selection& selection, UndeletePlan& plan) {
+  const auto& roots = selection.roots;
+  for (std::span<const Candidate> keys = selection.keys; !keys.empty();) {
+    const auto resource = roots.path_of(keys.front().key).prefix;
     std::size_t count = 1;
-    while (count < keys.size() && kubernetes_prefix(keys[count].key) == resource) ++count;
-    const auto added = co_await add_missing_of_range(context, keys.first(count), plan);
+    while (count < keys.size() && roots.path_of(keys[count].key).prefix == resource) ++count;
+    const auto added =
+        co_await compare_candidates(context, history, roots, keys.first(count), plan);
     if (!added) co_return added.error();
     keys = keys.subspan(count);
   }
@@ -67,7 +97,7 @@ Task<Result<void>> add_missing_keys(CommandContext& context, std::span<const Can
 
 // Removes the encryptions that a value in `resource` has. Returns whether it has any values.
 Task<Result<bool>> remove_used_encryptions(CommandContext& context, std::string resource,
-                                           std::set<std::string_view>& encryptions) {
+                                           std::set<std::string>& encryptions) {
   etcd::GetOptions options{.range = etcd::KeyRange::prefix(std::move(resource))};
   KeyPages pages(context.cluster(), std::move(options), kSmallPageBytes);
   bool has_values = false;
@@ -83,21 +113,20 @@ Task<Result<bool>> remove_used_encryptions(CommandContext& context, std::string 
 // One value that the API server cannot decrypt makes every list of its resource fail. Keys are
 // configured for each resource, and the lack of encryption is a provider too.
 Task<Result<void>> block_unknown_encryptions(CommandContext& context, UndeletePlan& plan) {
-  std::map<std::string_view, std::set<std::string_view>> unknown;
+  std::map<std::string_view, std::set<std::string>> unknown;
   for (const auto& write : plan.writes) {
-    if (write.is_kubernetes())
-      unknown[kubernetes_prefix(write.entry.key)].insert(encryption_of(write.entry.value));
+    if (write.is_kubernetes() && !write.path.prefix.empty())
+      unknown[write.path.prefix].insert(encryption_of(write.entry.value));
   }
   for (auto& [resource, encryptions] : unknown) {
     const auto has_values =
         co_await remove_used_encryptions(context, std::string(resource), encryptions);
     if (!has_values) co_return has_values.error();
-    if (!*has_values) encryptions.erase(std::string_view());
+    if (!*has_values) encryptions.erase(std::string());
   }
   plan.block([&unknown](const PlannedWrite& write) -> std::string {
     const auto encryption = encryption_of(write.entry.value);
-    if (!write.is_kubernetes() || !unknown[kubernetes_prefix(write.entry.key)].contains(encryption))
-      return {};
+    if (!write.is_kubernetes() || !unknown[write.path.prefix].contains(encryption)) return {};
     if (encryption.empty()) {
       return "The value is not encrypted, unlike all others of its resource, so the API server may "
              "be unable to read it. Create the object from the output of `decode --file`";
@@ -107,48 +136,116 @@ Task<Result<void>> block_unknown_encryptions(CommandContext& context, UndeletePl
         "that key. If it still uses that key, create any object of the resource first",
         go_quoted(encryption));
   });
+  const auto has_no_key_id = [](const PlannedWrite& write) {
+    return encryption_of(write.entry.value).starts_with("kms:v1:");
+  };
+  if (std::ranges::any_of(plan.writes, has_no_key_id)) {
+    plan.notes.emplace_back(
+        "KMS v1 does not record its key, so it is unknown whether the values can still be "
+        "decrypted. If listing their resource fails afterwards, remove them with `ctl del`.");
+  }
+  co_return Result<void>{};
+}
+
+// Only the API server's allocators keep addresses and node ports unique, and undelete bypasses
+// them.
+Task<Result<void>> block_taken_allocations(CommandContext& context, std::string prefix,
+                                           UndeletePlan& plan) {
+  std::map<std::string, std::string> holders;
+  std::size_t unreadable = 0;
+  const LiveVisitor add_holder = [&](const wire::KeyValue& live) {
+    const auto service = read_object(live.value());
+    if (service) {
+      for (const auto& each : service->allocations) holders.emplace(each, live.key());
+    } else {
+      ++unreadable;
+    }
+  };
+  const etcd::GetOptions options{.range = etcd::KeyRange::prefix(prefix)};
+  const auto listed = co_await visit_live_keys(context, options, add_holder);
+  if (!listed) co_return listed.error();
+  // Of two deleted Services with the same address, the later one returns.
+  std::multimap<std::int64_t, const PlannedWrite*, std::greater<>> services;
+  for (const auto& write : plan.writes) {
+    if (write.path.prefix != prefix) continue;
+    if (write.object) services.emplace(write.entry.revision, &write);
+    if (!write.object) ++unreadable;
+  }
+  std::map<std::string_view, std::string> obstacles;
+  for (const auto& [revision, write] : services) {
+    const auto& wanted = write->object->allocations;
+    const auto taken = std::ranges::find_if(
+        wanted, [&holders](const std::string& each) { return holders.contains(each); });
+    if (taken == wanted.end()) {
+      for (const auto& each : wanted) holders.emplace(each, write->entry.key);
+      continue;
+    }
+    obstacles[write->entry.key] = fmt::format(
+        "The {} now belongs to the Service {}. Delete that Service first, or create this one "
+        "again with kubectl",
+        *taken, go_quoted(holders[*taken].substr(prefix.size())));
+  }
+  plan.block([&obstacles](const PlannedWrite& write) { return obstacles[write.entry.key]; });
+  if (unreadable > 0) {
+    plan.notes.push_back(fmt::format(
+        "Encrypted or unreadable Services: {}. It is unknown whether their cluster IPs and node "
+        "ports conflict: check `kubectl get services -A` afterwards.",
+        unreadable));
+  }
   co_return Result<void>{};
 }
 
 /// The objects outside a selection that its objects refer to.
 class RelatedObjects {
  public:
-  static Result<RelatedObjects> find(const etcd::KeyLog& log, std::int64_t revision) {
+  static Result<RelatedObjects> find(const KeyHistory& history, std::int64_t revision,
+                                     const UndeletePlan& plan) {
     RelatedObjects related;
-    ETCDMON_TRY(related.namespaces_, resource_prefix_in(log, "namespaces"));
-    ETCDMON_TRY(related.volumes_, resource_prefix_in(log, "persistentvolumes"));
-    ETCDMON_TRY(const auto prefix, resource_prefix_in(log, "customresourcedefinitions"));
-    if (prefix.empty()) return related;
-    ETCDMON_TRY(auto definitions, candidates_in(log, etcd::KeyRange::prefix(prefix), revision));
-    for (auto& each : definitions) {
-      const auto resource = each.key.substr(prefix.size());
-      related.definitions_.emplace(resource, std::move(each));
+    for (const auto& write : plan.writes) related.by_root_[write.path.root];
+    for (auto& [root, found] : related.by_root_) {
+      ETCDMON_TRY(found.namespaces, resource_prefix_in(history, root, "namespaces"));
+      ETCDMON_TRY(found.volumes, resource_prefix_in(history, root, "persistentvolumes"));
+      ETCDMON_TRY(const auto prefix, resource_prefix_in(history, root, "crds"));
+      if (prefix.empty()) continue;
+      // The selection may have objects whose definition is newer than its revision.
+      for (const auto at : std::set<std::int64_t>{0, revision}) {
+        ETCDMON_TRY(const auto all, candidates_in(history, etcd::KeyRange::prefix(prefix), at));
+        for (const auto& each : all) found.definitions[each.key.substr(prefix.size())] = each;
+      }
     }
     return related;
   }
 
   /// nullptr: not a custom resource.
   const Candidate* definition_of(const PlannedWrite& write) const {
-    const auto found = definitions_.find(kubernetes_resource(kubernetes_prefix(write.entry.key)));
-    return found == definitions_.end() ? nullptr : &found->second;
+    const auto& definitions = by_root_.at(write.path.root).definitions;
+    const auto found = definitions.find(write.path.resource());
+    return found == definitions.end() ? nullptr : &found->second;
   }
 
   /// The keys of its namespace and its definition.
   std::vector<std::string> parents_of(const PlannedWrite& write) const {
     std::vector<std::string> keys;
     if (!write.is_kubernetes()) return keys;
-    const auto name = namespace_of(write.entry.key);
-    if (!name.empty() && !namespaces_.empty()) keys.push_back(namespaces_ + std::string(name));
+    const auto& namespaces = by_root_.at(write.path.root).namespaces;
+    const auto name = write.path.name_space;
+    if (!name.empty() && !namespaces.empty()) keys.push_back(namespaces + std::string(name));
     if (const auto* const definition = definition_of(write)) keys.emplace_back(definition->key);
     return keys;
   }
 
-  std::string volume_key(const std::string& name) const { return volumes_ + name; }
+  std::string volume_key(const ObjectPath& claim, const std::string& name) const {
+    return by_root_.at(claim.root).volumes + name;
+  }
 
  private:
-  std::string namespaces_;  ///< their prefix; empty: another etcd has them
-  std::string volumes_;
-  std::map<std::string_view, Candidate> definitions_;  ///< by resource
+  struct OfRoot {
+    std::string namespaces;  ///< their prefix; empty: another etcd has them
+    std::string volumes;
+    std::map<std::string_view, Candidate> definitions;  ///< by resource
+  };
+
+  std::map<std::string_view, OfRoot> by_root_;
 };
 
 std::set<std::string_view> planned_keys(const UndeletePlan& plan) {
@@ -159,7 +256,7 @@ std::set<std::string_view> planned_keys(const UndeletePlan& plan) {
 
 // Without its definition, a custom resource cannot be read.
 Task<Result<void>> add_definitions(CommandContext& context, const RelatedObjects& related,
-                                   UndeletePlan& plan) {
+                                   const KubernetesRoots& roots, UndeletePlan& plan) {
   auto known = planned_keys(plan);
   for (const auto& each : plan.left_out) known.insert(each.key);
   std::vector<const Candidate*> needed;
@@ -170,7 +267,7 @@ Task<Result<void>> add_definitions(CommandContext& context, const RelatedObjects
   for (const auto* const definition : needed) {
     const auto live = co_await read_live_object(context, std::string(definition->key));
     if (!live) co_return live.error();
-    if (!*live) plan.add(*definition);
+    if (!*live) plan.add(*definition, roots);
   }
   co_return Result<void>{};
 }
@@ -180,8 +277,8 @@ Task<Result<std::string>> obstacle_of_parent(CommandContext& context, std::strin
   const auto live = co_await read_live_object(context, key);
   if (!live) co_return live.error();
   if (*live && !(*live)->is_terminating) co_return std::string();
-  const auto prefix = kubernetes_prefix(key);
-  const bool is_namespace = kubernetes_resource(prefix) == "namespaces";
+  const auto prefix = key.substr(0, key.rfind('/') + 1);
+  const bool is_namespace = prefix.ends_with("/namespaces/");
   const auto name = fmt::format("The {} {}", is_namespace ? "namespace" : "definition",
                                 go_quoted(std::string_view(key).substr(prefix.size())));
   if (!*live) co_return name + " does not exist: undelete it first";
@@ -189,37 +286,33 @@ Task<Result<std::string>> obstacle_of_parent(CommandContext& context, std::strin
       " is terminating, so Kubernetes would delete the objects again: wait until it is gone";
 }
 
-// Returns the parents that exist in the cluster.
-Task<Result<std::vector<std::string>>> block_orphans(CommandContext& context,
-                                                     const RelatedObjects& related,
-                                                     UndeletePlan& plan) {
+Task<Result<void>> block_orphans(CommandContext& context, const RelatedObjects& related,
+                                 UndeletePlan& plan) {
   const auto planned = planned_keys(plan);
   std::map<std::string, std::string> obstacles;
   for (const auto& write : plan.writes) {
     for (auto& key : related.parents_of(write))
       if (!planned.contains(key)) obstacles.try_emplace(std::move(key));
   }
-  std::vector<std::string> parents;
   for (auto& [key, reason] : obstacles) {
     auto obstacle = co_await obstacle_of_parent(context, key);
     if (!obstacle) co_return obstacle.error();
     reason = *std::move(obstacle);
-    if (reason.empty()) parents.push_back(key);
   }
   plan.block([&](const PlannedWrite& write) {
     for (const auto& key : related.parents_of(write))
       if (!obstacles[key].empty()) return obstacles[key];
     return std::string();
   });
-  co_return parents;
+  co_return Result<void>{};
 }
 
 Task<Result<void>> note_lost_volumes(CommandContext& context, const RelatedObjects& related,
                                      UndeletePlan& plan) {
   const auto planned = planned_keys(plan);
-  for (const auto& [entry, claim] : plan.writes) {
+  for (const auto& [entry, claim, path] : plan.writes) {
     if (!claim || claim->volume.empty()) continue;
-    const auto key = related.volume_key(claim->volume);
+    const auto key = related.volume_key(path, claim->volume);
     if (planned.contains(key)) continue;
     const auto live = co_await read_live_object(context, key);
     if (!live) co_return live.error();
@@ -233,29 +326,47 @@ Task<Result<void>> note_lost_volumes(CommandContext& context, const RelatedObjec
   co_return Result<void>{};
 }
 
-Task<Result<void>> check_objects(CommandContext& context, const RelatedObjects& related,
-                                 CheckedPlan& checked) {
-  auto done = co_await add_definitions(context, related, checked.plan);
-  if (done) done = co_await block_unknown_encryptions(context, checked.plan);
-  if (!done) co_return done;
-  auto parents = co_await block_orphans(context, related, checked.plan);
-  if (!parents) co_return parents.error();
-  checked.parents = *std::move(parents);
-  co_return co_await note_lost_volumes(context, related, checked.plan);
+Task<Result<void>> check_objects(CommandContext& context, const KeyHistory& history,
+                                 const Selection& selection, UndeletePlan& plan) {
+  const auto related = RelatedObjects::find(history, selection.revision, plan);
+  if (!related) co_return related.error();
+  auto done = co_await add_definitions(context, *related, selection.roots, plan);
+  if (done) done = co_await block_unknown_encryptions(context, plan);
+  if (done) done = co_await block_orphans(context, *related, plan);
+  std::set<std::string> services;
+  for (const auto& write : plan.writes) {
+    if (write.is_kubernetes() && write.path.resource() == "services")
+      services.emplace(write.path.prefix);
+  }
+  for (const auto& prefix : services)
+    if (done) done = co_await block_taken_allocations(context, prefix, plan);
+  if (done) done = co_await note_lost_volumes(context, *related, plan);
+  co_return done;
+}
+
+// Some releases of etcd tell only root the status or the member list, but /metrics needs no login.
+Task<Result<etcd::ClusterState>> read_database_sizes(CommandContext& context) {
+  auto state = co_await etcd::read_cluster_state(context);
+  if (!state && state.error().code != ErrorCode::kPermissionDenied) co_return state;
+  if (!state || state->voters_up() == 0) {
+    state = etcd::ClusterState();
+    for (const auto& endpoint : context.endpoints()) {
+      const auto url = endpoint.url();
+      const auto size =
+          co_await read_member_metric(context, url, "etcd_mvcc_db_total_size_in_bytes");
+      state->members.push_back({.name = url,
+                                .up = size.has_value(),
+                                .endpoint = url,
+                                .db_size = static_cast<std::int64_t>(size.value_or(0))});
+    }
+  }
+  co_await read_missing_quotas(context, *state);
+  co_return state;
 }
 
 }  // namespace
 
-Task<Result<void>> check_parents(CommandContext& context, const std::vector<std::string>& parents) {
-  for (const auto& key : parents) {
-    auto obstacle = co_await obstacle_of_parent(context, key);
-    if (!obstacle) co_return obstacle.error();
-    if (!obstacle->empty()) co_return Error{ErrorCode::kFailedPrecondition, *std::move(obstacle)};
-  }
-  co_return Result<void>{};
-}
-
-Task<Result<CheckedPlan>> plan_undelete(CommandContext& context, const etcd::KeyLog& log,
+Task<Result<CheckedPlan>> plan_undelete(CommandContext& context, const KeyHistory& history,
                                         const Selection& selection) {
   if (!selection.namespace_key.empty()) {
     const auto live = co_await read_live_object(context, selection.namespace_key);
@@ -266,15 +377,25 @@ Task<Result<CheckedPlan>> plan_undelete(CommandContext& context, const etcd::Key
                       "again: wait until it is gone"};
     }
   }
-  CheckedPlan checked{.plan = {.existing = selection.recreated, .notes = selection.notes}};
-  auto done = co_await add_missing_keys(context, selection.keys, checked.plan);
-  if (done && checked.plan.has_kubernetes_objects()) {
-    const auto related = RelatedObjects::find(log, selection.revision);
-    if (!related) co_return related.error();
-    done = co_await check_objects(context, *related, checked);
-  }
+  CheckedPlan checked{.plan = {.notes = selection.notes}};
+  auto& plan = checked.plan;
+  auto done = co_await compare_selection(context, history, selection, plan);
+  if (done && plan.has_kubernetes_objects())
+    done = co_await check_objects(context, history, selection, plan);
   if (!done) co_return done.error();
-  checked.plan.finish();
+  plan.finish();
+  if (plan.writes.empty()) co_return checked;
+  auto state = co_await read_database_sizes(context);
+  if (!state) co_return state.error();
+  checked.state = *std::move(state);
+  checked.room = judge_room(checked.state, database_growth(plan.writes));
+  plan.notes.insert(plan.notes.end(), checked.room.unknown.begin(), checked.room.unknown.end());
+  if (checked.room.shortage.empty()) co_return checked;
+  etcd::Kv kv(context.cluster());
+  etcd::GetOptions any{.range = etcd::KeyRange::one(std::string(plan.writes[0].entry.key))};
+  const auto now = co_await kv.get(std::move(any), context.deadline());
+  if (!now) co_return now.error();
+  checked.revision = now->header().revision();
   co_return checked;
 }
 

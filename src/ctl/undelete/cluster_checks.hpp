@@ -2,27 +2,23 @@
 // cluster. Only reads.
 #pragma once
 
-#include <string>
-#include <vector>
-
 #include "ctl/context/command_context.hpp"
-#include "ctl/undelete/undelete_plan.hpp"
+#include "ctl/undelete/database_room.hpp"
 
 namespace etcdmon::ctl {
 
 struct CheckedPlan {
   UndeletePlan plan{};
-  /// The keys of the namespaces and definitions in the cluster that the writes rely on.
-  std::vector<std::string> parents{};
+  etcd::ClusterState state{};  ///< empty if there is nothing to write
+  DatabaseRoom room{};
+  std::int64_t revision = 0;  ///< of the cluster, if it lacks room
 };
 
-/// Cost: the names of the selected keys; one request for each namespace, definition and volume;
-/// for each resource its values, until one is encrypted like those to write.
+/// Cost: the names of the selected keys, and the values in the range of those that exist; one
+/// request for each namespace, definition and volume; for each resource its values, until one is
+/// encrypted like those to write; all Services, if one is written; the status of each member.
 /// Errors: kFailedPrecondition: the selected namespace is terminating; those of Kv.
-Task<Result<CheckedPlan>> plan_undelete(CommandContext& context, const etcd::KeyLog& log,
+Task<Result<CheckedPlan>> plan_undelete(CommandContext& context, const KeyHistory& history,
                                         const Selection& selection);
-
-/// Errors: kFailedPrecondition: one of them was deleted, or is terminating; those of Kv.
-Task<Result<void>> check_parents(CommandContext& context, const std::vector<std::string>& parents);
 
 }  // namespace etcdmon::ctl

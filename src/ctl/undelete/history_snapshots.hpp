@@ -2,46 +2,44 @@
 // a cluster from the next compaction.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
+#include <functional>
+#include <set>
 #include <string>
-#include <utility>
+#include <vector>
 
 #include "ctl/context/command_context.hpp"
-#include "ctl/files/database_file.hpp"
+#include "ctl/undelete/key_history.hpp"
 
 namespace etcdmon::ctl {
 
-/// The snapshots of one job: a cluster, and what to undelete. One of them is kept until the job is
-/// finished, however a run ends. Those of abandoned jobs are deleted after a week.
+/// The saved snapshots of one cluster. A file that cannot be used is named on standard error.
 class HistorySnapshots {
  public:
-  /// Saves a new snapshot in `directory`, which is created if necessary.
+  /// Those in --snapshot-dir. Deletes the expired snapshots of all clusters.
+  HistorySnapshots(const FlagValues& flags, std::uint64_t cluster_id);
+
+  /// Adds a snapshot that reaches at least `revision`, and returns the history that ends with it.
   /// Errors: those of save_snapshot() and open_database().
-  static Task<Result<HistorySnapshots>> save(CommandContext& context,
-                                             std::filesystem::path directory, std::string job);
+  Task<Result<KeyHistory>> save(CommandContext& context, std::int64_t revision) const;
+  /// The history that ends with the newest snapshot that `fits` the cluster. It may have no parts.
+  KeyHistory read(const std::function<bool(const etcd::KeyLog&)>& fits) const;
 
-  const SharedDatabase& fresh() const { return fresh_; }
-  /// That of an unfinished run, if it has history that fresh() lacks; else null.
-  const SharedDatabase& earlier() const { return earlier_; }
-
-  /// Keeps fresh() or earlier() at path(). If that replaces earlier(), it returns where that is
-  /// now.
-  Result<std::string> keep(const SharedDatabase& file) const;
-  /// Whether a run began to write keys, and did not reach the last one.
-  bool is_half_written() const;
-  void set_half_written(bool is_half) const;
-  /// The job is finished.
-  void remove() const;
-  std::string path() const { return stem_ + ".db"; }
+  /// Deletes snapshots above the size limit, except for the `needed` paths and the last file. The
+  /// `fresh` one goes first, since the cluster still has its history; then the oldest ones.
+  void limit_size(const KeyHistory::Part& fresh, const std::set<std::string>& needed) const;
+  /// Says where the snapshots are and for how long, if there are any.
+  void print_location() const;
+  /// Oldest first.
+  std::vector<std::string> paths() const;
 
  private:
-  explicit HistorySnapshots(std::string stem) : stem_(std::move(stem)) {}
-  std::string fresh_path() const { return stem_ + ".new"; }
-  std::string marker_path() const { return stem_ + ".writing"; }
-
-  std::string stem_;
-  SharedDatabase fresh_;
-  SharedDatabase earlier_;
+  std::filesystem::path directory_;  ///< empty: the user has no home
+  std::string name_prefix_;
 };
+
+/// Adds what a snapshot needs, and what to do without one.
+Error snapshot_failure(const Error& error);
 
 }  // namespace etcdmon::ctl

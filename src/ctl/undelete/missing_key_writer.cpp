@@ -60,7 +60,7 @@ void settle_entries(const wire::TxnResponse& reply, PendingEntries& pending, Wri
     } else if (found.empty()) {
       missing.push_back(entry);
     } else {
-      result.existing.push_back(entry->key);
+      result.existing.push_back(*entry);
     }
   }
   pending.insert(pending.begin(), missing.begin(), missing.end());

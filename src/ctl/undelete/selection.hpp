@@ -1,4 +1,4 @@
-// ctl/undelete/selection.hpp: finds the keys that `undelete` may bring back in a file.
+// ctl/undelete/selection.hpp: finds the keys that `undelete` may bring back in a history.
 #pragma once
 
 #include <cstdint>
@@ -8,14 +8,14 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "etcd/key_log.hpp"
+#include "ctl/undelete/kubernetes_roots.hpp"
 
 namespace etcdmon::ctl {
 
 /// What the user asked for.
 struct UndeleteTarget {
   enum class Match : std::uint8_t {
-    kAny,  ///< "namespace/NAME", else the key if the file has it, else a prefix
+    kAny,  ///< the first that exists: "namespace/NAME", a key, a prefix, "RESOURCE/NAME"
     kKey,
     kPrefix,
   };
@@ -28,32 +28,33 @@ struct UndeleteTarget {
   bool from_history = false;
 };
 
-/// A key since it was last created.
+/// A key from one creation to its deletion.
 struct Candidate {
   std::string_view key{};
   std::vector<etcd::KeyEntry> versions{};  ///< oldest first; empty: they were compacted
   std::int64_t deleted_at = 0;             ///< 0: it exists at the selected revision
-  bool was_recreated = false;
+  bool was_recreated = false;              ///< it exists again, so it is compared and never written
+
+  /// The last version from before Kubernetes began to delete it; nullptr: none.
+  const etcd::KeyEntry* last_intact_version() const;
 };
 
-/// Lifetime: has views of the file's bytes.
+/// Lifetime: has views of the files' bytes.
 struct Selection {
-  std::vector<Candidate> keys{};   ///< sorted
-  std::int64_t revision = 0;       ///< at which they existed; 0: each one's last version
-  std::int64_t last_deletion = 0;  ///< the revision at which the newest deletion began; 0: none
-  std::size_t recreated = 0;       ///< other keys that were deleted, and exist again in the file
-  std::string namespace_key{};     ///< if the target is a namespace
+  std::vector<Candidate> keys{};  ///< sorted
+  std::int64_t revision = 0;      ///< at which they existed; 0: each one's last version
+  std::string namespace_key{};    ///< if the target is a namespace
+  KubernetesRoots roots{};
   std::vector<std::string> notes{};
 };
 
-/// Errors: kOutOfRange: the revision was compacted; kFailedPrecondition: the user must name one.
-Result<Selection> select_keys(const etcd::KeyLog& log, const UndeleteTarget& target);
+/// Errors: kOutOfRange: the revision was compacted; kFailedPrecondition: the user must name a
+///         revision, or a key.
+Result<Selection> select_keys(const KeyHistory& history, UndeleteTarget target);
 
-/// The keys in `range` that have entries up to `revision`, sorted; 0: the newest revision.
-Result<std::vector<Candidate>> candidates_in(const etcd::KeyLog& log, const etcd::KeyRange& range,
+/// The keys in `range` that have entries up to `revision`, each since its last creation, sorted; 0:
+/// the newest revision.
+Result<std::vector<Candidate>> candidates_in(const KeyHistory& history, const etcd::KeyRange& range,
                                              std::int64_t revision);
-
-/// The prefix under which the file has objects of a resource, also deleted ones. Empty: none.
-Result<std::string> resource_prefix_in(const etcd::KeyLog& log, std::string_view resource);
 
 }  // namespace etcdmon::ctl

@@ -16,16 +16,21 @@ struct StoredObject {
   bool runs_pods = false;             ///< a pod, or an object with a template for pods
   std::string volume{};               ///< of a PersistentVolumeClaim: the name of its volume
   std::string claim{};                ///< of a PersistentVolume: the uid of its claim
+  /// Of a Service, what no other one may have: "cluster IP 10.96.0.10", "node port 30080".
+  std::vector<std::string> allocations{};
 };
 
 /// nullopt: not a Kubernetes object, or encrypted.
 std::optional<StoredObject> read_object(std::string_view value);
 
-/// The provider and key with which an API server encrypted a value: "aescbc:v1:key1". Empty: the
-/// value is not encrypted.
-std::string_view encryption_of(std::string_view value);
+bool is_terminating_object(std::string_view value);
 
-/// "shop" for "/registry/pods/shop/web". Empty: not the key of an object in a namespace.
-std::string_view namespace_of(std::string_view key);
+/// Whether the value begins like Kubernetes' protobuf or encryption, even if it is damaged.
+bool has_kubernetes_mark(std::string_view value);
+bool is_cbor(std::string_view value);
+
+/// The provider and key with which an API server encrypted a value: "aescbc:v1:key1", or
+/// "kms:v2:vault:KEY_ID". Empty: the value is not encrypted, or its key ID is damaged.
+std::string encryption_of(std::string_view value);
 
 }  // namespace etcdmon::ctl

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "base/key_prefix.hpp"
+#include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "ctl/text/go_text.hpp"
 
@@ -31,7 +31,7 @@ constexpr int kUnknownOwnerLevel = kEncryptedLevel + 1;
 
 int level_of_kind(const PlannedWrite& write) {
   const bool is_encrypted = !encryption_of(write.entry.value).empty();
-  const auto resource = kubernetes_resource(kubernetes_prefix(write.entry.key));
+  const auto resource = write.path.resource();
   const auto kind = write.object ? write.object->kind : std::string();
   if (kind == "Namespace" || resource == "namespaces") return kNamespaceLevel;
   if (kind == "CustomResourceDefinition" || resource == "customresourcedefinitions")
@@ -71,9 +71,36 @@ void append_limited(std::vector<std::string>& lines, std::size_t count, std::siz
     lines.push_back(fmt::format("  and {} more; --dry-run lists all", count - max_keys));
 }
 
+// Why the checks for Kubernetes objects cannot be applied; nullptr: they can, or it is not one.
+const char* why_unchecked(const PlannedWrite& write) {
+  const auto value = write.entry.value;
+  const bool is_marked = has_kubernetes_mark(value);
+  if (write.path.prefix.empty()) {
+    if (!is_marked) return nullptr;
+    return "The value is a Kubernetes object, but it cannot be checked: its key is not below the "
+           "--etcd-prefix of a known API server";
+  }
+  if (write.object || !encryption_of(value).empty()) return nullptr;
+  if (is_cbor(value))
+    return "The Kubernetes object is stored as CBOR, which undelete cannot check. Create it again "
+           "with kubectl";
+  if (!is_marked && !write.path.has_api_server) return nullptr;
+  return "The key belongs to Kubernetes, but its value is damaged or has an unknown format";
+}
+
 }  // namespace
 
-void UndeletePlan::add(const Candidate& candidate) {
+DifferentKey DifferentKey::of(const etcd::KeyEntry& old, const KeyHistory& history) {
+  const auto& part = history.part_of(old);
+  const auto revision = std::max(old.revision, part.file->log.compact_revision());
+  return {old.key, revision,
+          fmt::format("etcd-monitor ctl {} --file={} --rev={} {}{}{}",
+                      read_object(old.value) ? "decode" : "get", shell_word(part.path), revision,
+                      old.key.find("/secrets/") != std::string_view::npos ? "--show-secrets " : "",
+                      old.key.starts_with('-') ? "-- " : "", shell_word(old.key))};
+}
+
+void UndeletePlan::add(const Candidate& candidate, const KubernetesRoots& roots) {
   using Kind = LeftOutKey::Kind;
   const auto leave_out = [&](Kind kind, const char* reason) {
     left_out.push_back({candidate.key, kind, reason});
@@ -83,21 +110,24 @@ void UndeletePlan::add(const Candidate& candidate) {
     return leave_out(Kind::kLost, "The value was compacted; specify an earlier backup with --file");
   if (versions.back().lease != 0)
     return leave_out(Kind::kIntended, "The key had a lease, and would never expire without it");
-  auto version = versions.rbegin();
+  const auto* version = &versions.back();
   auto object = read_object(version->value);
   if (object && object->kind == "Pod" && !object->owners.empty())
     return leave_out(Kind::kIntended, "The pod has an owner, which creates a new one");
   if (object && object->is_terminating && candidate.deleted_at == 0)
     return leave_out(Kind::kIntended, "The object was already being deleted at that revision");
-  while (object && object->is_terminating) {
-    if (++version == versions.rend()) {
+  if (object && object->is_terminating) {
+    version = candidate.last_intact_version();
+    if (version == nullptr) {
       return leave_out(Kind::kLost,
                        "The versions from before the deletion were compacted; specify an earlier "
                        "backup with --file");
     }
     object = read_object(version->value);
   }
-  writes.push_back({*version, std::move(object)});
+  PlannedWrite write{*version, std::move(object), roots.path_of(candidate.key)};
+  if (const auto* const reason = why_unchecked(write)) return leave_out(Kind::kLost, reason);
+  writes.push_back(std::move(write));
 }
 
 void UndeletePlan::block(const std::function<std::string(const PlannedWrite&)>& obstacle) {
@@ -167,6 +197,14 @@ std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys
   }
   if (plan.existing > 0)
     lines.push_back(fmt::format("Will not overwrite {} in the cluster.", key_count(plan.existing)));
+  if (!plan.different.empty()) {
+    lines.push_back(fmt::format("The value differs for {}. These commands print the old values:",
+                                key_count(plan.different.size())));
+    for (const auto& each : plan.different) lines.push_back("  " + each.command);
+    lines.emplace_back(
+        "To restore an old value, even an encrypted one, delete the key or object. Then undelete "
+        "the key with the same --file and --rev.");
+  }
   lines.insert(lines.end(), plan.notes.begin(), plan.notes.end());
   return lines;
 }

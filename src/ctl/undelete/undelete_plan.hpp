@@ -17,8 +17,9 @@ namespace etcdmon::ctl {
 struct PlannedWrite {
   etcd::KeyEntry entry{};
   std::optional<StoredObject> object{};
+  ObjectPath path{};
 
-  bool is_kubernetes() const { return object || !encryption_of(entry.value).empty(); }
+  bool is_kubernetes() const { return object || has_kubernetes_mark(entry.value); }
 };
 
 struct LeftOutKey {
@@ -33,15 +34,25 @@ struct LeftOutKey {
   std::string reason{};
 };
 
+/// A key that the cluster has with another value.
+struct DifferentKey {
+  std::string_view key{};
+  std::int64_t revision = 0;  ///< at which the source has the old value
+  std::string command{};      ///< prints the old value
+
+  static DifferentKey of(const etcd::KeyEntry& old, const KeyHistory& history);
+};
+
 /// Lifetime: has views of the file's bytes.
 struct UndeletePlan {
   std::vector<PlannedWrite> writes{};
   std::vector<LeftOutKey> left_out{};
-  std::size_t existing = 0;  ///< keys that the cluster has
+  std::size_t existing = 0;               ///< keys that the cluster has
+  std::vector<DifferentKey> different{};  ///< some of those
   std::vector<std::string> notes{};
 
   /// Plans a key that the cluster does not have.
-  void add(const Candidate& candidate);
+  void add(const Candidate& candidate, const KubernetesRoots& roots);
   /// Leaves out the writes for which `obstacle` returns a reason.
   void block(const std::function<std::string(const PlannedWrite&)>& obstacle);
   /// Orders the writes so that Kubernetes can act on each part before the next one is written, and
@@ -55,7 +66,7 @@ struct UndeletePlan {
 /// "1 key", "2 keys".
 std::string key_count(std::size_t keys);
 
-/// For people. Each list has at most `max_keys` keys.
+/// For people. Each list has at most `max_keys` keys, except for that of the different keys.
 std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys);
 
 }  // namespace etcdmon::ctl

@@ -1,0 +1,119 @@
+#include <gtest/gtest.h>
+
+#include "ctl/undelete/database_room.hpp"
+
+namespace etcdmon::ctl {
+namespace {
+
+KubernetesRoots roots_at(const std::vector<std::string>& names) {
+  KubernetesRoots roots;
+  for (const auto& name : names)
+    roots.learn(name + "namespaces/default", R"({"kind":"Namespace","metadata":{"uid":"1"}})");
+  return roots;
+}
+
+TEST(KubernetesRoots, SplitKeysBelowAnyRoot) {
+  auto roots = roots_at({"/registry/", "/registry/inner/", "/a/b/"});
+  roots.learn("/app/namespaces/default", "text");
+  roots.learn("/a/b/serviceaccounts/namespaces/default",
+              R"({"kind":"ServiceAccount","metadata":{"uid":"1"}})");
+  const struct {
+    std::string_view key, root, resource, name_space;
+  } cases[] = {
+      {"/registry/pods/shop/web", "", "pods", "shop"},
+      {"/openshift.io/routes/shop/web", "", "routes", "shop"},
+      {"/registry/inner/minions/a", "/registry/inner/", "nodes", ""},
+      {"/a/b/services/specs/shop/web", "/a/b/", "services", "shop"},
+      {"/a/b/serviceaccounts/shop/web", "/a/b/", "serviceaccounts", "shop"},
+      {"/a/b/example.com/widgets/shop/blue", "/a/b/", "widgets.example.com", "shop"},
+      {"/a/b/health", "", "", ""},
+      {"/app/pods/shop/web", "", "", ""},
+  };
+  for (const auto& each : cases) {
+    const auto path = roots.path_of(each.key);
+    EXPECT_EQ(path.root, each.root) << each.key;
+    EXPECT_EQ(path.resource(), each.resource) << each.key;
+    EXPECT_EQ(path.name_space, each.name_space) << each.key;
+  }
+}
+
+TEST(KubernetesRoots, NamesReferToAUsualRootOrTheOnlyOne) {
+  EXPECT_EQ(roots_at({"/a/", "/registry/"}).root_of_names().value(), "");
+  EXPECT_EQ(roots_at({"/a/"}).root_of_names().value(), "/a/");
+  EXPECT_FALSE(roots_at({"/a/", "/b/"}).root_of_names());
+}
+
+TEST(StoredObject, EncryptionIncludesTheKeyIdOfKms) {
+  const struct {
+    std::string_view value, encryption;
+  } cases[] = {
+      {"plain", ""},
+      {"k8s:enc:aescbc:v1:key1:x:y", "aescbc:v1:key1"},
+      {"k8s:enc:kms:v1:vault:xyz", "kms:v1:vault"},
+      {"k8s:enc:kms:v2:vault:\n\x03x:z\x12\x03one\x1a\x01x", "kms:v2:vault:one"},
+      {"k8s:enc:kms:v2:vault:\n\x03xyz\x12\x7fone", ""},
+      {"k8s:enc:kms:v2:vault:\n\x7fxyz", ""},
+      {"k8s:enc:kms:v2:vault", ""},
+  };
+  for (const auto& each : cases) EXPECT_EQ(encryption_of(each.value), each.encryption);
+}
+
+TEST(UndeletePlan, RefusesKubernetesValuesThatItCannotCheck) {
+  const struct {
+    std::string_view key, value;
+    bool is_written;
+  } cases[] = {
+      {"/tenant/example.com/widgets/shop/blue", "\xd9\xd9\xf7\xa0", false},
+      {"/registry/example.com/widgets/shop/blue", "\xd9\xd9\xf7\xa0", false},
+      {"/app/cbor", "\xd9\xd9\xf7\xa0", true},
+      {"/tenant/pods/shop/web", "a future format", false},
+      {"/tenant/secrets/shop/login", "k8s:enc:kms:v2:vault:damaged", false},
+      {"/tenant/ranges/serviceips", R"({"kind":"RangeAllocation"})", true},
+      {"/registry/pods/shop/web", std::string_view("k8s\0\xff", 5), false},
+      {"/registry/of/another/application", "10.0.0.1", true},
+      {"/unknown/secrets/shop/login", "k8s:enc:aescbc:v1:key1:x", false},
+      {"/calico/ippools/a", R"({"kind":"IPPool","metadata":{"uid":"1"}})", true},
+  };
+  for (const auto& each : cases) {
+    UndeletePlan plan;
+    plan.add({.key = each.key, .versions = {{.key = each.key, .value = each.value}}},
+             roots_at({"/tenant/"}));
+    EXPECT_EQ(plan.writes.size(), each.is_written ? 1U : 0U) << each.key;
+    EXPECT_EQ(plan.count(LeftOutKey::Kind::kLost), each.is_written ? 0U : 1U) << each.key;
+  }
+}
+
+TEST(DatabaseRoom, TheFullestMemberDecides) {
+  const struct {
+    const char* name;
+    std::int64_t size, quota, growth;
+    bool is_short, is_dangerous, is_unknown;
+  } cases[] = {
+      {"fits", 500, 1000, 400, false, false, false},
+      {"exceeds the quota", 610, 1000, 610, true, false, false},
+      {"leaves no reserve", 500, 1000, 490, true, false, false},
+      {"small write, nearly full", 980, 1000, 5, false, false, false},
+      {"no quota", 3'000'000'000, -1, 400, false, false, false},
+      {"unknown quota", 500, 0, 400, false, false, true},
+      {"unknown quota, above the default", 3'000'000'000, 0, 400, false, true, true},
+      {"down", 0, 0, 400, false, false, true},
+  };
+  for (const auto& each : cases) {
+    const etcd::MemberState empty{.up = true, .db_size = 1, .db_size_quota = 1000};
+    const etcd::MemberState member{
+        .up = each.size > 0, .db_size = each.size, .db_size_quota = each.quota};
+    const auto room = judge_room({.members = {empty, member, empty}}, each.growth);
+    EXPECT_EQ(!room.shortage.empty(), each.is_short) << each.name;
+    EXPECT_EQ(!room.danger.empty(), each.is_dangerous) << each.name;
+    EXPECT_EQ(!room.unknown.empty(), each.is_unknown) << each.name;
+  }
+}
+
+TEST(DatabaseRoom, AnAlarmMustBeDisarmedLast) {
+  const etcd::ClusterState state{.alarms = {{MemberId{1}, model::AlarmType::kNospace}}};
+  EXPECT_NE(judge_room(state, 1).shortage, "");
+  EXPECT_EQ(steps_to_make_room(state, "ctl", 7).at(3), "  ctl alarm disarm");
+}
+
+}  // namespace
+}  // namespace etcdmon::ctl
