@@ -476,6 +476,19 @@ class SavedHistory(CtlCase):
         self.ctl("undelete", "/k", f"--rev={revision}")
         self.assertEqual(self.contents(), {"/k": "saved"})
 
+    def test_a_deletion_after_a_gap_does_not_revive_an_outdated_value(self) -> None:
+        for terminates in (False, True):
+            with self.subTest(terminates=terminates):
+                self.clear()
+                self.put({WIDGET: stored("Widget", "widget", size=1)})
+                self.ctl("undelete", WIDGET, code=1)
+                self.put({WIDGET: stored("Widget", "widget", size=2)})
+                began = self.put({WIDGET: stored("Widget", "widget", terminating=True)}) if terminates else self.delete(WIDGET)
+                self.call("kv/compaction", revision=began, physical=True)
+                self.delete(WIDGET)
+                self.ctl("undelete", WIDGET, "--yes", code=1, says="were compacted")
+                self.assertEqual(self.contents(), {})
+
     def test_an_old_accident_does_not_hide_a_new_one(self) -> None:
         newer = {WIDGET: stored("Widget", "widget", size=2), WIDGET + "2": stored("Widget", "second")}
         for accident in (lambda: self.delete(*newer), self.delete_shop):

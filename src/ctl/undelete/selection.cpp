@@ -18,6 +18,12 @@ namespace {
 
 using KeyFilter = std::function<bool(std::string_view key)>;
 
+// Whether a gap hides an intact version between the two.
+bool is_outdated(const etcd::KeyEntry& known, const etcd::KeyEntry& next) {
+  return known.create_revision != next.create_revision ||
+         (next.version > known.version + 1 && !is_terminating_object(known.value));
+}
+
 struct KeyTrace {
   Candidate current{};
   Candidate previous{};  // up to the deletion before that; its key is empty if there is none
@@ -32,8 +38,7 @@ struct KeyTrace {
       return;
     }
     auto& versions = current.versions;
-    if (!versions.empty() && versions.back().create_revision != entry.create_revision)
-      versions.clear();
+    if (!versions.empty() && is_outdated(versions.back(), entry)) versions.clear();
     versions.push_back(entry);
   }
   bool exists() const { return current.deleted_at == 0 && last_seen == 0; }
@@ -52,6 +57,8 @@ Result<KeyTraces> trace_keys(const KeyHistory& history, const etcd::KeyRange& ra
     const auto done = part.file->log.visit(range, [&](const etcd::KeyEntry& entry) {
       if (entry.revision > last || (wanted && !wanted(entry.key))) return;
       auto& trace = traces[entry.key];
+      // A compaction can keep a deletion without the value before it.
+      if (trace.last_seen != 0 && entry.is_deletion && entry.revision > trace.last_seen + 1) return;
       trace.last_seen = 0;
       if (entry.revision > visited || trace.current.key.empty()) return trace.add(entry);
       // An older snapshot is not needed for a value that this one has too.
