@@ -78,7 +78,8 @@ DatabaseRoom judge_room(const etcd::ClusterState& state, std::int64_t growth) {
 
 std::vector<std::string> steps_to_make_room(const etcd::ClusterState& state, const std::string& ctl,
                                             std::int64_t revision) {
-  std::vector<std::string> lines{"To make room, run these commands and then repeat undelete:"};
+  std::vector<std::string> lines{
+      "To make room, run these with the root role, then repeat undelete:"};
   if (revision > 0) lines.push_back(fmt::format("  {} compaction {} --physical", ctl, revision));
   lines.push_back(fmt::format("  {} defrag --cluster", ctl));
   if (state.has_alarm(model::AlarmType::kNospace))
