@@ -21,6 +21,7 @@ faults        repairs during random faults
 explain       the diagnosis of real incidents
 on-call       the notifications of a week on real clusters, and of an upgrade during incidents
 undelete      `ctl undelete` of a namespace on real Kubernetes
+hosts         restores and rollbacks under real systemd and a real Docker engine
 simulation    the simulations, with many more seeds
 etcd-3.6      the tests that use real etcd, on 3.6
 etcd-3.7      the same on 3.7
@@ -133,6 +134,12 @@ run_part() {
       scripts/get-etcd-3.5.sh
       build_program
       /usr/bin/python3 -B tests/matrix/undelete_test.py "$program"
+      ;;
+    hosts)
+      scripts/install-deps.sh --package # for systemd
+      scripts/get-hosts.sh
+      build_program
+      tests/hosts/restore_test.py "$program"
       ;;
     simulation)
       TARGETS="unit_tests week_tests" ETCDMON_SEEDS=${ETCDMON_SEEDS:-200} scripts/test.sh release -L unit
