@@ -151,7 +151,8 @@ class Compose(RestoreCase):
 
     def test_removed_containers(self):
         self.operator.run("docker compose down")
-        self.restore()
+        # Without a running member, the distribution cannot be detected.
+        self.restore("--distribution=docker")
 
 
 if __name__ == "__main__":
