@@ -212,13 +212,13 @@ class Chart(unittest.TestCase):
             state = next(volume for volume in pod_of(objects)["volumes"] if volume["name"] == "state")
             self.assertEqual(state["persistentVolumeClaim"], {"claimName": one(objects, "PersistentVolumeClaim")["metadata"]["name"]}, name)
 
-    def test_backups_outlive_the_pod_and_the_release(self):
+    def test_backups_outlive_the_release_or_the_notes_warn(self):
         claim = one(self.cases["everything"], "PersistentVolumeClaim")
         self.assertEqual(claim["metadata"]["annotations"], {"helm.sh/resource-policy": "keep"})
         below_state = "config.backup.directory=/var/lib/etcd-monitor/backups"
         pair = "replicas=2,config.fleet.enabled=true"
         mounted = "extraVolumeMounts[0].name=b,extraVolumeMounts[0].mountPath=/var/lib/etcd-monitor/backups/,extraVolumes[0].name=b"
-        for values, is_accepted in {
+        for values, is_persistent in {
             below_state: True,
             f"{below_state},persistence.enabled=false": False,
             f"{below_state},persistence.enabled=false,persistence.existingClaim=a": True,
@@ -232,9 +232,9 @@ class Chart(unittest.TestCase):
             "extraArgs[0]=--backup-directory,extraArgs[1]=/var/lib/etcd-monitor/b": True,
             "extraEnv[0].name=ETCD_MONITOR_BACKUP_DIRECTORY,extraEnv[0].value=/tmp": False,
         }.items():
-            result = helm("template", "etcd-monitor", str(CHART), f"--set={values}")
-            self.assertEqual(result.returncode == 0, is_accepted, values + result.stderr)
-            self.assertEqual("would be deleted with the pod" in result.stderr, not is_accepted, values)
+            result = helm("install", "etcd-monitor", str(CHART), "--dry-run=client", f"--set={values}")
+            self.assertEqual(result.returncode, 0, values + result.stderr)
+            self.assertEqual("WARNING: BACKUPS WILL BE DELETED" in result.stdout.partition("\nNOTES:")[2], not is_persistent, values)
 
     def test_services_set_no_variables(self):
         """ETCD_MONITOR_API_PORT=tcp://… of a Service etcd-monitor-api is not a valid port."""

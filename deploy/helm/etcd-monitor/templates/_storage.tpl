@@ -20,8 +20,8 @@ emptyDir: {}
 {{- $directory -}}
 {{- end }}
 
-{{- /* Fails if backups would be deleted with the pod. */ -}}
-{{- define "etcd-monitor.checkBackupStorage" -}}
+{{- /* The directory for backups if it is not on a persistent volume, otherwise empty. */ -}}
+{{- define "etcd-monitor.ephemeralBackupDirectory" -}}
 {{- with $directory := include "etcd-monitor.backupDirectory" . -}}
 {{- $volumes := dict "state" (include "etcd-monitor.stateVolume" $ | fromYaml) -}}
 {{- range $.Values.extraVolumes }}{{ $_ := set $volumes .name . }}{{ end -}}
@@ -35,9 +35,6 @@ emptyDir: {}
 {{- $lasts = not (or (hasKey $volume "emptyDir") (hasKey $volume "ephemeral") (empty (omit $volume "name"))) -}}
 {{- end -}}
 {{- end -}}
-{{- if not $lasts -}}
-{{- $own := ternary "" "set persistence.enabled=true and use a directory under /var/lib/etcd-monitor, " (gt (int $.Values.replicas) 1) -}}
-{{- fail (printf "config.backup.directory: %s is not on a persistent volume, so the backups would be deleted with the pod. Use config.backup.s3, %sor mount a volume there with extraVolumes and extraVolumeMounts" $directory $own) -}}
-{{- end -}}
+{{- if not $lasts }}{{ $directory }}{{ end -}}
 {{- end -}}
 {{- end }}

@@ -13,7 +13,6 @@
 {{- fail "replicas: multiple monitors cannot share persistence.existingClaim. Their state is stored in PostgreSQL" }}
 {{- end }}
 {{- end }}
-{{- include "etcd-monitor.checkBackupStorage" . }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
