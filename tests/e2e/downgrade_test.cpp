@@ -187,16 +187,7 @@ TEST_P(NightlyDowngrade, TheReleaseReadsPostgresqlAndRedis) {
 }
 
 // The releases whose program scripts/get-released.sh can build.
-std::vector<std::string> buildable_versions() {
-  auto found = versions();
-  std::erase_if(found, [](const std::string& version) {
-    return !std::filesystem::exists(testing_folders::source() + "/tests/data/released/" + version +
-                                    "/commit.txt");
-  });
-  return found;
-}
-
-INSTANTIATE_TEST_SUITE_P(Releases, NightlyDowngrade, testing::ValuesIn(buildable_versions()),
+INSTANTIATE_TEST_SUITE_P(Releases, NightlyDowngrade, testing::ValuesIn(versions_with("commit.txt")),
                          VersionName());
 
 }  // namespace

@@ -74,6 +74,14 @@ std::vector<std::string> versions() {
   return found;
 }
 
+std::vector<std::string> versions_with(const std::string& file) {
+  auto found = versions();
+  std::erase_if(found, [&file](const std::string& version) {
+    return !std::filesystem::exists(folder() / version / file);
+  });
+  return found;
+}
+
 std::string VersionName::operator()(const testing::TestParamInfo<std::string>& version) const {
   auto name = "v" + version.param;
   std::ranges::replace_if(

@@ -15,6 +15,9 @@ namespace etcdmon::released {
 /// The folders in tests/data/released, named after their version: "0.1.0".
 std::vector<std::string> versions();
 
+/// The releases whose folder has this file.
+std::vector<std::string> versions_with(const std::string& file);
+
 /// "v0_1_0", as the name of a test parameter.
 struct VersionName {
   std::string operator()(const testing::TestParamInfo<std::string>& version) const;

@@ -49,6 +49,12 @@ std::string watching(const std::string& endpoint) {
   return "clusters: [{name: prod, endpoints: [\"" + endpoint + "\"]}]\n";
 }
 
+// The recorded incident ends within seconds if its rule is missing from the configuration.
+constexpr const char* kLoginAndRule = R"(api: {auth: {enabled: true}}
+alerts:
+  rules: [{alert: Down, expr: "etcdmon_member_up == 0", for: 0s, labels: {severity: critical}}]
+)";
+
 // Every metric that the release stored, as `history export` printed them: one answer in each line.
 nlohmann::json by_metric(const std::string& lines) {
   auto answers = nlohmann::json::object();
@@ -92,6 +98,13 @@ class ReleasedData : public ReleaseTest {
                               "--storage-directory=" + dir_.file("state")},
                     .environment = std::move(clock),
                     .curl = std::move(curl)});
+  }
+  Monitor start_on_files() const {
+    std::filesystem::create_directory(dir_.file("state"));
+    for (const auto* name : {"state.db", "history.db"})
+      std::filesystem::copy(path(std::string("state/") + name), dir_.file("state"));
+    return start(watching(unreachable_.address()) + kLoginAndRule, time_of("state"),
+                 {"-u", first_line("state/login.txt")});
   }
   static void expect_kept(const Monitor& monitor, const RecordedAnswer& answer) {
     EXPECT_THAT(lost_values(reworded(json(answer.file)), reworded(monitor.json(answer.path)),
@@ -137,11 +150,7 @@ class ReleasedData : public ReleaseTest {
 const std::set<std::string> kNamesOfMembers = {"member"};
 
 TEST_P(ReleasedData, FilesKeepEveryRecord) {
-  std::filesystem::create_directory(dir_.file("state"));
-  for (const auto* name : {"state.db", "history.db"})
-    std::filesystem::copy(path(std::string("state/") + name), dir_.file("state"));
-  const auto monitor = start(watching(unreachable_.address()) + "api: {auth: {enabled: true}}\n",
-                             time_of("state"), {"-u", first_line("state/login.txt")});
+  const auto monitor = start_on_files();
   std::vector<RecordedAnswer> answers = {
       // The texts and value of an alert are stored when its state changes, not with each
       // evaluation; alerts-history.json has them. A headline describes the running cluster.
@@ -179,6 +188,10 @@ TEST_P(ReleasedData, PostgresqlKeepsEveryRecord) {
                         metrics_path(json("postgres/metrics-history.json"))});
 }
 
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedData, testing::ValuesIn(versions()), VersionName());
+
+using ReleasedQueue = ReleasedData;
+
 // Alert names of the messages that a webhook received.
 std::multiset<std::string> received_by(const kit::FakeHttpServer& webhook) {
   std::multiset<std::string> rules;
@@ -190,7 +203,7 @@ std::multiset<std::string> received_by(const kit::FakeHttpServer& webhook) {
   return rules;
 }
 
-TEST_P(ReleasedData, RedisKeepsNotificationsAndSendsEachOnce) {
+TEST_P(ReleasedQueue, RedisKeepsNotificationsAndSendsEachOnce) {
   std::filesystem::copy(path("redis/queue.rdb"), dir_.path());
   const auto clock = time_of("postgres");
   kit::RedisServer redis(
@@ -222,7 +235,8 @@ TEST_P(ReleasedData, RedisKeepsNotificationsAndSendsEachOnce) {
       << "received: " << fmt::to_string(fmt::join(received(), ", "));
 }
 
-INSTANTIATE_TEST_SUITE_P(Releases, ReleasedData, testing::ValuesIn(versions()), VersionName());
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedQueue, testing::ValuesIn(versions_with("redis")),
+                         VersionName());
 
 // What is recorded from release 0.3.0 on.
 using ReleasedFleetAndBackups = ReleasedData;
@@ -231,9 +245,11 @@ TEST_P(ReleasedFleetAndBackups, ANewMonitorContinuesFromTheTablesOfAPair) {
   kit::PostgresServer database;
   database.start();
   database.load(kit::run_checked({"zcat", path("postgres/etcd_monitor.sql.gz").string()}));
+  const auto name =
+      has("postgres/fleet-name.txt") ? ", name: " + first_line("postgres/fleet-name.txt") : "";
   const auto monitor =
       start(watching(unreachable_.address()) + "storage: {type: postgres, postgres: {url: \"" +
-                database.url() + "\"}}\nfleet: {enabled: true}\napi: {auth: {enabled: true}}\n",
+                database.url() + "\"}}\nfleet: {enabled: true" + name + "}\n" + kLoginAndRule,
             time_of("postgres"), {"--oauth2-bearer", first_line("postgres/token.txt")});
   monitor.until([](const nlohmann::json& page) { return page.contains("silences"); }, 30s,
                 "the take-over", "/api/v1/silences");
@@ -257,15 +273,23 @@ TEST_P(ReleasedFleetAndBackups, ABackupIsListedVerifiedAndPlanned) {
               IsEmpty());
 }
 
-std::vector<std::string> versions_with_backups() {
-  auto all = versions();
-  std::erase_if(
-      all, [](const std::string& version) { return version == "0.1.0" || version == "0.2.0"; });
-  return all;
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedFleetAndBackups,
+                         testing::ValuesIn(versions_with("backups")), VersionName());
+
+using ReleasedLogin = ReleasedData;
+
+TEST_P(ReleasedLogin, ACommandUsesTheSavedServerAndToken) {
+  const auto monitor = start_on_files();
+  auto login = json("state/login.json");
+  login.at("server") = monitor.url();
+  const auto silences =
+      kit::run_checked({"env", "ETCD_MONITOR_LOGIN_FILE=" + dir_.write("login.json", login.dump()),
+                        kit::monitor_binary(), "alerts", "silence", "list", "-w=json"});
+  EXPECT_THAT(lost_values(json("state/silences.json"), nlohmann::json::parse(silences)), IsEmpty());
 }
 
-INSTANTIATE_TEST_SUITE_P(Releases, ReleasedFleetAndBackups,
-                         testing::ValuesIn(versions_with_backups()), VersionName());
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLogin,
+                         testing::ValuesIn(versions_with("state/login.json")), VersionName());
 
 }  // namespace
 }  // namespace etcdmon::released

@@ -91,7 +91,8 @@ INSTANTIATE_TEST_SUITE_P(
             "0.1.0",
             {{"d4a5ff1048084470", "P1"}, {"625f0d741d0bd909", "P1"}, {"62690d741d142d8e", "P1"}}},
         SavedIncidents{"0.2.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
-        SavedIncidents{"0.3.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}}));
+        SavedIncidents{"0.3.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
+        SavedIncidents{"0.4.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}}));
 
 // An alert that was sent to PagerDuty, as release 0.1.0 saved it.
 json saved_alert(const std::string& subject, WallTime at) {
