@@ -1,4 +1,4 @@
-# A tag such as v0.4.0 publishes the packages and archives of that version, if it passes the gate.
+# A tag such as v0.5.0 publishes the packages and archives of that version, if it passes the gate.
 name: Release
 on:
   push: {tags: ["v*"]}
