@@ -78,7 +78,7 @@ class Systemd(RestoreCase):
         for member in self.members:
             address = self.ADDRESSES[member.name]
             self.operator.connect(member, "lan", f"{address}/24")
-            member.write("/home/admin/.ssh/authorized_keys", key)
+            member.write("~admin/.ssh/authorized_keys", key)
             member.write("/etc/default/etcd", f"""
 ETCD_LISTEN_CLIENT_URLS="http://{address}:2379"
 ETCD_ADVERTISE_CLIENT_URLS="http://{address}:2379"
