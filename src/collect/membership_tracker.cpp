@@ -8,7 +8,7 @@ namespace etcdmon::collect {
 namespace {
 
 // How long another cluster must answer at the old addresses before it counts as the successor: if
-// most members are replaced, and if only some are, since the others may still return.
+// it has restored data or replaces most members, and otherwise, since the others may still return.
 constexpr std::chrono::seconds kMostReplaced{10};
 constexpr std::chrono::seconds kSomeReplaced{300};
 // The members of a restored cluster begin to answer within this time of each other.
@@ -54,11 +54,20 @@ void MembershipTracker::add_endpoints(const std::vector<std::string>& urls) {
   }
 }
 
+// A restore onto fewer hosts leaves endpoints at which the old cluster may return.
+bool MembershipTracker::was_left_out(const model::EndpointFacts& endpoint) const {
+  const auto led_to_member = [this](const model::EndpointFacts& each) {
+    return std::ranges::any_of(each.answered, [this](MemberId id) { return is_listed(id); });
+  };
+  return !led_to_member(endpoint) && std::ranges::any_of(endpoints_, led_to_member);
+}
+
 bool MembershipTracker::on_answer(const std::string& url, const model::StatusSample& sample) {
   const auto endpoint = std::ranges::find(endpoints_, url, &model::EndpointFacts::url);
-  if (endpoint != endpoints_.end() && sample.sent < std::exchange(in_doubt_until_, {}) &&
-      sample.cluster_id != facts_.cluster_id)
-    start_over();
+  if (endpoint != endpoints_.end() && sample.sent < in_doubt_until_ && !was_left_out(*endpoint)) {
+    in_doubt_until_ = {};
+    if (sample.cluster_id != facts_.cluster_id) start_over();
+  }
   new_answers_ |= std::exchange(is_remembered_, false);
   if (!facts_.cluster_id) facts_.cluster_id = sample.cluster_id;
   if (sample.cluster_id == facts_.cluster_id) {
@@ -173,12 +182,13 @@ std::optional<ClusterId> MembershipTracker::find_successor(
       endpoints_, [&](const auto& endpoint) { return endpoint.cluster_id == successor; });
   const bool has_same_id = successor == facts_.cluster_id;
   if (has_same_id && !most) return std::nullopt;
-  if (!has_same_id && has_restored_data(other_revision_, revision_) &&
-      ((most && configured) || now - *only_other_since_ < kMembersStart))
+  const bool is_restored = !has_same_id && has_restored_data(other_revision_, revision_);
+  if (is_restored && ((replaced > 0 && configured) || now - *only_other_since_ < kMembersStart))
     facts_.restored_as = successor;
   if (replaced == 0 || !configured) return std::nullopt;
   successor_since_ = since.value_or(now);
-  if (now - *successor_since_ < (most ? kMostReplaced : kSomeReplaced)) return std::nullopt;
+  if (now - *successor_since_ < (most || is_restored ? kMostReplaced : kSomeReplaced))
+    return std::nullopt;
   return successor;
 }
 

@@ -65,6 +65,7 @@ class MembershipTracker {
   const std::vector<model::EndpointFacts>& endpoints() const { return endpoints_; }
 
  private:
+  bool was_left_out(const model::EndpointFacts& endpoint) const;
   bool may_lead_elsewhere(const model::EndpointFacts& endpoint) const;
   std::vector<KnownEndpoint> known_endpoints() const;
 

@@ -150,7 +150,7 @@ TEST_F(MembershipTrackerTest, ASuccessorWithDataWasRestored) {
     bool is_restored;
     Duration after = 30s;
   } table[] = {{66, 6, 3, true},       {66, 1, 3, false},      {66, 1'000'000'006, 2, true},
-               {48'211, 600, 3, true}, {48'211, 12, 3, false}, {66, 6, 1, false},
+               {48'211, 600, 3, true}, {48'211, 12, 3, false}, {66, 6, 1, true},
                {66, 6, 1, true, 29s},  {66, 6, 0, true, 29s},  {66, 6, 0, false},
                {66, 1, 1, false, 0s}};
   for (const auto& [before, now, replaced, is_restored, after] : table) {
@@ -169,7 +169,25 @@ TEST_F(MembershipTrackerTest, ASuccessorWithDataWasRestored) {
   }
 }
 
-TEST_F(MembershipTrackerTest, ASuccessorThatReplacesSomeMembersMustDoSoForFiveMinutes) {
+TEST_F(MembershipTrackerTest, ARestoreOntoFewerHostsIsFollowedAfterTenSeconds) {
+  auto answer = status_of(9, kSuccessor);
+  answer.revision = 6;
+  tracker_.on_answer("a:2379", answer);
+  EXPECT_EQ(successor(1, kStart), std::nullopt);
+  EXPECT_EQ(successor(1, kStart + 10s), kSuccessor);
+}
+
+TEST(RememberedMembers, AreKeptIfAHostThatARestoreLeftOutAnswersFirst) {
+  MembershipTracker tracker({"a:2379", "b:2379"});
+  tracker.remember({.id = kSuccessor,
+                    .members = {entry_of(9)},
+                    .endpoints = {{"a:2379", {MemberId{9}}}, {"b:2379", {MemberId{2}}}}},
+                   kStart + 10s);
+  tracker.on_answer("b:2379", status_of(2));
+  EXPECT_EQ(tracker.facts().cluster_id, kSuccessor);
+}
+
+TEST_F(MembershipTrackerTest, AnEmptySuccessorThatReplacesSomeMembersMustDoSoForFiveMinutes) {
   tracker_.on_answer("a:2379", status_of(9, kSuccessor));
   EXPECT_EQ(successor(1, kStart), std::nullopt);
   EXPECT_EQ(successor(1, kStart + 299s), std::nullopt);

@@ -274,7 +274,8 @@ const std::vector<StepCase> kSteps = {
      "http://10.0.0.3:2379"},
     {"ClusterIdMismatch", "", s3_is_down,
      "Check which cluster responds there. If it is your member with an empty database, stop it "
-     "now. Otherwise, correct the address.\n"
+     "now. After a restore, stop the members that were left out of it. Otherwise, correct the "
+     "address.\n"
      "$ etcdctl --endpoints=http://10.0.0.9:2379 member list -w table\n"
      "(nothing)",
      "http://10.0.0.9:2379"},

@@ -43,7 +43,8 @@ Advice look_at_other_cluster(const AdviceCase& about) {
                     "formed its own cluster: stop it, move its data directory away, and start it "
                     "with `--initial-cluster-state=existing`. Otherwise, correct the address."
                   : "Check which cluster responds there. If it is your member with an empty "
-                    "database, stop it now. Otherwise, correct the address.",
+                    "database, stop it now. After a restore, stop the members that were left out "
+                    "of it. Otherwise, correct the address.",
       .host = etcdctl_host(about.access),
       .command = etcdctl(about.access, {url}) + " member list -w table",
       .touches = "nothing"};
