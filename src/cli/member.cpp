@@ -310,7 +310,7 @@ int execute(const MemberRequest& request, const membership::Goal& goal,
     if (step.kind != Step::Kind::kStart) return;
     report.start = membership::join_settings(*goal.joining, state, request.data_dir,
                                              request.run_by->listens_on_loopback);
-    note_progress(request, "\n" + start_text(report.start, *request.run_by));
+    note_progress(request, "\n" + start_text(report, *request.run_by));
     must_start = request.no_wait;
   };
   options.on_wait = [&](const std::string& why) { note_wait(request, why); };
@@ -418,7 +418,7 @@ int change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
   if (!report.plan.refusal.empty())
     return failed({ErrorCode::kFailedPrecondition, "refused: " + report.plan.refusal}, kUnhealthy);
   if (request.dry_run) {
-    if (!report.start.empty()) note_progress(request, start_text(report.start, *request.run_by));
+    if (!report.start.empty()) note_progress(request, start_text(report, *request.run_by));
     note_progress(request, "Nothing was changed (--dry-run).");
     return finish(request, report, kOk);
   }
@@ -449,8 +449,10 @@ int run_member(const std::vector<std::string>& arguments) {
   if (cluster == nullptr) return kUsage;
   request.data_dir = cluster->data_dir;
   request.run_by = &distribution::find(cluster->distribution);
-  MemberReport report{
-      .cluster = cluster->name, .operation = flags.arguments[0], .member = request.change.member};
+  MemberReport report{.cluster = cluster->name,
+                      .operation = flags.arguments[0],
+                      .member = request.change.member,
+                      .is_data_dir_known = is_data_dir_set(*cluster)};
   return change_cluster(request, *cluster, report);
 }
 

@@ -42,8 +42,10 @@ std::string plan_text(const MemberReport& report) {
   return text;
 }
 
-std::string start_text(const std::vector<membership::JoinSetting>& settings,
-                       const distribution::Distribution& run_by) {
+std::string start_text(const MemberReport& report, const distribution::Distribution& run_by) {
+  auto settings = report.start;
+  if (!report.is_data_dir_known)
+    std::erase_if(settings, [](const auto& setting) { return setting.flag == "data-dir"; });
   if (!run_by.join_settings.empty()) {
     auto flags = fmt::format("{}\n\n", run_by.join_settings);
     for (const auto& setting : settings)
@@ -51,7 +53,7 @@ std::string start_text(const std::vector<membership::JoinSetting>& settings,
     return flags;
   }
   std::string text =
-      "Run on the host of the new member, whose data directory must be empty:\n\n  etcd";
+      "Run on the host of the new member, whose data and WAL directories must be empty:\n\n  etcd";
   for (const auto& setting : settings)
     text += fmt::format(" \\\n    --{}={}", setting.flag, backup::shell_word(setting.value));
   text += "\n\nor set these environment variables:\n\n";
@@ -60,6 +62,11 @@ std::string start_text(const std::vector<membership::JoinSetting>& settings,
   const bool has_tls = std::ranges::any_of(settings, [](const membership::JoinSetting& setting) {
     return setting.value.starts_with("https://");
   });
+  if (!report.is_data_dir_known) {
+    text +=
+        "\nKeep the --data-dir or ETCD_DATA_DIR of the installation, or add one. Debian's package "
+        "uses /var/lib/etcd/default.\n";
+  }
   if (has_tls) text += "\nUse the same certificate settings as on the other members.\n";
   if (!run_by.rejoin.empty())
     text += fmt::format("\n{} adds members automatically, so prefer `member remove`. {}\n",
@@ -100,6 +107,7 @@ std::string to_json_text(const MemberReport& report) {
                  {"steps", steps},
                  {"refusal", text_or_null(report.plan.refusal)},
                  {"start", start_json(report.start)},
+                 {"data_dir_known", report.is_data_dir_known},
                  {"done", report.done},
                  {"error", text_or_null(report.error)}};
   return out.dump(2) + "\n";

@@ -15,6 +15,11 @@ namespace etcdmon::cli {
 const app::ClusterSettings* find_cluster(const app::Settings& settings, const std::string* name,
                                          std::string_view command);
 
+/// The default of `data_dir` is wrong for most packages, so it says nothing about an installation.
+inline bool is_data_dir_set(const app::ClusterSettings& cluster) {
+  return cluster.data_dir != app::ClusterSettings().data_dir;
+}
+
 /// The privileged user, if one is configured, else the usual one. No user: no login.
 etcd::Credentials root_login(const app::ClusterSettings& cluster);
 /// The cluster with that login as its only one: some releases of etcd give their status only to

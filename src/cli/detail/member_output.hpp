@@ -20,6 +20,7 @@ struct MemberReport {
   std::string quorum{};     ///< before the change; afterwards, after it
   membership::Plan plan{};
   std::vector<membership::JoinSetting> start{};  ///< of the new member; empty: none starts
+  bool is_data_dir_known = true;                 ///< false: that of `start` is only the default
   std::size_t steps_begun = 0;
   bool done = false;
   std::string error{};
@@ -28,8 +29,7 @@ struct MemberReport {
 /// The quorum now, and each step with the quorum after it.
 std::string plan_text(const MemberReport& report);
 /// The command that starts the new member, and the same as environment variables.
-std::string start_text(const std::vector<membership::JoinSetting>& settings,
-                       const distribution::Distribution& run_by);
+std::string start_text(const MemberReport& report, const distribution::Distribution& run_by);
 /// The command that adds `joining` after an interruption, with these flags of the interrupted one,
 /// but without passwords.
 std::string add_command(const membership::NewMember& joining,
