@@ -22,16 +22,28 @@ struct RancherNames {
   std::uint16_t join_port = 0;
 };
 
+// Rancher writes indented JSON.
 std::string has_server_in_files(const RancherNames& names) {
-  return fmt::format(R"(grep -qsE '^"?server"? *: *"?.?https' /etc/rancher/{0}/config.yaml )"
-                     "/etc/rancher/{0}/config.yaml.d/*.y*ml",
-                     names.program);
+  return fmt::format(
+      R"(grep -qsE '^([^#]*[{{,])?[[:space:]]*"?server"? *: *"?.?https' /etc/rancher/{0}/config.yaml )"
+      "/etc/rancher/{0}/config.yaml.d/*.y*ml",
+      names.program);
+}
+
+// Rancher's agent rewrites the configuration and restarts the service.
+std::string require_no_agent(const RancherNames& names) {
+  return require(
+      fmt::format("[ ! -e /etc/rancher/{}/config.yaml.d/50-rancher.yaml ] || ! systemctl is-active "
+                  "--quiet rancher-system-agent",
+                  names.program),
+      "Rancher manages this cluster, so restore a snapshot in Rancher's Cluster Management. If "
+      "Rancher is not available, run `systemctl stop rancher-system-agent` on every server first.");
 }
 
 // The reset is run by hand, so the flags and variables of the service do not apply to it.
 std::string require_no_server(const RancherNames& names) {
   return require("! " + has_server_in_files(names),
-                 fmt::format("Comment out `server:` in /etc/rancher/{}/config.yaml and "
+                 fmt::format("Remove `server:` from /etc/rancher/{}/config.yaml and "
                              "config.yaml.d until the restore has finished.",
                              names.program));
 }
@@ -56,8 +68,9 @@ PlanSteps rancher_steps(const PlanFacts& facts, const RancherNames& names) {
   const auto start = "systemctl start " + names.service;
   const auto database = fmt::format("/var/lib/rancher/{}/server/db", names.program);
   const auto checks = [&](const model::MemberEntry& member) {
-    if (member.name != first.front().name) return std::vector{require_server(facts, names)};
-    return std::vector{check_hash(facts, copy_of(facts)),
+    if (member.name != first.front().name)
+      return std::vector{require_no_agent(names), require_server(facts, names)};
+    return std::vector{require_no_agent(names), check_hash(facts, copy_of(facts)),
                        require_program(names.program, "its installer, or add it to PATH"),
                        require_no_server(names)};
   };
