@@ -1,1 +1,2 @@
-etcdmon_module(backup COLD FUZZED LIBS nlohmann_json::nlohmann_json ZLIB::ZLIB)
+include(inspect/scripts.cmake)
+etcdmon_module(backup COLD FUZZED GENERATED ${inspect_scripts} LIBS nlohmann_json::nlohmann_json ZLIB::ZLIB)

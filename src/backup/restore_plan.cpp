@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "backup/distribution/distribution.hpp"
+#include "backup/restored_members.hpp"
 #include "etcd/address_book.hpp"
 #include "model/etcd_release.hpp"
 #include "net/endpoint.hpp"
@@ -26,14 +27,6 @@ std::string assumed_release(const std::string& cluster_version) {
   return release->minor == 4 ? "3.4.27" : cluster_version;
 }
 
-std::string client_url_of(const model::MemberEntry& member) {
-  if (!member.client_urls.empty()) return member.client_urls.front();
-  auto endpoint = net::parse_endpoint(member.peer_urls.front());
-  if (!endpoint) return member.name;
-  endpoint->port = 2379;
-  return endpoint->url();
-}
-
 // The name of a Service is not the host of a member.
 std::vector<model::MemberEntry> without_shared_urls(std::vector<model::MemberEntry> members) {
   const etcd::AddressBook book(members);
@@ -47,7 +40,7 @@ std::vector<model::MemberEntry> without_shared_urls(std::vector<model::MemberEnt
   return members;
 }
 
-std::string check_flags(const CheckAccess& access, const std::vector<model::MemberEntry>& voters) {
+std::string check_flags(const CheckAccess& access, const RestoredMembers& members) {
   std::string command;
   const auto add = [&command](std::string_view flag, const std::string& value) {
     if (!value.empty()) command += fmt::format(" --{}={}", flag, shell_word(value));
@@ -57,9 +50,7 @@ std::string check_flags(const CheckAccess& access, const std::vector<model::Memb
     add("cluster", access.cluster);
     return command;
   }
-  std::vector<std::string> urls;
-  for (const auto& member : voters) urls.push_back(client_url_of(member));
-  add("endpoints", fmt::format("{}", fmt::join(urls, ",")));
+  add("endpoints", fmt::format("{}", fmt::join(members.client_urls(), ",")));
   add("cacert", access.tls.ca_file);
   add("cert", access.tls.cert_file);
   add("key", access.tls.key_file);
@@ -94,7 +85,7 @@ Result<const Distribution*> choose_distribution(const BackupRecord& backup,
       ErrorCode::kFailedPrecondition,
       is_main_etcd(backup) == false
           ? fmt::format("{} is from a separate Kubernetes etcd, for example for events, whose "
-                        "hosts may also run the main one. Set clusters[].data_dir, and specify how "
+                        "hosts may also run the main one. Specify how "
                         "it is run: --distribution=systemd or --distribution=kops",
                         backup.name)
           : fmt::format("{} is from Kubernetes, but does not show which distribution. Set "
@@ -161,6 +152,25 @@ Result<void> add_members(const std::vector<model::MemberEntry>& members, PlanFac
   return Error{ErrorCode::kInvalidArgument,
                "no voting member with a name and a peer URL is known; specify the members with "
                "--initial-cluster=NAME=PEER_URL,..."};
+}
+
+void compare_members(const BackupRecord& backup, const RestorePlanOptions& options,
+                     const Distribution& distribution, PlanFacts& facts, RestorePlan& plan) {
+  const RestoredMembers members(
+      without_shared_urls(options.old_members.empty() ? backup.members : options.old_members),
+      facts.voters);
+  facts.check_flags = check_flags(options.check, members);
+  if (auto warning = members.about_left_out(); !warning.empty())
+    plan.warnings.push_back(fmt::format("{} {}", warning, distribution.keep_stopped));
+  const auto endpoints = members.replace_endpoints(options.check.endpoints);
+  if (!options.check.endpoints.empty() && endpoints != options.check.endpoints) {
+    facts.new_endpoints = fmt::format("{}", fmt::join(endpoints, ","));
+    plan.warnings.push_back(
+        fmt::format("The restored cluster is expected at {}. Afterwards, update "
+                    "clusters[].endpoints and the cluster's clients.",
+                    facts.new_endpoints));
+  }
+  plan.notes.insert(plan.notes.end(), plan.warnings.begin(), plan.warnings.end());
 }
 
 }  // namespace
@@ -236,6 +246,7 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
       .bytes = backup.bytes,
       .has_checksum = options.has_checksum,
       .data_dir = options.data_dir,
+      .is_data_dir_set = options.is_data_dir_set,
       .etcd_version = options.etcd_version.empty() ? backup.etcd_version : options.etcd_version,
       .is_kubernetes = backup.has_kubernetes_keys,
       .is_main_etcd = is_main_etcd(backup),
@@ -249,7 +260,7 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
       .run_by = &distribution::find(distribution->name)};
   const auto& members = options.members.empty() ? backup.members : options.members;
   if (const auto added = add_members(members, facts); !added) return added.error();
-  facts.check_flags = check_flags(options.check, facts.voters);
+  compare_members(backup, options, *distribution, facts, plan);
   compare_releases(backup.etcd_version, facts.etcd_version, plan.notes);
   facts.is_release_known = !facts.etcd_version.empty() || !backup.cluster_version.empty();
   if (facts.etcd_version.empty()) {

@@ -13,25 +13,29 @@ namespace etcdmon::backup {
 
 /// How `etcd-monitor check` reaches the new cluster.
 struct CheckAccess {
-  std::string config_file{};  ///< empty: the flags below are used
-  std::string cluster{};      ///< its name, if the file has several
+  std::string config_file{};             ///< empty: the flags below are used
+  std::string cluster{};                 ///< its name, if the file has several
+  std::vector<std::string> endpoints{};  ///< in that file
   net::TlsOptions tls{};
   std::string user{};
   std::string password_file{};
 };
 
 struct RestorePlanOptions {
-  std::string snapshot{};    ///< path of the file on the machine that runs the first commands
-  std::string download{};    ///< command that creates this file; empty: it exists
-  bool is_copy = false;      ///< the file was made for this plan, which deletes it
-  bool has_checksum = true;  ///< false: the file is a member's member/snap/db
-  std::string data_dir{};    ///< of all members
+  std::string snapshot{};        ///< path of the file on the machine that runs the first commands
+  std::string download{};        ///< command that creates this file; empty: it exists
+  bool is_copy = false;          ///< the file was made for this plan, which deletes it
+  bool has_checksum = true;      ///< false: the file is a member's member/snap/db
+  std::string data_dir{};        ///< as configured; the installation is inspected too
+  bool is_data_dir_set = false;  ///< false: `data_dir` is only the default
   /// Added to the revision, so that clients with caches notice the restore. nullopt: enough to pass
   /// any earlier revision if the backup has Kubernetes' keys, else 0.
   std::optional<std::uint64_t> bump_revision{};
   std::int64_t last_revision = 0;  ///< the highest one that the cluster is known to have had
   WallTime now{};
   std::vector<model::MemberEntry> members{};  ///< of the new cluster; empty: those of the backup
+  /// Of the cluster that is replaced; empty: those of the backup.
+  std::vector<model::MemberEntry> old_members{};
   std::string etcd_version{};  ///< of the programs on the hosts; empty: that of the backup
   /// Its name. Empty: the addresses of the members or the keys of the backup show it.
   std::string distribution{};
@@ -75,10 +79,11 @@ struct PlanStep {
 };
 
 struct RestorePlan {
-  std::string distribution{};        ///< name of the way to run etcd: "kubeadm"
-  std::string documentation{};       ///< URL of the procedure that the plan follows
-  bool is_rehearsed = false;         ///< a test runs its commands
-  std::vector<std::string> notes{};  ///< to read before the first step
+  std::string distribution{};           ///< name of the way to run etcd: "kubeadm"
+  std::string documentation{};          ///< URL of the procedure that the plan follows
+  bool is_rehearsed = false;            ///< a test runs its commands
+  std::vector<std::string> notes{};     ///< to read before the first step
+  std::vector<std::string> warnings{};  ///< the notes that a script repeats before the switch
   std::vector<PlanStep> steps{};
   /// Returns to the old data from any point of `steps`. Empty: the distribution's procedure has no
   /// way back and needs a person's judgement, so it cannot run as a script.

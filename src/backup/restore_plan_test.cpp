@@ -38,11 +38,11 @@ RestorePlan plan_of(const BackupRecord& backup, RestorePlanOptions options = {})
   if (options.now == WallTime()) options.now = kPlanned;
   const auto plan = restore_plan(backup, options);
   EXPECT_TRUE(plan) << plan.error().message;
-  return plan.value_or(RestorePlan{.steps = std::vector<PlanStep>(7)});
+  return plan.value_or(RestorePlan{.steps = std::vector<PlanStep>(8)});
 }
 
 std::string restore_command_of(const RestorePlan& plan) {
-  for (const auto& line : plan.steps.at(1).commands.at(0).lines)
+  for (const auto& line : plan.steps.at(2).commands.at(0).lines)
     if (line.find(" snapshot restore ") != std::string::npos) return line;
   return {};
 }
@@ -60,53 +60,51 @@ TEST(RestorePlan, HasEveryCommandForEveryMember) {
   const auto plan = plan_of(three_members("3.5.16"), {.distribution = "systemd"});
   EXPECT_THAT(plan.notes, IsEmpty());
   const auto& steps = plan.steps;
-  ASSERT_EQ(steps.size(), 7U);
-  EXPECT_THAT(typed_lines(steps[0].commands[0]),
+  ASSERT_EQ(steps.size(), 8U);
+  EXPECT_THAT(typed_lines(steps[1].commands[0]),
               ElementsAre("scp /backups/prod-r7.db 10.0.0.1:/var/tmp/prod-r7.db",
                           "scp /backups/prod-r7.db 10.0.0.2:/var/tmp/prod-r7.db",
                           "scp /backups/prod-r7.db 10.0.0.3:/var/tmp/prod-r7.db"));
-  for (const auto step : {1U, 2U, 3U, 4U, 6U}) ASSERT_EQ(steps[step].commands.size(), 3U) << step;
-  EXPECT_EQ(steps[1].commands[1].member + " " + steps[1].commands[1].host, "infra2 10.0.0.2");
+  for (const auto step : {0U, 2U, 3U, 4U, 5U, 7U})
+    ASSERT_EQ(steps[step].commands.size(), 3U) << step;
+  EXPECT_EQ(steps[2].commands[1].member + " " + steps[2].commands[1].host, "infra2 10.0.0.2");
+  const std::string work = "/var/lib/etcd-restores/restored-20261222T100000Z/work/";
   EXPECT_THAT(
-      steps[1].commands[1].lines,
-      ElementsAre(
-          "echo 'ab12  /var/tmp/prod-r7.db' | sha256sum --check", HasSubstr("already used"),
-          HasSubstr("command -v etcdutl"),
-          "[ -d /var/lib/etcd ] || install -d -m 700 -o \"$(systemctl show --property=User --value "
-          "etcd | grep . || echo root)\" /var/lib/etcd",
-          HasSubstr("etcdutl version | grep -E ' version: 3[.](5|6)'"),
-          HasSubstr("command -v flock"),
-          "rm -rf /var/lib/etcd/restoring /var/lib/etcd/restored-20261222T100000Z",
-          HasSubstr("needs 128 MB of free space"),
-          "etcdutl snapshot restore /var/tmp/prod-r7.db --name=infra2 "
-          "--data-dir=/var/lib/etcd/restoring "
-          "--initial-cluster=infra1=https://10.0.0.1:2380,infra2=https://10.0.0.2:2380,"
-          "infra3=https://10.0.0.3:2380 "
-          "--initial-cluster-token=restored-20261222T100000Z "
-          "--initial-advertise-peer-urls=https://10.0.0.2:2380",
-          "chown -R --reference=/var/lib/etcd /var/lib/etcd/restoring",
-          "mv /var/lib/etcd/restoring /var/lib/etcd/restored-20261222T100000Z"));
-  const auto is_prepared = HasSubstr("[ -d /var/lib/etcd/restored-20261222T100000Z ] ||");
-  EXPECT_THAT(steps[2].commands[1].lines, ElementsAre(is_prepared, "systemctl stop etcd"));
-  EXPECT_THAT(
-      steps[3].commands[1].lines,
-      ElementsAre(
-          is_prepared, HasSubstr("flock -w 60 /var/lib/etcd/member/snap/db true"),
-          testing::EndsWith("|| mv -T /var/lib/etcd/member "
-                            "/var/lib/etcd/member.before-restored-20261222T100000Z"),
-          testing::EndsWith(
-              "|| mv -T /var/lib/etcd/restored-20261222T100000Z/member /var/lib/etcd/member")));
+      steps[2].commands[1].lines,
+      ElementsAre(HasSubstr("has not been inspected"),
+                  "echo 'ab12  /var/tmp/prod-r7.db' | sha256sum --check", HasSubstr("already used"),
+                  HasSubstr("command -v etcdutl"),
+                  HasSubstr("etcdutl version | grep -E ' version: 3[.](5|6)'"),
+                  HasSubstr("command -v flock"),
+                  fmt::format("rm -rf {0}restoring {0}restored-20261222T100000Z", work),
+                  HasSubstr("$wal.new-"), HasSubstr("needs 128 MB of free space"),
+                  "etcdutl snapshot restore /var/tmp/prod-r7.db --name=infra2 --data-dir=" + work +
+                      "restoring "
+                      "--initial-cluster=infra1=https://10.0.0.1:2380,infra2=https://10.0.0.2:2380,"
+                      "infra3=https://10.0.0.3:2380 "
+                      "--initial-cluster-token=restored-20261222T100000Z "
+                      "--initial-advertise-peer-urls=https://10.0.0.2:2380",
+                  HasSubstr("chown -R"), HasSubstr("$wal.new-"), HasSubstr("sync "),
+                  fmt::format("mv {0}restoring {0}restored-20261222T100000Z", work)));
+  const auto is_prepared = HasSubstr("[ -d " + work + "restored-20261222T100000Z ] ||");
+  EXPECT_THAT(steps[3].commands[1].lines,
+              ElementsAre(is_prepared, R"(systemctl stop "${ETCD_SERVICE:-etcd}")"));
   EXPECT_THAT(steps[4].commands[1].lines,
-              ElementsAre(HasSubstr("was not switched"), "systemctl start --no-block etcd"));
+              ElementsAre(is_prepared, HasSubstr("flock -w 60 "),
+                          testing::EndsWith("/data/member " + work +
+                                            "member.before-restored-20261222T100000Z"),
+                          HasSubstr("$wal.before-"), testing::EndsWith("/data/member")));
+  EXPECT_THAT(steps[5].commands[1].lines,
+              ElementsAre(HasSubstr("was not switched"), HasSubstr("systemctl start --no-block ")));
   EXPECT_THAT(
-      steps[5].commands[0].lines,
+      steps[6].commands[0].lines,
       ElementsAre(testing::StartsWith(
           "etcd-monitor check restore --endpoints=https://10.0.0.1:2379,https://10.0.0.2:2379,"
           "https://10.0.0.3:2379 --revision=7 --keys=3 --cluster-id=")));
-  EXPECT_THAT(
-      steps[6].commands[2].lines,
-      ElementsAre("rm -f /var/tmp/prod-r7.db",
-                  "rm -rf /var/lib/etcd/restoring /var/lib/etcd/restored-20261222T100000Z"));
+  EXPECT_THAT(steps[7].commands[2].lines,
+              ElementsAre("rm -f /var/tmp/prod-r7.db",
+                          fmt::format("rm -rf {0}restoring {0}restored-20261222T100000Z", work),
+                          HasSubstr("$wal.new-")));
 }
 
 TEST(RestorePlan, KeepsADownloadedBackupPrivateAndDeletesIt) {
@@ -121,7 +119,9 @@ TEST(RestorePlan, KeepsADownloadedBackupPrivateAndDeletesIt) {
         if (commands.member.empty())
           here.insert(here.end(), commands.lines.begin(), commands.lines.end());
     ASSERT_FALSE(here.empty());
-    EXPECT_EQ(here.front(), "(umask 077 && age --output /backups/prod-r7.db)");
+    std::erase_if(here,
+                  [](const auto& line) { return line.find("prod-r7.db") == std::string::npos; });
+    EXPECT_EQ(here.at(0), "(umask 077 && age --output /backups/prod-r7.db)");
     EXPECT_EQ(here.back(), "rm -f /backups/prod-r7.db") << distribution.name;
   }
 }
@@ -133,9 +133,38 @@ TEST(RestorePlan, RestoresTheMembersOfToday) {
   const auto plan = plan_of(three_members("3.5.16"), {.members = members});
   EXPECT_THAT(restore_command_of(plan), HasSubstr(" --initial-cluster=infra1=https://10.0.0.1:2380,"
                                                   "infra9=https://10.0.0.9:2380 "));
-  EXPECT_THAT(plan.steps[5].commands[0].lines[0],
+  EXPECT_THAT(plan.steps[6].commands[0].lines[0],
               HasSubstr(" --endpoints=https://10.0.0.1:2379,https://10.0.0.9:2379 "))
       << "the usual port, if the client URL is unknown";
+}
+
+TEST(RestorePlan, NamesTheHostsThatItLeavesOutAndChecksTheOthers) {
+  const struct {
+    std::string members;
+    std::string warning;    // empty: none
+    std::string endpoints;  // of the check; empty: the configured ones
+  } table[] = {
+      {"a=https://10.0.0.1:2380,b=https://10.0.0.2:2380,c=https://10.0.0.3:2380", "", ""},
+      {"infra1=https://10.0.0.1:2380,infra2=https://10.0.0.2:2380",
+       "out infra3 (10.0.0.3). If etcd runs there with the old data, its clients", ""},
+      {"infra1=https://10.0.0.1:2380", "infra2 (10.0.0.2) and infra3 (10.0.0.3)", "10.0.0.1:2379"},
+      {"infra3=https://10.0.0.3:2380", "a second cluster", "https://10.0.0.3:2379"},
+      {"infra1=http://10.0.9.1:2380", "infra1 (10.0.0.1), ", "https://10.0.9.1:2379"}};
+  for (const auto& [members, warning, endpoints] : table) {
+    SCOPED_TRACE(members);
+    const auto plan =
+        plan_of(three_members("3.5.16"),
+                {.members = parse_initial_cluster(members).value(),
+                 .check = {.config_file = "/c", .endpoints = {"10.0.0.1:2379", "10.0.0.2:2379"}}});
+    ASSERT_EQ(plan.warnings.empty(), warning.empty());
+    if (!warning.empty()) {
+      EXPECT_THAT(plan.warnings[0],
+                  AllOf(HasSubstr(warning), HasSubstr("systemctl disable --now")));
+    }
+    EXPECT_THAT(plan.steps[6].commands[0].lines[0],
+                HasSubstr("--keys=3" + (endpoints.empty() ? "" : " --new-endpoints=" + endpoints) +
+                          " --cluster-id="));
+  }
 }
 
 TEST(RestorePlan, ChecksTheClusterWithCertificatesAndLogin) {
@@ -154,7 +183,7 @@ TEST(RestorePlan, ChecksTheClusterWithCertificatesAndLogin) {
   auto backup = three_members("3.5.16");
   backup.members.resize(1);
   for (const auto& [access, flags] : table)
-    EXPECT_THAT(plan_of(backup, {.check = access}).steps[5].commands[0].lines[0],
+    EXPECT_THAT(plan_of(backup, {.check = access}).steps[6].commands[0].lines[0],
                 testing::StartsWith("etcd-monitor check restore " + flags + " --revision="));
 }
 
@@ -180,7 +209,7 @@ TEST(RestorePlan, RaisesTheRevisionForClientsWithCaches) {
     auto backup = three_members(version);
     backup.has_kubernetes_keys = kubernetes;
     const auto plan = plan_of(backup, {.bump_revision = bump, .distribution = "systemd"});
-    EXPECT_THAT(plan.steps[1].why, HasSubstr(why)) << version;
+    EXPECT_THAT(plan.steps[2].why, HasSubstr(why)) << version;
     const auto command = restore_command_of(plan);
     if (flag.empty()) {
       EXPECT_THAT(command, Not(HasSubstr("bump"))) << version;
@@ -242,8 +271,8 @@ TEST(RestorePlan, LeavesOutLearners) {
   auto backup = three_members("3.5.16");
   backup.members[2].learner = true;
   const auto plan = plan_of(backup);
-  EXPECT_EQ(plan.steps[1].commands.size(), 2U);
-  EXPECT_THAT(plan.steps[5].why, HasSubstr("infra3 was a learner: add it to the cluster again"));
+  EXPECT_EQ(plan.steps[2].commands.size(), 2U);
+  EXPECT_THAT(plan.steps[6].why, HasSubstr("infra3 was a learner: add it to the cluster again"));
 }
 
 TEST(RestorePlan, NeedsAMemberAndAKnownDistribution) {

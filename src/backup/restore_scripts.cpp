@@ -34,9 +34,11 @@ done
 say() {{ printf '%s\n' "$@"; }}
 fail() {{ say "$@" >&2; exit 1; }}
 begin() {{ step=$1; say '' "== $step"; }}
+quoted() {{ printf "'%s'" "$(printf %s "$1" | sed "s/'/'\\\\''/g")"; }}
+variables="ETCD_SERVICE=$(quoted "$ETCD_SERVICE") RESTORE_DATA_DIR=$(quoted "$RESTORE_DATA_DIR") RESTORE_WAL_DIR=$(quoted "$RESTORE_WAL_DIR")"
 # on_host HOST COMMAND: runs it as root, with this standard input.
 on_host() {{
-  {run_with} "$1" "\$([ \$(id -u) = 0 ] || echo sudo -n) env ETCD_SERVICE='$ETCD_SERVICE' $2"
+  {run_with} "$1" "\$([ \$(id -u) = 0 ] || echo sudo -n) env $variables $2"
 }}
 confirm() {{
   step=
@@ -115,12 +117,15 @@ class ScriptWriter {
  public:
   explicit ScriptWriter(const ScriptOptions& options) : options_(options) {}
 
-  std::string restore(const std::vector<PlanStep>& steps) {
+  std::string restore(const RestorePlan& plan) {
+    const auto& steps = plan.steps;
+    auto summary = text_word(options_.summary);
+    for (const auto& warning : plan.warnings) summary += " " + text_word("Warning: " + warning);
     return start(" To return to the old data, run $here/rollback.sh") +
            "[ ! -e \"$here/.rolling-back\" ] || fail 'This restore was rolled back. Run "
            "restore-plan again for new scripts.'\n" +
            functions("restore", steps) + "\nif [ ! -e \"$here/.verified\" ]; then\n" +
-           main_part(steps, options_.summary, ".switching", ".verified") +
+           main_part(steps, summary, ".switching", ".verified") +
            fmt::format(
                "fi\nclean_up\nsay '' {} \"If the members had data before, $here/rollback.sh brings "
                "it back.\"\n",
@@ -136,7 +141,7 @@ class ScriptWriter {
            "  [ -z \"$only_prepare\" ] || exit 0\n"
            "  : >\"$here/.rolling-back\"\n"
            "elif [ ! -e \"$here/.rolled-back\" ]; then\n" +
-           main_part(steps, summary, ".rolling-back", ".rolled-back") +
+           main_part(steps, text_word(summary), ".rolling-back", ".rolled-back") +
            fmt::format("fi\nclean_up\nsay '' {}\n",
                        text_word(options_.cluster +
                                  " was rolled back to its data from before the restore."));
@@ -164,9 +169,9 @@ class ScriptWriter {
   }
 
   // The alerts of the switch need some seconds to resolve, so a short silence follows.
-  static std::string main_part(const std::vector<PlanStep>& steps, const std::string& summary,
+  static std::string main_part(const std::vector<PlanStep>& steps, const std::string& summary_words,
                                std::string_view begun, std::string_view ended) {
-    std::vector warnings{text_word(summary)};
+    std::vector warnings{summary_words};
     for (const auto& step : steps) {
       if (step.phase == Phase::kSwitch)
         warnings.push_back(
@@ -274,7 +279,7 @@ Result<std::vector<Script>> restore_scripts(const RestorePlan& plan, const Scrip
     if (const auto usable = check_hosts(step); !usable) return usable.error();
   ScriptWriter writer(options);
   std::vector<Script> scripts;
-  scripts.push_back({std::string(kRestoreScript), writer.restore(plan.steps)});
+  scripts.push_back({std::string(kRestoreScript), writer.restore(plan)});
   scripts.push_back({std::string(kRollbackScript), writer.rollback(plan.rollback)});
   writer.add_host_scripts(scripts);
   return scripts;

@@ -15,8 +15,10 @@
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/alerts_subcommands.hpp"
+#include "cli/detail/chosen_cluster.hpp"
 #include "cli/detail/style.hpp"
 #include "cli/interrupt.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::cli {
 
@@ -142,7 +144,7 @@ Result<PlannedRestore> plan_restore(const BackupRequest& request,
     current.revision = std::max(current.revision, each.revision);
   auto notes = source.notes;
   for (auto& note : notes_about(source.contents)) notes.push_back(std::move(note));
-  if (!current.note.empty()) notes.push_back(current.note);
+  if (!current.note.empty() && current.wanted.empty()) notes.push_back(current.note);
   const auto* const distribution = request.start_up->loaded.flags.last("distribution");
   ETCDMON_TRY(planned.plan,
               backup::restore_plan(
@@ -152,17 +154,20 @@ Result<PlannedRestore> plan_restore(const BackupRequest& request,
                    .is_copy = source.is_copy,
                    .has_checksum = source.contents.has_checksum,
                    .data_dir = cluster.data_dir,
+                   .is_data_dir_set = is_data_dir_set(cluster),
                    .bump_revision = request.bump_revision,
                    .last_revision = current.revision,
                    .now = SystemClock{}.now().wall,
-                   .members = std::move(current.members),
+                   .members = current.wanted.empty() ? current.members : current.wanted,
+                   .old_members = current.members,
                    .etcd_version = std::move(current.etcd_version),
                    .distribution = distribution != nullptr ? *distribution : current.distribution,
                    .check = access_for_check(*request.start_up, cluster)}));
   if (shares_a_host(planned.plan))
     notes.emplace_back(
-        "Several members share a host, but this plan assumes one data directory per host. "
-        "Give each member its own directory in the commands before you run them.");
+        "Several members share a host, but this plan assumes one member per host. For each member, "
+        "set ETCD_SERVICE and replace /var/lib/etcd-restores in the commands with a directory of "
+        "its own.");
   planned.plan.notes.insert(planned.plan.notes.begin(), notes.begin(), notes.end());
   planned.source = std::move(source);
   return planned;
@@ -293,6 +298,22 @@ void print_choice(const PlannedRestore& planned) {
   for (const auto& note : plan.notes) fmt::print("- {}\n", note);
 }
 
+// A block that is the same on several hosts is printed once.
+void print_blocks(const std::vector<backup::PlanCommands>& blocks) {
+  std::vector<std::string> hosts;
+  for (std::size_t i = 0; i < blocks.size(); ++i) {
+    const auto& block = blocks[i];
+    if (!block.member.empty()) hosts.push_back(fmt::format("{} ({})", block.member, block.host));
+    if (!hosts.empty() && i + 1 < blocks.size() && !blocks[i + 1].member.empty() &&
+        blocks[i + 1].lines == block.lines)
+      continue;
+    fmt::print("\n   {}:\n", hosts.empty() ? "Here" : "On " + model::join_names(hosts));
+    for (const auto& line : backup::as_one_command(backup::typed_lines(block)))
+      fmt::print("     {}\n", line);
+    hosts.clear();
+  }
+}
+
 void print_plan(const backup::RestorePlan& plan) {
   fmt::print(
       "Paste each block as a whole. A block stops at its first error: fix the error and paste the "
@@ -303,15 +324,7 @@ void print_plan(const backup::RestorePlan& plan) {
   for (const auto& step : plan.steps) {
     fmt::print("\n{}. {}\n", ++number, step.title);
     if (!step.why.empty()) fmt::print("   {}\n", step.why);
-    for (const auto& commands : step.commands) {
-      if (commands.member.empty()) {
-        fmt::print("\n   Here:\n");
-      } else {
-        fmt::print("\n   On {} ({}):\n", commands.member, commands.host);
-      }
-      for (const auto& line : backup::as_one_command(backup::typed_lines(commands)))
-        fmt::print("     {}\n", line);
-    }
+    print_blocks(step.commands);
   }
 }
 

@@ -104,8 +104,7 @@ Result<CurrentMembers> find_members(const BackupRequest& request,
   current.revision = std::max(current.revision, cluster.known.revision);
   if (current.members.empty()) current.members = cluster.known.members;
   if (const auto* const list = request.start_up->loaded.flags.last("initial-cluster")) {
-    ETCDMON_TRY(current.members, backup::parse_initial_cluster(*list));
-    return current;
+    ETCDMON_TRY(current.wanted, backup::parse_initial_cluster(*list));
   }
   // The default address may be that of a monitor for other clusters.
   if (current.members.empty() && !config_file_of(*request.start_up).empty())
@@ -118,7 +117,9 @@ Result<CurrentMembers> find_members(const BackupRequest& request,
 backup::CheckAccess access_for_check(const StartUp& start, const app::ClusterSettings& cluster) {
   if (auto file = config_file_of(start); !file.empty()) {
     const bool is_only = start.loaded.settings.clusters.size() == 1;
-    return {.config_file = std::move(file), .cluster = is_only ? "" : cluster.name};
+    return {.config_file = std::move(file),
+            .cluster = is_only ? "" : cluster.name,
+            .endpoints = cluster.endpoints};
   }
   backup::CheckAccess access{.tls = cluster.tls, .user = cluster.user};
   for (auto* const path : {&access.tls.ca_file, &access.tls.cert_file, &access.tls.key_file})

@@ -73,6 +73,9 @@ std::vector<config::FlagSpec> check_flags() {
        "Check"},
       {"keys", "number", "restore: the number of keys in the backup.", "", "", "Check"},
       {"cluster-id", "id", "restore: the id of the restored cluster.", "", "", "Check"},
+      {"new-endpoints", "urls",
+       "restore: where the restored cluster is, if not at the configured endpoints.", "", "",
+       "Check"},
       {"disarm", "", "restore: disarm the alarms carried over from the backup.", "", "", "Check"},
       {"to", "release", "upgrade: the release to upgrade to, such as 3.6 or 3.6.14.", "", "",
        "Check"},
@@ -401,6 +404,7 @@ std::vector<config::Issue> check_subcommand_flags(const config::ParsedFlags& fla
                                  SubcommandFlag{"to", "upgrade"},
                                  SubcommandFlag{"snapshot", "upgrade, restore"},
                                  SubcommandFlag{"disarm", "restore"},
+                                 SubcommandFlag{"new-endpoints", "restore"},
                                  SubcommandFlag{"revision", "restore"},
                                  SubcommandFlag{"keys", "restore"},
                                  SubcommandFlag{"cluster-id", "restore"}};
@@ -475,6 +479,13 @@ int run_check(const std::vector<std::string>& arguments) {
     const auto* const chosen = find_cluster(settings, name, "check");
     if (chosen == nullptr) return kUsage;
     settings.clusters = std::vector{*chosen};
+  }
+  if (const auto* const endpoints = flags.last("new-endpoints")) {
+    for (auto& cluster : settings.clusters) {
+      cluster.endpoints = config::split_list(*endpoints);
+      cluster.discovery_srv.clear();
+      cluster.known = {};
+    }
   }
   const auto level =
       flags.last("log-level") == nullptr ? log::Level::kError : settings.logging.level;

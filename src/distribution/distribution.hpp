@@ -27,6 +27,10 @@ struct Client {
 /// How to replace the data of members whose containers have no shell. A helper is a container with
 /// BusyBox and the volumes of a member. Functions return lines for a shell.
 struct Containers {
+  /// Fails if the members cannot be stopped and started without harm.
+  std::vector<std::string> (*check_all)(std::span<const Member> members);
+  /// Prints the command line, variables and volumes, as backup/inspect/installation.sh reads them.
+  std::string (*print_settings)(const Member& member);
   std::vector<std::string> (*start_helper)(const Member& member);
   /// The words before a command that runs in the helper, with standard input.
   std::string (*in_helper)(const Member& member);

@@ -15,7 +15,25 @@ std::string compose(std::string_view verb, std::span<const Member> members) {
   return line;
 }
 
+// `docker compose down` removes the containers, but keeps their volumes.
+std::vector<std::string> create_missing(std::span<const Member> members) {
+  return {fmt::format("{} || {{ echo {} >&2; false; }}", compose("create --no-recreate", members),
+                      shell_word("Run this in the directory of the Compose file, whose services "
+                                 "must have the host names of the members."))};
+}
+
+std::string print_container(const Member& member) {
+  constexpr std::string_view kTemplate =
+      R"({{range .Config.Env}}{{println "env" .}}{{end}}{{range .Args}}{{println "arg" .}}{{end}})"
+      R"({{range $i, $m := .Mounts}}{{println "mount" $i $m.Destination}})"
+      R"({{if ne $m.Type "tmpfs"}}{{println "volume" $i}}{{end}}{{end}}user {{.Config.User}})";
+  return fmt::format(R"sh(docker inspect --format '{}' "$({})")sh", kTemplate,
+                     compose("ps -a -q", {&member, 1}));
+}
+
 constexpr Containers kContainers{
+    .check_all = &create_missing,
+    .print_settings = &print_container,
     .start_helper =
         [](const Member& member) {
           return std::vector{

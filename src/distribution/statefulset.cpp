@@ -29,32 +29,86 @@ std::string kubectl(std::string_view verb, const Member& member, const char* suf
   return fmt::format("{} {} {}", pod.kubectl, verb, shell_word(pod.name + suffix));
 }
 
-std::string scale(std::span<const Member> members, std::size_t replicas) {
+std::string for_set(std::string_view verb, std::span<const Member> members) {
   const auto pod = pod_of(members.front());
-  return fmt::format("{} scale statefulset {} --replicas={}", pod.kubectl,
-                     shell_word(pod.name.substr(0, pod.name.rfind('-'))), replicas);
+  return fmt::format("{} {} statefulset {}", pod.kubectl, verb,
+                     shell_word(pod.name.substr(0, pod.name.rfind('-'))));
+}
+
+std::string scale(std::span<const Member> members, std::size_t replicas) {
+  return fmt::format("{} --replicas={}", for_set("scale", members), replicas);
+}
+
+// Also fails if the field cannot be read.
+std::string refuse_if(const std::string& get, std::string_view path, std::string_view pattern,
+                      std::string_view message) {
+  return fmt::format(
+      "value=$({} -o 'jsonpath={}') && case $value in {}) echo {} >&2; false ;; esac", get, path,
+      pattern, shell_word(message));
+}
+
+constexpr std::string_view kAboutHook =
+    "The pods have a preStop hook, which may remove members and make them delete the restored "
+    "data. "
+    "Remove it first; in Bitnami's chart, set removeMemberOnContainerTermination=false.";
+
+std::vector<std::string> check_set(std::span<const Member> members) {
+  const auto get = for_set("get", members);
+  constexpr std::string_view kRetain =
+      R"({"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}})";
+  return {
+      refuse_if(
+          get, "{.spec.persistentVolumeClaimRetentionPolicy.whenScaled}", "Delete",
+          fmt::format(
+              "Scaling this StatefulSet to zero would delete its volumes. First run: {} -p '{}'",
+              for_set("patch", members), kRetain)),
+      refuse_if(get, "{.spec.template.spec.containers[0].lifecycle.preStop.exec}", "?*",
+                kAboutHook)};
+}
+
+std::string print_pod(const Member& member) {
+  constexpr std::string_view kTemplate =
+      R"({{with index .spec.containers 0}}{{range .command}}{{println "arg" .}}{{end}})"
+      R"({{range .args}}{{println "arg" .}}{{end}})"
+      R"({{range .volumeMounts}}{{println "mount" .name .mountPath}}{{end}}{{end}})"
+      R"({{range .spec.volumes}}{{if .persistentVolumeClaim}}{{println "volume" .name}}{{end}}{{end}})";
+  return fmt::format("{} -o 'go-template={}'", kubectl("get pod", member), kTemplate);
 }
 
 std::string remove_copy(const Member& member) {
   return kubectl("delete pod", member, "-restore") + " --ignore-not-found --now";
 }
 
-// A copy of the pod has its volumes and its user, but not its labels, so no Service leads to it.
+// A copy of the pod has its volumes, but not its labels, so no Service leads to it. The profile
+// clears the container's security context, which has etcd's user and what Pod Security requires.
 std::vector<std::string> start_copy(const Member& member) {
-  const auto field = [&member](std::string_view path) {
-    return fmt::format("\"$({} -o 'jsonpath={{{}}}')\"", kubectl("get pod", member), path);
+  const auto get = kubectl("get pod", member);
+  const auto field = [&get](std::string_view name) {
+    return fmt::format("\"$({} -o 'jsonpath={{.spec.containers[0].{}}}')\"", get, name);
   };
-  return {fmt::format("[ -n {} ] || {{ echo 'The pod has no persistent volume.' >&2; false; }}",
-                      field(".spec.volumes[*].persistentVolumeClaim.claimName")),
-          remove_copy(member),
-          fmt::format("{} --copy-to={} --same-node --profile=baseline --share-processes=false "
-                      "--container={} --image=busybox -- sleep 86400",
-                      kubectl("debug", member), shell_word(pod_of(member).name + "-restore"),
-                      field(".spec.containers[0].name")),
-          kubectl("wait --for=condition=Ready --timeout=5m pod", member, "-restore")};
+  // A pod may be older than the template of its StatefulSet.
+  return {
+      refuse_if(get, "{.spec.containers[0].lifecycle.preStop.exec}", "?*", kAboutHook),
+      refuse_if(
+          get,
+          "{.spec.securityContext.runAsNonRoot}{.spec.containers[0].securityContext.runAsNonRoot}"
+          "{.spec.securityContext.runAsUser}{.spec.containers[0].securityContext.runAsUser}",
+          "*true",
+          "The pod has runAsNonRoot, so busybox cannot start in it. Set runAsUser to etcd's user."),
+      remove_copy(member),
+      "context=" + field("securityContext"),
+      fmt::format(R"(printf '{{"securityContext": %s}}' "${{context:-null}}" | )"
+                  "{} --copy-to={} --same-node --profile=baseline "
+                  "${{context:+--custom=/dev/stdin}} --share-processes=false "
+                  "--container={} --image=busybox -- sleep 86400",
+                  kubectl("debug", member), shell_word(pod_of(member).name + "-restore"),
+                  field("name")),
+      kubectl("wait --for=condition=Ready --timeout=5m pod", member, "-restore")};
 }
 
 constexpr Containers kPods{
+    .check_all = &check_set,
+    .print_settings = &print_pod,
     .start_helper = &start_copy,
     .in_helper =
         [](const Member& member) { return kubectl("exec -i", member, "-restore") + " --"; },

@@ -62,6 +62,9 @@ case "$*" in
   "stop etcd") etcd-service stop;;
   "start --no-block etcd") etcd-service start;;
   "show --property=User --value etcd") echo "$USER_OF_ETCD";;
+  "show --property=MainPID --value etcd") cat "$HOST/pid";;
+  "show --property=ExecStart --value etcd") sed 's/^exec \\(.*\\)/{ path=etcd ; argv[]=\\1 ; ignore_errors=no }/' "$HOST/etcd.sh";;
+  show*) ;;
   "restart kubelet") kubelet;;
   *k3s) echo "$*" >>"$HOST/k3s.log";;
   *) echo "unknown: $*" >&2; exit 1;;
@@ -418,6 +421,25 @@ class Scripts(PlanCase):
         self.assertIn("is not an empty directory", self.failure_of(["bash", "-c", self.documented("Everything is lost")]))
         self.assertEqual(self.values("a"), ["newer"] * 3)
 
+    def test_the_directories_of_a_package(self) -> None:
+        self.members = self.members[:1]
+        self.start_with_backup("--data-dir=/var/lib/etcd/default", "--wal-dir=/var/lib/etcd/log")
+        scripts = self.scripts()
+        self.finish(scripts["restore"])
+        self.assertEqual(self.values("a"), ["old"])
+        self.finish(scripts["rollback"])
+        self.assertEqual(self.values("a"), ["new"])
+
+    def test_a_new_address(self) -> None:
+        self.members = self.members[:1]
+        self.start_with_backup()
+        new = Host(self, 4)
+        new.peer, self.members = new.client, [new]
+        new.install(self.members, "new")
+        self.finish(self.scripts(f"--initial-cluster=m4={new.peer_url()}")["restore"])
+        self.assertRegex(self.output, r"(?s)leaves out m1 .*systemctl disable.*== Stop etcd")
+        self.assertEqual(self.values("a"), ["old"])
+
     def test_a_member_is_lost(self) -> None:
         self.write_config()
         self.start()
@@ -430,7 +452,9 @@ class Scripts(PlanCase):
             next(line for line in replacing.stdout if line.startswith("[3/4]"))
             lost.install(self.members, "existing")
             lost.run("systemctl start --no-block etcd")
-            self.assertIn("Done: 3 of 3 voters up", replacing.stdout.read())
+            output = replacing.stdout.read()
+        self.assertIn("Done: 3 of 3 voters up", output)
+        self.assertNotIn("=/var/lib/etcd", output, "the default says nothing about this installation")
         self.assertEqual(self.values("a"), ["1"] * 3)
 
     def test_the_database_of_a_member_and_a_rollback(self) -> None:
@@ -470,6 +494,24 @@ class ScriptsNightly(PlanCase):
         self.assertEqual(self.values("a"), ["new"] * 3)
         self.assertEqual(list((self.folder / "restore").glob("*.db")), [])
 
+    def test_the_monitor_blames_the_hosts_that_were_left_out(self) -> None:
+        self.start_with_backup()
+        self.start_monitor()
+        wait_for(lambda: self.page("cluster/status", "healthy"), 30, "the monitor")
+        first, *others = self.members
+        (self.hosts / first.peer).symlink_to(first.folder)
+        for each in others:
+            each.run("systemctl stop etcd")
+        self.finish(self.scripts(self.saved, f"--initial-cluster=m1={first.peer_url()}")["restore"])
+        wait_for(self.restores, 30, "the monitor to follow the restore")
+        for each in others:
+            each.run("systemctl start --no-block etcd")
+
+        def blamed() -> str:
+            return " ".join(each["text"] for each in self.page("events?type=alert_firing", "events") if "another cluster" in each["text"])
+        wait_for(lambda: all(each.client in blamed() for each in others), 90, "the alerts")
+        self.assertNotRegex(blamed(), f"m1|{first.client}")
+
     def test_a_survivor_that_needs_a_login_is_offered(self) -> None:
         self.start_with_backup()
         for words in ("user add root:secret", "user grant-role root root", "auth enable"):
@@ -501,7 +543,7 @@ class ScriptsNightly(PlanCase):
         self.start_with_backup()
         self.start_monitor()
         wait_for(lambda: self.page("cluster/status", "healthy"), 30, "the monitor")
-        self.assertEqual(self.run_script(self.scripts()["restore"], FAIL_AT="4 before"), 255)
+        self.assertEqual(self.run_script(self.scripts()["restore"], FAIL_AT="5 before"), 255)
         self.assertIn("Stopped at: Stop etcd", self.output)
         silences = Http("127.0.0.1", 8080).json("/api/v2/silences")
         self.assertEqual([(each["comment"], each["status"]["state"]) for each in silences], [("A restore is in progress.", "expired")])
@@ -518,12 +560,12 @@ class ScriptsNightly(PlanCase):
 
 
 class InterruptionsNightly(PlanCase):
-    """Two members, so that a script can stop between them."""
+    """Two members, so that a script can stop between them. A separate WAL has the most renames."""
 
     def setUp(self) -> None:
         super().setUp()
         self.members = self.members[:2]
-        self.start_with_backup("--heartbeat-interval=20", "--election-timeout=200")
+        self.start_with_backup("--heartbeat-interval=20", "--election-timeout=200", "--wal-dir=/var/lib/etcd/log")
 
     def interrupt_each_call(self, script: str) -> None:
         """Each run gets one call further than the last one, until there is no such call."""
@@ -545,8 +587,8 @@ class InterruptionsNightly(PlanCase):
         self.assertEqual(self.values("a"), ["new"] * 2)
 
     def test_a_rollback_works_after_each_call(self) -> None:
-        # Copy: 4 calls; prepare, stop, switch, start and clean up: 2 each.
-        for call in range(5, 15):
+        # Copy: 4 calls; inspect, prepare, stop, switch, start and clean up: 2 each.
+        for call in (1, *range(7, 17)):
             with self.subTest(call=call):
                 scripts = self.scripts(self.saved)
                 self.assertNotEqual(self.run_script(scripts["restore"], FAIL_AT=f"{call} after"), 0)
@@ -557,8 +599,9 @@ class InterruptionsNightly(PlanCase):
     def test_a_program_is_killed_during_a_step(self) -> None:
         """The first call of `program` with this argument is killed with the script on its host."""
         for program, argument, is_rollback in (("cat", "", False), ("chown", "restoring", False), ("mv", "restoring", False),
-                                               ("mv", "/member /var/lib/etcd/member.before", False), ("mv", "Z/member ", False),
-                                               ("mv", "/member /var/lib/etcd/member.restored", True), ("mv", "-T /var/lib/etcd/member.before", True)):
+                                               ("sync", "log.new", False), ("mv", "/member.before", False), ("mv", "log.before", False),
+                                               ("mv", "-T /var/lib/etcd/log.new", False), ("mv", "Z/member ", False), ("mv", "/member.restored", True),
+                                               ("mv", "log.restored", True), ("mv", "log.before", True), ("mv", "/member.before", True)):
             with self.subTest(program=program, argument=argument):
                 scripts, killer = self.scripts(self.saved), self.folder / "bin" / program
                 if is_rollback:
@@ -633,7 +676,7 @@ class Kubernetes(PlanCase):
         self.write_config()
         for each in self.members:
             each.run("mkdir -p /etc/kubernetes/manifests && cd /etc/kubernetes/manifests && "
-                     "touch etcd.yaml kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml")
+                     "echo '- --data-dir=/var/lib/etcd' >etcd.yaml && touch kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml")
         self.start()
         self.ctl("put", "/registry/pods/kube-system/etcd-m1", "1")
         # A compaction may delete the newest change, from which a restore raises the revision.
@@ -690,7 +733,7 @@ class Kubernetes(PlanCase):
             return [[line.split()[0] for line in (each.folder / "k3s.log").read_text().splitlines()] for each in self.members]
         joins = "server: https://10.1.0.2:6443"
         self.assertEqual(paste_with(joins, "cluster-init: true", f"# {joins}"), [[], [], []])
-        self.assertEqual(paste_with(f"# {joins}", joins, '"server": "https://a:6443"'), [["stop", "server", "start"], *[["stop", "start"]] * 2])
+        self.assertEqual(paste_with(f"# {joins}", joins, '{\n  "server": "https://a:6443"\n}'), [["stop", "server", "start"], *[["stop", "start"]] * 2])
 
 
 def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSuite:

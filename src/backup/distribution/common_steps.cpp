@@ -63,6 +63,12 @@ std::string copy_of(const PlanFacts& facts) {
   return "/var/tmp/" + facts.backup;
 }
 
+std::vector<std::string> concatenated(std::initializer_list<std::vector<std::string>> parts) {
+  std::vector<std::string> lines;
+  for (const auto& part : parts) lines.insert(lines.end(), part.begin(), part.end());
+  return lines;
+}
+
 std::vector<PlanCommands> on_each(std::span<const model::MemberEntry> members,
                                   const LinesOfMember& lines) {
   std::vector<PlanCommands> commands;
@@ -99,6 +105,14 @@ Result<void> require_main_etcd(const PlanFacts& facts, std::string_view distribu
   return Error{ErrorCode::kFailedPrecondition,
                fmt::format("the {} procedure replaces the main Kubernetes etcd, but {} {}",
                            distribution, facts.backup, why)};
+}
+
+PlanStep inspection_step(std::vector<PlanCommands> commands) {
+  return {.title = "Inspect the installation of every member",
+          .why =
+              "This finds etcd's data directory, WAL directory and user, and records them for the "
+              "other steps.",
+          .commands = std::move(commands)};
 }
 
 PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> members) {
@@ -183,6 +197,8 @@ Expected expected_after_prepare(const PlanFacts& facts) {
 PlanStep check_step(const PlanFacts& facts, const Expected& expected, const std::string& why) {
   auto command = fmt::format("etcd-monitor check restore{} --revision={} --keys={}",
                              facts.check_flags, expected.revision, facts.keys);
+  if (!facts.new_endpoints.empty())
+    command += " --new-endpoints=" + shell_word(facts.new_endpoints);
   if (expected.cluster_id) command += " --cluster-id=" + to_hex(*expected.cluster_id);
   command += fmt::format(" --snapshot={} --disarm", shell_word(facts.snapshot));
   PlanStep step{.phase = Phase::kVerify,

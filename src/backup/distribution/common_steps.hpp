@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <initializer_list>
 #include <optional>
 #include <span>
 #include <string>
@@ -17,6 +18,8 @@ std::string host_of(const model::MemberEntry& member);
 /// Path of the snapshot on the hosts.
 std::string copy_of(const PlanFacts& facts);
 
+std::vector<std::string> concatenated(std::initializer_list<std::vector<std::string>> parts);
+
 using LinesOfMember = std::function<std::vector<std::string>(const model::MemberEntry&)>;
 /// The commands for each of the members.
 std::vector<PlanCommands> on_each(std::span<const model::MemberEntry> members,
@@ -31,6 +34,8 @@ std::string check_hash(const PlanFacts& facts, const std::string& file);
 /// For procedures that replace the main etcd of Kubernetes. Errors: kFailedPrecondition.
 Result<void> require_main_etcd(const PlanFacts& facts, std::string_view distribution);
 
+/// The step that runs a script of backup/inspect for each member.
+PlanStep inspection_step(std::vector<PlanCommands> commands);
 /// Copies the snapshot to the hosts of these members.
 PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> members);
 

@@ -4,6 +4,7 @@
 
 #include "backup/distribution/common_steps.hpp"
 #include "backup/distribution/data_directory.hpp"
+#include "backup/inspect/scripts.hpp"
 #include "net/endpoint.hpp"
 
 namespace etcdmon::backup {
@@ -12,10 +13,16 @@ namespace {
 
 using Lines = std::vector<std::string>;
 
+// The root of the helper may be read-only.
+constexpr std::string_view kRecordsInHelper = "/dev/shm/";
+
 class ContainerPlan {
  public:
   explicit ContainerPlan(const PlanFacts& facts)
-      : facts_(facts), containers_(*facts.run_by->containers), data_({}, facts.token) {
+      : facts_(facts),
+        containers_(*facts.run_by->containers),
+        data_(
+            DataDirectory::recorded_in(std::string(kRecordsInHelper) + facts.token, facts.token)) {
     for (const auto& voter : facts.voters) {
       const auto peer = net::parse_endpoint(voter.peer_urls.front());
       members_.push_back({.name = voter.name, .host = peer ? peer->host : voter.name});
@@ -23,30 +30,48 @@ class ContainerPlan {
   }
 
   std::vector<PlanStep> steps() const {
-    return {prepare(),
+    return {inspect(),
+            prepare(),
             while_stopped({.title = "Stop all members, and switch them to the new data",
                            .why = "Stop the cluster's clients first. " + data_.about_switch()},
                           data_.require_prepared(), data_.switch_data(), data_.is_switched()),
-            start(data_.require_switched()), check_step(facts_, expected_after_prepare(facts_)),
+            start(data_.require_switched()),
+            check_step(facts_, expected_after_prepare(facts_)),
             clean_up()};
   }
 
   std::vector<PlanStep> rollback() const {
-    PlanStep check{.title = "Check that every member has its old data"};
-    for (const auto& member : members_) {
-      check.commands.push_back(
-          {.lines = containers_.start_helper(member), .done_if = holds(member, "true")});
-    }
-    check.commands.push_back({.lines = in_all_volumes({data_.require_old_data()})});
-    return {std::move(check),
+    return {inspect(),
+            {.title = "Check that every member has its old data",
+             .commands = {{.lines = in_all_volumes({data_.require_old_data()})}}},
             while_stopped({.title = "Stop all members, and switch them back to their old data",
                            .why = data_.about_rollback()},
                           data_.require_old_data(), data_.roll_back(), data_.has_nothing_to_undo()),
             start(require(data_.has_nothing_to_undo(), "This member was not switched back.")),
-            check_rollback_step(facts_), clean_up()};
+            check_rollback_step(facts_),
+            clean_up()};
   }
 
  private:
+  // During the switch, only the helpers exist, and they keep their records.
+  PlanStep inspect() const {
+    auto lines = containers_.check_all(members_);
+    lines.push_back(fmt::format("inspect=$(cat <<'END'{}END\n)", inspect::container()));
+    for (const auto& member : members_) {
+      const auto run = fmt::format(
+          R"(printf '%s\n' "$settings" | {} env RESTORE_DATA_DIR="${{RESTORE_DATA_DIR-}}" RESTORE_WAL_DIR="${{RESTORE_WAL_DIR-}}" )"
+          R"(sh -c "$inspect" inspect {})",
+          containers_.in_helper(member), data_.inspection_arguments(facts_));
+      const auto first_time =
+          concatenated({containers_.start_helper(member),
+                        {fmt::format("settings=$({})", containers_.print_settings(member)),
+                         require(run, "The error occurred on " + member.name + ".")}});
+      lines.push_back(fmt::format("{} || {{\n{}; }}", holds(member, "true"),
+                                  fmt::join(as_one_command(first_time), "\n")));
+    }
+    return inspection_step({{.lines = std::move(lines)}});
+  }
+
   PlanStep prepare() const {
     const std::string program = is_before(facts_.etcd_version, 5) ? "etcdctl" : "etcdutl";
     PlanStep step{.title = "Prepare the new data in the volume of every member",
@@ -62,11 +87,6 @@ class ContainerPlan {
           require_program(program, "etcd " + facts_.etcd_version), require_release(facts_, program),
           "rm -rf " + local_data(),
           restore_command(facts_, program, facts_.voters[i], facts_.snapshot, local_data())};
-      for (auto& line : containers_.start_helper(member)) lines.push_back(std::move(line));
-      lines.push_back(require(without_input(member, {"true"}),
-                              fmt::format("{} is not in a volume. Set clusters[].data_dir, and "
-                                          "print the plan again.",
-                                          facts_.data_dir)));
       lines.push_back(
           fmt::format("tar -C {} -c member | {}", local_data(), in_volume(member, receive_data())));
       lines.push_back("rm -rf " + local_data());
@@ -76,20 +96,14 @@ class ContainerPlan {
     return step;
   }
 
-  // The new data gets its name only when it is complete.
   Lines receive_data() const {
     const auto unfinished = data_.unfinished();
-    return {data_.require_unused(),
-            fmt::format("rm -rf {} {}", unfinished, data_.prepared()),
-            data_.require_space(facts_.bytes),
-            "mkdir " + unfinished,
-            fmt::format("tar -C {} -xo", unfinished),
-            fmt::format("test -s {}/member/snap/db", unfinished),
-            fmt::format("[ $(id -u) != 0 ] || chown -R $(stat -c %u:%g member 2>/dev/null || stat "
-                        "-c %u:%g .) {}",
-                        unfinished),
-            fmt::format("sync {}/member/*/*", unfinished),
-            fmt::format("mv {} {}", unfinished, data_.prepared())};
+    return concatenated({{data_.require_unused()},
+                         data_.delete_prepared(),
+                         {data_.require_space(facts_.bytes), "mkdir " + unfinished,
+                          fmt::format("tar -C {} -xo", unfinished),
+                          fmt::format("test -s {}/member/snap/db", unfinished)},
+                         data_.finish_preparing()});
   }
 
   // One block, so that no data is moved unless all members have stopped.
@@ -118,11 +132,11 @@ class ContainerPlan {
     PlanStep step{.phase = Phase::kCleanUp,
                   .title = "Remove the containers that wrote to the volumes",
                   .commands = {{.lines = {"rm -rf " + local_data()}}}};
-    const auto remove = fmt::format("rm -rf {} {}", data_.unfinished(), data_.prepared());
     for (const auto& member : members_) {
-      step.commands.push_back({.lines = {fmt::format("! {} || {}", holds(member, "true"),
-                                                     without_input(member, {remove})),
-                                         containers_.remove_helper(member)}});
+      step.commands.push_back(
+          {.lines = {fmt::format("! {} || {}", holds(member, "true"),
+                                 without_input(member, data_.delete_prepared())),
+                     containers_.remove_helper(member)}});
     }
     return step;
   }
@@ -130,7 +144,7 @@ class ContainerPlan {
   std::string local_data() const { return shell_word("/var/tmp/" + facts_.token); }
 
   std::string in_volume(const distribution::Member& member, Lines lines) const {
-    lines.insert(lines.begin(), "cd " + shell_word(facts_.data_dir));
+    lines.insert(lines.begin(), data_.require_inspected());
     return fmt::format("{} sh -c {}", containers_.in_helper(member),
                        shell_word(fmt::format("{}", fmt::join(as_one_command(lines), " "))));
   }
@@ -140,7 +154,7 @@ class ContainerPlan {
     return in_volume(member, std::move(lines)) + " </dev/null";
   }
 
-  // Also false if the helper does not exist.
+  // Also false if the helper does not exist, or has no record.
   std::string holds(const distribution::Member& member, const std::string& condition) const {
     return without_input(member, {condition}) + " 2>/dev/null";
   }

@@ -7,8 +7,41 @@
 
 namespace etcdmon::backup {
 
+namespace {
+
+std::string replace_wal(const std::string& replacement, const std::string& kept_as) {
+  return fmt::format(
+      R"([ ! -d {0} ] || {{ {{ [ ! -e "$wal" ] || mv -T "$wal" {1}; }} && mv -T {0} "$wal"; }})",
+      replacement, kept_as);
+}
+
+}  // namespace
+
 std::string DataDirectory::path(std::string_view name) const {
-  return shell_word(prefix_ + std::string(name));
+  return shell_word(work_ + std::string(name));
+}
+
+std::string DataDirectory::wal(std::string_view state) const {
+  return fmt::format(R"("$wal.{}{}")", state, token_);
+}
+
+void DataDirectory::add_for_wal(std::vector<std::string>& lines, std::string_view command) const {
+  if (!record_.empty())
+    lines.push_back(
+        fmt::format("! wal=$(readlink {}) || {}", shell_word(record_ + "/wal"), command));
+}
+
+std::string DataDirectory::inspection_arguments(const PlanFacts& facts) const {
+  return fmt::format("{} {} {}", shell_word(record_), shell_word(facts.data_dir),
+                     facts.is_data_dir_set ? "yes" : "no");
+}
+
+std::string DataDirectory::is_inspected() const {
+  return fmt::format("[ -d {} ]", shell_word(data_));
+}
+
+std::string DataDirectory::require_inspected() const {
+  return require(is_inspected(), "The installation has not been inspected for this member.");
 }
 
 std::string DataDirectory::is_prepared() const {
@@ -56,25 +89,47 @@ std::string DataDirectory::require_old_data() const {
                   token_));
 }
 
+// The new data gets its name only when it is complete. The WAL may be copied to another disk.
+std::vector<std::string> DataDirectory::finish_preparing() const {
+  std::vector lines{fmt::format(R"sh([ "$(id -u)" != 0 ] || chown -R "$(cat {})" {})sh",
+                                shell_word(record_ + "/owner"), unfinished())};
+  add_for_wal(lines, fmt::format("{{ mv -T {0}/member/wal {1} && sync {1} {1}/*; }}", unfinished(),
+                                 wal("new-")));
+  lines.push_back(fmt::format("sync {}/member/*/*", unfinished()));
+  lines.push_back(fmt::format("mv {} {}", unfinished(), prepared()));
+  return lines;
+}
+
+std::vector<std::string> DataDirectory::delete_prepared() const {
+  std::vector lines{fmt::format("rm -rf {} {}", unfinished(), prepared())};
+  add_for_wal(lines, "rm -rf " + wal("new-"));
+  return lines;
+}
+
 std::vector<std::string> DataDirectory::switch_data() const {
-  return {fmt::format("[ ! -d {0}/member ] || [ ! -e {1} ] || mv -T {1} {2}", prepared(), member(),
-                      old_data()),
-          fmt::format("[ ! -d {0}/member ] || mv -T {0}/member {1}", prepared(), member())};
+  std::vector lines{fmt::format("[ ! -d {0}/member ] || [ ! -e {1} ] || mv -T {1} {2}", prepared(),
+                                member(), old_data())};
+  add_for_wal(lines, replace_wal(wal("new-"), wal("before-")));
+  lines.push_back(fmt::format("[ ! -d {0}/member ] || mv -T {0}/member {1}", prepared(), member()));
+  return lines;
 }
 
 std::vector<std::string> DataDirectory::roll_back() const {
-  return {fmt::format("{0} || [ ! -e {1} ] || mv -T {1} {2}", has_nothing_to_undo(), member(),
-                      discarded_data()),
-          fmt::format("{} || mv -T {} {}", has_nothing_to_undo(), old_data(), member())};
+  std::vector lines{fmt::format("{0} || [ ! -e {1} ] || mv -T {1} {2}", has_nothing_to_undo(),
+                                member(), discarded_data())};
+  add_for_wal(lines,
+              fmt::format("{} || {}", has_nothing_to_undo(), replace_wal(wal("before-"), wal(""))));
+  lines.push_back(fmt::format("{} || mv -T {} {}", has_nothing_to_undo(), old_data(), member()));
+  return lines;
 }
 
 std::string DataDirectory::about_switch() const {
-  return fmt::format("The old data stays in {}.", old_data());
+  return fmt::format("The old data is kept as member.before-{}.", token_);
 }
 
 std::string DataDirectory::about_rollback() const {
-  return fmt::format("All changes since the restore are discarded. A copy remains in {}.",
-                     discarded_data());
+  return fmt::format("All changes since the restore are discarded. A copy is kept as member.{}.",
+                     token_);
 }
 
 }  // namespace etcdmon::backup

@@ -16,30 +16,49 @@ namespace etcdmon::backup {
 ///   prepared     member: old data   TOKEN/member: new data
 ///   switched     member: new data   member.before-TOKEN: old data   TOKEN: empty
 ///   rolled back  member: old data   member.TOKEN: new data
+///
+/// A separate WAL directory has the siblings WAL.new-TOKEN, WAL.before-TOKEN and WAL.TOKEN. It is
+/// renamed between the two renames of `member`, so the states above also hold for it.
 class DataDirectory {
  public:
-  /// `prefix`: "/var/lib/etcd/", or empty for the current directory.
-  DataDirectory(std::string prefix, std::string token)
-      : prefix_(std::move(prefix)), token_(std::move(token)) {}
+  /// A directory with a known path and no separate WAL.
+  static DataDirectory at(const std::string& path, std::string token) {
+    return {path + "/", path + "/", {}, std::move(token)};
+  }
+  /// The directories that a script of backup/inspect has found. `record` has the file `owner` and
+  /// the links `data`, `work` (for everything except `member`) and, if it is separate, `wal`.
+  static DataDirectory recorded_in(const std::string& record, std::string token) {
+    return {record + "/data/", record + "/work/", record, std::move(token)};
+  }
 
-  std::string member() const { return path("member"); }
-  std::string database() const { return path("member/snap/db"); }
+  /// The first arguments of the script that writes the record.
+  std::string inspection_arguments(const PlanFacts& facts) const;
+
+  std::string member() const { return shell_word(data_ + "member"); }
+  std::string database() const { return shell_word(data_ + "member/snap/db"); }
   std::string unfinished() const { return path("restoring"); }
   std::string prepared() const { return path(token_); }
   std::string old_data() const { return path("member.before-" + token_); }
   std::string discarded_data() const { return path("member." + token_); }
 
+  std::string is_inspected() const;
   /// Also true once it is switched.
   std::string is_prepared() const;
   std::string is_switched() const;
   std::string has_nothing_to_undo() const;
 
   /// Lines that fail with a message.
+  std::string require_inspected() const;
   std::string require_unused() const;
   std::string require_space(std::uint64_t snapshot_bytes) const;
   std::string require_prepared() const;
   std::string require_switched() const;
   std::string require_old_data() const;
+
+  /// Turns the complete data in unfinished() into the prepared data.
+  std::vector<std::string> finish_preparing() const;
+  /// Deletes new data that etcd does not use.
+  std::vector<std::string> delete_prepared() const;
 
   /// etcd must be stopped for these.
   std::vector<std::string> switch_data() const;
@@ -50,9 +69,19 @@ class DataDirectory {
   std::string about_rollback() const;
 
  private:
-  std::string path(std::string_view name) const;
+  DataDirectory(std::string data, std::string work, std::string record, std::string token)
+      : data_(std::move(data)),
+        work_(std::move(work)),
+        record_(std::move(record)),
+        token_(std::move(token)) {}
 
-  std::string prefix_;
+  std::string path(std::string_view name) const;
+  std::string wal(std::string_view state) const;
+  void add_for_wal(std::vector<std::string>& lines, std::string_view command) const;
+
+  std::string data_;
+  std::string work_;
+  std::string record_;  ///< empty: there is none
   std::string token_;
 };
 

@@ -12,7 +12,7 @@ namespace etcdmon::backup {
 namespace {
 
 DataDirectory demo_data(const PlanFacts& facts, const model::MemberEntry& member) {
-  return {fmt::format("{}/{}/", facts.data_dir, member.name), facts.token};
+  return DataDirectory::at(fmt::format("{}/{}", facts.data_dir, member.name), facts.token);
 }
 
 std::vector<std::string> for_demo_members(const PlanFacts& facts, const LinesOfMember& lines) {

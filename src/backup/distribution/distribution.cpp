@@ -27,15 +27,20 @@ constexpr std::array kDistributions{
                  .lacks = "A new machine also needs the token of the old cluster, "
                           "/var/lib/rancher/rke2/server/token. This backup does not appear in "
                           "Rancher's own list of snapshots and their metadata.",
+                 .keep_stopped = "On each host, run `systemctl disable --now rke2-server && "
+                                 "rke2-killall.sh` before it rejoins the network.",
                  .takes_database = false,
                  .steps = &rke2_steps},
-    Distribution{.name = "k3s",
-                 .documentation = "https://docs.k3s.io/cli/etcd-snapshot",
-                 .is_rehearsed = false,
-                 .lacks = "A new machine also needs the token of the old cluster, "
-                          "/var/lib/rancher/k3s/server/token.",
-                 .takes_database = false,
-                 .steps = &k3s_steps},
+    Distribution{
+        .name = "k3s",
+        .documentation = "https://docs.k3s.io/cli/etcd-snapshot",
+        .is_rehearsed = false,
+        .lacks = "A new machine also needs the token of the old cluster, "
+                 "/var/lib/rancher/k3s/server/token.",
+        .keep_stopped =
+            "On each host, run `systemctl disable --now k3s` before it rejoins the network.",
+        .takes_database = false,
+        .steps = &k3s_steps},
     Distribution{.name = "talos",
                  .documentation = "https://docs.siderolabs.com/talos/v1.13/build-and-extend-talos/"
                                   "cluster-operations-and-maintenance/disaster-recovery",
@@ -56,29 +61,38 @@ constexpr std::array kDistributions{
                  .is_rehearsed = true,
                  .lacks = "A new machine also needs /etc/kubernetes from the old one, with the "
                           "certificates and manifests.",
+                 .keep_stopped = "On each host, run `mv /etc/kubernetes/manifests/etcd.yaml "
+                                 "/root/` before it rejoins the network.",
                  .steps = &kubeadm_steps,
                  .rollback = &kubeadm_rollback},
-    Distribution{.name = "docker",
-                 .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
-                 .is_rehearsed = false,
-                 .lacks =
-                     "Run the commands in the directory of the Compose file. The services must "
-                     "have the host names of the members.",
-                 .steps = &container_steps,
-                 .rollback = &container_rollback},
-    Distribution{.name = "statefulset",
-                 .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
-                 .is_rehearsed = false,
-                 .lacks = "All pods must exist, even if etcd does not start in them. Pause "
-                          "operators and other programs that would scale the StatefulSet.",
-                 .steps = &container_steps,
-                 .rollback = &container_rollback},
-    Distribution{.name = "systemd",
-                 .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
-                 .is_rehearsed = true,
-                 .lacks = "",
-                 .steps = &systemd_steps,
-                 .rollback = &systemd_rollback},
+    Distribution{
+        .name = "docker",
+        .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
+        .is_rehearsed = true,
+        .lacks = "Run the commands in the directory of the Compose file. The services must "
+                 "have the host names of the members.",
+        .keep_stopped =
+            "Run `docker compose rm --stop SERVICE` for each, and remove it from the Compose file.",
+        .steps = &container_steps,
+        .rollback = &container_rollback},
+    Distribution{
+        .name = "statefulset",
+        .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
+        .is_rehearsed = false,
+        .lacks = "All pods must exist, even if etcd does not start in them. Pause "
+                 "operators and other programs that would scale the StatefulSet.",
+        .keep_stopped = "Do not scale the StatefulSet up while their volumes have the old data.",
+        .steps = &container_steps,
+        .rollback = &container_rollback},
+    Distribution{
+        .name = "systemd",
+        .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
+        .is_rehearsed = true,
+        .lacks = "",
+        .keep_stopped =
+            "On each host, run `systemctl disable --now etcd` before it rejoins the network.",
+        .steps = &systemd_steps,
+        .rollback = &systemd_rollback},
     Distribution{.name = "demo",
                  .documentation = "https://etcd.io/docs/latest/op-guide/recovery/",
                  .is_rehearsed = true,

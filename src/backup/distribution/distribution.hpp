@@ -24,7 +24,8 @@ struct PlanFacts {
   std::string sha256{};    ///< empty: unknown
   std::uint64_t bytes = 0;
   bool has_checksum = true;       ///< at its end, as a snapshot has
-  std::string data_dir{};         ///< of all members
+  std::string data_dir{};         ///< as configured; the installation is inspected too
+  bool is_data_dir_set = false;   ///< false: `data_dir` is only the default
   std::string etcd_version{};     ///< of the programs on the hosts; empty: unknown
   bool is_release_known = false;  ///< false: `etcd_version` is a guess
   bool is_kubernetes = false;
@@ -38,6 +39,7 @@ struct PlanFacts {
   std::int64_t last_revision = 0;  ///< the highest one that the cluster is known to have had
   std::string token{};             ///< of the new cluster
   std::string check_flags{};       ///< how `etcd-monitor check` reaches it; begins with a space
+  std::string new_endpoints{};     ///< of the new cluster; empty: the configured ones
   const distribution::Distribution* run_by = &distribution::unknown();
 };
 
@@ -49,7 +51,9 @@ struct Distribution {
   std::string_view documentation;  ///< URL of the procedure that the steps follow
   bool is_rehearsed;               ///< a test runs the commands
   std::string_view lacks;          ///< what the procedure needs besides the snapshot
-  bool takes_database = true;      ///< the procedure also accepts a member/snap/db
+  /// What keeps a member that the restore leaves out from starting.
+  std::string_view keep_stopped = "Reset or reinstall each host before it rejoins the network.";
+  bool takes_database = true;  ///< the procedure also accepts a member/snap/db
   PlanSteps (*steps)(const PlanFacts& facts);
   std::vector<PlanStep> (*rollback)(const PlanFacts& facts) = nullptr;  ///< null: there is none
 };

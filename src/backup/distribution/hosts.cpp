@@ -2,35 +2,28 @@
 
 #include <fmt/format.h>
 
-#include "backup/distribution/data_directory.hpp"
-
 namespace etcdmon::backup {
 
 namespace {
 
-std::vector<std::string> concatenated(std::vector<std::string> lines,
-                                      const std::vector<std::string>& more) {
-  lines.insert(lines.end(), more.begin(), more.end());
-  return lines;
-}
-
 class HostPlan {
  public:
   HostPlan(const PlanFacts& facts, const HostProcedure& procedure)
-      : facts_(facts), procedure_(procedure), data_(facts.data_dir + "/", facts.token) {}
+      : facts_(facts), procedure_(procedure), data_(data_on_host(facts)) {}
 
   std::vector<PlanStep> steps() const {
     auto copy = copy_step(facts_, facts_.voters);
     for (auto& upload : copy.commands.front().uploads) upload.done_if = data_.is_prepared();
     return ending_with_checks(
-        {std::move(copy),
+        {inspect(),
+         std::move(copy),
          prepare(),
          stop(data_.require_prepared(), data_.is_switched()),
          {.phase = Phase::kSwitch,
           .title = "Switch every member to the new data",
           .why = data_.about_switch(),
           .commands = on_all(
-              concatenated({data_.require_prepared(), require_stopped()}, data_.switch_data()),
+              concatenated({{data_.require_prepared(), require_stopped()}, data_.switch_data()}),
               data_.is_switched())},
          start(data_.require_switched()),
          check_step(facts_, expected_after_prepare(facts_))});
@@ -44,7 +37,7 @@ class HostPlan {
          {.phase = Phase::kSwitch,
           .title = "Switch every member back to its old data",
           .why = data_.about_rollback(),
-          .commands = on_all(concatenated({require_stopped()}, data_.roll_back()),
+          .commands = on_all(concatenated({{require_stopped()}, data_.roll_back()}),
                              data_.has_nothing_to_undo())},
          start(require(data_.has_nothing_to_undo(), "This member was not switched back.")),
          check_rollback_step(facts_)});
@@ -62,20 +55,24 @@ class HostPlan {
     return on_all(LinesOfMember([&lines](const model::MemberEntry&) { return lines; }), done_if);
   }
 
-  // The new data gets its name only when it is complete, and the owner of the data directory.
+  // In a subshell, so that an error does not end the shell that it is pasted into.
+  PlanStep inspect() const {
+    const auto script = fmt::format("(set -- {} {}{})", data_.inspection_arguments(facts_),
+                                    procedure_.inspected, procedure_.inspection);
+    return inspection_step(on_all({script}, data_.is_prepared()));
+  }
+
   PlanStep prepare() const {
     const auto& program = procedure_.program;
     const auto lines = [this, &program](const model::MemberEntry& member) {
       return concatenated(
-          concatenated({check_hash(facts_, copy_of(facts_)), data_.require_unused()},
-                       procedure_.checks),
-          {require_release(facts_, program), require_program("flock", "util-linux"),
-           fmt::format("rm -rf {} {}", data_.unfinished(), data_.prepared()),
-           data_.require_space(facts_.bytes),
-           restore_command(facts_, program, member, copy_of(facts_), data_.unfinished()),
-           fmt::format("chown -R --reference={} {}", shell_word(facts_.data_dir),
-                       data_.unfinished()),
-           fmt::format("mv {} {}", data_.unfinished(), data_.prepared())});
+          {{data_.require_inspected(), check_hash(facts_, copy_of(facts_)), data_.require_unused()},
+           procedure_.checks,
+           {require_release(facts_, program), require_program("flock", "util-linux")},
+           data_.delete_prepared(),
+           {data_.require_space(facts_.bytes),
+            restore_command(facts_, program, member, copy_of(facts_), data_.unfinished())},
+           data_.finish_preparing()});
     };
     return {.title = "Prepare the new data on every member",
             .why = "etcd can keep running: this step does not change its data. " +
@@ -85,7 +82,7 @@ class HostPlan {
 
   PlanStep stop(const std::string& guard, const std::string& done_if) const {
     const auto lines = [this, &guard](const model::MemberEntry& member) {
-      return concatenated({guard}, procedure_.stop(member));
+      return concatenated({{guard}, procedure_.stop(member)});
     };
     return {.phase = Phase::kSwitch,
             .title = procedure_.stop_title,
@@ -97,7 +94,7 @@ class HostPlan {
     return {.phase = Phase::kSwitch,
             .title = procedure_.start_title,
             .why = "The first members wait for a quorum, so all of them must be started.",
-            .commands = on_all(concatenated({guard}, procedure_.start))};
+            .commands = on_all(concatenated({{guard}, procedure_.start}))};
   }
 
   // etcd holds a lock on its database until its process ends.
@@ -111,7 +108,7 @@ class HostPlan {
     steps.insert(steps.end(), further.begin(), further.end());
     steps.push_back(delete_copies_step(facts_, facts_.voters));
     for (auto& commands : steps.back().commands)
-      commands.lines.push_back(fmt::format("rm -rf {} {}", data_.unfinished(), data_.prepared()));
+      commands.lines = concatenated({commands.lines, data_.delete_prepared()});
     return steps;
   }
 
@@ -121,6 +118,10 @@ class HostPlan {
 };
 
 }  // namespace
+
+DataDirectory data_on_host(const PlanFacts& facts) {
+  return DataDirectory::recorded_in("/var/lib/etcd-restores/" + facts.token, facts.token);
+}
 
 std::vector<PlanStep> host_steps(const PlanFacts& facts, const HostProcedure& procedure) {
   return HostPlan(facts, procedure).steps();

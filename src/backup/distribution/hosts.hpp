@@ -5,13 +5,15 @@
 #include <vector>
 
 #include "backup/distribution/common_steps.hpp"
+#include "backup/distribution/data_directory.hpp"
 
 namespace etcdmon::backup {
 
 /// What differs between the ways to run etcd on a host. All lines may be run repeatedly.
 struct HostProcedure {
-  std::string program{};  ///< etcdutl or etcdctl
-  /// Check the host, and create the data directory if the disk was lost.
+  std::string program{};          ///< etcdutl or etcdctl
+  std::string_view inspection{};  ///< a script of backup/inspect
+  std::string inspected{};        ///< its last argument, as a word for the shell
   std::vector<std::string> checks{};
   std::string about_checks{};
   std::string stop_title{};
@@ -21,6 +23,9 @@ struct HostProcedure {
   std::vector<std::string> start{};
   std::vector<PlanStep> further_verification{};
 };
+
+/// Its record must outlive a reboot, since a rollback needs it.
+DataDirectory data_on_host(const PlanFacts& facts);
 
 std::vector<PlanStep> host_steps(const PlanFacts& facts, const HostProcedure& procedure);
 std::vector<PlanStep> host_rollback(const PlanFacts& facts, const HostProcedure& procedure);

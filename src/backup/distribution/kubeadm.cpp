@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "backup/distribution/hosts.hpp"
+#include "backup/inspect/scripts.hpp"
 
 namespace etcdmon::backup {
 
@@ -28,11 +29,7 @@ std::vector<std::string> stop_static_pods(const model::MemberEntry& member) {
       fmt::format("^[^ ]*(kube-(apiserver|controller-manager|scheduler) |etcd .*--name[= ]{}( |$))",
                   as_pattern(member.name)));
   const auto have_ended = wait_until(fmt::format("! pgrep -f {} >/dev/null", pattern), 15);
-  return {require("[ -e /etc/kubernetes/manifests/etcd.yaml ] || [ -e "
-                  "/etc/kubernetes/stopped/etcd.yaml ]",
-                  "This host has no etcd static pod."),
-          "mkdir -p /etc/kubernetes/stopped",
-          std::string(kMoveManifests),
+  return {"mkdir -p /etc/kubernetes/stopped", std::string(kMoveManifests),
           fmt::format("pkill -f {} || true", pattern),
           fmt::format("{} || pkill -KILL -f {} || true", have_ended, pattern),
           require(have_ended, "The control-plane pods are still running.")};
@@ -77,9 +74,10 @@ HostProcedure kubeadm_procedure(const PlanFacts& facts) {
   const std::string program = is_before(facts.etcd_version, 6) ? "etcdctl" : "etcdutl";
   std::vector checks{require_program("pgrep", "procps")};
   for (auto& line : provide_program(facts, program)) checks.push_back(std::move(line));
-  checks.push_back(fmt::format("[ -d {0} ] || install -d -m 700 {0}", shell_word(facts.data_dir)));
   return {
       .program = program,
+      .inspection = inspect::static_pod(),
+      .inspected = "/etc/kubernetes",
       .checks = std::move(checks),
       .about_checks = fmt::format(" If {} is missing, it is copied from etcd's image.", program),
       .stop_title = "Stop etcd and the API servers on every control-plane node",

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "backup/distribution/hosts.hpp"
+#include "backup/inspect/scripts.hpp"
 
 namespace etcdmon::backup {
 
@@ -9,21 +10,22 @@ namespace {
 
 // An etcd for the events of Kubernetes often shares its hosts with the main one, which then has the
 // usual service and data directory.
-std::vector<std::string> checks_of_separate_etcd(const PlanFacts& facts) {
-  return {require(R"([ -n "${ETCD_SERVICE-}" ])",
-                  "Set ETCD_SERVICE to the systemd service of this member, such as etcd-events."),
-          require(fmt::format("! grep -qsaF /namespaces/kube-system {}",
-                              shell_word(facts.data_dir + "/member/snap/db")),
-                  fmt::format("{} belongs to the main Kubernetes etcd. Set clusters[].data_dir, "
-                              "and print the plan again.",
-                              facts.data_dir))};
+std::string require_separate_etcd(const PlanFacts& facts) {
+  return require("! grep -qsaF /namespaces/kube-system " + data_on_host(facts).database(),
+                 "This service belongs to the main Kubernetes etcd. Set ETCD_SERVICE to the "
+                 "service of the cluster that you restore.");
 }
 
 HostProcedure systemd_procedure(const PlanFacts& facts) {
   const bool is_separate = facts.is_kubernetes && facts.is_main_etcd == false;
-  const std::string service = is_separate ? R"("${ETCD_SERVICE:?}")" : "etcd";
+  const std::string service = is_separate ? R"("${ETCD_SERVICE:?}")" : R"("${ETCD_SERVICE:-etcd}")";
   HostProcedure procedure{
       .program = is_before(facts.etcd_version, 5) ? "etcdctl" : "etcdutl",
+      .inspection = inspect::service(),
+      .inspected =
+          is_separate
+              ? R"("${ETCD_SERVICE:?Set ETCD_SERVICE to the service, such as etcd-events.}")"
+              : service,
       .stop_title = "Stop etcd on every member",
       .about_stop = "Stop the cluster's clients first.",
       .stop =
@@ -31,17 +33,12 @@ HostProcedure systemd_procedure(const PlanFacts& facts) {
       .start_title = "Start etcd on every member",
       .start = {"systemctl start --no-block " + service}};
   if (is_separate) {
-    procedure.checks = checks_of_separate_etcd(facts);
+    procedure.checks = {require_separate_etcd(facts)};
     procedure.about_checks =
         " The backup is not from the main Kubernetes etcd, so set ETCD_SERVICE to the service of "
         "this cluster first.";
   }
   procedure.checks.push_back(require_program(procedure.program, "etcd " + facts.etcd_version));
-  // After the disk was lost, only the unit knows the owner of the data.
-  procedure.checks.push_back(fmt::format(
-      "[ -d {0} ] || install -d -m 700 -o \"$(systemctl show --property=User --value {1} | grep . "
-      "|| echo root)\" {0}",
-      shell_word(facts.data_dir), service));
   if (facts.is_kubernetes) {
     procedure.about_stop +=
         " The clients are the API servers: on every control-plane node, move kube-apiserver.yaml "

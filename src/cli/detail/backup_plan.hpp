@@ -21,6 +21,7 @@ struct Survivor {
 
 struct CurrentMembers {
   std::vector<model::MemberEntry> members{};  ///< empty: unknown
+  std::vector<model::MemberEntry> wanted{};   ///< from --initial-cluster
   std::string etcd_version{};                 ///< the oldest that runs; empty: unknown
   std::int64_t revision = 0;                  ///< the highest one of a member; 0: unknown
   std::string note{};                         ///< where they come from, if no member answered
@@ -28,7 +29,7 @@ struct CurrentMembers {
   std::optional<Survivor> survivor{};         ///< the one with the newest data
 };
 
-/// From --initial-cluster, else from a member that answers, else from the monitor that runs with
+/// From a member that answers, else from the monitor that runs with
 /// the same configuration file.
 /// Errors: kInvalidArgument.
 Result<CurrentMembers> find_members(const BackupRequest& request,

@@ -155,5 +155,5 @@ class Host:
 class Container(Host):
     """Has only the programs that its deployment installs."""
 
-    setup = Host.setup + "\nmount -t tmpfs tmpfs /usr/local/bin"
+    setup = Host.setup + "\nmount -t tmpfs tmpfs /usr/local/bin; mount -t tmpfs tmpfs /dev/shm"
     path = "/usr/local/bin"

@@ -32,6 +32,11 @@ class Call:
     def print_log(self, member, lines):
         self.print("\n".join(member.log().splitlines()[-int(lines):]))
 
+    def print_settings(self, member):
+        """What the templates of a restore plan make of a container."""
+        directory = (member.default_flags() | member.flags)["data-dir"]
+        self.print(f"arg --data-dir={directory}\nmount data {directory}\nvolume data")
+
     def run_on(self, host, command):
         """With the files of this host and the usual tools, as in a login or a helper container."""
         stdin, stdout, stderr = self._files

@@ -1,0 +1,123 @@
+#!/bin/sh
+# Finds and checks the directories of a member before a restore changes anything. The other scripts in this folder include this file.
+#
+# They describe an installation in $settings, with one fact on each line:
+#   env NAME=VALUE       a variable of etcd; later ones override earlier ones
+#   arg TEXT             a part of its command line, which may be a shell script and refer to variables
+#   mount VOLUME PATH    where its container has a volume
+#   volume VOLUME [DIR]  the volume is persistent; DIR is its path here, if that differs from the mount
+#
+# Their first arguments are the directory for the result (see data_directory.hpp), `clusters[].data_dir`, and whether that differs from its default.
+# They are pasted into shells and run by BusyBox, and `set -e` has no effect in a list, so each step handles its own errors.
+record=$1 configured=$2 is_configured=$3
+settings='' data='' wal='' work='' owner='' origin=''
+
+refuse() { printf '%s\n' "$*" >&2; exit 1; }
+facts() { printf '%s\n' "$settings" | sed -n "s/^$1 //p"; }
+is_within() { case ${1%/}/ in "${2%/}"/*) ;; *) false ;; esac; }
+is_mount() { awk '{ print $5 }' /proc/self/mountinfo | sed 's/\\040/ /g' | grep -qxF "$1"; }
+
+# The value of a flag, or else of its variable. A word after the value may be the rest of a path, so it is kept.
+flag() {
+  printf '%s\n' "$settings" | awk -v flag="$1" '
+    /^env / { at = index($0, "="); variables[substr($0, 5, at - 5)] = substr($0, at + 1); next }
+    /^(mount|volume|user) / { next }
+    { sub(/^arg /, ""); rest = rest " " $0 }
+    END {
+      while (match(rest, /[$]([A-Za-z0-9_]+|[{(][A-Za-z0-9_]+[})])/)) {
+        name = substr(rest, RSTART, RLENGTH); gsub(/[${}()]/, "", name)
+        line = line substr(rest, 1, RSTART - 1) (name in variables ? variables[name] : "$")
+        rest = substr(rest, RSTART + RLENGTH)
+      }
+      line = line rest; gsub(/["\047]/, "", line); gsub(/\\/, " ", line); gsub(/[ \t]+/, " ", line)
+      name = "ETCD_" toupper(flag); gsub(/-/, "_", name); value = variables[name]
+      while (match(line, " --?" flag "[= ]")) {
+        value = line = substr(line, RSTART + RLENGTH); sub(/ ([-$<>&|;].*)?$/, "", value)
+      }
+      print value
+    }'
+}
+
+# The path here of a path that etcd uses. Fails if it is not on a persistent volume.
+locate() {
+  [ -n "$(facts mount)" ] || { printf '%s\n' "$1"; return; }
+  printf '%s\n' "$settings" | WANTED=$1 awk '
+    { path = substr($0, length($1 $2) + 3); sub(/\/$/, "", path) }
+    $1 == "volume" { volumes[$2] = path }
+    $1 == "mount" && index(ENVIRON["WANTED"] "/", path "/") == 1 && length(path) >= length(mount) { mount = path; name = $2 }
+    END { if (name in volumes) print (volumes[name] == "" ? mount : volumes[name]) substr(ENVIRON["WANTED"], length(mount) + 1); else exit 1 }'
+}
+
+# With a configuration file, etcd ignores all other flags and variables.
+setting() {
+  file=$(flag config-file)
+  [ -n "$file" ] || { flag "$1"; return; }
+  sed -nE "s/^([^#]*[{,])? *\"?$1\"? *: *[\"']?([^\"'#,}]*).*/\\2/p" "$(locate "$file" || printf %s "$file")" 2>/dev/null | sed 's/[[:space:]]*$//'
+}
+
+# read_settings ORIGIN: leaves $data empty unless both directories are certain.
+read_settings() {
+  data=$(setting data-dir) wal=$(setting wal-dir) origin=$1
+  for path in "$data" "${wal:-/}"; do
+    case $path in *[\$\`]*) data='' wal='' ;; /*) ;; *) data='' wal='' ;; esac
+  done
+}
+
+require_volume() { locate "$1" || refuse "$1 is not on a persistent volume, so a restore would not last. Mount a volume there."; }
+
+# The data directories below these ones, without those of restores.
+find_data() {
+  find -H "$@" -maxdepth 6 -path '*/member/snap/db' 2>/dev/null | sed 's|/member/snap/db$||' | grep -vE '/(restoring|restored-[0-9TZ]+)$'
+}
+
+# A directory that the installation does not name needs other evidence: its data, or the operator's word.
+choose_data() {
+  if [ -n "$data" ]; then
+    [ "$is_configured" = no ] || is_within "$(readlink -f "$data" || printf %s "$data")" "$(readlink -f "$configured" || printf %s "$configured")" ||
+      refuse "According to $origin, the data is in $data, but clusters[].data_dir is $configured. This may be another cluster's etcd. Correct data_dir and run restore-plan again, or name another service in ETCD_SERVICE."
+    return
+  fi
+  data=${RESTORE_DATA_DIR-} wal=${RESTORE_WAL_DIR-} origin=RESTORE_DATA_DIR
+  [ -z "$data" ] || return 0
+  data=$configured origin='clusters[].data_dir'
+  found=$(find_data "$data")
+  [ "$found" = "${data%/}" ] || [ "$is_configured$found" = yes ] ||
+    refuse "Cannot tell which data directory etcd uses.${found:+ There is data in: $found.} Set RESTORE_DATA_DIR to the value of its --data-dir, and RESTORE_WAL_DIR if it has a --wal-dir."
+}
+
+check_directories() {
+  if [ -z "$wal" ] && [ -d "$data/member/snap" ] && [ ! -d "$data/member/wal" ]; then
+    wal=${RESTORE_WAL_DIR-}
+    [ -n "$wal" ] || refuse "$data has no WAL. Set RESTORE_WAL_DIR to etcd's --wal-dir, or to $data/member/wal if the WAL was lost."
+  fi
+  for path in "$data" "${wal:-/}"; do is_within "$path" / || refuse "$path is not an absolute path."; done
+  data=${data%/} wal=${wal%/}
+  [ "$wal" != "$data/member/wal" ] || wal=''
+  for path in "$data/member" "$data/member/snap" "$data/member/wal" "$wal"; do
+    if is_mount "$path"; then refuse "$path is a mount point, so it cannot be renamed. Let etcd use a directory below the mount point."; fi
+  done
+  if [ -n "$wal" ]; then
+    if is_within "$data" "$wal" || is_within "$wal" "$data/member"; then refuse "The WAL in $wal and the data in $data cannot be replaced separately. Give the WAL a directory of its own."; fi
+  elif [ -L "$data/member/wal" ]; then
+    echo "Warning: $data/member/wal is a link. The restored WAL will be in the data directory itself."
+  fi
+}
+
+# The owner of a directory, or of its nearest parent if the disk was lost.
+owner_of() { stat -L -c %u:%g "$1" 2>/dev/null || owner_of "$(dirname "$1")"; }
+create() { [ -d "$1" ] || { (umask 022 && mkdir -p "$1") && chmod 700 "$1" && { [ "$(id -u)" != 0 ] || chown "$owner" "$1"; }; } || exit; }
+
+# The link to the data comes last, since it shows that the record is complete.
+write_record() {
+  owner=${owner:-$(owner_of "$data/member")}
+  create "$data"
+  create "${work:=$data}"
+  rm -rf "$record" && mkdir -p "$record" && echo "$owner" >"$record/owner" && ln -s "$work" "$record/work" || exit
+  if [ -n "$wal" ]; then
+    create "$wal"
+    df -Pk "$wal" | awk 'NR == 2 { exit $4 < 125000 }' || refuse "$wal needs 128 MB of free space."
+    ln -s "$(readlink -f "$wal")" "$record/wal" || exit
+  fi
+  ln -s "$data" "$record/data" && sync "$record" || exit
+  echo "Data in $data${wal:+, WAL in $wal}, owner $owner (from $origin). The old data will be kept in $work."
+}

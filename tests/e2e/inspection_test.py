@@ -1,0 +1,119 @@
+#!/usr/bin/env python3
+"""The scripts of src/backup/inspect on stopped installations. restore_plan_test.py and tests/hosts have running ones."""
+
+import os
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+SCRIPTS = Path(__file__).parents[2] / "src/backup/inspect"
+# A function, so that the machine's own systemctl is never called.
+SYSTEMCTL = 'systemctl() { printenv "${2#--property=}"; }'
+MANIFEST = """spec:
+  containers:
+  - command:
+    - etcd
+    # - --data-dir=/old
+    - --data-dir=/var/lib/etcd
+    - "--wal-dir=/fast/wal"
+    name: etcd
+    volumeMounts:
+    - mountPath: /var/lib/etcd
+      name: etcd-data
+    - name: log
+      mountPath: /fast/
+  volumes:
+  - hostPath:
+      path: @/from backup
+      type: DirectoryOrCreate
+    name: etcd-data
+  - name: log
+    hostPath:
+      path: @/ssd  # moved
+"""
+
+
+def member(directory):
+    return {f"{directory}/member/snap/db": "", f"{directory}/member/wal/0.wal": ""}
+
+
+def starts(command):
+    return {"ExecStart": f"{{ path={command.split()[0]} ; argv[]={command} ; ignore_errors=no ; pid=0 }}"}
+
+
+DEBIAN = starts("/usr/bin/etcd $DAEMON_ARGS") | {"Environment": "DAEMON_ARGS= ETCD_NAME=vm ETCD_DATA_DIR=@/etcd/default",
+                                                 "EnvironmentFiles": "@/defaults (ignore_errors=yes)"}
+WRAPPER = starts("/opt/start.sh")
+
+
+class Inspection(unittest.TestCase):
+    def check(self, script, expected, files, variables=None, settings="", data_dir=None):
+        """`expected` has the recorded links, or a part of the refusal. @ stands for the test's directory."""
+        with self.subTest(expected=expected, files=files), tempfile.TemporaryDirectory() as scratch:
+            root = Path(scratch).resolve()
+
+            def here(text):
+                return text.replace("@", str(root))
+            for name, text in files.items():
+                (root / name).parent.mkdir(parents=True, exist_ok=True)
+                (root / name).write_text(here(text))
+            before = set(root.rglob("*"))
+            done = subprocess.run(["sh", "-c", f"{SYSTEMCTL}; . ./{script}.sh", "sh", root / "record", here(data_dir or "@/etcd"), "yes" if data_dir else "no", root],
+                                  cwd=SCRIPTS, input=here(settings), capture_output=True, text=True, timeout=60,
+                                  env={"PATH": os.environ["PATH"]} | {name: here(value) for name, value in (variables or {}).items()})
+            if isinstance(expected, str):
+                self.assertIn(here(expected), done.stderr)
+                self.assertEqual((done.returncode, set(root.rglob("*"))), (1, before))
+            else:
+                self.assertEqual((done.returncode, done.stderr), (0, ""))
+                links = {each.name: str(each.readlink().relative_to(root)) for each in (root / "record").iterdir() if each.is_dir()}
+                self.assertEqual(links, {"work": expected["data"]} | expected)
+
+    def test_services(self):
+        for expected, files, variables in (
+                ({"data": "etcd/default"}, {}, DEBIAN),
+                ({"data": "my data", "wal": "log"}, {"defaults": '# ETCD_DATA_DIR="/no\r\nETCD_DATA_DIR="@/my data"\r\n ETCD_WAL_DIR = @/log/ \r\n'}, DEBIAN),
+                ({"data": "etcd/default", "wal": "log"}, {"defaults": 'DAEMON_ARGS="--name a \\\n --debug\n --wal-dir @/log"'}, DEBIAN),
+                ({"data": "y"}, {"defaults": "DAEMON_ARGS=--config-file=@/c\nETCD_WAL_DIR=@/no", "c": "#data-dir: /no\ndata-dir: '@/y' # z\r\nwal-dir:\n"}, DEBIAN),
+                ({"data": "j", "wal": "w"}, {"c": '{"name": "a", "data-dir": "@/j", "wal-dir": "@/w"}'}, starts("/bin/etcd --config-file @/c")),
+                ({"data": "etcd/default.etcd"}, {"defaults": 'ETCD_DATA_DIR="@/etcd/default.etcd"'},
+                 DEBIAN | starts('/bin/bash -c GOMAXPROCS=$(nproc) /usr/bin/etcd --data-dir="${ETCD_DATA_DIR}" --name="${ETCD_NAME}"')),
+                ({"data": "d"}, {}, starts("/bin/etcd -data-dir @/d --wal-dir=@/d/member/wal")),
+                ({"data": "etcd"}, member("etcd"), starts("/usr/bin/docker run image etcd --data-dir=@/inside")),
+                ({"data": "d", "wal": "w"}, {}, WRAPPER | {"RESTORE_DATA_DIR": "@/d", "RESTORE_WAL_DIR": "@/w"}),
+                ("not an absolute path", {}, WRAPPER | {"RESTORE_DATA_DIR": "d"}),
+                ("Set RESTORE_DATA_DIR", {}, WRAPPER),
+                ("Set RESTORE_DATA_DIR", {}, starts("/bin/etcd --data-dir=@/$UNKNOWN")),
+                ("There is data in: @/etcd/default.", member("etcd/default"), WRAPPER),
+                ("Set RESTORE_WAL_DIR", {"etcd/member/snap/db": ""}, WRAPPER),
+                ("cannot be replaced separately", {}, starts("/bin/etcd --data-dir=@/d --wal-dir=@/d")),
+                ("Set ETCD_SERVICE", {}, {"LoadState": "not-found"}),
+                ("systemctl unmask", {}, DEBIAN | {"LoadState": "masked"})):
+            self.check("service", expected, files, variables)
+
+    def test_a_configured_directory(self):
+        self.check("service", {"data": "lost"}, {}, WRAPPER, data_dir="@/lost")
+        self.check("service", {"data": "etcd/default"}, {}, DEBIAN, data_dir="@/etcd/")
+        self.check("service", "another cluster's etcd", {}, DEBIAN, data_dir="@/etcd-events")
+
+    def test_static_pods(self):
+        self.check("static_pod", {"data": "from backup", "wal": "ssd/wal"}, {"stopped/etcd.yaml": MANIFEST})
+        self.check("static_pod", "/slow/wal is not on a persistent volume", {"manifests/etcd.yaml": MANIFEST.replace("/fast/wal", "/slow/wal")})
+        self.check("static_pod", "no etcd static pod", {})
+
+    def test_containers(self):
+        for expected, files, settings in (
+                ({"data": "v"}, {}, "arg --data-dir\narg @/v"),
+                ({"data": "v/a", "work": "v/a.restore"}, member("v/a") | member("v/b"), "env POD=a\narg exec etcd \\\n --data-dir @/v/$(POD) \\\n --name a"),
+                ({"data": "v/data", "work": "v/data.restore"}, member("v/data"), "arg /entrypoint.sh"),
+                ("Set RESTORE_DATA_DIR", member("v/a") | member("v/b"), ""),
+                ("@/v2 is not on a persistent volume", {}, "env ETCD_DATA_DIR=@/v2"),
+                ("@/v/memory is not on a persistent volume", {}, "mount other @/v/memory\nenv ETCD_DATA_DIR=@/v/memory"),
+                ("disasterRecovery.enabled=false", member("v/data"), "env ETCD_DISASTER_RECOVERY=yes"),
+                ("Delete @/v/member_removal.log", member("v/data") | {"v/member_removal.log": "removed"}, "")):
+            self.check("container", expected, files, settings=f"{settings}\nmount data @/v\nvolume data")
+
+
+if __name__ == "__main__":
+    unittest.main()
