@@ -46,7 +46,8 @@ if(NOT ETCDMON_CLIENT_ONLY)
   find_package(ZLIB REQUIRED)
   find_package(Snappy REQUIRED)
   find_package(SQLite3 3.40 REQUIRED)
-  # Its headers only: it is loaded by who connects.
+  # Only the headers of these two: they are loaded on demand.
+  find_package(LibArchive 3.5 REQUIRED)
   pkg_check_modules(LIBPQ REQUIRED libpq)
   pkg_check_modules(LIBEDIT REQUIRED libedit)
   pkg_check_modules(NCURSES REQUIRED ncursesw)

@@ -29,7 +29,8 @@ build  libprotobuf-dev                                encoding of etcd's message
 build  protobuf-compiler                              code for etcd's messages
 build  libssl-dev                                     TLS
 build  libcurl4-openssl-dev                           HTTP requests that go out, and SMTP
-build  zlib1g-dev                                     compressed answers of the API
+build  zlib1g-dev                                     gzip: answers of the API, and snapshots
+build  libarchive-dev                                 snapshots in zip, tar, zstd and xz
 build  libsnappy-dev                                  compression of what is pushed to Prometheus
 build  libsqlite3-dev                                 alert state and outbox on disk
 build  libhiredis-dev                                 encoding of Redis commands and replies
@@ -61,6 +62,7 @@ test   nftables                                       cuts links inside them
 test   xz-utils                                       compressed logs
 test   bzip2                                          compressed logs
 test   zstd                                           compressed logs
+test   zip                                            snapshots as k3s and RKE pack them
 test   strace                                         slow disks: delays fdatasync
 test   age                                            encrypts backups, and decrypts them as an operator would
 test   openssl                                        certificates for TLS tests

@@ -1,12 +1,9 @@
 #include "backup/database_file.hpp"
 
-#include <cerrno>
-#include <fcntl.h>
 #include <filesystem>
-#include <sys/file.h>
-#include <unistd.h>
 #include <utility>
 
+#include "backup/directory_storage.hpp"
 #include "backup/distribution/distribution.hpp"
 #include "base/digest.hpp"
 #include "base/key_prefix.hpp"
@@ -16,15 +13,6 @@
 namespace etcdmon::backup {
 
 namespace {
-
-// etcd holds a lock on its database until its process ends.
-bool is_in_use(const std::string& path) {
-  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-  if (descriptor < 0) return false;
-  const bool is_locked = ::flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
-  ::close(descriptor);
-  return is_locked;
-}
 
 // A key of the bucket is an AlarmMember, whose last field is the type.
 void read_alarms(std::string_view bytes, DatabaseFile& found) {
@@ -47,12 +35,10 @@ void read_alarms(std::string_view bytes, DatabaseFile& found) {
 
 }  // namespace
 
-Result<DatabaseFile> read_database_file(const std::string& path, Accept accept) {
-  if (is_in_use(path)) {
-    return Error{ErrorCode::kFailedPrecondition,
-                 path + " is in use by a running etcd. Stop that member first", Cause::kLocal};
-  }
-  ETCDMON_TRY(const auto file, etcd::MappedFile::open(path));
+Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
+                                        const etcd::UnpackOptions& options) {
+  ETCDMON_TRY(const auto database, etcd::map_database(path, options));
+  const auto& file = database.mapping;
   DistributionFinder distribution;
   std::map<std::string_view, std::int64_t> by_prefix;
   auto contents = etcd::read_snapshot(file.bytes(), [&](std::string_view key) {
@@ -60,15 +46,11 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept) 
     if (const auto prefix = kubernetes_prefix(key); !prefix.empty()) ++by_prefix[prefix];
   });
   if (!contents) return with_context(std::move(contents).error(), path);
-  const auto checksum = etcd::checksum_of(file.bytes(), contents->size);
-  // A member's file does not always have free space after its pages.
-  const bool is_bare =
-      checksum == etcd::Checksum::kMissing || std::cmp_equal(file.bytes().size(), contents->size);
-  if (checksum != etcd::Checksum::kValid && !(is_bare && accept == Accept::kAnyDatabase)) {
-    return Error{ErrorCode::kDataLoss,
-                 path + ": the SHA-256 at its end is missing or does not match the content",
-                 Cause::kLocal};
-  }
+  const auto kind = etcd::check_database(file.bytes());
+  if (!kind) return with_context(kind.error(), path);
+  const bool has_checksum = *kind == etcd::DatabaseKind::kSnapshot;
+  if (!has_checksum && accept == Accept::kSnapshot)
+    return Error{ErrorCode::kDataLoss, path + ": the SHA-256 at its end is missing", Cause::kLocal};
   DatabaseFile found{.record = {.name = std::filesystem::path(path).filename().string(),
                                 .cluster_version = std::move(contents->cluster_version),
                                 .bytes = file.bytes().size(),
@@ -83,13 +65,20 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept) 
                                 .distribution = std::string(distribution.name()),
                                 .has_namespaces = distribution.has_namespaces(),
                                 .has_authentication = contents->has_authentication},
-                     .has_checksum = checksum == etcd::Checksum::kValid};
+                     .has_checksum = has_checksum,
+                     .unpacked = database.unpacked};
   for (const auto& [prefix, count] : by_prefix) {
     const auto resource = kubernetes_resource(prefix);
     if (!resource.empty()) found.objects[resource] += count;
   }
   read_alarms(file.bytes(), found);
   return found;
+}
+
+Result<BackupRecord> read_record_beside(std::string_view path) {
+  for (const std::string_view ending : {".age", ".gz"})
+    if (path.ends_with(ending)) path.remove_suffix(ending.size());
+  return read_record_of(path);
 }
 
 }  // namespace etcdmon::backup

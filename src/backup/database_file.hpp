@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "backup/record.hpp"
+#include "etcd/files/database.hpp"
 
 namespace etcdmon::backup {
 
@@ -16,6 +17,7 @@ struct DatabaseFile {
   bool has_nospace_alarm = false;
   bool has_corrupt_alarm = false;
   std::map<std::string, std::int64_t> objects{};  ///< of Kubernetes, by resource: "pods"
+  etcd::UnpackedPath unpacked{};                  ///< null: the file is not packed
 };
 
 inline constexpr std::string_view kAboutMemberDatabase =
@@ -24,9 +26,13 @@ inline constexpr std::string_view kAboutMemberDatabase =
 
 enum class Accept : std::uint8_t { kSnapshot, kAnyDatabase };
 
-/// Reads the whole file.
-/// Errors: kDataLoss: damaged or truncated; kFailedPrecondition: a running etcd uses it;
-///         kNotFound, kPermissionDenied, kInvalidArgument.
-Result<DatabaseFile> read_database_file(const std::string& path, Accept accept);
+/// Reads the whole file. The record has the size and SHA-256 of the unpacked database.
+/// Errors: those of etcd::map_database() and etcd::check_database().
+Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
+                                        const etcd::UnpackOptions& options = {});
+
+/// The record of a stored backup, whose file may end with .gz and .age.
+/// Errors: kNotFound: the file is from another program; kPermissionDenied, kInvalidArgument.
+Result<BackupRecord> read_record_beside(std::string_view path);
 
 }  // namespace etcdmon::backup

@@ -6,21 +6,38 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "etcd/files/database.hpp"
 #include "model/cluster_view.hpp"
 
 namespace etcdmon::backup {
 
-/// Also searches subdirectories, because many backup jobs create one for each backup. Ignores files
-/// that are no databases. Verifies each snapshot once, and again only after it has changed.
+struct DirectoryFile {
+  std::string path;
+  std::uintmax_t size = 0;
+  WallTime changed;
+};
+
+struct DirectoryListing {
+  std::vector<DirectoryFile> files{};  ///< newest first
+  std::string trouble{};               ///< empty: all directories were read
+  bool is_readable = true;             ///< the directory itself
+};
+
+/// Also searches subdirectories, because many backup jobs create one for each backup. Skips
+/// unfinished files: hidden files and directories, and names with .part or .tmp.
+DirectoryListing list_backup_directory(const std::filesystem::path& root);
+
+/// Ignores files that are not databases. Verifies each file once, and again only after it has
+/// changed.
 ///
 /// Threads: one at a time; scan() blocks.
 class SnapshotDirectory {
  public:
   explicit SnapshotDirectory(std::filesystem::path path) : path_(std::move(path)) {}
 
-  /// Skips files that may still be written: those changed within the last seconds, hidden files and
-  /// directories, and names with .part or .tmp.
+  /// Skips files that changed within the last seconds, since they may still be written.
   model::BackupFacts scan(WallTime now);
 
   /// Time of the last valid snapshot, even if it was deleted since, or since when there is known to
@@ -32,9 +49,8 @@ class SnapshotDirectory {
  private:
   struct Verified {
     std::uintmax_t size = 0;
-    std::filesystem::file_time_type changed{};
-    bool is_snapshot = false;  ///< false: another kind of file
-    std::string fault{};       ///< empty: the snapshot is valid
+    WallTime changed{};
+    Result<etcd::DatabaseKind> kind{};
   };
 
   std::filesystem::path path_;

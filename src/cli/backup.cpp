@@ -53,15 +53,15 @@ const Usage& backup_usage() {
           "\nnow: takes a snapshot from a healthy follower, verifies it if possible, and "
           "deletes "
           "expired backups.\nverify: restores a backup into a temporary directory, starts etcd "
-          "from it on loopback, and compares\nthe revision, keys and hash.\nfetch: writes a stored "
-          "backup to "
-          "standard "
-          "output, for example to get it out of a pod.\nrestore-plan: prints the commands to "
+          "from it on loopback, and compares\nthe revision, keys and hash.\nfetch: writes an "
+          "unpacked backup to standard output, for example to get it out of a pod.\nrestore-plan: "
+          "prints the commands to "
           "restore the cluster from a backup, or writes them as scripts. It does not run "
           "them.\n\nBACKUP is a "
-          "name from `list`, or the path to a snapshot or a member/snap/db file. If it is omitted, "
-          "`verify` uses the\nnewest backup; `fetch` and `restore-plan` skip damaged backups, and "
-          "use one that is still awaiting\nverification only if there is no other.\nIf "
+          "name from `list`, or the path to a snapshot or a member/snap/db file, which may be "
+          "compressed.\nIf it is omitted, `verify` uses the newest backup; `fetch` and "
+          "`restore-plan` skip damaged backups, and use one\nthat is still awaiting verification "
+          "only if there is no other.\nIf "
           "`backup.directory` is configured, the monitor takes "
           "backups on a schedule.\n\nExit code 0: done; 1: failed; 2: invalid flags, or the result "
           "of `verify` "
@@ -221,24 +221,25 @@ void remove_interrupted(const BackupRequest& request, const std::string& cluster
   }
 }
 
+std::string unpack_directory(const app::Settings& settings) {
+  const auto& scratch = settings.backup.scratch_directory;
+  // After a failure, that disk may be read-only.
+  if (!scratch.empty() && backup::make_private_directory(scratch) &&
+      ::access(scratch.c_str(), W_OK) == 0)
+    return scratch;
+  std::error_code missing;
+  const auto other = default_scratch_directory(settings);
+  return other == std::filesystem::temp_directory_path(missing) ? std::string() : other.string();
+}
+
 Result<void> require_decrypted(const std::string& path) {
-  const bool is_encrypted = path.ends_with(".age");
-  if (!is_encrypted && !path.ends_with(".gz")) return {};
+  if (!path.ends_with(".age")) return {};
   const auto copy = backup::shell_word("/var/tmp/" + std::filesystem::path(path).stem().string());
-  const auto file = backup::shell_word(path);
-  if (!is_encrypted) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("{} is compressed. Use its name from `backup list`, or decompress it "
-                             "first: (umask 077 && gzip -dc {} >{})",
-                             path, file, copy),
-                 Cause::kLocal};
-  }
-  return Error{
-      ErrorCode::kInvalidArgument,
-      fmt::format("{} is encrypted. Decrypt it first: (umask 077 && age --decrypt "
-                  "--identity KEY_FILE --output {} {}{})",
-                  path, copy, file, path.ends_with(".gz.age") ? " && gzip -df " + copy : ""),
-      Cause::kLocal};
+  return Error{ErrorCode::kInvalidArgument,
+               fmt::format("{} is encrypted. Decrypt it first: (umask 077 && age --decrypt "
+                           "--identity KEY_FILE --output {} {})",
+                           path, copy, backup::shell_word(path)),
+               Cause::kLocal};
 }
 
 Error backup_timed_out(const backup::BackupStorage& storage) {
@@ -285,7 +286,8 @@ int run_backup(const std::vector<std::string>& arguments) {
   }
   const bool needs_one =
       !request.backup.empty() || words[0] == "fetch" || flags.last("scripts") != nullptr;
-  if (needs_one || request.clusters.empty()) {
+  const bool only_unpacks = words[0] == "fetch" && request.backup.find('/') != std::string::npos;
+  if ((needs_one && !only_unpacks) || request.clusters.empty()) {
     if (const auto one = select_cluster(settings, name); !one) return report_failure(one.error());
   }
   return subcommand->run(request);

@@ -5,15 +5,16 @@
 #include <unistd.h>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "async/blocking_pool.hpp"
 #include "async/run_on.hpp"
 #include "backup/data_loss.hpp"
-#include "backup/directory_storage.hpp"
 #include "backup/encryption.hpp"
 #include "backup/restore_choice.hpp"
 #include "backup/snapshot_directory.hpp"
 #include "backup/work_directory.hpp"
+#include "base/printable_text.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/backup_plan.hpp"
 #include "cli/detail/chosen_cluster.hpp"
@@ -36,11 +37,13 @@ using launcher::ScratchDir;
 namespace fs = std::filesystem;
 
 // Reads the whole file, so that the plan does not begin with a damaged one. `known`: its record.
-Result<DatabaseFile> inspect_file(const std::string& path, const BackupRecord* known) {
-  ETCDMON_TRY(auto found, backup::read_database_file(path, backup::Accept::kAnyDatabase));
+Result<DatabaseFile> inspect_file(const std::string& path, const BackupRecord* known,
+                                  const etcd::UnpackOptions& options = {}) {
+  ETCDMON_TRY(auto found, backup::read_database_file(path, backup::Accept::kAnyDatabase, options));
   if (known == nullptr) return found;
   if (!known->sha256.empty() && known->sha256 != found.record.sha256)
-    return Error{ErrorCode::kDataLoss, "it has changed since it was written: its SHA-256 differs"};
+    return Error{ErrorCode::kDataLoss,
+                 path + " has changed since it was written: its SHA-256 differs"};
   auto record = *known;
   record.keys = found.record.keys;
   record.has_kubernetes_keys = found.record.has_kubernetes_keys;
@@ -55,14 +58,15 @@ bool is_damage(const Error& error) {
   return error.code == ErrorCode::kDataLoss || error.code == ErrorCode::kInvalidArgument;
 }
 
-Result<RestoreSource> use_file(const std::string& path) {
+Result<RestoreSource> use_file(const std::string& path, const etcd::UnpackOptions& options = {}) {
   if (const auto plain = require_decrypted(path); !plain) return plain.error();
-  const auto record = backup::read_record_of(path);
+  auto record = backup::read_record_beside(path);
+  if (record) record->encryption.reset();  // this file is the decrypted snapshot
   if (record && record->is_bad()) {
     return Error{ErrorCode::kDataLoss,
                  fmt::format("{} is damaged: {}", path, record->verification.why)};
   }
-  ETCDMON_TRY(auto found, inspect_file(path, record ? &*record : nullptr));
+  ETCDMON_TRY(auto found, inspect_file(path, record ? &*record : nullptr, options));
   return RestoreSource{.contents = std::move(found),
                        .file = fs::absolute(path).lexically_normal().string()};
 }
@@ -160,22 +164,63 @@ Result<RestoreSource> use_stored(const BackupRequest& request, const std::string
   return source;
 }
 
-// The newest valid snapshot of other programs.
-Result<RestoreSource> use_snapshot_directory(const std::string& directory) {
-  const auto found = backup::SnapshotDirectory(directory).scan(SystemClock{}.now().wall);
-  if (!found.last) return Error{ErrorCode::kNotFound, found.trouble};
-  ETCDMON_TRY(auto source, use_file(found.source));
-  source.contents.record.taken_at = *found.last;
-  if (!found.trouble.empty()) source.notes.push_back(found.trouble);
+// The newest valid snapshot of other programs. Unlike the monitor, this also considers a file that
+// was copied there a moment ago.
+Result<RestoreSource> use_snapshot_directory(const std::string& directory,
+                                             const etcd::UnpackOptions& options) {
+  const auto listing = backup::list_backup_directory(directory);
+  std::vector<std::string> faults;
+  for (const auto& file : listing.files) {
+    if (*options.stop) return Error{ErrorCode::kCancelled, "interrupted"};
+    const auto kind = etcd::check_database_file(file.path, options);
+    if (!kind && kind.error().code == ErrorCode::kInvalidArgument) continue;
+    auto source = kind ? use_file(file.path, options) : kind.error();
+    // The file is intact, and only this machine lacks the room: an older one would lose more data.
+    if (kind && !source && !is_damage(source.error())) return source;
+    if (!source) {
+      faults.push_back(printable_line(source.error().message));
+      continue;
+    }
+    source->contents.record.taken_at = file.changed;
+    for (const auto& fault : faults)
+      source->notes.push_back(fmt::format("A newer file cannot be used: {}.", fault));
+    if (!listing.trouble.empty()) source->notes.push_back(listing.trouble);
+    return source;
+  }
+  faults.insert(faults.begin(), listing.trouble.empty() ? directory + " contains no usable snapshot"
+                                                        : listing.trouble);
+  return Error{ErrorCode::kNotFound, fmt::format("{}", fmt::join(faults, "\n- "))};
+}
+
+// etcd's tools need the database itself. The plan overwrites and deletes the copy, so its name must
+// differ from the packed file and from what a person would unpack beside it.
+Result<RestoreSource> with_unpacked_copy(RestoreSource source, const std::string& directory) {
+  const auto unpacked = std::exchange(source.contents.unpacked, nullptr);
+  if (!unpacked) return source;
+  const auto name = fs::path(source.file).filename().string() + ".unpacked.db";
+  const auto copy = (directory.empty() ? "/var/tmp" : directory) + "/" + name;
+  if (directory.empty()) {
+    source.download = fmt::format("etcd-monitor backup fetch {} >{}",
+                                  backup::shell_word(source.file), backup::shell_word(copy));
+  } else if (std::error_code failure; !fs::copy_file(*unpacked, copy, failure)) {
+    return Error{ErrorCode::kUnavailable, fmt::format("{}: {}", copy, failure.message())};
+  }
+  source.notes.push_back(
+      printable_line(fmt::format("The plan uses an unpacked copy of {}.", source.file)));
+  source.contents.record.name = name;
+  source.file = copy;
+  source.is_copy = true;
   return source;
 }
 
 Result<RestoreSource> find_backup(const BackupRequest& request, const app::ClusterSettings& cluster,
                                   const std::string& directory, const std::atomic<bool>& stop) {
-  if (request.backup.find('/') != std::string::npos) return use_file(request.backup);
+  if (request.backup.find('/') != std::string::npos)
+    return use_file(request.backup, {unpack_directory(request.settings), &stop});
   auto stored = use_stored(request, cluster.name, directory, stop);
   if (stored || stop || !request.backup.empty() || cluster.backup_directory.empty()) return stored;
-  auto other = use_snapshot_directory(cluster.backup_directory);
+  auto other =
+      use_snapshot_directory(cluster.backup_directory, {unpack_directory(request.settings), &stop});
   if (!other) {
     return Error{stored.error().code,
                  fmt::format("{}; {}", stored.error().message, other.error().message)};
@@ -267,13 +312,11 @@ std::string offer_database(const app::ClusterSettings& cluster, const std::strin
       why, cluster.data_dir);
 }
 
-}  // namespace
-
-Result<RestoreSource> choose_restore_source(const BackupRequest& request,
-                                            const app::ClusterSettings& cluster,
-                                            const CurrentMembers& current,
-                                            const std::string& directory,
-                                            const std::atomic<bool>& stop) {
+Result<RestoreSource> choose_backup_or_survivor(const BackupRequest& request,
+                                                const app::ClusterSettings& cluster,
+                                                const CurrentMembers& current,
+                                                const std::string& directory,
+                                                const std::atomic<bool>& stop) {
   auto stored = find_backup(request, cluster, directory, stop);
   if (!request.backup.empty() || !current.survivor) return stored;
   const auto& survivor = *current.survivor;
@@ -307,6 +350,40 @@ Result<RestoreSource> choose_restore_source(const BackupRequest& request,
   return saved;
 }
 
+int write_fetched(const std::string& cluster, const Result<RestoreSource>& source,
+                  const std::atomic<bool>& stop) {
+  if (stop) return kInterrupted;
+  if (!source) return backup_failed(cluster, source.error());
+  const auto& unpacked = source->contents.unpacked;
+  const auto file = etcd::MappedFile::open(unpacked ? *unpacked : source->file);
+  if (!file) return backup_failed(cluster, file.error());
+  constexpr std::size_t kPiece = 1U << 20U;
+  for (auto rest = file->bytes(); !rest.empty() && !stop;) {
+    const auto written = std::fwrite(rest.data(), 1, std::min(rest.size(), kPiece), stdout);
+    if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
+      return backup_failed(cluster, {ErrorCode::kUnavailable, "cannot write to standard output"});
+    rest.remove_prefix(written);
+  }
+  if (stop) return kInterrupted;
+  const auto& record = source->contents.record;
+  fmt::print(stderr, "{}: wrote {}, with revision {} and {} keys\n", cluster,
+             record.encryption ? record.file_name() + ", which is encrypted" : record.name,
+             record.revision, record.keys);
+  for (const auto& note : source->notes) fmt::print(stderr, "- {}\n", note);
+  return kOk;
+}
+
+}  // namespace
+
+Result<RestoreSource> choose_restore_source(const BackupRequest& request,
+                                            const app::ClusterSettings& cluster,
+                                            const CurrentMembers& current,
+                                            const std::string& directory,
+                                            const std::atomic<bool>& stop) {
+  ETCDMON_TRY(auto source, choose_backup_or_survivor(request, cluster, current, directory, stop));
+  return with_unpacked_copy(std::move(source), directory);
+}
+
 int fetch_backup(const BackupRequest& request) {
   const auto& cluster = request.clusters.front()->name;
   if (::isatty(STDOUT_FILENO) == 1) {
@@ -316,28 +393,14 @@ int fetch_backup(const BackupRequest& request) {
     return kUsage;
   }
   Interrupt interrupt;
+  const auto& stop = interrupt.stop();
+  if (request.backup.find('/') != std::string::npos)
+    return write_fetched(
+        "fetch", use_file(request.backup, {unpack_directory(request.settings), &stop}), stop);
   const auto storage = open_backup_storage(request, cluster);
   if (!storage) return backup_failed(cluster, storage.error());
-  StoredBackups stored(request, **storage, interrupt.stop());
-  const auto source = stored.fetch_best({});
-  if (interrupt.stop()) return kInterrupted;
-  if (!source) return backup_failed(cluster, source.error());
-  const auto file = etcd::MappedFile::open(source->file);
-  if (!file) return backup_failed(cluster, file.error());
-  constexpr std::size_t kPiece = 1U << 20U;
-  for (auto rest = file->bytes(); !rest.empty() && !interrupt.stop();) {
-    const auto written = std::fwrite(rest.data(), 1, std::min(rest.size(), kPiece), stdout);
-    if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
-      return backup_failed(cluster, {ErrorCode::kUnavailable, "cannot write to standard output"});
-    rest.remove_prefix(written);
-  }
-  if (interrupt.stop()) return kInterrupted;
-  const auto& record = source->contents.record;
-  fmt::print(stderr, "{}: wrote {}, with revision {} and {} keys\n", cluster,
-             record.encryption ? record.file_name() + ", which is encrypted" : record.name,
-             record.revision, record.keys);
-  for (const auto& note : source->notes) fmt::print(stderr, "- {}\n", note);
-  return kOk;
+  StoredBackups stored(request, **storage, stop);
+  return write_fetched(cluster, stored.fetch_best({}), stop);
 }
 
 }  // namespace etcdmon::cli

@@ -211,7 +211,9 @@ std::optional<Verification> check_file(RestoreTest& test) {
   }
   const auto& found = file->record;
   if (!test.backup.sha256.empty() && found.sha256 != test.backup.sha256)
-    return restore_failed(test.file + " has changed since it was written: its SHA-256 differs");
+    return restore_failed(test.backup.name +
+                          " has changed since it was written: its SHA-256 differs");
+  if (file->unpacked) return restore_failed(test.file + " was compressed after it was written");
   test.backup.bytes = found.bytes;
   test.backup.keys = found.keys;  // records of 0.3.0 may count the marker of a raised revision
   // A snapshot without a record, for example one that was decrypted.

@@ -10,7 +10,6 @@
 #include "async/run_on.hpp"
 #include "backup/data_loss.hpp"
 #include "backup/database_file.hpp"
-#include "backup/directory_storage.hpp"
 #include "backup/encryption.hpp"
 #include "backup/page.hpp"
 #include "backup/summary.hpp"
@@ -39,27 +38,31 @@ namespace fs = std::filesystem;
 struct ChosenBackup {
   BackupRecord record;
   std::unique_ptr<backup::BackupStorage> storage;
-  std::string file;     // if there is no storage
-  std::string scratch;  // for restored data, unless `scratch_directory` is set
+  std::string file;               // if there is no storage
+  std::string scratch;            // for restored data, unless `scratch_directory` is set
+  etcd::UnpackedPath unpacked{};  // keeps `file` readable
 };
 
 bool is_path(const std::string& backup) {
   return backup.find('/') != std::string::npos;
 }
 
-Result<ChosenBackup> open_backup_file(const std::string& path) {
+Result<ChosenBackup> open_backup_file(const std::string& path, const etcd::UnpackOptions& options) {
   if (const auto plain = require_decrypted(path); !plain) return plain.error();
-  ETCDMON_TRY(auto found, backup::read_database_file(path, backup::Accept::kAnyDatabase));
+  ETCDMON_TRY(auto found, backup::read_database_file(path, backup::Accept::kAnyDatabase, options));
   if (!found.has_checksum) fmt::print(stderr, "{}\n", backup::kAboutMemberDatabase);
-  auto record = backup::read_record_of(path);
+  auto record = backup::read_record_beside(path);
   if (record) record->encryption.reset();  // this file is the decrypted snapshot
-  return ChosenBackup{record ? *std::move(record) : std::move(found.record), nullptr, path,
-                      fs::temp_directory_path().string()};
+  return ChosenBackup{record ? *std::move(record) : std::move(found.record), nullptr,
+                      found.unpacked ? *found.unpacked : path, fs::temp_directory_path().string(),
+                      found.unpacked};
 }
 
 // The newest backup if the user names none.
-Result<ChosenBackup> choose_backup(const BackupRequest& request, const std::string& cluster) {
-  if (is_path(request.backup)) return open_backup_file(request.backup);
+Result<ChosenBackup> choose_backup(const BackupRequest& request, const std::string& cluster,
+                                   const std::atomic<bool>& stop) {
+  if (is_path(request.backup))
+    return open_backup_file(request.backup, {unpack_directory(request.settings), &stop});
   ETCDMON_TRY(auto storage, open_backup_storage(request, cluster));
   ETCDMON_TRY(const auto backups, run_on(request.loop, storage->list()));
   if (backups.empty())
@@ -238,7 +241,8 @@ int verify_backups(const BackupRequest& request) {
   int code = kOk;
   auto all = json::array();
   for (const auto* const cluster : request.clusters) {
-    auto chosen = choose_backup(request, cluster->name);
+    auto chosen = choose_backup(request, cluster->name, interrupt.stop());
+    if (interrupt.stop()) return kInterrupted;
     if (!chosen) {
       code = backup_failed(cluster->name, chosen.error());
       continue;

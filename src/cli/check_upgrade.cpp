@@ -17,7 +17,7 @@
 #include "cli/check.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/backup.hpp"
-#include "etcd/bolt_file.hpp"
+#include "etcd/files/database.hpp"
 #include "etcd/snapshot_contents.hpp"
 #include "membership/member_settings.hpp"
 
@@ -64,8 +64,8 @@ struct KnownSnapshot {
 };
 
 Result<KnownSnapshot> read_snapshot_file(const std::string& path, std::optional<WallTime> taken) {
-  ETCDMON_TRY(const auto file, etcd::MappedFile::open(path));
-  ETCDMON_TRY(auto contents, etcd::read_snapshot(file.bytes()));
+  ETCDMON_TRY(const auto file, etcd::map_database(path));
+  ETCDMON_TRY(auto contents, etcd::read_snapshot(file.mapping.bytes()));
   return KnownSnapshot{.taken = taken, .members = std::move(contents.members)};
 }
 

@@ -10,7 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "async/subprocess.hpp"
-#include "backup/directory_storage.hpp"
+#include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
 #include "backup/work_directory.hpp"
 #include "base/units.hpp"
@@ -58,40 +58,29 @@ Task<Result<void>> decrypt_for_ctl(const backup::BackupRecord& record, std::stri
   co_return Error{ErrorCode::kInvalidArgument, done->err.substr(0, done->err.find('\n'))};
 }
 
-// A storage decompresses only what is not encrypted, so the decrypted file is put into a temporary
-// one.
-Task<Result<std::string>> unpack_for_ctl(backup::BackupRecord record, std::string file,
-                                         std::filesystem::path scratch) {
-  auto plain = record;
-  plain.encryption.reset();
-  const auto stored = scratch / "stored" / plain.file_name();
-  std::error_code error;
-  std::filesystem::create_directory(stored.parent_path(), error);
-  if (!error && !record.encryption)
-    std::filesystem::create_symlink(std::filesystem::absolute(file), stored, error);
-  if (error) co_return Error{ErrorCode::kUnavailable, stored.string() + ": " + error.message()};
-  if (record.encryption) {
-    const auto decrypted = co_await decrypt_for_ctl(record, std::move(file), stored.string());
-    if (!decrypted) co_return decrypted.error();
-  }
-  backup::DirectoryStorage storage(scratch, "stored");
-  co_return co_await storage.fetch(std::move(plain), scratch.string());
+Result<etcd::MappedFile> map_file(const std::string& path,
+                                  const etcd::UnpackOptions& options = {}) {
+  ETCDMON_TRY(auto file, etcd::map_database(path, options));
+  return std::move(file.mapping);
 }
 
-// Temporary files are deleted on return. The mapping keeps them readable, so no decrypted data is
-// left on the disk, however the command ends.
-Task<Result<etcd::MappedFile>> map_stored_file(std::string path) {
-  auto snapshot = std::filesystem::path(path);
-  while (snapshot.extension() == ".age" || snapshot.extension() == ".gz")
-    snapshot.replace_extension();
-  auto record = backup::read_record_of(snapshot);
-  if (!record) co_return require_decrypted(path).error();
-  if (!path.ends_with(".age")) record->encryption.reset();
+// The caller deletes `scratch` on return. The mapping keeps the file readable, so no decrypted data
+// is left on the disk, however the command ends.
+Task<Result<etcd::MappedFile>> map_decrypted(const backup::BackupRecord& record, std::string file,
+                                             std::string scratch) {
+  const auto plain = scratch + "/" + record.name;
+  const auto decrypted = co_await decrypt_for_ctl(record, std::move(file), plain);
+  if (!decrypted) co_return with_context(decrypted.error(), record.file_name());
+  const etcd::UnpackOptions options{.directory = std::move(scratch), .max_bytes = record.bytes};
+  co_return map_file(plain, options);
+}
+
+Task<Result<etcd::MappedFile>> map_encrypted_file(std::string path) {
+  const auto record = backup::read_record_beside(path);
+  if (!record || !record->encryption) co_return require_decrypted(path).error();
   const auto scratch = launcher::ScratchDir::make({}, launcher::ScratchDir::Fate::kRemove);
   if (!scratch) co_return scratch.error();
-  const auto file = co_await unpack_for_ctl(*std::move(record), path, scratch->path());
-  if (!file) co_return with_context(file.error(), path);
-  co_return etcd::MappedFile::open(*file);
+  co_return co_await map_decrypted(*record, std::move(path), scratch->path().string());
 }
 
 Result<launcher::ScratchDir> scratch_for_ctl(const BackupRequest& request,
@@ -120,9 +109,9 @@ Task<Result<etcd::MappedFile>> map_from_storage(const BackupRequest& request,
                storage.location());
   }
   auto file = co_await storage.fetch(record, scratch->path().string());
-  if (file && record.encryption) file = co_await unpack_for_ctl(record, *file, scratch->path());
   if (!file) co_return with_context(file.error(), record.name);
-  co_return etcd::MappedFile::open(*file);
+  if (!record.encryption) co_return map_file(*file);
+  co_return co_await map_decrypted(record, *file, scratch->path().string());
 }
 
 Task<Result<etcd::MappedFile>> map_named_backup(Loop& loop, BackupLookup lookup, std::string name) {
@@ -156,11 +145,11 @@ Result<etcd::MappedFile> map_for_ctl(const BackupLookup& lookup, const std::stri
   std::error_code ignored;
   const bool exists = std::filesystem::exists(name, ignored);
   const bool is_name = !exists && name.find('/') == std::string::npos;
-  if (!is_name && (!exists || require_decrypted(name))) return etcd::MappedFile::open(name);
+  if (!is_name && (!exists || require_decrypted(name))) return map_file(name);
   Interrupt interrupt;
   Loop loop{1};
   auto file = run_interruptible(
-      loop, is_name ? map_named_backup(loop, lookup, name) : map_stored_file(name),
+      loop, is_name ? map_named_backup(loop, lookup, name) : map_encrypted_file(name),
       interrupt.stop(), Deadline::max());
   if (!file || interrupt.stop()) return Error{ErrorCode::kCancelled, "interrupted"};
   return *std::move(file);

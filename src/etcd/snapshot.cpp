@@ -1,14 +1,8 @@
 #include "etcd/snapshot.hpp"
 
-#include <cerrno>
-#include <cstring>
-#include <fcntl.h>
 #include <memory>
-#include <unistd.h>
 #include <utility>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "async/when_all.hpp"
 #include "etcd/cluster_connection.hpp"
@@ -124,34 +118,6 @@ Task<Result<SavedSnapshot>> save_snapshot(ClusterConnection& connection, async::
   const auto finished = co_await pool.run(std::move(finish));
   if (!finished) co_return finished.error();
   co_return SavedSnapshot{file->size(), std::move(download.version)};
-}
-
-Result<void> check_snapshot(const std::string& path) {
-  const auto failed = [&path](const char* action) {
-    return Error{errno == ENOENT ? ErrorCode::kNotFound : ErrorCode::kPermissionDenied,
-                 fmt::format("{} {}: {}", action, path, std::strerror(errno)), Cause::kLocal};
-  };
-  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (descriptor < 0) return failed("opening");
-  const struct Closing {
-    int descriptor;
-    ~Closing() { ::close(descriptor); }
-  } closing{descriptor};
-  // Not mapped: if another process truncated the file, reading the mapping would raise SIGBUS.
-  std::string buffer(std::size_t{1} << 20U, '\0');
-  TrailingChecksum checksum;
-  while (true) {
-    const auto got = ::read(descriptor, buffer.data(), buffer.size());
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return failed("reading");
-    if (got == 0) break;
-    checksum.add(std::string_view(buffer).substr(0, static_cast<std::size_t>(got)));
-  }
-  // The file is not read again soon, and would evict other files from the page cache.
-  ::posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED);
-  if (checksum.matches()) return {};
-  return Error{ErrorCode::kDataLoss, fmt::format("{} does not end with a matching checksum", path),
-               Cause::kLocal};
 }
 
 }  // namespace etcdmon::etcd

@@ -36,9 +36,4 @@ struct SavedSnapshot {
 Task<Result<SavedSnapshot>> save_snapshot(ClusterConnection& connection, async::BlockingPool& pool,
                                           SaveSnapshotOptions options);
 
-/// Verifies the SHA-256 at the end of a snapshot file. Blocks while it reads the file.
-/// Errors: kDataLoss: the file is damaged or truncated, or is a database without a checksum, copied
-///         from a data folder; kNotFound, kPermissionDenied.
-Result<void> check_snapshot(const std::string& path);
-
 }  // namespace etcdmon::etcd

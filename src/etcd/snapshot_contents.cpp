@@ -9,7 +9,6 @@
 
 #include "base/key_prefix.hpp"
 #include "etcd/bolt_file.hpp"
-#include "etcd/detail/checksummed_file.hpp"
 #include "etcd/detail/stored_entry.hpp"
 
 namespace etcdmon::etcd {
@@ -174,17 +173,6 @@ Result<void> visit_entries(const BoltFile& file, std::int64_t revision, const Vi
 }
 
 }  // namespace
-
-Checksum checksum_of(std::string_view bytes, std::int64_t database_size) {
-  // The size of a database is a multiple of the sector size.
-  constexpr std::size_t kSector = 512;
-  if (bytes.size() % kSector == 0 && bytes.size() > static_cast<std::size_t>(database_size))
-    return Checksum::kMissing;
-  if (bytes.size() % kSector != TrailingChecksum::kSize) return Checksum::kInvalid;
-  TrailingChecksum sum;
-  sum.add(bytes);
-  return sum.matches() ? Checksum::kValid : Checksum::kInvalid;
-}
 
 Result<SnapshotContents> read_snapshot(std::string_view bytes, const KeyVisitor& visit_key) {
   ETCDMON_TRY(const auto file, BoltFile::read(bytes));

@@ -13,16 +13,6 @@
 
 namespace etcdmon::etcd {
 
-/// The result of checking the SHA-256 at the end of a snapshot.
-enum class Checksum : std::uint8_t {
-  kMissing,  ///< the file is a database that was copied from a data folder
-  kValid,
-  kInvalid,  ///< the file is damaged or lacks its end
-};
-/// `database_size`: of the pages in use. A file of a data folder is larger, so a file of exactly
-/// this size is a snapshot that lost its checksum.
-Checksum checksum_of(std::string_view bytes, std::int64_t database_size);
-
 struct SnapshotContents {
   std::uint32_t hash = 0;             ///< as printed by `etcdutl snapshot status`
   std::int64_t newest_entry = 0;      ///< revision of the newest entry

@@ -330,15 +330,5 @@ INSTANTIATE_TEST_SUITE_P(
                "keys of page 5 are out of order"}),
     testing::PrintToStringParamName());
 
-TEST(SnapshotChecksum, IsVerified) {
-  const auto bytes = database();
-  const auto size = static_cast<std::int64_t>(bytes.size());
-  const auto sum_of = [size](const std::string& file) { return checksum_of(file, size); };
-  EXPECT_EQ(sum_of(bytes + std::string(kPage, '\0')), Checksum::kMissing) << "from a data folder";
-  EXPECT_EQ(sum_of(bytes + std::string(32, 'x')), Checksum::kInvalid);
-  EXPECT_EQ(sum_of(bytes + std::string(31, 'x')), Checksum::kInvalid) << "a byte is missing";
-  EXPECT_EQ(sum_of(bytes), Checksum::kInvalid) << "the last block of a copy is missing";
-}
-
 }  // namespace
 }  // namespace etcdmon::etcd

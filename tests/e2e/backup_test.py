@@ -13,6 +13,7 @@ import tempfile
 import time
 import unittest
 import urllib.request
+import zipfile
 from pathlib import Path
 from typing import Any, Callable, Dict, List, Sequence
 
@@ -481,11 +482,63 @@ class Compression(BackupCase):
         self.assertEqual(self.backup_json("verify")["verification"]["state"], "restored")
         self.assertEqual(self.unfinished(), [])
         self.assert_the_plan_unpacks(made)
+        self.assertEqual(self.backup_json("verify", str(stored))["taken_at"], made["taken_at"], "its record is found")
         with open(stored, "r+b") as file:
             file.seek(500)
             file.write(b"damage")
         self.assertEqual(self.backup_json("verify", code=1)["verification"]["state"], "failed")
         self.assertEqual(self.backup_json("restore-plan")["backup"]["name"], plain["name"])
+
+    def ctl(self, *arguments: str) -> str:
+        done = subprocess.run([MONITOR, "ctl", f"--endpoints={self.cluster.urls}", *arguments], capture_output=True, text=True, timeout=60,
+                              env={"PATH": os.path.dirname(self.version.etcd), "TMPDIR": str(self.folder)})
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout
+
+    def test_every_command_recognises_a_database_by_its_content(self) -> None:
+        self.cluster.ctl("put", "a", "1")
+        self.ctl("snapshot", "save", str(self.folder / "saved"))
+        snapshot, status = (self.folder / "saved").read_bytes(), self.ctl("snapshot", "status", str(self.folder / "saved"))
+        # The database of a restored member has no free space after its pages.
+        member, restored = (self.folder / "m1/member/snap/db").read_bytes(), snapshot[:-32]
+        for content, packer in ((restored, "cat"), (snapshot, "gzip"), (snapshot, "zip"), (member, "zstd"), (restored, "xz")):
+            with self.subTest(packer):
+                file = self.folder / f"by-{packer}"
+                file.write_bytes(subprocess.run([packer], input=content, capture_output=True, check=True).stdout)
+                self.assertEqual(self.ctl("get", "a", f"--file={file}"), "a\n1\n")
+                self.assertEqual(self.ctl("diff", f"--file={file}"), "")
+                self.assertEqual(self.ctl("snapshot", "status", str(file)), status)
+                self.ctl("snapshot", "restore", str(file), f"--data-dir={file}.etcd", f"--skip-hash-check={content != snapshot}".lower())
+                self.assertEqual(self.ctl("get", "a", f"--file={file}.etcd/member/snap/db"), "a\n1\n")
+                plan = self.backup_json("restore-plan", str(file), "--distribution=systemd")
+                self.assertEqual(plan["backup"]["sha256"], hashlib.sha256(content).hexdigest())
+        self.assertEqual(self.backup_json("verify", str(self.folder / "by-zstd"))["verification"]["state"], "restored")
+
+    def test_the_plan_unpacks_the_newest_file_and_names_unreadable_ones(self) -> None:
+        others, saved = self.folder / "other's backups", self.folder / "saved"
+        others.mkdir()
+        self.ctl("snapshot", "save", str(others / "old"))
+        self.cluster.ctl("put", "a", "1")
+        self.ctl("snapshot", "save", str(saved))
+        with zipfile.ZipFile(others / "new.zip", "w", zipfile.ZIP_DEFLATED) as archive:
+            archive.writestr("etc/kubernetes/new.rkestate", "{}")
+            archive.write(saved, "backup/new")
+        for name, age in (("old", 5_000_000), ("new.zip", 1)):
+            os.utime(others / name, (time.time() - age,) * 2)
+        for number in range(12):
+            (others / f"cut-{number}").write_bytes((others / "new.zip").read_bytes()[:300])
+        self.config.write_text(json.dumps({"clusters": [
+            {"name": name, "endpoints": [url], "distribution": "systemd", "backup_directory": str(others)}
+            for name, url in (("prod", self.cluster.urls), ("second", "127.0.0.1:1"))]}))
+        plan = self.backup_json("restore-plan", "--cluster=prod")
+        self.assertEqual(sum("/cut-" in note for note in plan["notes"]), 12)
+        line = next(line for step in plan["steps"] for part in step["run"] for line in part["commands"] if "backup fetch" in line)
+        subprocess.run(["bash", "-c", HOST + line.replace(">/var/tmp/", f">{self.folder}/")], check=True, capture_output=True, timeout=60,
+                       env={"MONITOR": MONITOR, "ETCD_MONITOR_CONFIG": str(self.config)})
+        self.backup_json("restore-plan", "--cluster=prod", f"--scripts={self.folder}/scripts")
+        for folder in (self.folder, self.folder / "scripts"):
+            copy = folder / plan["backup"]["name"]
+            self.assertEqual((copy.read_bytes(), copy.stat().st_mode & 0o777), (saved.read_bytes(), 0o600))
 
     def test_it_comes_before_the_encryption(self) -> None:
         key = self.folder / "key.txt"

@@ -14,6 +14,7 @@
 
 #include "etcd/auth.hpp"
 #include "etcd/concurrency.hpp"
+#include "etcd/files/database.hpp"
 #include "etcd/health.hpp"
 #include "etcd/lease.hpp"
 #include "etcd/maintenance.hpp"
@@ -532,9 +533,9 @@ TEST_P(EtcdOperations, ASnapshotIsWhatEtcdctlAccepts) {
   const auto saved = etcd(save_snapshot(etcd.connection(), pool, {.path = dir.file("s.db")}));
   ASSERT_TRUE(saved) << saved.error().message;
   EXPECT_EQ(saved->bytes, std::filesystem::file_size(dir.file("s.db")));
-  EXPECT_TRUE(check_snapshot(dir.file("s.db")));
+  EXPECT_TRUE(check_database_file(dir.file("s.db")));
   const auto bytes = dir.read("s.db");
-  const auto shorter = check_snapshot(dir.write("cut.db", std::string_view(bytes).substr(1)));
+  const auto shorter = check_database_file(dir.write("cut.db", std::string_view(bytes).substr(1)));
   ASSERT_FALSE(shorter);
   EXPECT_EQ(shorter.error().code, ErrorCode::kDataLoss);
   const auto status = kit::run_command(

@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "base/openssl.hpp"
+#include "kit/command.hpp"
 #include "kit/temp_dir.hpp"
 
 namespace etcdmon::backup {
@@ -43,6 +44,14 @@ class SnapshotDirectoryTest : public testing::Test {
   void set_age(const std::string& name, std::chrono::hours age) {
     std::filesystem::last_write_time(dir_.file(name),
                                      std::filesystem::file_time_type::clock::now() - age);
+  }
+  // Runs a command in a directory with the snapshot `s` and the text file `t`.
+  static std::string output_of(const std::string& command) {
+    const kit::TempDir work;
+    work.write("s", snapshot());
+    work.write("t", std::string(5'000, 't'));
+    kit::run_checked({"sh", "-ec", "cd \"$0\"; (" + command + ") >out", work.file(".")});
+    return work.read("out");
   }
   model::BackupFacts scan() { return directory_.scan(now_); }
   std::chrono::hours age_of(const std::optional<WallTime>& time) const {
@@ -83,6 +92,83 @@ TEST_F(SnapshotDirectoryTest, ReportsDamagedSnapshots) {
   EXPECT_THAT(found.trouble, HasSubstr("newest.db"));
 }
 
+TEST_F(SnapshotDirectoryTest, UsesOrNamesEveryNewerBackup) {
+  const struct {
+    const char* command;
+    bool is_used;
+    const char* trouble = nullptr;
+    const char* name = "new";
+  } table[] = {
+      {"cat s", true, nullptr, "new.gz"},
+      {"gzip <s", true},
+      {"head -c 100 s | gzip; tail -c +101 s | gzip", true},
+      {"zstd <s", true},
+      {"pzstd <s", true},
+      {"xz <s", true},
+      {"zip -q - s | cat", true},
+      {"mkdir d; mv s d/é; zip -qr0 a.zip t d; cat a.zip", true},
+      {"tar -c t s", true},
+      {"tar -cz s t", true},
+      {"gzip <t", false, nullptr, "new.log.gz"},
+      {"tar -cz t", false, nullptr, "new.tar.gz"},
+      {"zip -q - t", false, nullptr, "new.zip"},
+      {"gzip <t", false, "not an etcd database", "new.db.gz"},
+      {"true", false, "empty", "new.zip"},
+      {"head -c 4096 s", false, "no valid meta page"},
+      {"head -c -1 s | xz", false, "SHA-256"},
+      {"gzip <s | head -c -8; printf 12345678", false, "CRC"},
+      {"tar -czb 1024 s | head -c -8; printf 12345678", false, "CRC"},
+      {"gzip <s | head -c -1", false, "truncated"},
+      {"zstd <s | head -c -1", false, "truncated"},
+      {"xz <s | head -c -1", false, "truncated"},
+      {"zip -q - s | head -c 90", false, "truncated"},
+      {"cp s r; zip -q - r s", false, "several databases, r and s"},
+      {"zip -qP secret - s", false, "password"},
+      {"gzip s; tar -c s.gz", false, "s.gz: it is packed with gzip"},
+      {"bzip2 <s", false, "bzip2"},
+      {"echo age-encryption.org/v1", false, "encrypted with age"},
+      {"cat t", false, "encrypted", "new.gpg"},
+  };
+  write("old", snapshot(), 60h);
+  for (const auto& [command, is_used, trouble, name] : table) {
+    SCOPED_TRACE(command);
+    write(name, output_of(command), 1h);
+    const auto found = SnapshotDirectory(dir_.path()).scan(now_);
+    EXPECT_EQ(found.source, dir_.file(is_used ? name : "old"));
+    if (trouble == nullptr) {
+      EXPECT_THAT(found.trouble, IsEmpty());
+    } else {
+      EXPECT_THAT(found.trouble, testing::AllOf(HasSubstr(dir_.file(name)), HasSubstr(trouble)));
+    }
+    std::filesystem::remove(dir_.file(name));
+  }
+}
+
+TEST_F(SnapshotDirectoryTest, UnpackingStopsAtTheLimitAndLeavesNoFile) {
+  const kit::TempDir scratch;
+  const std::atomic<bool> stopped = true;
+  const struct {
+    const char* command;
+    std::uint64_t bytes;
+  } table[] = {
+      {"gzip <s", 8'224}, {"zstd <s", 8'224}, {"zip -q - t s", 13'224}, {"tar -cJ s", 10'240}};
+  for (const auto& [command, bytes] : table) {
+    SCOPED_TRACE(command);
+    const auto path = dir_.write("packed", output_of(command));
+    const auto fits = etcd::map_database(path, {scratch.file("."), nullptr, bytes});
+    ASSERT_TRUE(fits) << fits.error().message;
+    EXPECT_EQ(fits->mapping.bytes(), snapshot());
+    EXPECT_TRUE(std::filesystem::is_empty(scratch.path()));
+    const auto error_with = [&path](const etcd::UnpackOptions& options) {
+      const auto file = etcd::map_database(path, options);
+      return file ? std::string() : file.error().message;
+    };
+    EXPECT_THAT(error_with({scratch.file("."), nullptr, bytes - 1}), HasSubstr("the limit"));
+    EXPECT_THAT(error_with({scratch.file("."), &stopped}), HasSubstr("interrupted"));
+    EXPECT_THAT(error_with({scratch.file("none")}), HasSubstr("cannot write a temporary copy"));
+  }
+}
+
 TEST_F(SnapshotDirectoryTest, ContinuesAfterManyDamagedSnapshots) {
   write("good.db", snapshot(), 60h);
   for (int i = 1; i <= 15; ++i) write(fmt::format("{}.db", i), "bad", std::chrono::hours(i));
@@ -94,12 +180,12 @@ TEST_F(SnapshotDirectoryTest, SaysSinceWhenThereIsNone) {
   set_age(".", 40h);
   SnapshotDirectory empty(dir_.path());
   EXPECT_EQ(age_of(empty.scan(now_).none_since), 40h) << "the last change of the directory";
-  write("etcd.db.gz", "compressed", 300h);
-  write("older.db.gz", "compressed", 310h);
+  write("etcd.db.bz2", "BZh9", 300h);
+  write("older.db.bz2", "BZh9", 310h);
   set_age(".", 0h);
   const auto none = scan();
-  EXPECT_EQ(age_of(none.none_since), 300h) << "the newest compressed snapshot, not a deletion";
-  EXPECT_THAT(none.trouble, HasSubstr("contains no snapshot; compressed ones cannot be verified"));
+  EXPECT_EQ(age_of(none.none_since), 300h) << "the newest unchecked file, not a deletion";
+  EXPECT_THAT(none.trouble, HasSubstr("etcd.db.bz2: it is packed with bzip2"));
   write("day/bad.db", "bad", 90h);
   SnapshotDirectory again(dir_.path());
   EXPECT_EQ(age_of(again.scan(now_).none_since), 90h) << "the oldest damaged snapshot";

@@ -45,6 +45,9 @@ std::optional<backup::Verification> verify_snapshot(const BackupRequest& request
                                                     std::string file,
                                                     const std::atomic<bool>& stop);
 
+/// For etcd::UnpackOptions::directory.
+std::string unpack_directory(const app::Settings& settings);
+
 /// Errors: kInvalidArgument: the file is encrypted; the message has the command that decrypts it.
 Result<void> require_decrypted(const std::string& path);
 

@@ -12,16 +12,12 @@
 #include "ctl/command_line/command_table.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/output/output_options.hpp"
-#include "etcd/bolt_file.hpp"
+#include "etcd/files/database.hpp"
 #include "etcd/snapshot_contents.hpp"
 
 namespace etcdmon::ctl {
 
 namespace {
-
-constexpr std::string_view kChecksumMismatch =
-    "the SHA-256 at its end is missing or does not match the content: the file is damaged or "
-    "truncated";
 
 constexpr std::chrono::seconds kVersionTimeout{5};
 
@@ -47,8 +43,9 @@ std::string find_restore_program() {
   return file && can_restore(*file) ? *file : std::string();
 }
 
-std::vector<std::string> restore_command(const std::string& program, const Request& request) {
-  std::vector<std::string> words{program, "snapshot", "restore", request.arguments[0]};
+std::vector<std::string> restore_command(const std::string& program, const std::string& file,
+                                         const Request& request) {
+  std::vector<std::string> words{program, "snapshot", "restore", file};
   for (const auto& flag : find_command_spec("snapshot restore")->flags) {
     if (!request.flags.is_set(flag.name)) continue;
     words.push_back(fmt::format("--{}={}", flag.name, request.flags.text(flag.name)));
@@ -89,15 +86,19 @@ Exit run_snapshot_status(const Request& request, Printer& printer) {
   if (request.arguments.size() != 1) {
     return bad_arguments("snapshot status requires exactly one argument");
   }
-  const auto file = etcd::MappedFile::open(request.arguments[0]);
+  const auto file = etcd::map_database(request.arguments[0]);
   if (!file) return failed(file.error());
   const auto compat = parse_compat(request.flags.text("compat"));
   if (!compat) return failed(compat.error());
-  const auto contents = etcd::read_snapshot(file->bytes());
+  const auto contents = etcd::read_snapshot(file->mapping.bytes());
   if (!contents) return failed(with_context(contents.error(), request.arguments[0]));
-  if (etcd::checksum_of(file->bytes(), contents->size) == etcd::Checksum::kInvalid) {
-    return failed(
-        {ErrorCode::kDataLoss, fmt::format("{}: {}", request.arguments[0], kChecksumMismatch)});
+  const auto kind = etcd::check_database(file->mapping.bytes());
+  if (!kind) return failed(with_context(kind.error(), request.arguments[0]));
+  if (*kind == etcd::DatabaseKind::kMember) {
+    fmt::print(stderr,
+               "Warning: {} has no checksum: it is a member's database file, or a snapshot that "
+               "lost its last 32 bytes.\n",
+               request.arguments[0]);
   }
   printer.snapshot_status(as_printed(*contents, *compat));
   return printed(printer);
@@ -112,20 +113,19 @@ Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
   if ((flags.number("bump-revision") > 0) != flags.on("mark-compacted")) {
     return bad_arguments("--mark-compacted required if --revision-bump > 0");
   }
-  const auto file = etcd::MappedFile::open(request.arguments[0]);
+  const auto file = etcd::map_database(request.arguments[0]);
   if (!file) return failed(file.error());
-  const auto contents = etcd::read_snapshot(file->bytes());
+  const auto contents = etcd::read_snapshot(file->mapping.bytes());
   if (!contents) return failed(with_context(contents.error(), request.arguments[0]));
-  const auto sum = etcd::checksum_of(file->bytes(), contents->size);
-  if (sum == etcd::Checksum::kInvalid && !flags.on("skip-hash-check")) {
-    return failed(
-        {ErrorCode::kDataLoss, fmt::format("{}: {}", request.arguments[0], kChecksumMismatch)});
-  }
-  if (sum == etcd::Checksum::kMissing && !flags.on("skip-hash-check")) {
-    return failed({ErrorCode::kFailedPrecondition,
-                   fmt::format("{} has no checksum; if it was copied from a data directory, use "
-                               "--skip-hash-check",
-                               request.arguments[0])});
+  if (!flags.on("skip-hash-check")) {
+    const auto kind = etcd::check_database(file->mapping.bytes());
+    if (!kind) return failed(with_context(kind.error(), request.arguments[0]));
+    if (*kind == etcd::DatabaseKind::kMember) {
+      return failed({ErrorCode::kFailedPrecondition,
+                     fmt::format("{} has no checksum; if it was copied from a data directory, use "
+                                 "--skip-hash-check",
+                                 request.arguments[0])});
+    }
   }
   const auto program = find_restore_program();
   if (program.empty()) {
@@ -134,7 +134,8 @@ Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
                    "3.4 or 3.5 must be in PATH"});
   }
   fmt::print(stderr, "The file is valid. Restoring it with {}.\n", program);
-  return run_restore(restore_command(program, request));
+  return run_restore(
+      restore_command(program, file->unpacked ? *file->unpacked : request.arguments[0], request));
 }
 
 }  // namespace etcdmon::ctl

@@ -28,7 +28,7 @@ Result<SharedDatabase> open_database(const std::string& name);
 /// Maps the snapshot that a path or the name of a backup stands for.
 using BackupSource = std::function<Result<etcd::MappedFile>(const std::string& name)>;
 /// For the whole process, and so for every command of a shell. Without a source, --file is the path
-/// of a plain file: this module does not know the monitor's backups.
+/// of a file: this module does not know the monitor's backups.
 void set_backup_source(BackupSource source);
 
 }  // namespace etcdmon::ctl

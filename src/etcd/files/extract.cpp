@@ -1,0 +1,319 @@
+#include "etcd/files/extract.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <fcntl.h>
+#include <memory>
+#include <optional>
+#include <system_error>
+#include <unistd.h>
+#include <utility>
+
+#include <fmt/format.h>
+#include <zlib.h>
+
+#include "base/printable_text.hpp"
+#include "base/units.hpp"
+#include "etcd/files/libarchive.hpp"
+
+namespace etcdmon::etcd {
+
+namespace {
+
+using namespace std::string_view_literals;
+
+// Holds both meta pages of a database with the largest page size.
+constexpr std::size_t kPieceSize = 128U << 10U;
+
+enum class Packing : std::uint8_t { kGzip, kZstdOrXz, kZip, kTar, kUnsupported, kEncrypted };
+
+struct Format {
+  Packing packing;
+  std::string_view name;
+  std::string_view magic;
+  std::size_t offset = 0;
+};
+constexpr std::array kFormats{
+    Format{Packing::kGzip, "gzip", "\x1f\x8b"},
+    Format{Packing::kZstdOrXz, "zstd", "\x28\xb5\x2f\xfd"},
+    Format{Packing::kZstdOrXz, "zstd", "\x50\x2a\x4d\x18"},  // a skippable frame, as pzstd writes
+    Format{Packing::kZstdOrXz, "xz", "\xfd\x37zXZ"},
+    Format{Packing::kZip, "zip", "PK\x03\x04"},
+    Format{Packing::kTar, "tar", "ustar", 257},
+    Format{Packing::kUnsupported, "bzip2", "BZh"},
+    Format{Packing::kUnsupported, "lz4", "\x04\x22\x4d\x18"},
+    Format{Packing::kUnsupported, "7z", "7z\xbc\xaf"},
+    Format{Packing::kEncrypted, "age", "age-encryption.org/"},
+    Format{Packing::kEncrypted, "age", "-----BEGIN AGE ENCRYPTED FILE"},
+    Format{Packing::kEncrypted, "OpenPGP", "-----BEGIN PGP MESSAGE"},
+    Format{Packing::kEncrypted, "OpenSSL", "Salted__"}};
+
+bool has_at(std::string_view bytes, std::size_t offset, std::string_view magic) {
+  return bytes.size() > offset && bytes.substr(offset).starts_with(magic);
+}
+
+const Format* format_of(std::string_view bytes) {
+  const auto* const found = std::ranges::find_if(kFormats, [bytes](const Format& format) {
+    return has_at(bytes, format.offset, format.magic);
+  });
+  return found == kFormats.end() ? nullptr : found;
+}
+
+// For content that is no database. A name never makes a file usable; it only decides whether a
+// search may ignore the file.
+Error no_database(std::string_view name, std::string_view bytes) {
+  if (const auto* const format = format_of(bytes)) {
+    const bool is_encrypted = format->packing == Packing::kEncrypted;
+    return {ErrorCode::kUnimplemented,
+            fmt::format("it is {} with {}: {} it first", is_encrypted ? "encrypted" : "packed",
+                        format->name, is_encrypted ? "decrypt" : "unpack")};
+  }
+  const auto ends_name = [name](std::string_view ending) { return name.ends_with(ending); };
+  if (std::ranges::any_of(std::array{".gpg"sv, ".enc"sv}, ends_name))
+    return {ErrorCode::kUnimplemented, "it seems to be encrypted: decrypt it first"};
+  constexpr std::array kEndings{".db", ".gz",  ".tgz", ".zip", ".zst",
+                                ".xz", ".bz2", ".lz4", ".age"};
+  const bool is_backup = std::ranges::any_of(kEndings, ends_name) && !bytes.starts_with("SQLite");
+  return {is_backup ? ErrorCode::kDataLoss : ErrorCode::kInvalidArgument,
+          bytes.empty() ? "the file is empty" : "not a bbolt file, so not an etcd database"};
+}
+
+Error read_failure() {
+  return {ErrorCode::kUnavailable, std::generic_category().message(errno)};
+}
+
+Error unpack_failure(const char* why) {
+  std::string_view text = why == nullptr ? "it ends unexpectedly" : why;
+  if (text.ends_with('\n')) text.remove_suffix(1);
+  return {ErrorCode::kDataLoss, "damaged or truncated: " + printable_line(text)};
+}
+
+// Fills a part of the buffer. 0: the end.
+using ReadBytes = std::function<Result<std::size_t>(char* into, std::size_t size)>;
+
+// A stream in pieces of kPieceSize, whose first piece can be inspected before it is consumed.
+class Pieces {
+ public:
+  explicit Pieces(ReadBytes read) : read_(std::move(read)) {}
+
+  Result<std::string_view> peek() {
+    while (!has_ended_ && size_ < buffer_.size()) {
+      ETCDMON_TRY(const auto got, read_(buffer_.data() + size_, buffer_.size() - size_));
+      has_ended_ = got == 0;
+      size_ += got;
+    }
+    return std::string_view(buffer_.data(), size_);
+  }
+  Result<std::string_view> next() {
+    auto piece = peek();
+    size_ = 0;
+    return piece;
+  }
+  /// Without a sink, this only makes the decompressor compare the checksum at the end.
+  Result<void> drain(const DatabaseSink& sink = {}) {
+    while (true) {
+      ETCDMON_TRY(const auto piece, next());
+      if (piece.empty()) return {};
+      if (!sink) continue;
+      if (auto taken = sink(piece); !taken) return taken;
+    }
+  }
+
+ private:
+  ReadBytes read_;
+  std::string buffer_ = std::string(kPieceSize, '\0');
+  std::size_t size_ = 0;
+  bool has_ended_ = false;
+};
+
+// A small file can expand until the disk is full.
+ReadBytes limited(ReadBytes read, const UnpackOptions& options) {
+  return [read = std::move(read), &options, total = std::uint64_t{0}](
+             char* into, std::size_t size) mutable -> Result<std::size_t> {
+    if (options.stop != nullptr && *options.stop)
+      return Error{ErrorCode::kCancelled, "interrupted"};
+    ETCDMON_TRY(const auto got, read(into, size));
+    total += got;
+    if (total <= options.max_bytes) return got;
+    return Error{ErrorCode::kResourceExhausted,
+                 fmt::format("it unpacks to more than the limit of {}: unpack it first",
+                             human_bytes(options.max_bytes))};
+  };
+}
+
+ReadBytes file_reader(int descriptor) {
+  return
+      [descriptor, offset = off_t{0}](char* into, std::size_t size) mutable -> Result<std::size_t> {
+        const auto got = ::pread(descriptor, into, size, offset);
+        if (got < 0) return read_failure();
+        offset += got;
+        return static_cast<std::size_t>(got);
+      };
+}
+
+// libarchive does not verify gzip's CRC, which is the only checksum of a member's database.
+Result<ReadBytes> gzip_reader(int descriptor) {
+  const std::shared_ptr<gzFile_s> file(gzdopen(::fcntl(descriptor, F_DUPFD_CLOEXEC, 0), "rb"),
+                                       &gzclose_r);
+  if (!file) return read_failure();
+  return ReadBytes([file](char* into, std::size_t size) -> Result<std::size_t> {
+    const int got = gzread(file.get(), into, static_cast<unsigned>(size));
+    int status = Z_OK;
+    gzerror(file.get(), &status);
+    if (status == Z_OK) return static_cast<std::size_t>(got);
+    if (status == Z_ERRNO || status == Z_MEM_ERROR) return read_failure();
+    return unpack_failure(status == Z_BUF_ERROR ? nullptr : "invalid gzip data or CRC");
+  });
+}
+
+struct Archive {
+  const Libarchive* api;
+  std::shared_ptr<archive> handle;
+
+  static Result<Archive> create() {
+    const auto& loaded = libarchive();
+    if (!loaded) return loaded.error();
+    Archive made{&*loaded, {loaded->create(), loaded->destroy}};
+    if (!made.handle) return read_failure();
+    return made;
+  }
+  Error failure() const { return unpack_failure(api->error(handle.get())); }
+  /// nullptr: the end.
+  Result<archive_entry*> next_entry() const {
+    archive_entry* entry = nullptr;
+    const int status = api->next_entry(handle.get(), &entry);
+    // A name that is not ASCII causes a warning.
+    if (status != ARCHIVE_OK && status != ARCHIVE_WARN && status != ARCHIVE_EOF) return failure();
+    return status == ARCHIVE_EOF ? nullptr : entry;
+  }
+  /// Reads whichever entry is current.
+  ReadBytes reader() const {
+    return [self = *this](char* into, std::size_t size) -> Result<std::size_t> {
+      const auto got = self.api->read(self.handle.get(), into, size);
+      if (got < 0) return self.failure();
+      return static_cast<std::size_t>(got);
+    };
+  }
+};
+
+Result<ReadBytes> zstd_or_xz_reader(int descriptor) {
+  ETCDMON_TRY(const auto file, Archive::create());
+  for (const auto support : {file.api->support_zstd, file.api->support_xz, file.api->support_raw})
+    support(file.handle.get());
+  if (file.api->open_descriptor(file.handle.get(), descriptor, kPieceSize) != ARCHIVE_OK)
+    return file.failure();
+  if (const auto entry = file.next_entry(); !entry) return entry.error();
+  return file.reader();
+}
+
+// RKE, for example, adds its state file to the snapshot.
+Result<void> extract_entry(const Archive& file, const UnpackOptions& options,
+                           const DatabaseSink& sink) {
+  const auto read = limited(file.reader(), options);
+  std::optional<std::string> found;
+  Error missing{ErrorCode::kInvalidArgument, "the archive does not contain an etcd database"};
+  while (true) {
+    ETCDMON_TRY(auto* const entry, file.next_entry());
+    if (entry == nullptr) return found ? Result<void>{} : missing;
+    if (file.api->is_encrypted(entry) != 0)
+      return Error{ErrorCode::kUnimplemented, "the archive has a password: unpack it first"};
+    const char* const path = file.api->entry_name(entry);
+    const auto name = printable_line(path == nullptr ? "a file" : path);
+    Pieces content([&read](char* into, std::size_t size) { return read(into, size); });
+    ETCDMON_TRY(const auto begin, content.peek());
+    const bool is_database = begins_like_database(begin);
+    if (is_database && found) {
+      return Error{ErrorCode::kUnimplemented,
+                   fmt::format("the archive contains several databases, {} and {}: unpack the one "
+                               "to use",
+                               *found, name)};
+    }
+    if (is_database) {
+      found = name;
+    } else if (auto why = no_database(name, begin); why.code != ErrorCode::kInvalidArgument) {
+      missing = with_context(std::move(why), name);
+    }
+    if (auto done = content.drain(is_database ? sink : DatabaseSink()); !done) return done;
+  }
+}
+
+Result<void> extract_from_zip(int descriptor, const UnpackOptions& options,
+                              const DatabaseSink& sink) {
+  ETCDMON_TRY(const auto file, Archive::create());
+  file.api->support_zip(file.handle.get());
+  if (file.api->open_descriptor(file.handle.get(), descriptor, kPieceSize) != ARCHIVE_OK)
+    return file.failure();
+  return extract_entry(file, options, sink);
+}
+
+struct TarInput {
+  Pieces& pieces;
+  Result<std::string_view> last = std::string_view();
+
+  static la_ssize_t read(archive* /*unused*/, void* self, const void** bytes) {
+    auto& input = *static_cast<TarInput*>(self);
+    if (input.last) input.last = input.pieces.next();
+    if (!input.last) return -1;
+    *bytes = input.last->data();
+    return static_cast<la_ssize_t>(input.last->size());
+  }
+};
+
+Result<void> extract_from_tar(Pieces& pieces, const UnpackOptions& options,
+                              const DatabaseSink& sink) {
+  TarInput input{pieces};
+  ETCDMON_TRY(const auto file, Archive::create());
+  file.api->support_tar(file.handle.get());
+  const int status = file.api->open(file.handle.get(), &input, nullptr, &TarInput::read, nullptr);
+  const auto done = status == ARCHIVE_OK ? extract_entry(file, options, sink) : file.failure();
+  if (!input.last) return input.last.error();
+  return done;
+}
+
+Result<void> extract_from_stream(Pieces& pieces, std::string_view name,
+                                 const UnpackOptions& options, const DatabaseSink& sink) {
+  ETCDMON_TRY(const auto begin, pieces.peek());
+  const auto* const format = format_of(begin);
+  if (format != nullptr && format->packing == Packing::kTar)
+    return extract_from_tar(pieces, options, sink);
+  return begins_like_database(begin) ? pieces.drain(sink) : no_database(name, begin);
+}
+
+}  // namespace
+
+bool begins_like_database(std::string_view bytes) {
+  constexpr std::string_view kMagic = "\xed\xda\x0c\xed";
+  constexpr std::size_t kPageHeader = 16;
+  // An archive that does not compress may have a meta page at any offset.
+  if (format_of(bytes) != nullptr) return false;
+  // Either of the two meta pages may be damaged.
+  for (std::size_t page_size = 1024; page_size < kPieceSize; page_size *= 2)
+    if (has_at(bytes, page_size + kPageHeader, kMagic)) return true;
+  return has_at(bytes, kPageHeader, kMagic);
+}
+
+Result<void> extract_database(int descriptor, std::string_view name, const UnpackOptions& options,
+                              const DatabaseSink& sink) {
+  if (::lseek(descriptor, 0, SEEK_SET) < 0) return read_failure();
+  Pieces file(file_reader(descriptor));
+  ETCDMON_TRY(const auto begin, file.peek());
+  const auto* const format = format_of(begin);
+  const auto is = [format](Packing packing) {
+    return format != nullptr && format->packing == packing;
+  };
+  if (is(Packing::kZip)) return extract_from_zip(descriptor, options, sink);
+  if (!is(Packing::kGzip) && !is(Packing::kZstdOrXz))
+    return extract_from_stream(file, name, options, sink);
+
+  const auto open = is(Packing::kGzip) ? &gzip_reader : &zstd_or_xz_reader;
+  ETCDMON_TRY(auto read, open(descriptor));
+  Pieces unpacked(limited(std::move(read), options));
+  auto done = extract_from_stream(unpacked, name.substr(0, name.rfind('.')), options, sink);
+  if (!done && done.error().code != ErrorCode::kInvalidArgument) return done;
+  // Damage can make a database look like another kind of file.
+  if (auto intact = unpacked.drain(); !intact) return intact;
+  return done;
+}
+
+}  // namespace etcdmon::etcd
