@@ -33,6 +33,11 @@ mapfile -t owners < <({
 } | sort -u | sed 's|^/||' |
   tar --create --directory=/ --exclude=usr/share/zoneinfo/posix --exclude=usr/share/zoneinfo/right --files-from=- |
   tar --extract --directory="$root"
+# libarchive loads libxml2, and so ICU, for the xar format, which the program does not enable. ICU's tables would be a third of the image.
+for path in "${libraries[@]}"; do
+  [[ $path == */libicudata.so.* ]] || continue
+  echo "const char icudt${path##*.}_dat[64];" | cc -x c -shared -nostdlib -Wl,-soname,"${path##*/}" -o "$root$(realpath "$path")" -
+done
 for package in "${owners[@]}"; do
   dpkg-query --status "$package" >"$root/var/lib/dpkg/status.d/$package"
 done
