@@ -230,8 +230,8 @@ const Schema& ClusterSettings::schema() {
        field(
            "backup_directory", &T::backup_directory,
            "Directory that contains the cluster's snapshots; subdirectories are searched too. The "
-           "newest one with a "
-           "valid checksum counts as the last backup. Empty: unknown, unless backups are reported "
+           "newest intact one counts as the last backup. Empty: unknown, unless backups are "
+           "reported "
            "to the API."),
        field("dial_timeout", &T::dial_timeout, "Maximum time to open a connection.")
            .min(100ms)

@@ -304,12 +304,12 @@ Error needs_decision(const Survivor& survivor, const Result<RestoreSource>& back
                          backup::shell_word(backup->backups.empty() ? backup->file : record.name))};
 }
 
-std::string offer_database(const app::ClusterSettings& cluster, const std::string& why) {
+std::string offer_database(const std::string& why) {
   return fmt::format(
       "It cannot send a snapshot ({}). To restore its data, stop etcd there, copy "
-      "{}/member/snap/db "
+      "member/snap/db from its data directory "
       "to this machine, and pass that file: `backup restore-plan ./db`.",
-      why, cluster.data_dir);
+      why);
 }
 
 Result<RestoreSource> choose_backup_or_survivor(const BackupRequest& request,
@@ -322,8 +322,7 @@ Result<RestoreSource> choose_backup_or_survivor(const BackupRequest& request,
   const auto& survivor = *current.survivor;
   if (!survivor.source) {
     return needs_decision(survivor, stored,
-                          offer_database(cluster,
-                                         "it does not report its status; with authentication "
+                          offer_database("it does not report its status; with authentication "
                                          "enabled, logging in requires a quorum"));
   }
   if (!may_have_newer_data(*survivor.source, stored)) return stored;
@@ -333,8 +332,7 @@ Result<RestoreSource> choose_backup_or_survivor(const BackupRequest& request,
                           "and run this command again.");
   }
   auto saved = save_survivor(request, cluster, *survivor.source, directory, stop);
-  if (!saved)
-    return needs_decision(survivor, stored, offer_database(cluster, saved.error().message));
+  if (!saved) return needs_decision(survivor, stored, offer_database(saved.error().message));
   if (!stored) return saved;
   const auto& newer = saved->contents.record;
   if (backup::lacks_data_of(newer, stored->contents.record)) {

@@ -10,8 +10,8 @@
 #include "cli/check.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/chosen_cluster.hpp"
-#include "etcd/bolt_file.hpp"
 #include "etcd/cluster_state.hpp"
+#include "etcd/files/database.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/maintenance.hpp"
 #include "etcd/member_connections.hpp"
@@ -54,9 +54,9 @@ Task<Result<RestoreResult>> compare_hashes(etcd::MemberConnections& connections,
   const auto not_compared = [](const std::string& why) {
     return RestoreResult{kOk, fmt::format("The hash was not compared: {}.", why)};
   };
-  const auto file = etcd::MappedFile::open(expected.snapshot);
+  const auto file = etcd::map_database(expected.snapshot);
   if (!file) co_return not_compared(file.error().message);
-  const auto contents = etcd::read_snapshot(file->bytes());
+  const auto contents = etcd::read_snapshot(file->mapping.bytes());
   if (!contents) co_return not_compared(contents.error().message);
   if (contents->revision() != expected.revision)
     co_return not_compared("etcd cannot hash the old revision after a revision bump");
@@ -70,7 +70,8 @@ Task<Result<RestoreResult>> compare_hashes(etcd::MemberConnections& connections,
     if (!reply && reply.error().code == ErrorCode::kOutOfRange)
       co_return not_compared("the revision has been compacted");
     if (!reply) co_return reply.error();
-    const auto hash = etcd::kv_hash(file->bytes(), expected.revision, reply->compact_revision());
+    const auto hash =
+        etcd::kv_hash(file->mapping.bytes(), expected.revision, reply->compact_revision());
     if (!hash) co_return not_compared(hash.error().message);
     if (*hash != reply->hash()) {
       co_return not_restored(

@@ -73,6 +73,8 @@ foreach(part Restore Failures Encryption Compression BadDays)
   add_test(NAME Backups.${part} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/backup_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Backups.${part} PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2)
 endforeach()
+add_test(NAME Backups.Inspection COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/inspection_test.py)
+set_tests_properties(Backups.Inspection PROPERTIES LABELS unit TIMEOUT 120)
 # They wait for their clusters, so they start early. `make nightly` runs them on all versions of etcd.
 add_test(NAME Backups.RestorePlan COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor> --newest)
 set_tests_properties(Backups.RestorePlan PROPERTIES LABELS e2e TIMEOUT 600 PROCESSORS 2 COST 200)

@@ -99,8 +99,9 @@ class Restore(BackupCase):
         here = self.folder / "here"
         here.unlink(missing_ok=True)
         here.symlink_to(self.folder / "hosts" / member)
+        script = " &&\n".join(f"{{ {line}; }}" for line in commands).replace("/var/lib/etcd-restores", f"{here}/restores")
         path = f"{os.path.dirname(self.version.etcd)}:{os.environ['PATH']}"
-        done = subprocess.run(["bash", "-c", HOST + "\n".join(commands)], capture_output=True, text=True, timeout=60,
+        done = subprocess.run(["bash", "-c", HOST + script], capture_output=True, text=True, timeout=60,
                               env={**os.environ, "PATH": path, "MONITOR": MONITOR})
         self.assertEqual(done.returncode, 0, f"{commands}\n{done.stdout}{done.stderr}")
 

@@ -193,7 +193,7 @@ class Files(CtlCase):
         self.put({"/k": "a value to damage"})
         self.save()
         whole = (self.folder / "saved.db").read_bytes()
-        for content, says in ((b"", "empty"), (b"text" * 5000, "not a bbolt file"), (whole[:8192], "truncated"), (whole[:-32], "truncated"),
+        for content, says in ((b"", "empty"), (b"text" * 5000, "not a bbolt file"), (whole[:8192], "truncated"), (whole[:-33], "truncated"),
                               (whole[:-1], "truncated"), (whole.replace(b"to damage", b"is broken"), "damaged")):
             (self.folder / "bad.db").write_bytes(content)
             for words in (["get", "/k"], ["undelete", "/k"]):
@@ -206,7 +206,7 @@ class Files(CtlCase):
         self.put({"/k": "value"})
         self.save()  # commits the database
         file = f"--file={self.top}/m1/member/snap/db"
-        self.ctl("get", "/k", file, code=1, says="in use by a running member")
+        self.ctl("get", "/k", file, code=1, says="in use by a running etcd")
         self.cluster.kill("m1")
         self.addCleanup(self.cluster.await_healthy, "m1")
         self.addCleanup(self.cluster.start, "m1")

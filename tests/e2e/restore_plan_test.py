@@ -5,7 +5,6 @@ their own, in namespaces for the network and for processes. ssh, scp, systemctl,
 import json
 import os
 import re
-import shutil
 import signal
 import subprocess
 import sys
@@ -381,7 +380,7 @@ class Plain(PlanCase):
         snapshot = self.folder / "nightly/etcd.db"
         snapshot.parent.mkdir()
         self.ctl("snapshot", "save", str(snapshot))
-        os.utime(snapshot, (time.time() - 60,) * 2)  # newer files may be unfinished
+        subprocess.run(["zip", "-qjm", snapshot.with_suffix(".zip"), snapshot], check=True)
         self.ctl("put", "a", "new")
         plan = self.backup("restore-plan")
         self.assertIn("`backup_directory`", "".join(plan["notes"]))
@@ -467,7 +466,7 @@ class Scripts(PlanCase):
         copy.write_bytes(Path(database).read_bytes()[:10_000])
         for command in ("verify", "restore-plan"):
             self.assertIn(str(copy), self.failure_of(self.backup_command(command, str(copy))))
-        shutil.copy(database, copy)
+        copy.write_bytes(subprocess.check_output(["zstd", "-c", database]))
         self.assertEqual(self.backup("verify", str(copy))["verification"]["state"], "restored")
         member.run("systemctl start --no-block etcd")
         self.retry_ctl("put", "a", "newer")
