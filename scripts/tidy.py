@@ -1,11 +1,11 @@
-"""tidy.sh --all | --changed | --record | FILE...: runs clang-tidy, without a time limit.
+"""tidy.sh --all | --changed | FILE...: runs clang-tidy, without a time limit.
 
   --all      on every unit. A unit is what the compiler reads at once: one source, or the sources of a folder.
   --changed  on the C++ files that differ from the base, each through one unit that includes it. The base is TIDY_BASE; on a branch,
-             the merge base with origin/main; otherwise the commit in .ci/tidy-base. If .clang-tidy differs, on every unit.
-  --record   on the files that differ from the commit in .ci/tidy-base. If they pass, writes HEAD into that file.
+             the merge base with origin/main; otherwise the newest release. If .clang-tidy differs, on every unit.
 
 A unit that passed is not read again until its content, its headers, its flags, .clang-tidy or clang-tidy change.
+Those results are in ~/.cache/etcd-monitor/tidy, so they outlive a build.
 TIDY_BUILD names the built tree whose flags are used (default: build/release, else build/dev). JOBS units are read in parallel.
 """
 
@@ -27,8 +27,8 @@ import compile_commands
 from cpp_source import REPOSITORY
 
 CONFIG = ".clang-tidy"
-RECORD = ".ci/tidy-base"
-CACHE = REPOSITORY / "build/tidy/passed"
+RELEASES = "tests/data/released"
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "etcd-monitor/tidy"
 CPP_FILE = re.compile(r"\.(?:c|cc|cpp|cxx|h|hh|hpp|hxx|ipp|inc|def)$")
 # Version 22 does not search system headers for findings, so it needs a third of the time. Ubuntu 24.04 only has 19.
 VERSIONS = (22, 19)
@@ -88,9 +88,9 @@ def find_commit(name: str) -> Optional[str]:
     return try_git("rev-parse", "--verify", "--quiet", f"{name}^{{commit}}")
 
 
-def recorded_base() -> Optional[str]:
-    record = REPOSITORY / RECORD
-    return find_commit(record.read_text().split()[-1]) if record.exists() else None
+def newest_release() -> Optional[str]:
+    records = sorted((REPOSITORY / RELEASES).glob("*/commit.txt"), key=lambda path: [int(part) for part in path.parent.name.split(".")])
+    return find_commit(records[-1].read_text().strip()) if records else None
 
 
 def base_of_change() -> Optional[str]:
@@ -99,7 +99,7 @@ def base_of_change() -> Optional[str]:
             return commit
         raise Failure(f"TIDY_BASE={named} is not a commit of this clone")
     fork = try_git("merge-base", "HEAD", "origin/main")
-    return fork if fork and fork != git("rev-parse", "HEAD") else recorded_base()
+    return fork if fork and fork != git("rev-parse", "HEAD") else newest_release()
 
 
 def build_folder() -> Path:
@@ -214,7 +214,7 @@ def cover(files: Iterable[str], units: list[Unit], has_passed: Callable[[Unit], 
 def changed_files(base: Optional[str]) -> Optional[set[str]]:
     """None means that every unit must be read."""
     if base is None:
-        say(f"reading everything, since {RECORD} does not name a commit of this clone")
+        say("reading everything, since this clone does not have the newest release")
         return None
     changed = changed_since(base)
     if CONFIG in changed:
@@ -250,29 +250,12 @@ def check(files: Optional[set[str]]) -> bool:
     return True
 
 
-def record() -> bool:
-    def require_committed() -> None:
-        if edited := sorted(name for name in changed_since(head) if name == CONFIG or CPP_FILE.search(name)):
-            raise Failure(f"commit these files before --record: {', '.join(edited)}")
-
-    head = git("rev-parse", "HEAD")
-    require_committed()
-    if not check(changed_files(recorded_base())):
-        return False
-    require_committed()
-    (REPOSITORY / RECORD).write_text(f"# clang-tidy reads the changes since this commit. `scripts/tidy.sh --record` advances it.\n{head}\n")
-    say(f"recorded {head[:8]}: commit {RECORD}")
-    return True
-
-
 def main(arguments: list[str]) -> int:
     try:
         if arguments == ["--all"]:
             passed = check(None)
         elif arguments == ["--changed"]:
             passed = check(changed_files(base_of_change()))
-        elif arguments == ["--record"]:
-            passed = record()
         elif arguments and not any(word.startswith("-") for word in arguments):
             passed = check({os.path.relpath(Path(word).resolve(), REPOSITORY) for word in arguments})
         else:

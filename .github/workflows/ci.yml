@@ -16,3 +16,5 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none}
       - run: .github/in-debian .ci/run
+        env:
+          TIDY_BASE: ${{ github.ref_type == 'branch' && github.event_name == 'push' && !github.event.created && !github.event.forced && github.event.before || '' }}

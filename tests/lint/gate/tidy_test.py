@@ -12,6 +12,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 FINDING = "int BadName();\n"
+RELEASE = "tests/data/released/0.10.0/commit.txt"
 FILES = {
     ".gitignore": "/build/\n__pycache__/\n",
     "include/etcdmon/api.hpp": "#pragma once\n",
@@ -32,15 +33,15 @@ class Tidy(unittest.TestCase):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="with space "))).resolve()
         for name, text in FILES.items():
             self.append(name, text)
-        for folder in ("scripts", ".ci"):
-            (self.root / folder).mkdir()
+        (self.root / "scripts").mkdir()
         for name in ("tidy.sh", "tidy.py", "compile_commands.py", "cpp_source.py", "with-large-heap.sh"):
             shutil.copy(ROOT / "scripts" / name, self.root / "scripts")
         shutil.copy(ROOT / ".clang-tidy", self.root)
         self.append("build/release/unity_a.cxx", f'#include "{self.root}/src/a/a.cpp"\n#include "{self.root}/src/a/second.cpp"\n')
         self.configure()
         self.git("init", "-q")
-        self.append(".ci/tidy-base", self.commit())
+        self.append("tests/data/released/0.9.0/commit.txt", "2" * 40)
+        self.append(RELEASE, self.commit())
         self.commit()
 
     def configure(self, *flags):
@@ -65,7 +66,7 @@ class Tidy(unittest.TestCase):
     def tidy(self, argument, **variables):
         """The exit code, and the units that were read."""
         environment = {name: value for name, value in os.environ.items() if not name.startswith("TIDY_")}
-        done = subprocess.run([self.root / "scripts/tidy.sh", argument], cwd=self.root, env={**environment, **variables},
+        done = subprocess.run([self.root / "scripts/tidy.sh", argument], cwd=self.root, env={**environment, "XDG_CACHE_HOME": f"{self.root}/build", **variables},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.output = done.stdout
         self.assertNotIn("Traceback", self.output)
@@ -114,31 +115,16 @@ class Tidy(unittest.TestCase):
         self.append("src/a/second.cpp", FINDING)
         bad = self.commit()
         self.git("update-ref", "refs/remotes/origin/main", self.commit())
-        self.assertEqual(self.tidy("--changed"), (1, {"unity_a.cxx"}), "a fresh clone of main uses the recorded commit")
+        self.assertEqual(self.tidy("--changed"), (1, {"unity_a.cxx"}), "a fresh clone of main uses the newest release")
         self.assertEqual(self.tidy("--changed", TIDY_BASE=bad), (0, set()))
         self.assertEqual(self.tidy("--changed", TIDY_BASE="unknown"), (2, set()))
         self.append("tests/fixture.hpp", "int good_name();\n")
         self.commit()
         self.assertEqual(self.tidy("--changed"), (0, {"b_test.cpp"}), "a branch uses its merge base")
 
-    def test_without_the_recorded_commit_everything_is_read(self):
-        (self.root / ".ci/tidy-base").write_text("1" * 40)
+    def test_without_the_newest_release_everything_is_read(self):
+        (self.root / RELEASE).write_text("1" * 40)
         self.assertEqual(self.tidy("--changed"), (0, ALL_UNITS))
-
-    def test_only_a_commit_that_passes_is_recorded(self):
-        record = self.root / ".ci/tidy-base"
-        before = record.read_text()
-        self.append("src/a/second.cpp", FINDING)
-        self.commit()
-        self.assertEqual(self.tidy("--record", TIDY_BASE="HEAD")[0], 1)
-        (self.root / "src/a/second.cpp").write_text("int good_name();\n")
-        self.assertEqual(self.tidy("--record")[0], 2, "the fix is not committed")
-        self.assertEqual(record.read_text(), before)
-        head = self.commit()
-        self.assertEqual(self.tidy("--record"), (0, {"unity_a.cxx"}))
-        self.assertIn(head, record.read_text())
-        shutil.rmtree(self.root / "build/tidy")
-        self.assertEqual(self.tidy("--changed"), (0, set()))
 
     def test_a_missing_header_fails(self):
         (self.root / "src/a/rows.def").unlink()
