@@ -145,6 +145,8 @@ class PlanCase(unittest.TestCase):
         for name, text in STAND_INS.items():
             (programs / name).write_text("#!/bin/bash\n" + text)
             (programs / name).chmod(0o755)
+            # A shell would pass over it, and call the machine's own program.
+            self.assertTrue(os.access(programs / name, os.X_OK), f"the stand-in {programs / name} cannot run: set TMPDIR to a directory without noexec")
         (programs / "etcd-monitor").symlink_to(MONITOR)
         self.environment = {"PATH": f"{programs}:{os.path.dirname(self.version.etcd)}:/usr/sbin:/usr/bin:/sbin:/bin",
                             "HOME": str(self.folder), "HOSTS": str(self.hosts), "USER_OF_ETCD": self.user, "ETCDCTL_API": "3"}

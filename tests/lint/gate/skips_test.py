@@ -57,7 +57,7 @@ class Skips(unittest.TestCase):
     def setUpClass(cls):
         cls.root = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         (cls.root / "scripts").mkdir()
-        for name in ("test.sh", "check_skips.py"):
+        for name in ("test.sh", "ctest.sh", "check_skips.py"):
             shutil.copy(ROOT / "scripts" / name, cls.root / "scripts")
         for name in ("build.sh", "get-etcd-3.5.sh", "get-test-issuer.sh", "get-conda.sh"):
             (cls.root / "scripts" / name).symlink_to(shutil.which("true"))
