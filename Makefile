@@ -3,17 +3,16 @@ PREFIX  ?= /usr/local
 DESTDIR ?=
 JOBS    ?= $(shell nproc)
 ARGS    ?=
-PRESET  ?= release
 
 BINARY = build/release/bin/etcd-monitor
 
 .DEFAULT_GOAL := help
-.PHONY: help deps build build-release build-all build-taskmaster test coverage lint fmt tidy run demo benchmark perf fuzz matrix nightly install uninstall package dist clean
+.PHONY: help deps build build-release build-all build-taskmaster test test-all coverage lint fmt tidy run demo benchmark perf fuzz matrix nightly install uninstall package dist clean
 
 help:  ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*  ## /\1	/p' $(MAKEFILE_LIST) | awk -F '\t' '{printf "  make %-17s %s\n", $$1, $$2}'
 
-deps:  ## Install the packages that building and testing need (Debian, Ubuntu)
+deps:  ## Install the packages that building and testing need (Debian)
 	scripts/install-deps.sh
 
 # Cheap where nothing is missing: one question to dpkg a package.
@@ -40,8 +39,16 @@ build-all: have-build  ## Build the program for amd64 and arm64; PLATFORMS="arm6
 build-taskmaster:  ## Build bin/task-master, which turns a requirements document into a list of tasks
 	install -D -m 755 tools/taskmaster/task_master.py bin/task-master
 
-test: have-test  ## Build and run the tests, with real etcd 3.4 and 3.5; PRESET=release, TESTS="-L unit"
-	scripts/test.sh $(PRESET) $(TESTS)
+test:  ## Run the unit tests, and the main jobs on real etcd; with PRESET or TESTS, the same as test-all
+ifeq ($(PRESET)$(value TESTS),)
+	@scripts/install-deps.sh --check --build --unit 2>/dev/null || scripts/install-deps.sh --build --unit
+	JOBS=$(JOBS) scripts/quick-test.sh
+else
+test: test-all
+endif
+
+test-all: have-test  ## Run all but the nightly tests, as root, with etcd 3.4 and 3.5; PRESET=release, TESTS="-L unit"
+	scripts/test.sh $(or $(PRESET),release) $(TESTS)
 
 coverage: have-test  ## Line coverage of src/; fails below 80 %
 	scripts/coverage.sh 80

@@ -3,7 +3,7 @@
 # It is tested with PowerShell 7 on Linux and a stand-in for wsl. It has not been run on Windows.
 [CmdletBinding()] # rejects surplus arguments, which a plain script ignores
 param(
-    [ValidateSet('help', 'deps', 'build', 'build-all', 'build-taskmaster', 'test', 'coverage', 'lint', 'fmt', 'run', 'demo', 'benchmark', 'package', 'dist', 'clean')]
+    [ValidateSet('help', 'deps', 'build', 'build-all', 'build-taskmaster', 'test', 'test-all', 'coverage', 'lint', 'fmt', 'run', 'demo', 'benchmark', 'package', 'dist', 'clean')]
     [string]$Command = 'help',
     # For run, demo and benchmark: the flags of the program, quoted as in a Linux shell.
     [string]$Arguments = ''

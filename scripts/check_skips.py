@@ -21,6 +21,8 @@ class Allowed(NamedTuple):
 
 
 ALLOWED = [
+    Allowed("quick", "backup_test", "only root can create files of other users",
+            "The gate runs `make test` as an ordinary user. The cases run as root with the sanitizers."),
     Allowed("asan", "integration_test.*", "UBSan makes a pipe to look at an object",
             "The test uses up all file descriptors, and the sanitizer needs two. It runs in the release build."),
     Allowed("tsan", "bench_run_test.*", "a sanitizer allocates here",

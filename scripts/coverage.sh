@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 percent=${1:-80}
 find build/coverage -name '*.gcda' -delete 2>/dev/null || true
 scripts/build.sh coverage all
-# With its counters a program is slow, and cases that hold times may fail: `make test` judges them.
+# With its counters a program is slow, and cases that hold times may fail: `make test-all` judges them.
 ETCDMON_SEQUENCES=100 scripts/test.sh coverage || echo "coverage: some tests failed; the lines they reached count" >&2
 mkdir -p build/coverage/report
 # A branch that only an exception takes is no branch of ours; a process killed in mid-write leaves half a counter file.

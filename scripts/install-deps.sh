@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# install-deps.sh [--build] [--demo] [--test] [--lint] [--all] [--check] [--list]
-#   Installs the Debian or Ubuntu packages that etcd-monitor is built and tested with. As root, or with sudo.
+# install-deps.sh [--build] [--demo] [--unit] [--test] [--lint] [--all] [--check] [--list]
+#   Installs the Debian packages that etcd-monitor is built and tested with. As root, or with sudo.
 #   --build  compilers and libraries     --demo  etcd, for `make demo` and `make benchmark`
-#   --test   etcd, and the other servers and tools that the tests start     --lint  for `make lint` and `make tidy`
+#   --unit   for `make test`     --test  also the servers and tools of `make test-all`     --lint  for `make lint` and `make tidy`
 #   --all    all of them (the default)
 #   --matrix  for `make matrix`     --package  for `make package`     --cross  for `make build-all`     --image  to try the container image; none of these is part of --all
 #   --check  installs nothing; exit 1 and a list if something is missing
@@ -71,7 +71,7 @@ test   jq                                             reads its answers
 test   procps                                         looks for processes left behind
 test   time                                           peak memory of small programs (make perf)
 test   faketime                                       steps the clock of the monitor
-test   prometheus                                     promtool, and the peer of the scrape measurements
+unit   prometheus                                     promtool, and the peer of the scrape measurements
 test   nghttp2-client                                 h2load, the peer of the gRPC measurements
 test   wrk                                            HTTP load on the API
 test   nginx                                          the reverse proxy of the dashboard tests, and the peer of the API measurements
@@ -80,12 +80,12 @@ test   postgresql                                     history in a database that
 test   prometheus-alertmanager                        takes the alerts of a channel, and says what it holds
 test   chromium                                       the browser that the dashboard is tested in
 test   npm|nodejs                                     runs the OIDC issuer that tests log in at, and the validator of the contract
-test   tzdata                                         summer and winter time in Berlin
+unit   tzdata                                         summer and winter time in Berlin
 test   tmux                                           the terminal in which `top` is tested
 test   llvm-19                                        functions and lines in the reports of sanitizers
 test   python3-aiosmtpd                               a mail server with STARTTLS and logins
 test   libclang-rt-19-dev                             sanitizer and fuzzer runtimes for clang
-test   python3-yaml                                   YAML in our scripts, and in tests of the Helm chart
+unit   python3-yaml                                   YAML in our scripts, and in tests of the Helm chart
 test   gcovr                                          make coverage
 lint   clang-tidy-22|clang-tidy-19                    make tidy
 lint   clang-format-19                                make fmt
@@ -138,16 +138,17 @@ groups='' check=no
 for argument; do
   case $argument in
     --build | --demo | --lint | --package | --cross | --image | --matrix) groups+=" ${argument#--}" ;;
-    --test) groups+=" demo test" ;;
-    --all) groups=" build demo test lint" ;;
+    --unit) groups+=" demo unit" ;;
+    --test) groups+=" demo unit test" ;;
+    --all) groups=" build demo unit test lint" ;;
     --check) check=yes ;;
     --list) packages; exit 0 ;;
     *) sed -n '2,10s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
   esac
 done
-: "${groups:= build demo test lint}"
+: "${groups:= build demo unit test lint}"
 
-command -v dpkg-query >/dev/null || die "this needs Debian 12, Ubuntu 24.04 or newer; elsewhere install what --list names"
+command -v dpkg-query >/dev/null || die "this needs apt and dpkg; elsewhere install what --list names"
 
 missing=() reasons=()
 while read -r group alternatives reason; do

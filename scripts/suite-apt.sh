@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suite-apt.sh FOLDER ARGUMENT...: apt-get for packages of another Debian suite, with its signature checks, from the mirror that
 # apt uses here. It keeps to FOLDER, and neither sees nor changes what the system knows about packages.
-#   ETCDMON_SUITE names another suite than trixie.
+#   ETCDMON_SUITE names another suite than trixie. ETCDMON_DEBIAN_MIRROR names the mirror on other distributions.
 set -euo pipefail
 mkdir -p "$1"
 folder=$(cd "$1" && pwd)
@@ -17,9 +17,9 @@ die() {
 command -v apt-get >/dev/null || die "needs apt-get"
 [ -r "$keyring" ] || die "needs $keyring (package debian-archive-keyring)"
 # The site of the distribution itself, not the one for its security updates, which has no other suites.
-mirror=$(apt-get indextargets --format '$(SITE) $(REPO_URI)' 'Created-By: Packages' |
-         awk '$2 !~ /security/ { print $2; exit }')
-[ -n "$mirror" ] || die "apt's sources name no mirror"
+mirror=${ETCDMON_DEBIAN_MIRROR:-$(apt-get indextargets --format '$(ORIGIN) $(REPO_URI)' 'Created-By: Packages' |
+                                  awk '$1 == "Debian" && $2 ~ /:/ && $2 !~ /security/ && !found++ { print $2 }')}
+[ -n "$mirror" ] || die "apt knows no mirror of Debian: run apt-get update, or set ETCDMON_DEBIAN_MIRROR to the URL of one"
 
 mkdir -p "$folder"/{lists/partial,archives/partial}
 : > "$folder/status"

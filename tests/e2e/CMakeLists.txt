@@ -24,6 +24,10 @@ add_test(NAME Contract COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/cont
          $<TARGET_FILE:etcd-monitor> ${PROJECT_BINARY_DIR}/node)
 set_tests_properties(Contract PROPERTIES FIXTURES_REQUIRED node_tools LABELS e2e TIMEOUT 120 PROCESSORS 2)
 
+# `make test` has no second try, so nothing runs beside its cluster.
+add_test(NAME MainJobs COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/main_jobs_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(MainJobs PROPERTIES LABELS main-jobs TIMEOUT 600 RUN_SERIAL ON)
+
 add_test(NAME ExplainLog COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/explain_log_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(ExplainLog PROPERTIES LABELS e2e TIMEOUT 120 PROCESSORS 2)
 

@@ -94,7 +94,7 @@ class Terminal(unittest.TestCase):
 class Demo(Terminal):
     def setUp(self) -> None:
         super().setUp()
-        # `make demo` builds, links bin/etcd-monitor and runs this; `make test` is what runs this test.
+        # `make demo` builds, links bin/etcd-monitor and runs this; the gate runs `make test`.
         self.assertEqual([line.split("  # ")[0].strip() for line in lines_of("README.md", "make")], ["make demo", "make test"])
         self.assertIn("\n\tbin/etcd-monitor demo $(ARGS)\n", (ROOT / "Makefile").read_text())
         self.start("bin/etcd-monitor demo", ready="Ctrl-C")

@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# quick-test.sh: `make test`. It shares its build with `make demo`, and needs neither root nor a network.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+scripts/build.sh quick etcd-monitor unit_tests
+status=0
+scripts/ctest.sh quick -L '^(unit|main-jobs)$' || status=$?
+cat <<'END'
+
+This ran the unit tests, and the main jobs on this system's etcd. Left out:
+  make test-all   integration, chaos, browser and other end-to-end tests of the release build (Debian, root, downloads)
+  make matrix     every fault on every deployment (also needs micromamba, and takes hours)
+  make nightly    etcd 3.6 and 3.7, sanitizers, packages and measurements (the same)
+END
+exit $status
