@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 
 #include "alert/user_rule.hpp"
+#include "app/cluster_step.hpp"
+#include "app/recording.hpp"
 #include "base/host_name.hpp"
 #include "base/shell_word.hpp"
 #include "collect/scrape/derive.hpp"
@@ -20,10 +22,6 @@ namespace {
 
 // Answers that arrive together are evaluated together.
 constexpr std::chrono::milliseconds kGather{30};
-// How long alerts wait for the members after the start.
-constexpr std::chrono::seconds kFirstAnswersTimeout{5};
-// After a restart or new connections: until windows of a minute are full again.
-constexpr std::chrono::seconds kRestorePatience{90};
 
 collect::WantedPtr wanted_of(const std::vector<alert::ActiveRule>& rules) {
   const auto needs = alert::needs_of(rules);
@@ -87,15 +85,6 @@ Duration longest_wait(const collect::MonitoringOptions& monitoring) {
   constexpr std::chrono::milliseconds kSlack{250};
   const auto round = std::min<Duration>(monitoring.pulse_interval, monitoring.metrics_interval / 2);
   return std::max<Duration>(round, std::chrono::seconds(1)) + kSlack;
-}
-
-// Waits for the members' names, since an alert would otherwise change its subject, and for the
-// first answer of each member, which would otherwise count as missing.
-bool has_answers_of_all(const model::ClusterView& view) {
-  return !view.observation.membership.members.empty() &&
-         std::ranges::none_of(view.assessment.members, [](const auto& member) {
-           return member.reach == model::Reach::kUnknown;
-         });
 }
 
 }  // namespace
@@ -178,11 +167,7 @@ std::vector<alert::RuleStatus> ClusterMonitor::rules() const {
 }
 
 void ClusterMonitor::restore_alerts(alert::EngineState alerts) {
-  std::vector<model::Alert> firing;
-  for (const auto& [id, record] : alerts) {
-    if (record.alert.state == model::AlertState::kFiring) firing.push_back(record.alert);
-  }
-  judged_ = collect::make_judge_state(firing, SystemClock{}.now());
+  judged_ = judge_state_of(alerts, SystemClock{}.now());
   engine_.restore(std::move(alerts), std::chrono::steady_clock::now() + kRestorePatience);
 }
 
@@ -247,7 +232,7 @@ void ClusterMonitor::step() {
                                .reported = &reports_.findings,
                                .forecasts = &reports_.forecasts};
   std::vector<model::AlertEvent> alerts;
-  if (has_answers_of_all(*view) || now.steady - started_ >= kFirstAnswersTimeout) {
+  if (is_ready_for_rules(*view, started_)) {
     wanted_.set_members(collector_.wanted_series(), now);
     alerts = engine_.step(now, input);
   }
@@ -263,6 +248,9 @@ void ClusterMonitor::step() {
   view->cluster = name();
   if (listener_.find_maintenance) view->maintenance = listener_.find_maintenance(*view);
   collector_.measure_pauses(view->maintenance != nullptr);
+  // Only the daemon has a notifier, so commands and the library never record.
+  if (listener_.notifier != nullptr)
+    record_step(*view, options_.collect.monitoring, options_.collect.known, started_);
   const bool settled = is_settled(*view);
   if (view->assessment.healthy) decided_.set();
   if (settled) view_ = std::move(view);

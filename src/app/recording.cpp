@@ -1,0 +1,99 @@
+#include "app/recording.hpp"
+
+#include <array>
+#include <charconv>
+#include <cstdio>
+#include <cstdlib>
+#include <fstream>
+#include <type_traits>
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "app/recorded_fields.hpp"
+#include "base/json_text.hpp"
+
+namespace etcdmon::app {
+
+namespace {
+
+class StepWriter {
+ public:
+  explicit StepWriter(std::string& out) : out_(out) {}
+
+  template <class T>
+  void write(const T& value) {
+    if constexpr (std::is_enum_v<T> || std::is_same_v<T, bool>) {
+      number(static_cast<int>(value));
+    } else if constexpr (std::is_arithmetic_v<T>) {
+      number(value);
+    } else if constexpr (std::is_convertible_v<T, std::string_view>) {
+      append_json_string(begin_line(), value);
+      out_ += '\n';
+    } else if constexpr (requires { value.none(); }) {
+      write(etcdmon::to_hex(value));
+    } else if constexpr (requires { value.time_since_epoch(); }) {
+      write(value.time_since_epoch());
+    } else if constexpr (std::is_convertible_v<T, Duration>) {
+      number(Duration(value).count(), "ns\n");
+    } else if constexpr (requires { *value; }) {
+      if (value) return write(*value);
+      begin_line() += "null\n";
+    } else if constexpr (requires { value.begin(); }) {
+      number(value.size());
+      std::size_t index = 0;
+      for (const auto& item : value) field(std::to_string(index++), item);
+    } else if constexpr (std::is_same_v<T, model::MetricValues>) {
+      for (const auto& each : model::metric_definitions()) field(each.name, value.get(each.metric));
+    } else {
+      RecordedFields<T>::for_each(
+          value, [this](const char* name, const auto& each) { this->field(name, each); });
+    }
+  }
+
+ private:
+  template <class T>
+  void field(std::string_view name, const T& value) {
+    const auto length = path_.size();
+    path_.append(".").append(name.data(), name.size());
+    write(value);
+    path_.resize(length);
+  }
+
+  template <class T>
+  void number(T value, const char* end_of_line = "\n") {
+    std::array<char, 32> digits{};
+    std::to_chars(digits.data(), &digits.back(), value);
+    begin_line().append(digits.data()).append(end_of_line);
+  }
+
+  std::string& begin_line() { return out_.append(path_).append(" "); }
+
+  std::string& out_;
+  std::string path_;
+};
+
+}  // namespace
+
+std::string recorded_text(const RecordedStep& step) {
+  std::string text;
+  StepWriter(text).write(step);
+  text += '\n';
+  return text;
+}
+
+void record_step(const model::ClusterView& view, const collect::MonitoringOptions& monitoring,
+                 const model::KnownCluster& known, SteadyTime started) {
+  constexpr std::streamoff kLargestFile = 1 << 30;
+  static const char* path = std::getenv("ETCDMON_RECORDING");
+  if (path == nullptr) return;
+  std::ofstream file(path, std::ios::app);
+  file << recorded_text(
+      {::getpid(), started, monitoring, known, view.observation, view.members, view.maintenance});
+  if (file.flush() && file.tellp() < kLargestFile) return;
+  fmt::print(stderr, "ETCDMON_RECORDING: the recording ends, because {} {}\n", path,
+             file ? "has reached 1 GiB" : "cannot be written");
+  path = nullptr;
+}
+
+}  // namespace etcdmon::app
