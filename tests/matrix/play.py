@@ -3,6 +3,7 @@
 import http.server
 import json
 import re
+import shutil
 import sys
 import threading
 import time
@@ -149,6 +150,8 @@ def main(options, path):
     try:
         deployment = cell.deployment(Network(folder), cell)
         play(cell, deployment, record)
+        if cell.records:
+            shutil.copy(deployment.monitor.steps, path.with_suffix(".steps"))
     except Exception as error:
         fail(error)
     record.save(path)

@@ -41,6 +41,7 @@ class Monitor:
         self.deployment = deployment
         network, cell = deployment.network, deployment.cell
         self.backups = network.folder / "backups"
+        self.steps = network.folder / "steps"
         self.hosts = [Host(network, f"monitor{n}", f"{PREFIX}.10{n}") for n in ((1, 2) if cell.pair else (1,))]
         for host in self.hosts:
             host.install(*cell.etcd.programs)
@@ -74,7 +75,8 @@ class Monitor:
             self._start(host)
 
     def _start(self, host):
-        host.spawn("etcd-monitor", SERVICE, log="/var/log/etcd-monitor.log")
+        variables = [f"ETCDMON_RECORDING={self.steps}"] if self.deployment.cell.records else []
+        host.spawn("env", *variables, "etcd-monitor", SERVICE, log="/var/log/etcd-monitor.log")
         require(lambda: self._get(host.address, "/health"), 60, f"the monitor on {host.name}")
 
     def restart(self):

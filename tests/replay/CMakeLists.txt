@@ -1,0 +1,8 @@
+# Replays the recordings in tests/data/stories.
+etcdmon_test(replay_test SOURCES reader.cpp reader_test.cpp replay.cpp replay_test.cpp timeline.cpp
+             LIBS etcdmon_app nlohmann_json::nlohmann_json ZLIB::ZLIB)
+target_include_directories(replay_test PRIVATE ${PROJECT_SOURCE_DIR}/tests)
+
+find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter)
+add_test(NAME Replay.Recordings COMMAND Python3::Interpreter -B ${PROJECT_SOURCE_DIR}/tests/matrix/recording_test.py)
+set_tests_properties(Replay.Recordings PROPERTIES LABELS unit TIMEOUT 120)
