@@ -36,7 +36,7 @@ class Cluster(etcds.Cluster):
     """Its members are named after it, and an application writes through each of them."""
 
     def __init__(self, name, folder):
-        super().__init__(etcds.versions()[-1], folder, members=0, flags=[f"--quota-backend-bytes={QUOTA}"])
+        super().__init__(etcds.versions()[-1], folder, members=0, flags=[f"--quota-backend-bytes={QUOTA}"], slow_disks=True)
         self.name, self._ended = name, threading.Event()
         for number in (1, 2, 3):
             self._add(f"{name[0]}{number}")
@@ -99,9 +99,9 @@ class Cluster(etcds.Cluster):
         self.programs[member].signal(signal.SIGCONT)
 
     def slow_disk(self, member):
-        """Until the returned program is stopped."""
-        return Program(["strace", "-f", "-qq", "-o", "/dev/null", "-p", str(self.programs[member].pid), "-e", "trace=fdatasync",
-                        "-e", "inject=fdatasync:delay_enter=400000"], self.folder / "strace.log")
+        disk = self.disk(member)
+        disk.slow_down(0.4)
+        return disk
 
 
 def texts_in(value):

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """on_call_test.py ETCD_MONITOR RELEASED_ETCD_MONITOR [Week|Upgrade]: what people on call receive from real clusters.
 
-Prints all messages in order, so that they can be read as a person would. Runs in a network namespace of its own, and needs root and strace.
+Prints all messages in order, so that they can be read as a person would. Runs in a network namespace of its own, and needs root.
 """
 
 import os
@@ -72,7 +72,7 @@ class Week(OnCallCase):
             *((180 + 30 * i, users.restart, name) for i, name in enumerate(users.names)),
             (250, lambda: self.monitor.signal(signal.SIGHUP)),
             (330, shop.replace, "s3", "s4"),
-            (420, lambda: disks.pop().stop()),
+            (420, lambda: disks.pop().recover()),
             (430, shop.fill, 0.7), (470, shop.fill, 0.8), (495, self.acknowledge, "shop"), (540, shop.fill, 0.9), (600, shop.fill, 0.97),
             (665, shop.fill, 2), (710, shop.free_space),
             *((760 + 10 * i, lambda: ledger.hang(ledger.leader(), 3)) for i in range(6)),

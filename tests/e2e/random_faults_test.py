@@ -94,7 +94,7 @@ class RandomFaults(RepairCase):
         self.failures: List[Failure] = []
         self.full_seconds = 0
         self.acknowledged: Set[str] = set()
-        self.cluster = etcds.Cluster(self.version, self.folder, members=3, flags=[f"--quota-backend-bytes={32 * MIB}"])
+        self.cluster = etcds.Cluster(self.version, self.folder, members=3, flags=[f"--quota-backend-bytes={32 * MIB}"], slow_disks=True)
         for ports in (self.cluster.ports, self.cluster._peer_ports):
             ports.update({name: port_of_member() for name in ports})
         self.locks = {name: threading.Lock() for name in [*self.cluster.names, "data", "monitor"]}
@@ -200,10 +200,9 @@ class RandomFaults(RepairCase):
                 self.start()
         elif fault.kind == "slow_disk":
             with self.fault_of(fault):
-                tracer = self.slow_disk(fault.member, 300)
+                cluster.disk(fault.member).slow_down(0.3)
                 time.sleep(fault.length)
-                tracer.terminate()
-                tracer.wait()
+                cluster.disk(fault.member).recover()
         elif fault.kind == "freeze":
             with self.fault_of(fault):
                 cluster.programs[fault.member].signal(signal.SIGSTOP)

@@ -34,8 +34,8 @@ class RepairCase(unittest.TestCase):
         self.port = 0
         self.monitor: Optional[Program] = None
 
-    def start_cluster(self, *flags: str, members: int = 3) -> None:
-        self.cluster = etcds.Cluster(self.version, self.folder, members=members, flags=flags)
+    def start_cluster(self, *flags: str, members: int = 3, slow_disks: bool = False) -> None:
+        self.cluster = etcds.Cluster(self.version, self.folder, members=members, flags=flags, slow_disks=slow_disks)
         self.addCleanup(self.cluster.__exit__)
         self.cluster.__enter__()
 
@@ -133,15 +133,6 @@ class RepairCase(unittest.TestCase):
         except OSError:
             return []
         return [each["what"] for each in entries if each["how"] == "repair"]
-
-    def slow_disk(self, member: str, milliseconds: int) -> subprocess.Popen:
-        """Every sync of this member takes longer, until the returned program ends."""
-        tracer = subprocess.Popen(["strace", "-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync", "-e",
-                                   f"inject=fdatasync:delay_enter={milliseconds * 1000}",
-                                   "-p", str(self.cluster.programs[member].pid)])
-        self.addCleanup(tracer.wait)
-        self.addCleanup(tracer.terminate)
-        return tracer
 
     def start_node_exporter(self, disk: Dict[str, int]) -> str:
         """Reports `disk["free"]` bytes of free space for every member. Returns its URL."""

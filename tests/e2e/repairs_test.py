@@ -220,17 +220,17 @@ class Repairs(RepairCase):
         self.assertEqual(len([step for step in done["steps"] if step["action"] == "defragment"]), 3)
 
     def test_the_leader_dies_during_a_defragmentation(self) -> None:
-        self.start_cluster()
+        self.start_cluster(slow_disks=True)
         self.leave_free_space()
         leader = self.cluster.leader()
         slow = next(name for name in self.cluster.names if name != leader)
         # A defragmentation of a small file takes seconds if its disk does.
-        tracer = self.slow_disk(slow, 1500)
+        self.cluster.disk(slow).slow_down(1.5)
         self.start_monitor({"mode": "auto", "only_monitor": True})
         self.wait("the defragmentation of the slow member", lambda: any(
             step["text"] == f"defragment {slow}" and not step["ended_at"] for step in self.newest()["steps"]))
         self.cluster.kill(leader)
-        tracer.terminate()
+        self.cluster.disk(slow).recover()
         time.sleep(10)
         self.assertEqual(self.put_somewhere(leader), 200, "the other members have a quorum")
         self.assertNotIn(f"defragment {leader}", self.done_steps())
@@ -385,12 +385,12 @@ class OtherRepairs(RepairCase):
 
     def test_the_leader_leaves_a_slow_disk(self) -> None:
         # Otherwise the followers of a busy machine elect another leader by themselves.
-        self.start_cluster("--heartbeat-interval=500", "--election-timeout=20000")
+        self.start_cluster("--heartbeat-interval=500", "--election-timeout=20000", slow_disks=True)
         leader = self.cluster.leader()
         self.start("move_leader", move_leader={"window": "1m"}, cool_down="1m")
         self.wait_until_healthy()
         with self.writers() as times:
-            self.slow_disk(leader, 600)
+            self.cluster.disk(leader).slow_down(0.6)
             time.sleep(20)
             slow = statistics.median(times[-10:])
             done = self.wait_for_state("done", 420)
@@ -513,11 +513,11 @@ class TwoMonitors(RepairCase):
         return named()[0]
 
     def test_the_other_one_continues_when_a_monitor_is_killed_during_a_step(self) -> None:
-        self.start_cluster()
+        self.start_cluster(slow_disks=True)
         self.leave_free_space()
         leader = self.cluster.leader()
         slow = next(name for name in self.cluster.names if name != leader)
-        tracer = self.slow_disk(slow, 1500)
+        self.cluster.disk(slow).slow_down(1.5)
         self.start_both("auto")
         holder = self.holder()
         self.port = self.ports[holder]
@@ -531,7 +531,7 @@ class TwoMonitors(RepairCase):
         self.assertIsNone(begun["steps"][-1]["ended_at"])
         self.monitors[holder].process.kill()
         self.monitors[holder].process.wait()
-        tracer.terminate()
+        self.cluster.disk(slow).recover()
         other = next(name for name in self.ports if name != holder)
         self.port = self.ports[other]
         time.sleep(15)

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Dict, List, Optional, Sequence
 
 from .machine import ROOT, Http, Missing, Program, free_port, run, wait_for
+from .slow_sync import Disk
 
 
 class Version:
@@ -63,7 +64,7 @@ class Cluster:
     """Members m1, m2, … on free ports of 127.0.0.1, each an own process that may be killed and started again."""
 
     def __init__(self, version: Version, folder: Path, members: int = 3, tls: Optional[Dict[str, str]] = None,
-                 flags: Sequence[str] = ()):
+                 flags: Sequence[str] = (), slow_disks: bool = False):
         self.version = version
         self.folder = Path(folder)
         self.tls = tls
@@ -73,6 +74,7 @@ class Cluster:
         self.ports = {name: free_port() for name in self.names}
         self._peer_ports = {name: free_port() for name in self.names}
         self.programs: Dict[str, Program] = {}
+        self._slow_disks = slow_disks
 
     def __enter__(self):
         for name in self.names:
@@ -98,6 +100,11 @@ class Cluster:
     def log(self, name: str) -> Path:
         return self.folder / f"{name}.log"
 
+    def disk(self, name: str) -> Disk:
+        if not self._slow_disks:
+            raise ValueError("to slow a disk down, create the cluster with slow_disks=True")
+        return Disk(self.folder / f"{name}.sync-delay")
+
     def start(self, name: str) -> None:
         peer = {n: f"http://127.0.0.1:{p}" for n, p in self._peer_ports.items()}
         argv = [self.version.etcd, "--name", name, "--data-dir", str(self.folder / name),
@@ -109,6 +116,8 @@ class Cluster:
             argv += ["--cert-file", self.tls["server_cert"], "--key-file", self.tls["server_key"]]
             # curl and h2load bring no certificate; /metrics is asked in plain text.
             argv += ["--listen-metrics-urls", f"http://127.0.0.1:{free_port()}"]
+        if self._slow_disks:
+            argv = self.disk(name).prefix + argv
         self.programs[name] = Program(argv, self.log(name))
 
     def _http(self, name: str) -> Http:
