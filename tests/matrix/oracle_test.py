@@ -157,6 +157,19 @@ def outage_returns(*more):
                 sets(statuses=[]), *more)
 
 
+def c_answers_now_and_then(first, until):
+    return both(*(clients_see(second, second + 1, ["c"], error="timed out") for second in range(first, until, 10)))
+
+
+def injects(kind, first, until):
+    return lambda record: record.faults.append(Fault(kind, ["c"], first, until, None, 115))
+
+
+def observers_say(monitor, check, at=340):
+    answers = [status(text, "", healthy=bool(re.search("slow|Healthy", text))) for text in (monitor, check)]
+    return both(all_but_check_say(answers[0], **answers[1]), outputs(at=at, until=at + 1))
+
+
 def both(*changes):
     return lambda record: [change(record) for change in changes]
 
@@ -204,6 +217,19 @@ WRONG = (
     ("check hides what it has not checked", all_but_check_say(DATA_DIFFERS), "consistent: .* `check` says"),
     ("check misses what needs no history", all_but_check_say(B_IS_DOWN, not_checked=["data", "history", "connections"]), "consistent: .* `check` says"),
     ("check knows nothing although members answer", outputs(check=status("Status unknown.", healthy=None)), "consistent: .* `check` says"),
+    *((name, both(*changes), "consistent: .* `check` says") for name, *changes in (
+        ("a steady failure is called slow", clients_see(300, 360, ["c"], error="timed out"), observers_say("c is not responding.", "A member is slow.")),
+        ("steady slowness is called failing", clients_see(300, 360, ["c"], seconds=0.4), observers_say("A disk is slow.", "c is not responding.")),
+        ("an intermittent member is called healthy", c_answers_now_and_then(300, 360), observers_say("c is not responding.", "Healthy.")),
+        ("another member is named", c_answers_now_and_then(300, 360), observers_say("c is not responding.", "a and c are not responding.")),
+        ("the member has recovered", c_answers_now_and_then(260, 300), observers_say("A member is slow.", "c is not responding.")),
+        ("an intermittent member hides a dead one", c_answers_now_and_then(150, 200), observers_say("One member is down.", "A member is slow.", 180)))),
+    ("a starved member is called down", both(injects("cpu", 300, 360), shows(350, "c is down.", "")), "true: .* c served"),
+    ("a minimum is too long", both(injects("cpu", DIES, RETURNS), clients_see(150, 180, error="timed out"), incident(unavailable_seconds=90)),
+     "consistent: .* at most"),
+    ("a slow disk is called a lack of CPU during a spike",
+     both(injects("disk", 400, 460), lambda record: record.processes.append(Processes(420, [], 0.5)), shows(450, cause=cause("cpu"))),
+     "cause: the API blames cpu instead of disk"),
     ("status disagrees", outputs(status=status()), "consistent: .* `status` says"),
     ("top disagrees", outputs(top="Healthy"), "consistent: .* `top`"),
     ("ten times the limit is untrue", both(clients_see(300, 400, seconds=0.2), very_slow_again), "quiet: HighLatency .* without a new fact"),
@@ -231,6 +257,13 @@ WRONG = (
 )
 
 ALSO_RIGHT = (
+    ("slow for the monitor, failing for check", both(c_answers_now_and_then(300, 360), observers_say("A member is slow.", "c is not responding."))),
+    ("check cannot connect to a starved member",
+     both(injects("cpu", 300, 360), observers_say("c is not responding.", "New connections to a member are failing."))),
+    ("an intermittent member beside a dead one", both(c_answers_now_and_then(150, 200), observers_say("One member is down.", "c is not responding.", 180))),
+    ("an intermittent member is slow", both(c_answers_now_and_then(300, 360), shows(350, "Reads are slow.", ""))),
+    ("a starved member is failing", both(injects("cpu", 300, 360), shows(350, "c is not responding.", "Requests to c have failed."))),
+    ("a duration is a minimum", both(injects("cpu", DIES, RETURNS), clients_see(150, 180, error="timed out"), incident(unavailable_seconds=5))),
     ("the headline is a few seconds behind", shows(DIES + 20)),
     ("a forecast is not an outage", shows(50, "The database is nearly full.", "When it is full, all writes fail.")),
     ("the cause is only possible", incident(likely_cause=cause("network", "possible"))),

@@ -66,7 +66,5 @@ def check(record, truth):
         # The API explains the slowness of the moment, which the repair of a full database may cause.
         if where == "the API" and "database full" in injected:
             accepted |= {"compaction", "defragmentation"}
-        if window & truth.overloaded:
-            accepted |= {"cpu", "load"}
         if kind not in accepted or (kind == "database" and not text.startswith(DATABASE_CONTENT)):
             yield at, f'{where} blames {kind} instead of {" or ".join(injected) or "nothing"}: "{text}"'

@@ -65,7 +65,7 @@ def complete(record, truth):
 
 def facts(record, truth):
     """The times at which something became worse, and those at which something became better."""
-    groups = [*episodes(truth.sluggish, 30), *episodes(truth.overloaded, 30)]
+    groups = [*episodes(truth.sluggish, 30), *episodes(truth.spikes, 30)]
     # An election is too short to be news.
     groups += [episode for seconds in (truth.outage, *truth.failing.values()) for episode in episodes(seconds, 2) if len(episode) >= 6]
 
@@ -125,7 +125,7 @@ def quiet(record, truth):
         unnamed -= named
         if alerts and all(blames_an_innocent_member(alert, at, record, truth) for alert in alerts):
             continue  # rule 1 reports it
-        if all(map(is_about_slowness, alerts)) and last(TOO_LATE, at + 1) & truth.overloaded:
+        if all(map(is_about_slowness, alerts)) and last(TOO_LATE, at + 1) & truth.spikes:
             continue  # the monitor may have been slower than the clients
         if not any(truth.explains(alert, last(TOO_LATE, at + 1)) for alert in message["alerts"]):
             yield at, f"{rules} is sent although everything works"

@@ -1,10 +1,13 @@
-"""Rule 4, consistent: the API, `status`, `check`, `top`, the incident page and the report show the same judgement."""
+"""Rule 4, consistent: the API, `status`, `check`, `top`, the incident page and the report show the same judgement.
+
+`check` sends its own requests, so it is a second observer. All other outputs show what the monitor saw.
+"""
 
 import re
 from functools import partial
 
 from oracle.record import TIMEOUT, seconds_of
-from oracle.truth import episodes, last
+from oracle.truth import RECOVERED, episodes, last
 
 # Seconds by which two outputs may differ, and by which the product may differ from the clients.
 ROUNDING, MEASUREMENT = 2, 15
@@ -14,6 +17,10 @@ RECONNECT = 5
 NEEDS = {"data": "Members have different data", "history": "One member keeps (restarting|dropping out)",
          "links": "A link between followers is cut"}
 REPEATED_FAILURES = {"CrashLoop", "MemberFlapping"}
+# Headlines.
+SLOW = r"(A member is|A disk is|Reads are|Requests are) slow"
+FAILING = r".+ (is|are) not responding|New connections to a member are failing"
+DOWN = r"One more failure|.+ down\."
 
 
 def state(output):
@@ -59,6 +66,16 @@ def has_connected_first(check, at, truth):
     return any(last(RECONNECT, at + 1) & seconds and int(at) + ROUNDING not in seconds for seconds in outages)
 
 
+def both_are_true(check, api, window, truth):
+    """Whether the observers differ only in calling a member that answers now and then slow or failing."""
+    steady = any(window <= truth.failing[member] - truth.intermittent[member] for member in truth.members)
+    working = {member for member in truth.members if not window & truth.may_fail(member)}
+    # For an observer that finds the member only slow, the steady fault of another member is the headline.
+    return bool(window & truth.any_intermittent) and all(
+        re.match(f"{FAILING}|{DOWN if steady else SLOW}", text) and not working & set(re.findall(r"(\w+)(?=,| and | is not| are not)", text))
+        for text in (check["headline"]["text"], api["headline"]["text"]))
+
+
 def compare_commands(comparison, record, truth):
     """Each command must agree with one of the answers that the API gave while the commands ran."""
     if judgement(comparison.before) != judgement(comparison.after):
@@ -87,7 +104,8 @@ def compare_check(comparison, api, record, truth):
         pass  # the other story changed the cluster, and `check` may have seen that first
     # `check` has no history, so it may lack the notice of a healthy cluster, and a cause.
     elif state(check) != state(api) or (state(api) != "healthy" and check["headline"]["text"] != text):
-        yield f'the API says "{text}" ({state(api)}), and `check` says "{check["headline"]["text"]}" ({state(check)})'
+        if not both_are_true(check, api, set(range(int(at) - RECOVERED, int(max(at, until)))), truth):
+            yield f'the API says "{text}" ({state(api)}), and `check` says "{check["headline"]["text"]}" ({state(check)})'
     elif cause(check) not in (None, cause(api)) and not (is_hedged(check) or is_hedged(api)):
         when = " in the first minute" * any(0 <= at - began < 60 for began in (*record.restarts, *(fault.began for fault in record.faults)))
         yield f"`check` has the cause {cause(check)}, and the API has {cause(api) or 'none'}{when}"
@@ -123,7 +141,9 @@ def compare_outage(page, record, truth):
     stated = page["unavailable_seconds"]
     # An outage during two incidents may count for either.
     others = [other for other in record.incidents if other is not page and other["unavailable_seconds"]]
-    least = sum(len(episode) for episode in episodes(truth.outage, 2)
+    # While the quorum depends on a member that answers now and then, the stated duration is a minimum.
+    uncertain = truth.any_intermittent - truth.without_majority
+    least = sum(len(set(episode) - uncertain) for episode in episodes(truth.outage, 2)
                 if is_during(episode, page, record) and not any(is_during(episode, other, record) for other in others))
     most = sum(len(episode) for episode in episodes(truth.standstill, 2) if is_during(episode, page, record))
     if stated and not most:
