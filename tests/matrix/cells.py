@@ -70,6 +70,10 @@ class Cell:
     def weight(self):
         return self.deployment.weight + self.story.weight - 1
 
+    @property
+    def slows_disk(self):
+        return self.story.slows_disk or (self.seed is not None and self.overlap()[0].slows_disk)
+
     def left_out(self):
         """Why the cell makes no sense, or None."""
         if self.story.needs and self.story.needs not in self.deployment.features:

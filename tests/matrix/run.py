@@ -4,10 +4,14 @@
 examples:
   run.py                                   all cells, on the newest etcd
   run.py 'plain/*' '*/link-cut'            a column and a row
-  run.py --part 3/8 --etcd 3.7 --resume    one part; cells that have a record are only judged again
+  run.py --part 3/8 --etcd 3.7 --resume    one part; cells that have a result are only judged again
   run.py secured/total-loss --overlap 7    during a second story, with a restart of the monitor
 
-exit code 0: only known failures; 1: another failure, or a known failure that has gone; 2: invalid arguments
+exit codes:
+  0  only known failures
+  1  another failure, a crash, or a known failure that has gone
+  2  invalid arguments
+  3  nothing failed, but a cell was not judged because the machine was overloaded
 """
 
 import argparse
@@ -21,18 +25,19 @@ from fnmatch import fnmatch
 from pathlib import Path
 
 import known
+import overload
+import schedule
 import transcript
 from cells import Cell, all_deployments, all_stories
-from oracle import judge
+from oracle import Violation, judge
 from oracle.record import Record
-from rig import versions
+from rig import crashes, versions
+from schedule import CRASHED, FAILED, KNOWN, NOT_JUDGED, OK, RESULTS
 
 # Short cells, in which every deployment and every group of stories occurs. A cell joins when `--repeat 10` has had no unexpected result.
 GATE = ("plain/disk-full", "plain/link-cut", "secured/failed-restore", "compose/link-flaps", "statefulset/rolling-upgrade",
         "kubeadm/follower-dies")
 CELL_TIMEOUT = 30 * 60
-# The start of a cluster is the most expensive part of a cell.
-START_INTERVAL = 3
 
 
 def parse_arguments():
@@ -49,9 +54,11 @@ def parse_arguments():
     add("--auto", action="store_true", help="the monitor repairs without asking (mode: auto)")
     add("--overlap", type=int, metavar="SEED", help="add a second story and a restart or failover of the monitor")
     add("--repeat", type=int, default=1, metavar="N", help="play each cell N times")
-    add("--resume", action="store_true", help="keep the records of an earlier run")
+    add("--resume", action="store_true", help="keep the records of an earlier run, except those that were not judged")
+    add("--retry", type=argparse.FileType("a"), metavar="FILE",
+        help="play a cell again if it failed without a crash or was not judged; append the names of the failed ones to FILE")
     add("--list", action="store_true", help="print the cells, and why some are left out")
-    add("--jobs", type=int, default=6 * os.cpu_count(), help="ordinary cells at a time (default: 6 for each core)")
+    add("--jobs", type=int, default=5 * os.cpu_count(), help="the most ordinary cells at a time (default: 5 for each core)")
     add("--program", type=Path, default=versions.SOURCE / "build/release/bin/etcd-monitor")
     add("--output", type=Path, default=versions.SOURCE / "build/matrix", help="folder for records, transcripts and logs")
     options = parser.parse_args()
@@ -75,14 +82,21 @@ def parse_arguments():
 class Play:
     """One cell in a process, whose namespaces end everything that it started. It ends with this program."""
 
-    def __init__(self, cell, output, round_number):
-        self.cell, self.surprises, self.violations = cell, [], []
+    def __init__(self, cell, output, round_number, failures):
+        self.cell, self.result, self._failures = cell, NOT_JUDGED, failures
+        self._started, self._attempts = 0, 0
         folder = output.resolve() / "-".join(filter(None, ("etcd", cell.version, cell.variant)))
         folder.mkdir(parents=True, exist_ok=True)
         self.path = folder / f"{cell.name.replace('/', '_')}{f'_{round_number}' if round_number else ''}.json"
 
     def start(self):
+        if self._attempts:
+            for file in map(self.path.with_suffix, (".json", ".txt", ".log")):
+                if file.exists():
+                    file.replace(file.with_suffix(f".try{self._attempts}{file.suffix}"))
+            print(f"The earlier transcript of {self.cell.name} is now {self.path.with_suffix(f'.try{self._attempts}.txt')}", flush=True)
         self.path.unlink(missing_ok=True)
+        self._started = time.time()
         self._deadline = time.monotonic() + CELL_TIMEOUT
         with self.path.with_suffix(".log").open("w") as log:
             self._process = subprocess.Popen(
@@ -96,45 +110,50 @@ class Play:
             self._process.kill()
         return self._process.poll() is not None
 
-    def was_played(self):
-        return self.path.exists() and not Record.load(self.path).error
+    def finish(self, samples):
+        record = self._record()
+        record.late_seconds = overload.late_seconds(samples, record.began, record.ended)
+        record.save(self.path)
+        self._judge(record)
 
-    def judge(self, failures):
-        record = Record.load(self.path) if self.path.exists() else Record(error=f"the cell left no record; see {self.path.with_suffix('.log')}")
-        self.violations = judge(record)
-        self.surprises = known.surprises(self.cell, self.violations, failures)
+    def resume(self):
+        """Takes the result of an earlier run, if that has one."""
+        record = self._record()
+        if self._crashes() or (not record.error and record.late_seconds is not None and record.late_seconds <= overload.TOLERATED):
+            self._judge(record)
+
+    def _record(self):
+        if self.path.exists():
+            return Record.load(self.path)
+        return Record(began=self._started, ended=time.time(), error=f"the cell left no record; see {self.path.with_suffix('.log')}")
+
+    def _crashes(self):
+        log = self.path.with_suffix(".log")
+        return crashes.in_log(log.read_text(errors="replace")) if log.exists() else []
+
+    def _judge(self, record):
+        self._attempts += 1
+        if violations := [Violation(record.ended, "crash", text) for text in self._crashes()]:
+            self.result, reasons = CRASHED, violations
+        elif record.late_seconds > overload.TOLERATED:
+            self.result, reasons = NOT_JUDGED, [f"the machine was overloaded: the scheduling delay was above {overload.LATE * 1000:.0f} ms "
+                                                f"in {record.late_seconds} of {overload.WINDOW} seconds"]
+        else:
+            violations = judge(record)
+            reasons = known.surprises(self.cell, violations, self._failures)
+            self.result = FAILED if reasons else KNOWN if violations else OK
         text = self.path.with_suffix(".txt")
-        text.write_text(transcript.render(record, self.violations))
+        text.write_text(f"{self.cell.name}: {self.result}\n{transcript.render(record, violations)}")
         seed = "" if self.cell.seed is None else f" --overlap {self.cell.seed}"
-        print(f"{self.result:6} {self.cell.name}{seed} ({record.ended - record.began:.0f} s)", flush=True)
-        if self.surprises:
-            print("".join(f"         {line}\n" for line in (*self.surprises, f"transcript: {text}")), end="", flush=True)
-
-    @property
-    def result(self):
-        return "FAILED" if self.surprises else "known" if self.violations else "ok"
-
-
-def play_all(plays, jobs, failures):
-    waiting, running = sorted(plays, key=lambda play: -play.cell.weight), []
-    for deployment in {play.cell.deployment for play in plays}:
-        deployment.prepare([play.cell for play in plays if play.cell.deployment is deployment])
-    while waiting or running:
-        room = jobs - sum(play.cell.weight for play in running)
-        if play := next((play for play in waiting if play.cell.weight <= room or not running), None):
-            waiting.remove(play)
-            play.start()
-            running.append(play)
-        time.sleep(START_INTERVAL)
-        for play in [play for play in running if play.has_ended()]:
-            running.remove(play)
-            play.judge(failures)
+        print(f"{self.result:10} {self.cell.name}{seed} ({record.ended - record.began:.0f} s)", flush=True)
+        if reasons:
+            print("".join(f"{'':13}{line}\n" for line in (*reasons, f"transcript: {text}")), end="", flush=True)
 
 
 def print_table(cells, plays):
     """`-` is a cell that is left out. A repeated cell shows its worst result."""
     results = {cell.name: "-" for cell in cells}
-    results |= {play.cell.name: play.result for play in sorted(plays, key=lambda play: ("ok", "known", "FAILED").index(play.result))}
+    results |= {play.cell.name: play.result for play in sorted(plays, key=lambda play: RESULTS.index(play.result))}
     columns = [name for name in all_deployments() if any(cell.deployment.name == name for cell in cells)]
     rows = [["", *columns]] + [[story, *(results.get(f"{column}/{story}", "") for column in columns)]
                                for story in all_stories() if any(cell.story.name == story for cell in cells)]
@@ -152,16 +171,23 @@ def main():
     if subprocess.run(["unshare", "--net", "--mount", "true"], capture_output=True).returncode:
         sys.exit("run.py: cannot create namespaces; run it as root")
     failures = known.load()
-    plays = [Play(cell, options.output, n) for n in range(options.repeat) for cell in cells if not cell.left_out()]
-    done = [play for play in plays if options.resume and play.was_played()]
-    print(f"Playing {len(plays) - len(done)} of {len(plays)} cells on etcd {options.etcd}. A cell takes 2 to 10 minutes.", flush=True)
-    for play in done:
-        play.judge(failures)
-    play_all([play for play in plays if play not in done], options.jobs, failures)
+    plays = [Play(cell, options.output, n, failures) for n in range(options.repeat) for cell in cells if not cell.left_out()]
+    for play in plays if options.resume else ():
+        play.resume()
+    waiting = [play for play in plays if play.result == NOT_JUDGED]
+    print(f"Playing {len(waiting)} of {len(plays)} cells on etcd {options.etcd}. A cell takes 2 to 10 minutes.", flush=True)
+    needed = [play.cell for play in (plays if options.retry else waiting)]
+    for deployment in {cell.deployment for cell in needed}:
+        deployment.prepare([cell for cell in needed if cell.deployment is deployment])
+    with overload.Probe() as probe:
+        schedule.play_all(waiting, options.jobs, probe)
+        if options.retry:
+            schedule.retry(plays, options.jobs, options.retry, probe)
     print_table(cells, plays)
     results = [play.result for play in plays]
-    print(f"\nmatrix: {results.count('ok')} passed, {results.count('known')} with known failures, {results.count('FAILED')} failed")
-    return int("FAILED" in results)
+    print(f"\nmatrix: {results.count(OK)} passed, {results.count(KNOWN)} with known failures, {results.count(FAILED)} failed, "
+          f"{results.count(CRASHED)} crashed, {results.count(NOT_JUDGED)} not judged")
+    return schedule.exit_code(results)
 
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@ import threading
 from contextlib import suppress
 
 from rig.clients import Client, Failed, encode
+from rig.disk import disk_of
 from rig.host import Host, run
 from rig.monitor import Monitor
 from rig.network import PREFIX
@@ -27,6 +28,7 @@ class Member:
         self.deployment, self.host, self.name = deployment, host, host.name
         self.etcd, self.flags, self.open_files = deployment.cell.first_etcd, {}, None
         self.data = host.file(DATA_DIR)
+        self.disk = disk_of(host) if deployment.cell.slows_disk else None
         self.changing = threading.Lock()  # a story and the operator may start a container at the same moment
         host.run(f"mkdir -p {DATA_DIR}; mount -t tmpfs -o mode=700,size={DISK_SIZE} tmpfs {DATA_DIR}")
 
@@ -52,11 +54,12 @@ class Member:
         """Does nothing if etcd runs."""
         if self.pid():
             return
+        prefix = self.disk.prefix if self.disk else []
         limit = ["prlimit", f"--nofile={self.open_files}"] if self.open_files else []
         flags = [f"--{name}={value}" for name, value in (self.default_flags() | self.flags).items()]
         self.host.install(*self.etcd.programs)
         # Many cells share a few cores, and idle threads of Go would spin on them.
-        self.host.write("/run/etcd.sh", f"GOMAXPROCS=1 exec {shlex.join([*limit, 'etcd', *flags])} </dev/null >>/var/log/etcd.log 2>&1\n")
+        self.host.write("/run/etcd.sh", f"GOMAXPROCS=1 exec {shlex.join([*prefix, *limit, 'etcd', *flags])} </dev/null >>/var/log/etcd.log 2>&1\n")
         self.host.run("setsid --fork sh /run/etcd.sh")
         poll(self.pid, 5, pause=0.1)
 

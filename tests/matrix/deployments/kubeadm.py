@@ -10,6 +10,7 @@ from pathlib import Path
 import yaml
 
 from deployments import Deployment, Member
+from rig import crashes
 from rig.certificates import Authority
 from rig.host import SYSTEM_PATH, processes, run
 from rig.kubernetes import PROGRAMS, chart, control_plane, images
@@ -19,7 +20,7 @@ from rig.kubernetes.node import POD_ADDRESS, Node
 from rig.monitor import CONFIG, Monitor
 from rig.network import PREFIX
 from rig.versions import SOURCE
-from rig.waiting import poll, require
+from rig.waiting import Repeating, poll, require
 
 # Like `kubectl exec`, it has the network and the user of the pod. But it needs no API server, and can use the files of the node.
 COMMAND = f"""#!/bin/sh
@@ -113,6 +114,7 @@ class MonitorPod(Monitor):
         for name, source in (("ca.crt", "ca.crt"), ("tls.crt", "healthcheck-client.crt"), ("tls.key", "healthcheck-client.key")):
             shutil.copy(nodes[0].file(f"{PKI}/etcd/{source}"), certificates / name)
         image = images.of_monitor(self.deployment.cell.program)
+        Repeating(self._look_for_crashes, 2)
         with control_plane.controllers(nodes[0]):
             self.host.import_image(image)
             # The chart's `etcdImage` needs a newer Kubernetes and containerd, so the programs of etcd come from the node.
@@ -121,6 +123,10 @@ class MonitorPod(Monitor):
             addresses = {node.address for node in nodes}
             require(lambda: chart.etcd_addresses(self.host) == addresses, 180, "the chart's Service to find all members", pause=3)
             self._wait_for_pod()
+
+    def _look_for_crashes(self):
+        for code in self.host.exit_codes():
+            crashes.check("the monitor's pod", code)
 
     def _wait_for_pod(self):
         require(lambda: self.get("/health"), 180, "the monitor's pod")
@@ -185,8 +191,9 @@ class Kubeadm(Deployment):
 
     def start(self):
         self.connect_pods()
-        for node in (*self.nodes, self.monitor.host):
-            node.start_containerd(ImageStore(self.cell))
+        for member in self.members:
+            member.host.start_containerd(ImageStore(self.cell), member.disk)
+        self.monitor.host.start_containerd(ImageStore(self.cell))
         for member in self.members:
             member.start_kubelet()
         self.wait_for_members()

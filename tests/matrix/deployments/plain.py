@@ -12,7 +12,7 @@ case $1 in
   stop) stop ;;
   restart) stop; start ;;
   status | is-active) pgrep -x etcd >/dev/null && echo active || { echo inactive; exit 3; } ;;
-  show) case $2 in *=MainPID) pgrep -o -x etcd ;; *=ExecStart) sed 's/.* exec //' /run/etcd.sh ;; esac ;;
+  show) case $2 in *=MainPID) pgrep -o -x etcd ;; *=ExecStart) sed 's/.* etcd --/etcd --/' /run/etcd.sh ;; esac ;;
   *) echo "Unknown command verb $1." >&2; exit 1 ;;
 esac
 """

@@ -98,6 +98,7 @@ class Record:
     incidents: list = field(default_factory=list)
     report: list = field(default_factory=list)
     error: str | None = None                          # why the rig could not finish
+    late_seconds: int | None = None                   # see overload.py; the runner adds it afterwards
 
     def save(self, path):
         draft = path.with_suffix(".new")

@@ -7,6 +7,7 @@ import subprocess
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from rig import crashes
 from rig.waiting import RigError, require
 
 SYSTEM_PATH = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -107,8 +108,11 @@ class Host:
 
     def spawn(self, *command, log="/var/log/messages"):
         with self.file(log).open("ab") as output:
-            return subprocess.Popen([*self.enter, *map(str, command)], stdin=subprocess.DEVNULL, stdout=output, stderr=output,
-                                    env=self.environment, start_new_session=True)
+            process = subprocess.Popen([*self.enter, *map(str, command)], stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                                       env=self.environment, start_new_session=True)
+        if "etcd-monitor" in command:
+            crashes.watch(f"the monitor on {self.name}", process)
+        return process
 
     def pids(self, program, argument=None):
         """The processes of this name, and with this first argument, that use the network of this host, by their ids in the rig."""

@@ -10,6 +10,7 @@ import time
 from contextlib import suppress
 
 from oracle.record import Typed
+from rig import crashes
 from rig.host import end
 
 PATIENCE = 180
@@ -27,6 +28,7 @@ class Operator:
             began = time.time()
             code, output = self._in_terminal(host, command, patience) if host else (None, f"there is no host {name}")
             self._record.typed.append(Typed(began, host.name if host else name, command, changes, code, output[-2000:]))
+            crashes.check(f"`{' '.join(command.split()[:2])}`", code, output)
             succeeded &= code == 0
         return succeeded
 

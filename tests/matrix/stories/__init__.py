@@ -16,6 +16,7 @@ class Story:
     needs: str | None = None                      # one of Deployment.features
     upgrades: bool = False                        # members begin with the previous minor version
     overlaps: bool = False                        # can be the second story of a cell
+    slows_disk: bool = False                      # members start with a disk that can be slowed down
     weight: int = 1                               # how many ordinary cells it counts as
 
 

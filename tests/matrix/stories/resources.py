@@ -30,9 +30,13 @@ def running(*command):
         process.wait()
 
 
+@contextmanager
 def delayed_syncs(member, seconds):
-    return running("strace", "-f", "-qq", "-o", "/dev/null", "-p", member.pid(), "-e", "trace=fdatasync",
-                   "-e", f"inject=fdatasync:delay_enter={int(seconds * 1e6)}")
+    member.disk.slow_down(seconds)
+    try:
+        yield
+    finally:
+        member.disk.recover()
 
 
 def write_values(member, count, size, keys):
@@ -58,21 +62,21 @@ def write_all_values(member, count, size, keys, prefix):
         require(partial(write, n), 300, f"a write to {member.name}")
 
 
-@story(overlaps=True)
+@story(overlaps=True, slows_disk=True)
 def slow_disk(stage):
     member = stage.leader()
     with stage.fault("disk", member, within=SLOW_WAIT) as fault, delayed_syncs(member, 0.4):
         stage.follow_advice(fault)
 
 
-@story()
+@story(slows_disk=True)
 def stalled_disk(stage):
     member = stage.leader()
     with stage.fault("disk", member) as fault, delayed_syncs(member, 1000):
         stage.follow_advice(fault)
 
 
-@story()
+@story(slows_disk=True)
 def disk_keeps_stalling(stage):
     member = stage.follower()
     with stage.fault("disk", member, news=member.name):

@@ -1,6 +1,7 @@
 """A host with the packages of kubeadm and containerd. They contain neither etcdctl nor crictl."""
 
 import json
+from contextlib import suppress
 
 from rig.host import Host
 from rig.kubernetes import PROGRAMS, RUNTIME
@@ -91,14 +92,23 @@ class Node(Host):
         self.write("/var/lib/kubelet/config.yaml", json.dumps(kubelet_configuration(network.dns.address)))
         self.file("/etc/kubernetes/manifests").mkdir(parents=True, exist_ok=True)
 
-    def start_containerd(self, store):
+    def start_containerd(self, store, disk=None):
+        """The container of etcd inherits the disk from containerd."""
         store.link_into(self.file("/var/lib/containerd"))
-        self.spawn("containerd", log="/var/log/containerd.log")
+        self.spawn(*(disk.prefix if disk else ()), "containerd", log="/var/log/containerd.log")
         require(self.file("/run/containerd/containerd.sock").exists, 60, f"containerd on {self.name}", pause=0.1)
 
     def import_image(self, image):
         image.save(self.file("/var/tmp/image.tar"))
         self.run("ctr --namespace=k8s.io images import /var/tmp/image.tar; rm /var/tmp/image.tar")
+
+    def exit_codes(self):
+        """Of the containers that the kubelet has not removed yet; 0 for one that is running."""
+        codes = []
+        with suppress(FileNotFoundError):
+            for file in self.file("/var/lib/containerd/io.containerd.grpc.v1.cri/containers").glob("*/status"):
+                codes.append(json.loads(file.read_text())["ExitCode"])
+        return codes
 
     def log_of(self, container):
         """The end of the kubelet's log, and the logs of these containers that the kubelet has kept."""
