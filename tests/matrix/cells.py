@@ -42,6 +42,7 @@ class Cell:
     jwt: bool = False
     auto: bool = False
     seed: int | None = None  # of the overlap
+    records: bool = False
 
     @property
     def deployment(self):
@@ -80,6 +81,8 @@ class Cell:
             return f"the deployment has no {self.story.needs}"
         if self.pair and self.deployment.no_pair:
             return self.deployment.no_pair
+        if self.records and self.deployment.no_recording:
+            return self.deployment.no_recording
         if not self.first_etcd:
             return "the previous minor version of etcd is not installed"
         return self.deployment.left_out.get(self.story.name)

@@ -26,6 +26,7 @@ from pathlib import Path
 
 import known
 import overload
+import recording
 import schedule
 import transcript
 from cells import Cell, all_deployments, all_stories
@@ -57,6 +58,7 @@ def parse_arguments():
     add("--resume", action="store_true", help="keep the records of an earlier run, except those that were not judged")
     add("--retry", type=argparse.FileType("a"), metavar="FILE",
         help="play a cell again if it failed without a crash or was not judged; append the names of the failed ones to FILE")
+    add("--record", action="store_true", help="replace the recordings in tests/data/stories with those of the cells that pass")
     add("--list", action="store_true", help="print the cells, and why some are left out")
     add("--jobs", type=int, default=5 * os.cpu_count(), help="the most ordinary cells at a time (default: 5 for each core)")
     add("--program", type=Path, default=versions.SOURCE / "build/release/bin/etcd-monitor")
@@ -70,13 +72,15 @@ def parse_arguments():
     for pattern in patterns:
         if not any(fnmatch(name, pattern) for name in names):
             parser.error(f"no cell matches {pattern}; --list prints them")
+    if options.record and options.pair:
+        parser.error("--record needs a single monitor; remove --pair")
     if not options.etcd:
         parser.error("etcd is not installed; run scripts/install-deps.sh")
     if not options.list and not options.program.exists():
         parser.error(f"{options.program} does not exist; run make build")
     chosen = [name for name in names if any(fnmatch(name, pattern) for pattern in patterns)][int(part) - 1::int(parts)]
     return options, [Cell(name, options.etcd, options.program.resolve(), options.members, options.pair, options.jwt, options.auto,
-                          options.overlap) for name in chosen]
+                          options.overlap, options.record) for name in chosen]
 
 
 class Play:
@@ -88,6 +92,7 @@ class Play:
         folder = output.resolve() / "-".join(filter(None, ("etcd", cell.version, cell.variant)))
         folder.mkdir(parents=True, exist_ok=True)
         self.path = folder / f"{cell.name.replace('/', '_')}{f'_{round_number}' if round_number else ''}.json"
+        self._steps = self.path.with_suffix(".steps")
 
     def start(self):
         if self._attempts:
@@ -96,6 +101,7 @@ class Play:
                     file.replace(file.with_suffix(f".try{self._attempts}{file.suffix}"))
             print(f"The earlier transcript of {self.cell.name} is now {self.path.with_suffix(f'.try{self._attempts}.txt')}", flush=True)
         self.path.unlink(missing_ok=True)
+        self._steps.unlink(missing_ok=True)
         self._started = time.time()
         self._deadline = time.monotonic() + CELL_TIMEOUT
         with self.path.with_suffix(".log").open("w") as log:
@@ -118,9 +124,15 @@ class Play:
 
     def resume(self):
         """Takes the result of an earlier run, if that has one."""
+        if self.cell.records and not self._steps.exists():
+            return
         record = self._record()
         if self._crashes() or (not record.error and record.late_seconds is not None and record.late_seconds <= overload.TOLERATED):
             self._judge(record)
+
+    def keep_recording(self):
+        if self.cell.records and self.result in (OK, KNOWN):
+            recording.keep(self.cell, self._record(), self._steps)
 
     def _record(self):
         if self.path.exists():
@@ -183,6 +195,8 @@ def main():
         schedule.play_all(waiting, options.jobs, probe)
         if options.retry:
             schedule.retry(plays, options.jobs, options.retry, probe)
+    for play in plays:
+        play.keep_recording()
     print_table(cells, plays)
     results = [play.result for play in plays]
     print(f"\nmatrix: {results.count(OK)} passed, {results.count(KNOWN)} with known failures, {results.count(FAILED)} failed, "

@@ -101,6 +101,7 @@ class Deployment:
     features = frozenset()  # what stories may need: "tls", "login"
     left_out = {}           # story: why it makes no sense here
     no_pair = None          # why it cannot run a monitor and its standby
+    no_recording = None     # why its monitor cannot record its steps
     supervised = False      # a controller starts the members, so no command of an operator does
     weight = 1              # how many ordinary cells one of its cells counts as
     start_seconds = 30      # from the start of a member until it must work

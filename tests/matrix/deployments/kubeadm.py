@@ -157,6 +157,7 @@ class MonitorPod(Monitor):
 class Kubeadm(Deployment):
     name = "kubeadm"
     features = frozenset({"tls"})
+    no_recording = "the monitor's pod cannot write to the folder of the cell"
     no_pair = "its worker node runs one pod of the monitor"
     weight = 4
     start_seconds = 60
