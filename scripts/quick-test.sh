@@ -4,7 +4,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 scripts/build.sh quick etcd-monitor unit_tests
 status=0
-scripts/ctest.sh quick -L '^(unit|main-jobs)$' || status=$?
+# A program of unit tests takes four shares, so one runs on each core.
+scripts/ctest.sh quick --parallel $((4 * ${JOBS:-$(nproc)})) -L '^(unit|main-jobs)$' || status=$?
 cat <<'END'
 
 This ran the unit tests, and the main jobs on this system's etcd. Left out:

@@ -53,7 +53,7 @@ Task<Talk> talk(Executor executor, ConnectOptions options, std::string request) 
 
 class HttpsServer : public testing::Test {
  protected:
-  void start(TlsServerOptions tls = {}) {
+  void start(TlsServerOptions tls = {}, std::chrono::milliseconds header_timeout = 10s) {
     const auto identity = authority_.issue({.name = "monitor"});
     tls.cert_file = folder_.write("server.pem", identity.cert_pem);
     tls.key_file = folder_.write("server.key", identity.key_pem);
@@ -62,7 +62,7 @@ class HttpsServer : public testing::Test {
     HttpServerOptions options;
     options.host = "127.0.0.1";
     options.port = 0;
-    options.header_timeout = 200ms;
+    options.header_timeout = header_timeout;
     options.sweep_interval = 5ms;
     options.headers = {{"Strict-Transport-Security", "max-age=60"}};
     options.tls = *context;
@@ -152,7 +152,7 @@ TEST_F(HttpsServer, ExplainsItselfToPlainHttpClients) {
 }
 
 TEST_F(HttpsServer, DropsWhoNeverFinishesTheHandshake) {
-  start();
+  start({}, 200ms);
   auto silent = to_server();
   silent.endpoint.tls = false;
   // The start of a record that is never completed.
