@@ -26,7 +26,7 @@ std::string member_text(const model::MemberAssessment& member) {
   std::string text(name_of(member.reach));
   text.append(", ").append(name_of(member.presence));
   if (member.is_often_slow) text += ", often slow";
-  if (!member.voter) text += ", learner";
+  if (!member.voter && !member.id.none()) text += ", learner";
   return text;
 }
 
