@@ -118,9 +118,9 @@ def quorum_is_lost_beside_silent_b(frozen):
                 shows(152, "Quorum is lost.", ""))
 
 
-def late_heartbeats(logged, *sent, member="b", every=1):
+def late_heartbeats(logged, *sent, member="b", every=1, blamed="b"):
     return both(sets(late_heartbeats={member: [390 - every * n for n in range(logged)]}), sends(500, "Resolved.", "resolved"),
-                *(sends(at, "Heartbeats are late.", rule="HeartbeatFailures") for at in sent))
+                *(sends(at, "Heartbeats are late.", rule="HeartbeatFailures", subject=blamed) for at in sent))
 
 
 def b_is_slow_first(record):
@@ -205,6 +205,7 @@ WRONG = (
     ("heartbeats were seldom late", late_heartbeats(8, 400, every=11), "quiet: .* although everything works"),
     ("another member's heartbeats were late", late_heartbeats(20, 400, member="c"), "quiet: .* although everything works"),
     ("a silent member runs, and is part of a majority", quorum_is_lost_beside_silent_b(frozen=False), "true: .* writes succeeded"),
+    ("late heartbeats of an innocent member", late_heartbeats(20, 400, blamed="c"), "true: .* c, which had no trouble"),
     ("late heartbeats twice", late_heartbeats(20, 400, 410), "quiet: .* without a new fact"),
     ("news after the fact", sends(400, "b restarts."), "quiet: .* although everything works"),
     ("an alert stays open", sets(open_alerts=[{"id": "2", "rule": "CrashLoop"}]), "quiet: CrashLoop is still open"),
@@ -283,6 +284,7 @@ ALSO_RIGHT = (
      both(clients_see(DIES, RETURNS, ["b"], error="no address"), clients_see(150, 152, ["c"], error="refused"), shows(152, "Quorum is lost.", ""))),
     ("the same beside a frozen member", quorum_is_lost_beside_silent_b(frozen=True)),
     ("only etcd's log shows late heartbeats", late_heartbeats(20, 400)),
+    ("the same of a member without a fault", late_heartbeats(20, 400, member="c", blamed="c")),
     ("slow requests are sent after late heartbeats",
      both(clients_see(340, 450, seconds=0.5), late_heartbeats(20, 400), sends(420, "Slow.", rule="HighLatency"))),
     ("writes wait for an election", both(clients_see(150, 151, seconds=2.5), incident(unavailable_seconds=3))),

@@ -62,7 +62,7 @@ def false_claims(text, window, record, truth):
 
 def blames_an_innocent_member(alert, at, record, truth):
     member = alert["subject"]
-    if member not in record.members:
+    if member not in record.members or truth.is_in_log(alert, range(int(at) + 1)):
         return False
     had_trouble = truth.touched[member] | truth.failing[member] | (truth.slow_at[member] & truth.sluggish)
     return min(had_trouble, default=at) >= at
