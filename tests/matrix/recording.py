@@ -7,7 +7,7 @@ from rig.versions import SOURCE
 
 FOLDER = SOURCE / "tests/data/stories"
 # Further digits are noise, which cannot be compressed.
-NANOSECONDS, DIGITS = 100_000, 3
+NANOSECONDS, DIGITS = 100_000, 6
 # Smaller numbers may be booleans or enumerators.
 COUNTER = re.compile(r"(\d{3,15})()|(\d+)(ns)")
 NOTE = re.compile(r"fault |everything works")

@@ -17,8 +17,8 @@ class Reduction(unittest.TestCase):
                 (".a null", ".a.b 0", [".a.b 0"]),
                 (".a.b 0", ".a null", [".a null"]),
                 ('.a ""', '.a "3.14159 ns"', ['.a "3.14159 ns"']),
-                (".views.0.a 1", ".views.0.a 0.123456", [".views.0.a 0.123"]),
-                (".seen.members.0.a 1", ".seen.members.0.a 0.123456", [".seen.members.0.a 0.123456"])):
+                (".views.0.a 1", ".views.0.a 0.12345612", [".views.0.a 0.123456"]),
+                (".seen.members.0.a 1", ".seen.members.0.a 0.12345612", [".seen.members.0.a 0.12345612"])):
             with self.subTest(second):
                 lines = list(recording.reduce(f"{first}\n\n{second}\n\n.incomplete", []))
                 self.assertEqual(lines[lines.index("") + 1:], [*expected, ""])
