@@ -7,6 +7,7 @@ import urllib.request
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
+from rig import crashes
 from rig.host import Host, run
 from rig.network import PREFIX
 from rig.waiting import require
@@ -122,8 +123,10 @@ class Monitor:
 
     def command(self, *arguments):
         """Runs a command of the product beside the monitor, with its configuration."""
-        return subprocess.run([*self.host.enter, "etcd-monitor", *arguments], env={**self.host.environment, "ETCD_MONITOR_CONFIG": CONFIG},
+        done = subprocess.run([*self.host.enter, "etcd-monitor", *arguments], env={**self.host.environment, "ETCD_MONITOR_CONFIG": CONFIG},
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
+        crashes.check(f"`etcd-monitor {arguments[0]}`", done.returncode, done.stderr)
+        return done
 
     def log(self):
         return "".join(host.file("/var/log/etcd-monitor.log").read_text(errors="replace") for host in self.hosts)
