@@ -333,7 +333,7 @@ class OidcAccess : public Access {
     issuer_.emplace(
         std::vector<std::string>{"node", testing_folders::source() + "/tests/kit/oidc/issuer.mjs",
                                  modules, files.cert, files.key});
-    if (!issuer_->await_text("issuer https://"))
+    if (!issuer_->await_text("issuer https://", 60s))
       GTEST_SKIP() << "skipped: the issuer does not run on this Node.js: " << issuer_->err();
     const auto out = issuer_->out();
     url_ = out.substr(7, out.find('\n') - 7);
