@@ -48,6 +48,8 @@ WRAPPER = starts("/opt/start.sh")
 
 
 class Inspection(unittest.TestCase):
+    shell = "sh"
+
     def check(self, script, expected, files, variables=None, settings="", data_dir=None):
         """`expected` has the recorded links, or a part of the refusal. @ stands for the test's directory."""
         with self.subTest(expected=expected, files=files), tempfile.TemporaryDirectory() as scratch:
@@ -59,7 +61,7 @@ class Inspection(unittest.TestCase):
                 (root / name).parent.mkdir(parents=True, exist_ok=True)
                 (root / name).write_text(here(text))
             before = set(root.rglob("*"))
-            done = subprocess.run(["sh", "-c", f"{SYSTEMCTL}; . ./{script}.sh", "sh", root / "record", here(data_dir or "@/etcd"), "yes" if data_dir else "no", root],
+            done = subprocess.run([self.shell, "-c", f"{SYSTEMCTL}; . ./{script}.sh", "sh", root / "record", here(data_dir or "@/etcd"), "yes" if data_dir else "no", root],
                                   cwd=SCRIPTS, input=here(settings), capture_output=True, text=True, timeout=60,
                                   env={"PATH": os.environ["PATH"]} | {name: here(value) for name, value in (variables or {}).items()})
             if isinstance(expected, str):
@@ -113,6 +115,10 @@ class Inspection(unittest.TestCase):
                 ("disasterRecovery.enabled=false", member("v/data"), "env ETCD_DISASTER_RECOVERY=yes"),
                 ("Delete @/v/member_removal.log", member("v/data") | {"v/member_removal.log": "removed"}, "")):
             self.check("container", expected, files, settings=f"{settings}\nmount data @/v\nvolume data")
+
+
+class PastedIntoBash(Inspection):
+    shell = "bash"
 
 
 if __name__ == "__main__":

@@ -131,6 +131,7 @@ class Host:
 class PlanCase(unittest.TestCase):
     version: etcds.Version
     scheme = "http"
+    maxDiff = None
     user = "65534"  # of the service
 
     def setUp(self) -> None:

@@ -14,7 +14,8 @@ settings='' data='' wal='' work='' owner='' origin=''
 
 refuse() { printf '%s\n' "$*" >&2; exit 1; }
 facts() { printf '%s\n' "$settings" | sed -n "s/^$1 //p"; }
-is_within() { case ${1%/}/ in "${2%/}"/*) ;; *) false ;; esac; }
+# In a pattern, bash 5.2 does not match "${2%/}" if that is empty.
+is_within() { top=${2%/}/; case ${1%/}/ in "$top"*) ;; *) false ;; esac; }
 is_mount() { awk '{ print $5 }' /proc/self/mountinfo | sed 's/\\040/ /g' | grep -qxF "$1"; }
 
 # The value of a flag, or else of its variable. A word after the value may be the rest of a path, so it is kept.
