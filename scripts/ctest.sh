@@ -36,7 +36,7 @@ esac
 results=$PWD/build/$preset/Testing/results.xml
 rm -f "$results"
 status=0
-"${run[@]}" ctest --test-dir "build/$preset" --output-on-failure --no-tests=error --parallel $((10 * jobs)) \
+"${run[@]}" ctest --test-dir "build/$preset" --output-on-failure --no-tests=error --parallel $((7 * jobs)) \
   --output-junit "$results" --test-output-size-passed 100000000 --test-output-size-failed 100000000 "$@" || status=$?
 [ ! -f "$results" ] || python3 scripts/check_skips.py "$preset" "$results" || status=1
 exit $status

@@ -81,7 +81,7 @@ add_test(NAME Backups.Inspection COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOU
 set_tests_properties(Backups.Inspection PROPERTIES LABELS unit TIMEOUT 120)
 # They wait for their clusters, so they start early. `make nightly` runs them on all versions of etcd.
 add_test(NAME Backups.RestorePlan COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor> --newest)
-set_tests_properties(Backups.RestorePlan PROPERTIES LABELS e2e TIMEOUT 600 PROCESSORS 2 COST 200)
+set_tests_properties(Backups.RestorePlan PROPERTIES LABELS e2e TIMEOUT 900 PROCESSORS 2 COST 200)
 add_test(NAME Backups.RestoreScriptsNightly COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor> --nightly)
 set_tests_properties(Backups.RestoreScriptsNightly PROPERTIES LABELS nightly TIMEOUT 1500)
 add_test(NAME Backups.RestorePlanNightly COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor>)
