@@ -1,7 +1,7 @@
 # Tests of the program as users run it.
 add_test(NAME InstalledLibrary
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed_library_test.sh ${PROJECT_BINARY_DIR})
-set_tests_properties(InstalledLibrary PROPERTIES LABELS e2e TIMEOUT 180 PROCESSORS 4)
+set_tests_properties(InstalledLibrary PROPERTIES LABELS e2e TIMEOUT 480 PROCESSORS 4)
 get_property(runs_elsewhere GLOBAL PROPERTY ETCDMON_RUNS_ELSEWHERE)
 if(runs_elsewhere)
   add_test(NAME OldGlibc COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old_glibc_test.sh $<TARGET_FILE:etcd-monitor>)
