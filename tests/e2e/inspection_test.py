@@ -61,7 +61,7 @@ class Inspection(unittest.TestCase):
                 (root / name).parent.mkdir(parents=True, exist_ok=True)
                 (root / name).write_text(here(text))
             before = set(root.rglob("*"))
-            done = subprocess.run([self.shell, "-c", f"{SYSTEMCTL}; . ./{script}.sh", "sh", root / "record", here(data_dir or "@/etcd"), "yes" if data_dir else "no", root],
+            done = subprocess.run([self.shell, "-ec", f"{SYSTEMCTL}; . ./{script}.sh", "sh", root / "record", here(data_dir or "@/etcd"), "yes" if data_dir else "no", root],
                                   cwd=SCRIPTS, input=here(settings), capture_output=True, text=True, timeout=60,
                                   env={"PATH": os.environ["PATH"]} | {name: here(value) for name, value in (variables or {}).items()})
             if isinstance(expected, str):

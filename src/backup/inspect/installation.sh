@@ -9,6 +9,7 @@
 #
 # Their first arguments are the directory for the result (see data_directory.hpp), `clusters[].data_dir`, and whether that differs from its default.
 # They are pasted into shells and run by BusyBox, and `set -e` has no effect in a list, so each step handles its own errors.
+set +e
 record=$1 configured=$2 is_configured=$3
 settings='' data='' wal='' work='' owner='' origin=''
 
