@@ -266,7 +266,7 @@ Result<void> extract_from_tar(Pieces& pieces, const UnpackOptions& options,
   ETCDMON_TRY(const auto file, Archive::create());
   file.api->support_tar(file.handle.get());
   const int status = file.api->open(file.handle.get(), &input, nullptr, &TarInput::read, nullptr);
-  const auto done = status == ARCHIVE_OK ? extract_entry(file, options, sink) : file.failure();
+  auto done = status == ARCHIVE_OK ? extract_entry(file, options, sink) : file.failure();
   if (!input.last) return input.last.error();
   return done;
 }
