@@ -15,3 +15,5 @@ etcdmon_test(week_test
              LABEL week)
 # The lists change with most fixes of the monitor, and compile quickly alone.
 set_source_files_properties(known_failures.cpp rare_failures.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# It takes minutes of one core, so it starts first.
+set_tests_properties(week_test PROPERTIES COST 300 TIMEOUT 1500)
