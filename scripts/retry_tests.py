@@ -43,7 +43,7 @@ def run(preset: str, arguments: list[str]) -> bool:
         tests.wait()
         crashes += log.readlines()
     if crashes:
-        raise Failure(f"a crash or a sanitizer finding is never retried: {crashes[0].strip()}")
+        raise Failure(f"a crash or a sanitizer finding is never retried: {''.join(crashes[:50]).strip()}")
     return tests.returncode == 0
 
 

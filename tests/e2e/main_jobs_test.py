@@ -108,7 +108,8 @@ class MainJobs(unittest.TestCase):
             monitor = self.start_monitor()
         self.expect("the API", self.status)
         monitor.signal(signal.SIGABRT)
-        self.assertEqual((monitor.process.wait(), Path("crashes").read_text()), (-signal.SIGABRT, "etcd-monitor crashed\n"))
+        self.assertEqual(monitor.process.wait(), -signal.SIGABRT)
+        self.assertRegex(Path("crashes").read_text(), r"^etcd-monitor crashed: .* --.*\n(.*\[0x\w+\]\n)+$")
 
     def test_benchmark(self):
         self.assertRegex(self.command("--run-benchmark", "--benchmark-type=mixed", "--benchmark-ops=500"), r"Successful\D+500\b")
