@@ -219,6 +219,7 @@ void ClusterMonitor::step() {
   view->members = collector_.member_views(now);
   collect::apply_reach(view->assessment, view->members);
   view->metrics = collect::combine(view->observation, view->members);
+  view->metrics.windows = collect::now_windows_of(options_.collect.monitoring);
   if (auto found = causes_.note(name(), alert::diagnose(alert::symptoms_of(*view)), now))
     judgement.events.push_back(*std::move(found));
   const alert::RuleInput input{.seen = view->observation,

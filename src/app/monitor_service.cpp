@@ -215,6 +215,9 @@ CurrentMetrics MonitorService::current_metrics() const {
   metrics.write_latency_p99 = from.write_latency_p99_ms;
   metrics.db_size = from.db_size;
   metrics.db_size_in_use = from.db_size_in_use;
+  metrics.rate_window = from.windows.rates;
+  metrics.read_latency_window = from.windows.of_source(from.read_latency_source);
+  metrics.write_latency_window = from.windows.of_source(from.write_latency_source);
   return metrics;
 }
 

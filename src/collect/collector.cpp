@@ -199,8 +199,11 @@ void Collector::follow_up() {
     const auto& last = watch->facts().linearizable_read;
     const bool was_slow =
         last && watch->scraper().metrics().needs_another_read(last->finished, steady_clock::now());
-    if ((in_doubt || was_missed || was_slow) && watch->answering())
+    if (!watch->answering()) continue;
+    if (in_doubt || was_missed)
       scope_.spawn("read in doubt", watch, watch->linearizable_read());
+    else if (was_slow)
+      scope_.spawn("read of a slow member", latencies_.read_again(watch));
   }
   if (in_doubt != pulses_.in_doubt || !membership_.has_members() || !health_checks_.last_start)
     check_health_soon();
@@ -323,7 +326,8 @@ Task<> Collector::check_alarms() {
 }
 
 void Collector::on_latency_probe_due(const Timeline::Due& due) {
-  scope_.spawn("latency probe", latencies_.run(watches_.list()));
+  scope_.spawn("read probe", latencies_.probe_read(watches_.list()));
+  scope_.spawn("write probe", latencies_.probe_write(watches_.list()));
   schedule_.bring_forward(due.id, latencies_.next_run(steady_clock::now()));
 }
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "async/when_all.hpp"
+#include "model/periods.hpp"
 
 namespace etcdmon::collect {
 
@@ -16,6 +17,9 @@ namespace {
 
 constexpr milliseconds kLatencyInterval{6'000};
 constexpr int kPulsesBetweenWrites = 4;
+// Short enough that several pulses remain between two writes.
+constexpr milliseconds kProbeJitter{2'000};
+constexpr std::string_view kNoVoter = "no responding voter has a leader";
 // Entries that a member has yet to apply. etcd refuses writes at 5000.
 constexpr std::uint64_t kMostUnapplied = 1'000;
 // Share of the quota. The database may grow between the last answer and the write.
@@ -35,6 +39,24 @@ bool is_voter_with_leader(const MemberWatch& watch) {
   return facts.answered_by.none() && (!facts.status || !facts.status->leader.none());
 }
 
+WatchPtr next_voter(const std::vector<WatchPtr>& watches, std::size_t& turn) {
+  for (std::size_t i = 0; i < watches.size(); ++i) {
+    const auto& watch = watches[turn++ % watches.size()];
+    if (is_voter_with_leader(*watch)) return watch;
+  }
+  return nullptr;
+}
+
+// Empty: there is no sign that the quorum is missing.
+std::string doubt_about_quorum(const WatchPtr& voter) {
+  if (!voter) return std::string(kNoVoter);
+  const auto& read = voter->facts().linearizable_read;
+  if (!read) return "the preceding read has no result";
+  // etcd checks the permission after it has found the quorum.
+  if (read->ok() || etcd::is_not_authorised(*read->error)) return {};
+  return "the preceding read failed: " + read->error->message;
+}
+
 bool has_alarm(const model::StatusSample& status, model::AlarmType type) {
   return std::ranges::any_of(etcd::alarms_from_status(status.errors),
                              [type](const auto& alarm) { return alarm.type == type; });
@@ -52,6 +74,15 @@ milliseconds latency_probe_interval(const MonitoringOptions& options) {
   const auto status_interval =
       options.pulse_interval.count() > 0 ? options.pulse_interval : options.health_check_interval;
   return std::max(kLatencyInterval, kPulsesBetweenWrites * status_interval);
+}
+
+model::NowWindows now_windows_of(const MonitoringOptions& options) {
+  auto windows = model::now_windows(options.metrics_interval);
+  const bool has_only_puts = options.write_probe && !options.latency_probe;
+  windows.probes =
+      std::max<Duration>({windows.probes, 3 * latency_probe_interval(options),
+                          has_only_puts ? 3 * options.health_check_interval : Duration(0)});
+  return windows;
 }
 
 std::string reason_against(WriteProbe kind, const std::vector<const model::MemberFacts*>& cluster) {
@@ -81,10 +112,8 @@ std::string reason_against(WriteProbe kind, const std::vector<const model::Membe
 LatencyProbes::LatencyProbes(const WatchContext& context)
     : context_(context),
       interval_(latency_probe_interval(context.options.monitoring)),
-      reads_(interval_),
-      writes_(context.options.monitoring.latency_probe
-                  ? interval_
-                  : context.options.monitoring.health_check_interval) {
+      reads_(now_windows_of(context.options.monitoring).probes),
+      writes_(now_windows_of(context.options.monitoring).probes) {
   if (!context.options.monitoring.latency_probe) writes_.skip("monitoring.latency_probe is false");
 }
 
@@ -96,47 +125,46 @@ model::ProbeLatencies LatencyProbes::latencies(SteadyTime now) const {
   return {reads_.latency(now), writes_.latency(now)};
 }
 
-WatchPtr LatencyProbes::next_voter(const std::vector<WatchPtr>& watches) {
-  for (std::size_t i = 0; i < watches.size(); ++i) {
-    const auto& watch = watches[turn_++ % watches.size()];
-    if (is_voter_with_leader(*watch)) return watch;
-  }
-  return nullptr;
+Duration LatencyProbes::random_below(Duration limit) {
+  return Duration(std::uniform_int_distribution<Duration::rep>(0, limit.count() - 1)(random_));
 }
 
-Task<> LatencyProbes::run(std::vector<WatchPtr> watches) {
-  if (running_) co_return;
-  running_ = true;
+Task<> LatencyProbes::probe_read(std::vector<WatchPtr> watches) {
   ++runs_;
-  const auto voter = next_voter(watches);
-  std::string reason = "no responding voter has a leader";
-  if (voter) {
-    reason = co_await read(voter);
-  } else {
-    reads_.skip("not sent: " + reason);
+  co_await async::sleep_for(random_below(kProbeJitter));
+  const auto voter = next_voter(watches, read_turn_);
+  if (!voter) {
+    reads_.skip(fmt::format("not sent: {}", kNoVoter));
+    co_return;
   }
-  if (reason.empty()) reason = reason_against(WriteProbe::kEmpty, facts_of(watches));
-  const bool wanted =
-      context_.options.monitoring.latency_probe && empty_refusal_.allows(steady_clock::now());
-  if (wanted && reason.empty()) {
-    co_await write(voter, WriteProbe::kEmpty);
-  } else if (wanted) {
-    writes_.skip("not sent: " + reason);
-  }
-  running_ = false;
+  const auto began = steady_clock::now();
+  co_await voter->linearizable_read();
+  const auto& outcome = voter->facts().linearizable_read;
+  // Otherwise another read was running, or the answer was discarded.
+  if (outcome && outcome->sent >= began) reads_.add(*outcome);
 }
 
-// Returns why a write may fail; empty: the answer proves a quorum.
-Task<std::string> LatencyProbes::read(WatchPtr watch) {
-  const auto began = steady_clock::now();
-  co_await watch->linearizable_read();
-  const auto& outcome = watch->facts().linearizable_read;
-  // Another read was running, or the answer was discarded.
-  if (!outcome || outcome->sent < began) co_return std::string("the preceding read has no result");
-  reads_.add(*outcome);
-  // etcd checks the permission after it has found the quorum.
-  if (outcome->ok() || etcd::is_not_authorised(*outcome->error)) co_return std::string();
-  co_return "the preceding read failed: " + outcome->error->message;
+Task<> LatencyProbes::probe_write(std::vector<WatchPtr> watches) {
+  if (!context_.options.monitoring.latency_probe) co_return;
+  co_await async::sleep_for(random_below(kProbeJitter));
+  if (writing_ || !empty_refusal_.allows(steady_clock::now())) co_return;
+  const auto voter = next_voter(watches, write_turn_);
+  auto reason = doubt_about_quorum(voter);
+  if (reason.empty()) reason = reason_against(WriteProbe::kEmpty, facts_of(watches));
+  if (!reason.empty()) {
+    writes_.skip("not sent: " + reason);
+    co_return;
+  }
+  writing_ = true;
+  co_await write(voter, WriteProbe::kEmpty);
+  writing_ = false;
+}
+
+Task<> LatencyProbes::read_again(WatchPtr watch) {
+  const auto asked = steady_clock::now();
+  co_await async::sleep_for(random_below(kProbeJitter / 2));
+  const auto& last = watch->facts().linearizable_read;
+  if (!last || last->finished < asked) co_await watch->linearizable_read();
 }
 
 Task<> LatencyProbes::write_puts(std::vector<WatchPtr> watches) {

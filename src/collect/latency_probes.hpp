@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <random>
 #include <string>
 #include <vector>
 
@@ -15,11 +16,17 @@ namespace etcdmon::collect {
 /// it.
 std::chrono::milliseconds latency_probe_interval(const MonitoringOptions& options);
 
+/// model::now_windows(), with room for three probes if they are rare.
+model::NowWindows now_windows_of(const MonitoringOptions& options);
+
 /// Why this write must not be sent to `cluster`; empty: it may. etcd raises the NOSPACE alarm when
 /// a Put exceeds the quota, even if it never runs.
 std::string reason_against(WriteProbe kind, const std::vector<const model::MemberFacts*>& cluster);
 
-/// Sends a read and a write to one voter after the other. The samples of all voters count together.
+/// Sends reads and writes to one voter after the other. The samples of all voters count together.
+///
+/// Each probe waits for a random time. One that followed an answer would always find etcd awake,
+/// and one at fixed times could miss regular pauses, such as those of a CPU limit.
 ///
 /// Threads:  the loop only.
 /// Lifetime: the context outlives it; its tasks have ended before destruction.
@@ -27,8 +34,11 @@ class LatencyProbes {
  public:
   explicit LatencyProbes(const WatchContext& context);
 
-  /// A read at the next voter and, if that proves a quorum, a write.
-  Task<> run(std::vector<WatchPtr> watches);
+  Task<> probe_read(std::vector<WatchPtr> watches);
+  /// Only if the voter's last read found a quorum.
+  Task<> probe_write(std::vector<WatchPtr> watches);
+  /// The additional read of a member that was slow: see MemberMetrics::needs_another_read().
+  Task<> read_again(WatchPtr watch);
   /// For `--write-probe`: a Put that never runs, at each voter.
   Task<> write_puts(std::vector<WatchPtr> watches);
 
@@ -37,8 +47,7 @@ class LatencyProbes {
   model::ProbeLatencies latencies(SteadyTime now) const;
 
  private:
-  WatchPtr next_voter(const std::vector<WatchPtr>& watches);
-  Task<std::string> read(WatchPtr watch);
+  Duration random_below(Duration limit);
   Task<> write(WatchPtr watch, WriteProbe kind);
 
   const WatchContext& context_;
@@ -48,9 +57,11 @@ class LatencyProbes {
   Refusal empty_refusal_;
   Refusal put_refusal_;
   std::string paused_;  ///< why Puts are not sent; empty: they are
-  std::size_t turn_ = 0;
+  std::minstd_rand random_{std::random_device{}()};
+  std::size_t read_turn_ = 0;
+  std::size_t write_turn_ = 0;
   std::size_t runs_ = 0;
-  bool running_ = false;
+  bool writing_ = false;
 };
 
 }  // namespace etcdmon::collect

@@ -14,12 +14,29 @@ namespace {
 // How long each of several URLs is tried while none of them works.
 constexpr std::chrono::milliseconds kUrlTurn{1'000};
 
+class RequestCounter final : public etcd::CallObserver {
+ public:
+  explicit RequestCounter(std::shared_ptr<OwnRequests> requests) : requests_(std::move(requests)) {}
+
+  void on_started(std::string_view path) override { requests_->on_started(path); }
+  void on_ended(std::string_view path, bool sent, std::optional<ErrorCode> error) override {
+    requests_->on_ended(path, sent, error);
+  }
+
+ private:
+  std::shared_ptr<OwnRequests> requests_;
+};
+
 }  // namespace
 
 MemberConnection::MemberConnection(WatchContext& context, model::MemberFacts& facts,
                                    std::vector<std::string> urls)
     : context_(context), facts_(facts), urls_(std::move(urls)) {
   facts_.connection.since = steady_clock::now();
+}
+
+void MemberConnection::count_requests_in(std::shared_ptr<OwnRequests> requests) {
+  observer_ = std::make_shared<RequestCounter>(std::move(requests));
 }
 
 void MemberConnection::start(std::weak_ptr<void> owner,
@@ -40,7 +57,8 @@ MemberConnection::Ptr MemberConnection::make(net::Endpoint endpoint) const {
   etcd::EndpointConnectionOptions options{.endpoint = std::move(endpoint),
                                           .tls = context_.options.tls,
                                           .dial_timeout = context_.options.dial_timeout,
-                                          .tokens = context_.tokens};
+                                          .tokens = context_.tokens,
+                                          .observer = observer_};
   if (urls_.size() > 1 && facts_.connection.failures >= urls_.size()) options.first_wait = kUrlTurn;
   return std::make_shared<etcd::EndpointConnection>(context_.executor, context_.resolver,
                                                     std::move(options), context_.logger);

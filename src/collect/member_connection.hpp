@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "collect/scrape/own_requests.hpp"
 #include "collect/watch_context.hpp"
 #include "etcd/endpoint_connection.hpp"
 #include "model/member.hpp"
@@ -25,6 +26,8 @@ class MemberConnection {
 
   MemberConnection(WatchContext& context, model::MemberFacts& facts, std::vector<std::string> urls);
 
+  /// Applies to the connections that are opened afterwards.
+  void count_requests_in(std::shared_ptr<OwnRequests> requests);
   /// `on_event` gets each event after the facts were updated. Its tasks and events keep `owner`
   /// alive.
   void start(std::weak_ptr<void> owner, std::function<void(const etcd::ConnectionEvent&)> on_event);
@@ -64,6 +67,7 @@ class MemberConnection {
   std::size_t url_index_ = 0;
   std::string usual_url_;
   SteadyTime url_chosen_at_;
+  std::shared_ptr<etcd::CallObserver> observer_;
   Ptr current_;
   std::vector<Ptr> closing_;  ///< also those of open_another()
   bool closed_ = false;

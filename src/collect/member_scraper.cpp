@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "collect/latency_probes.hpp"
 #include "collect/url_pattern.hpp"
 
 namespace etcdmon::collect {
@@ -22,6 +23,8 @@ MemberMetricsOptions metrics_options(const CollectOptions& options) {
   metrics.page_stale_after = 3 * monitoring.metrics_interval + monitoring.metrics_interval / 2;
   // A rate needs two pages, and one scrape may fail.
   metrics.rate_window = std::max<Duration>(metrics.rate_window, 3 * monitoring.metrics_interval);
+  metrics.scrape_interval = monitoring.metrics_interval;
+  metrics.probe_window = now_windows_of(monitoring).probes;
   metrics.data_dir = options.data_dir;
   metrics.status_stale_after =
       std::max<Duration>(metrics.status_stale_after, 3 * monitoring.pulse_interval);
@@ -72,6 +75,7 @@ Task<std::optional<Error>> MemberScraper::fetch(std::size_t url_index, Deadline 
   const std::string url = urls_[url_index];
   if (const auto connected = connect(page_, url); !connected) co_return connected.error();
   const auto began = steady_clock::now();
+  metrics_.on_scrape_start();
   const auto answer = co_await page_.client->get(deadline);
   if (!answer) co_return answer.error();
   if (answer->status != 200) {

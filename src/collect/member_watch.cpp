@@ -93,6 +93,7 @@ MemberWatch::MemberWatch(WatchContext& context, WatchTarget target)
       certificates_(context, facts_, connection_, scraper_) {
   facts_.entry = std::move(target.entry);
   advertised_.urls = std::move(target.own_addresses);
+  connection_.count_requests_in(scraper_.metrics().own_requests());
 }
 
 void MemberWatch::start() {
@@ -270,6 +271,7 @@ void MemberWatch::on_other_member(const model::StatusSample& sample) {
 
 void MemberWatch::on_missed(const Error& error, SteadyTime sent, SteadyTime now) {
   facts_.pulse = model::ProbeOutcome{sent, now, error};
+  scraper_.metrics().on_failed_probe(ProbeKind::kStatus);
   if (error.cause == Cause::kNone) {
     // An answer with an error proves that the member is alive.
     facts_.missed = 0;
@@ -425,10 +427,11 @@ Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency con
       !reply && linearizable && result->finished >= deadline &&
       facts_.missed < kMissesOfLostMember &&
       view(SystemClock{}.now()).read_probe_median_1m_ms >= model::kSlowAnswer.count();
-  if (reply || is_still_slow) {
-    add_latency(linearizable ? ProbeKind::kLinearizableRead : ProbeKind::kSerializableRead,
-                result->rtt(), result->finished);
-  }
+  const auto kind = linearizable ? ProbeKind::kLinearizableRead : ProbeKind::kSerializableRead;
+  if (reply || is_still_slow)
+    add_latency(kind, result->rtt(), result->finished);
+  else
+    scraper_.metrics().on_failed_probe(kind);
   // The next regular judgement reads another success.
   if (!was_ok || !reply) context_.changed(Urgency::kSoon);
 }
@@ -452,6 +455,8 @@ Task<std::optional<model::ProbeOutcome>> MemberWatch::write(WriteProbe kind) {
   facts_.write_probe = outcome(sent, std::move(error));
   if (facts_.write_probe->ok()) {
     add_latency(ProbeKind::kWrite, facts_.write_probe->rtt(), facts_.write_probe->finished);
+  } else {
+    scraper_.metrics().on_failed_probe(ProbeKind::kWrite);
   }
   co_return facts_.write_probe;
 }

@@ -12,6 +12,7 @@ rpc::ConnectionOptions to_connection(const EndpointConnectionOptions& options) {
   connection.tls = options.tls;
   connection.dial_timeout = options.dial_timeout;
   connection.backoff.base = options.first_wait;
+  connection.observer = options.observer;
   return connection;
 }
 

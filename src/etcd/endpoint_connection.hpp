@@ -12,6 +12,7 @@
 
 namespace etcdmon::etcd {
 
+using CallObserver = rpc::CallObserver;
 using ConnectionEvent = rpc::ConnectionEvent;
 
 struct EndpointConnectionOptions {
@@ -22,6 +23,7 @@ struct EndpointConnectionOptions {
   /// Upper bound of the first wait between two attempts. Short, because a process that is being
   /// killed still accepts connections for some milliseconds: only later attempts are refused.
   std::chrono::milliseconds first_wait{10};
+  std::shared_ptr<CallObserver> observer{};
 };
 
 /// Threads:  the loop only.

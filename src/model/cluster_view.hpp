@@ -10,6 +10,7 @@
 
 #include "base/clock.hpp"
 #include "base/ids.hpp"
+#include "base/shared_list.hpp"
 #include "model/advice.hpp"
 #include "model/alert.hpp"
 #include "model/durations.hpp"
@@ -32,7 +33,6 @@ struct LatencySummary {
   std::string_view origin;  ///< "probe", or the metric family the numbers come from
   std::uint64_t count = 0;  ///< samples in the window
   Duration window{0};
-  /// Of probes, p95 needs 20 samples and p99 needs 100.
   std::optional<double> p50_ms, p95_ms, p99_ms;
 };
 
@@ -67,10 +67,28 @@ struct RecentRates {
   SinceLastSync since_last_sync{};
 };
 
+/// Rates and quantiles for people and for the history. Read them through model/periods.hpp.
+struct ShortValues {
+  MetricValues now;
+  MetricValues last_interval;
+};
+
+/// How long "now" is.
+struct NowWindows {
+  Duration rates{0};
+  Duration quantiles{0};
+  Duration probes{0};  ///< quantiles of the monitor's probes, and of etcd's probes of its peers
+
+  /// `source`: as ClusterMetrics::read_latency_source.
+  Duration of_source(std::string_view source) const {
+    return source == "probe" ? probes : quantiles;
+  }
+};
+
 struct MemberView {
-  MetricValues values;
+  MetricValues values;  ///< rates and quantiles as rules read them: Period::kRules
   RecentRates recent;
-  std::vector<LatencySummary> latencies;
+  SharedList<LatencySummary> latencies;  ///< of Period::kNow
   /// The median of the linearizable reads of the last minute: compared with `--max-latency-ms`.
   std::optional<double> read_probe_median_1m_ms;
   /// Seconds until the member had sent its metrics: the 75th percentile of the last minute.
@@ -83,9 +101,14 @@ struct MemberView {
   std::string_view read_latency_source;  ///< metric family of kServerRead*; empty if they are null
   std::string_view write_latency_source;
   std::string_view client_connections_source;
+  /// nullptr: `values` stands for all periods, as in a simulated cluster.
+  std::shared_ptr<const ShortValues> short_values{};
+  /// By the judgement. Such requests have no latency.
+  bool reads_fail = false;
+  bool writes_fail = false;
 };
 
-/// Metrics of the whole cluster.
+/// Metrics of the whole cluster: of Period::kNow, except for `totals`.
 struct ClusterMetrics {
   WallTime at;
   std::optional<double> request_rate;  ///< per second, all members
@@ -95,7 +118,8 @@ struct ClusterMetrics {
   std::string read_latency_source, write_latency_source;  ///< "probe", "server: <family>" or empty
   std::optional<std::uint64_t> db_size, db_size_in_use, db_quota;  ///< bytes, the largest member's
   std::optional<double> db_growth_rate;                            ///< bytes per second
-  MetricValues totals;                                             ///< see MetricTotal
+  MetricValues totals;                                             ///< of MemberView::values
+  NowWindows windows{};
 };
 
 /// What is known about the backups of a cluster.

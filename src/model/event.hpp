@@ -44,6 +44,7 @@ enum class EventKind : std::uint8_t {
   kMaintenanceStarted,
   kMaintenanceEnded,
   kCauseFound,  ///< its subject is the name of a CauseKind
+  kKeysDeleted,
   kCount
 };
 std::string_view name_of(EventKind kind);         ///< "leader_changed"

@@ -9,7 +9,8 @@ namespace {
 using enum MetricTotal;
 
 constexpr std::array kMetrics = std::to_array<MetricDefinition>({
-#define METRIC(metric, name, total, help) {Metric::metric, name, total, help},
+#define METRIC(metric, name, total, window, help) \
+  {Metric::metric, name, total, MetricWindow::window, help},
 #include "model/metrics.def"
 });
 

@@ -14,7 +14,7 @@ namespace etcdmon::model {
 
 /// One enumerator for each row of model/metrics.def.
 enum class Metric : std::uint8_t {
-#define METRIC(metric, name, total, help) metric,
+#define METRIC(metric, name, total, window, help) metric,
 #include "model/metrics.def"
   kCount
 };
@@ -28,10 +28,21 @@ enum class MetricTotal : std::uint8_t {
   kWeightedByRequests,  ///< the mean over all requests of the cluster
 };
 
+/// Whether a metric covers a period. model/periods.hpp says how long that is in each output.
+enum class MetricWindow : std::uint8_t {
+  kNone,
+  kRate,
+  kRequestRate,      ///< its short periods leave out the monitor's own requests
+  kQuantile,         ///< of etcd's internal work
+  kRequestQuantile,  ///< of whole requests, as etcd measures them
+  kProbeQuantile,
+};
+
 struct MetricDefinition {
   Metric metric;
   std::string_view name;  ///< snake_case with the unit: "db_size_bytes", "wal_fsync_p99_seconds"
   MetricTotal total;
+  MetricWindow window;
   std::string_view help;
 };
 /// In the order of the enumerators.
@@ -45,6 +56,9 @@ class MetricValues {
   MetricValues() { values_.fill(std::numeric_limits<double>::quiet_NaN()); }
 
   void set(Metric metric, double value) { values_[static_cast<std::size_t>(metric)] = value; }
+  void assign(Metric metric, std::optional<double> value) {
+    set(metric, value.value_or(std::numeric_limits<double>::quiet_NaN()));
+  }
   std::optional<double> get(Metric metric) const {
     const double value = values_[static_cast<std::size_t>(metric)];
     if (std::isnan(value)) return std::nullopt;

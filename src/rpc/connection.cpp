@@ -216,12 +216,43 @@ void Connection::Core::notify(ConnectionEvent::Kind kind, Error error) {
   asio::post(executor_, Notify{listener_, ConnectionEvent{kind, std::move(error), steady_now()}});
 }
 
+namespace {
+
+// Also reports the end of a call whose coroutine is cancelled.
+class ObservedCall {
+ public:
+  ObservedCall(std::shared_ptr<CallObserver> observer, std::string_view path, const UnaryCall& call)
+      : observer_(std::move(observer)), path_(path), call_(call) {
+    if (observer_) observer_->on_started(path_);
+  }
+  ~ObservedCall() {
+    if (observer_) observer_->on_ended(path_, call_.submitted(), error_);
+  }
+  ObservedCall(const ObservedCall&) = delete;
+  ObservedCall& operator=(const ObservedCall&) = delete;
+
+  void set_result(const Result<std::string>& result) {
+    error_ = result ? std::nullopt : std::optional(result.error().code);
+  }
+
+ private:
+  std::shared_ptr<CallObserver> observer_;
+  std::string_view path_;
+  const UnaryCall& call_;
+  std::optional<ErrorCode> error_ = ErrorCode::kCancelled;
+};
+
+}  // namespace
+
 Task<Result<std::string>> Connection::Core::unary(Call call) {
   if (closed_) co_return Error{ErrorCode::kCancelled, "the connection was closed", Cause::kLocal};
   UnaryCall exchange(current(), call);
+  ObservedCall observed(options_.observer, call.path, exchange);
   co_await exchange.wait();
   if (call.sent != nullptr) *call.sent = exchange.submitted();
-  co_return exchange.take();
+  auto response = exchange.take();
+  observed.set_result(response);
+  co_return response;
 }
 
 Task<Result<std::unique_ptr<MessageStream>>> Connection::Core::open(Call call,

@@ -20,6 +20,16 @@
 
 namespace etcdmon::rpc {
 
+/// Is told about each unary call of a connection.
+class CallObserver {
+ public:
+  virtual ~CallObserver() = default;
+
+  virtual void on_started(std::string_view path) = 0;
+  /// `sent`: the request may have reached the server. `error`: nullopt if the call succeeded.
+  virtual void on_ended(std::string_view path, bool sent, std::optional<ErrorCode> error) = 0;
+};
+
 struct ConnectionOptions {
   net::Endpoint endpoint;
   std::shared_ptr<net::TlsContext> tls;
@@ -33,6 +43,7 @@ struct ConnectionOptions {
   std::chrono::milliseconds keepalive_timeout{5'000};  ///< for the response to a PING
   std::size_t max_message = 64U << 20U;  ///< larger responses fail with kResourceExhausted
   std::string user_agent = "etcd-monitor";
+  std::shared_ptr<CallObserver> observer{};
 };
 
 /// The request of a call. `request` is a serialized message without gRPC's five-byte prefix.

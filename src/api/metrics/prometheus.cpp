@@ -9,6 +9,7 @@
 
 #include "api/metrics/exposition.hpp"
 #include "api/rest/common.hpp"
+#include "model/periods.hpp"
 
 namespace etcdmon::api {
 
@@ -91,22 +92,29 @@ constexpr std::array kClusterRows = std::to_array<ClusterRow>({
      Kind::kCounter, [](const ClusterView& v) { return number(v.assessment.leader.changes); }},
     {"etcdmon_cluster_raft_term", "Raft term of the leader.", Kind::kGauge,
      [](const ClusterView& v) { return number(v.assessment.leader.term); }},
-    {"etcdmon_cluster_requests_per_second", "Unary gRPC requests across all members.", Kind::kGauge,
-     [](const ClusterView& v) { return v.metrics.request_rate; }},
+    {"etcdmon_cluster_requests_per_second",
+     "Unary gRPC requests across all members in the last five minutes, including the monitor's.",
+     Kind::kGauge,
+     [](const ClusterView& v) { return v.metrics.totals.get(model::Metric::kRequestRate); }},
     {"etcdmon_cluster_error_ratio",
-     "Fraction of requests that failed with a server-side error, 0 to 1.", Kind::kGauge,
-     [](const ClusterView& v) { return v.metrics.error_ratio; }},
-    {"etcdmon_cluster_read_latency_p50_seconds", "Median read latency.", Kind::kGauge,
-     [](const ClusterView& v) { return from_ms(v.metrics.read_latency_p50_ms); }},
-    {"etcdmon_cluster_read_latency_p95_seconds", "95th percentile of read latency.", Kind::kGauge,
+     "Fraction of requests that failed with a server-side error in the last five minutes, 0 to 1.",
+     Kind::kGauge,
+     [](const ClusterView& v) { return v.metrics.totals.get(model::Metric::kErrorRatio); }},
+    {"etcdmon_cluster_read_latency_p50_seconds", "Median read latency over six scrape intervals.",
+     Kind::kGauge, [](const ClusterView& v) { return from_ms(v.metrics.read_latency_p50_ms); }},
+    {"etcdmon_cluster_read_latency_p95_seconds",
+     "95th percentile of read latency over six scrape intervals.", Kind::kGauge,
      [](const ClusterView& v) { return from_ms(v.metrics.read_latency_p95_ms); }},
-    {"etcdmon_cluster_read_latency_p99_seconds", "99th percentile of read latency.", Kind::kGauge,
+    {"etcdmon_cluster_read_latency_p99_seconds",
+     "99th percentile of read latency over six scrape intervals.", Kind::kGauge,
      [](const ClusterView& v) { return from_ms(v.metrics.read_latency_p99_ms); }},
-    {"etcdmon_cluster_write_latency_p50_seconds", "Median write latency.", Kind::kGauge,
-     [](const ClusterView& v) { return from_ms(v.metrics.write_latency_p50_ms); }},
-    {"etcdmon_cluster_write_latency_p95_seconds", "95th percentile of write latency.", Kind::kGauge,
+    {"etcdmon_cluster_write_latency_p50_seconds", "Median write latency over six scrape intervals.",
+     Kind::kGauge, [](const ClusterView& v) { return from_ms(v.metrics.write_latency_p50_ms); }},
+    {"etcdmon_cluster_write_latency_p95_seconds",
+     "95th percentile of write latency over six scrape intervals.", Kind::kGauge,
      [](const ClusterView& v) { return from_ms(v.metrics.write_latency_p95_ms); }},
-    {"etcdmon_cluster_write_latency_p99_seconds", "99th percentile of write latency.", Kind::kGauge,
+    {"etcdmon_cluster_write_latency_p99_seconds",
+     "99th percentile of write latency over six scrape intervals.", Kind::kGauge,
      [](const ClusterView& v) { return from_ms(v.metrics.write_latency_p99_ms); }},
     {"etcdmon_cluster_db_size_bytes", "Database size of the largest member.", Kind::kGauge,
      [](const ClusterView& v) { return number(v.metrics.db_size); }},
@@ -342,13 +350,38 @@ Kind kind_of(std::string_view name) {
   return name.ends_with("_total") ? Kind::kCounter : Kind::kGauge;
 }
 
+// Rules read the median of requests over a shorter time than the other quantiles. An output must
+// not mix them.
+model::Period exported_period(model::MetricWindow window) {
+  const bool is_of_requests = window == model::MetricWindow::kRequestQuantile ||
+                              window == model::MetricWindow::kProbeQuantile;
+  return is_of_requests ? model::Period::kNow : model::Period::kRules;
+}
+
+std::string_view help_on_period(model::MetricWindow window) {
+  switch (window) {
+    case model::MetricWindow::kNone:
+      break;
+    case model::MetricWindow::kRate:
+    case model::MetricWindow::kQuantile:
+      return " Covers five minutes.";
+    case model::MetricWindow::kRequestRate:
+      return " Covers five minutes, and includes the monitor's requests.";
+    case model::MetricWindow::kRequestQuantile:
+      return " Covers six scrape intervals.";
+    case model::MetricWindow::kProbeQuantile:
+      return " Covers six scrape intervals, and at least a minute.";
+  }
+  return {};
+}
+
 void append_metric(ExpositionWriter& writer, const model::MetricDefinition& doc,
                    Clusters clusters) {
   for (const auto& cluster : clusters) {
     for (std::size_t i = 0; i < cluster.members.size(); ++i) {
       const auto* member = measured(*cluster.view, i);
       if (member == nullptr || cluster.members[i].empty()) continue;
-      const auto value = member->values.get(doc.metric);
+      const auto value = model::value_in(exported_period(doc.window), *member, doc.metric);
       if (value) writer.sample(cluster.members[i], *value);
     }
   }
@@ -425,7 +458,10 @@ void ClusterExposition::append(ExpositionWriter& writer, std::size_t part) const
   }
   family -= kMemberRows.size();
   const auto& metric = model::metric_definitions()[family];
-  if (first == 0) writer.family(member_metric_names()[family], metric.help, kind_of(metric.name));
+  if (first == 0)
+    writer.family(member_metric_names()[family],
+                  std::string(metric.help).append(help_on_period(metric.window)),
+                  kind_of(metric.name));
   append_metric(writer, metric, clusters);
 }
 

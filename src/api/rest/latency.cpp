@@ -20,15 +20,27 @@ void write_summary(JsonWriter& json, const LatencySummary& summary) {
   json.end_object();
 }
 
+// The same as model::value_in() leaves out.
+bool is_outdated(const LatencySummary& summary, const model::MemberView& member) {
+  const bool is_read = summary.operation == "read" || summary.operation == "linearizable_read";
+  return member.values.get(model::Metric::kUp) == 0.0 || (is_read && member.reads_fail) ||
+         (summary.operation == "write" && member.writes_fail);
+}
+
+void write_source(JsonWriter& json, std::string_view source, const model::NowWindows& windows) {
+  json.member_or_null("source", source);
+  json.member("window_seconds", seconds(windows.of_source(source)));
+}
+
 void write_cluster(JsonWriter& json, const model::ClusterMetrics& metrics) {
   json.key("read").begin_object();
-  json.member_or_null("source", metrics.read_latency_source);
+  write_source(json, metrics.read_latency_source, metrics.windows);
   json.member("p50_ms", metrics.read_latency_p50_ms);
   json.member("p95_ms", metrics.read_latency_p95_ms);
   json.member("p99_ms", metrics.read_latency_p99_ms);
   json.end_object();
   json.key("write").begin_object();
-  json.member_or_null("source", metrics.write_latency_source);
+  write_source(json, metrics.write_latency_source, metrics.windows);
   json.member("p50_ms", metrics.write_latency_p50_ms);
   json.member("p95_ms", metrics.write_latency_p95_ms);
   json.member("p99_ms", metrics.write_latency_p99_ms);
@@ -49,7 +61,9 @@ std::string latency_page(const model::ClusterView& view) {
     write_id(json, "id", members[i].entry.id);
     json.member("name", display_name(members[i]));
     json.key("operations").begin_array();
-    for (const auto& summary : view.members[i].latencies) write_summary(json, summary);
+    for (const auto& summary : view.members[i].latencies) {
+      if (!is_outdated(summary, view.members[i])) write_summary(json, summary);
+    }
     json.end_array().end_object();
   }
   json.end_array().end_object();

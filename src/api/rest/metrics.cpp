@@ -1,5 +1,6 @@
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
+#include "model/periods.hpp"
 
 namespace etcdmon::api::rest {
 
@@ -27,7 +28,7 @@ void write_member(JsonWriter& json, const model::MemberFacts& facts,
   json.begin_object();
   write_id(json, "id", facts.entry.id);
   json.member("name", display_name(facts));
-  write_values(json, "metrics", member.values);
+  write_values(json, "metrics", model::values_in(model::Period::kNow, member));
   json.key("sources").begin_object();
   json.member_or_null("server_read", member.read_latency_source);
   json.member_or_null("server_write", member.write_latency_source);
@@ -66,11 +67,16 @@ std::string current_metrics_page(const ClusterView& view) {
   json.member_or_null("read_latency", metrics.read_latency_source);
   json.member_or_null("write_latency", metrics.write_latency_source);
   json.end_object();
+  json.key("windows").begin_object();
+  json.member("rates_seconds", seconds(metrics.windows.rates));
+  json.member("quantiles_seconds", seconds(metrics.windows.quantiles));
+  json.member("probes_seconds", seconds(metrics.windows.probes));
+  json.end_object();
   json.key("probes").begin_object();
   write_probe(json, "read", view.observation.probes.read);
   write_probe(json, "write", view.observation.probes.write);
   json.end_object();
-  write_values(json, "totals", metrics.totals);
+  write_values(json, "totals", model::totals_in(model::Period::kNow, view));
   json.key("members").begin_array();
   const auto& members = view.observation.members;
   for (std::size_t i = 0; i < members.size() && i < view.members.size(); ++i) {

@@ -5,6 +5,7 @@
 
 #include "collect/scrape/derive.hpp"
 #include "model/etcd_release.hpp"
+#include "model/periods.hpp"
 
 namespace etcdmon::collect {
 
@@ -14,58 +15,11 @@ using enum model::Metric;
 using model::ClusterMetrics;
 using model::MemberView;
 using model::Metric;
-
-// The members' mean, weighted by how many requests each one served.
-std::optional<double> weighted_by_requests(Metric metric, std::span<const MemberView> members) {
-  double sum = 0;
-  double requests = 0;
-  std::optional<double> largest;
-  for (const auto& member : members) {
-    const auto value = member.values.get(metric);
-    const auto rate = member.values.get(kRequestRate);
-    if (!value || !rate) continue;
-    largest = std::max(largest.value_or(0), *value);
-    sum += *value * *rate;
-    requests += *rate;
-  }
-  return requests > 0 ? std::optional(sum / requests) : largest;
-}
-
-std::optional<double> total_of(const model::MetricDefinition& definition,
-                               std::span<const MemberView> members) {
-  using enum model::MetricTotal;
-  if (definition.total == kWeightedByRequests)
-    return weighted_by_requests(definition.metric, members);
-  std::optional<double> total;
-  for (const auto& member : members) {
-    const auto value = member.values.get(definition.metric);
-    if (!value) continue;
-    if (!total)
-      total = value;
-    else
-      total = definition.total == kSum ? *total + *value : std::max(*total, *value);
-  }
-  return total;
-}
+using model::Period;
 
 struct Quantiles {
   Metric p50, p95, p99;
 };
-
-// The member with the highest quantile: P99 if any member has it, else P95, else P50.
-const MemberView* slowest(const Quantiles& kind, std::span<const MemberView> members) {
-  const MemberView* worst = nullptr;
-  for (const Metric metric : {kind.p99, kind.p95, kind.p50}) {
-    for (const auto& member : members) {
-      const auto value = member.values.get(metric);
-      if (value && (worst == nullptr || *value > worst->values.get(metric).value_or(0))) {
-        worst = &member;
-      }
-    }
-    if (worst != nullptr) break;
-  }
-  return worst;
-}
 
 struct Latency {
   std::optional<double> p50_ms, p95_ms, p99_ms;
@@ -86,38 +40,42 @@ bool has_mixed_versions(const model::Observation& observation) {
 
 struct Requests {
   Quantiles metrics;
-  std::optional<model::RecentTimes> model::RecentRates::* recent;
   std::string_view MemberView::* family;
+  bool MemberView::* fail;
 };
 constexpr Requests kReads{{kServerReadP50, kServerReadP95, kServerReadP99},
-                          &model::RecentRates::reads,
-                          &MemberView::read_latency_source};
+                          &MemberView::read_latency_source,
+                          &MemberView::reads_fail};
 constexpr Requests kWrites{{kServerWriteP50, kServerWriteP95, kServerWriteP99},
-                           &model::RecentRates::writes,
-                           &MemberView::write_latency_source};
+                           &MemberView::write_latency_source,
+                           &MemberView::writes_fail};
 
-// Of the last minute, unless no member has had a request in it.
-Latency latency_of(const Requests& requests, const model::ProbeLatency& probe,
-                   std::span<const MemberView> members) {
+std::optional<double> ms_now(const MemberView& member, Metric metric) {
+  const auto seconds = model::value_in(Period::kNow, member, metric);
+  return seconds ? std::optional(*seconds * 1e3) : std::nullopt;
+}
+
+Latency measured_by_servers(const Requests& requests, std::span<const MemberView> members) {
   Latency latency;
+  const MemberView* slowest = nullptr;
   for (const auto& member : members) {
-    const auto& times = member.recent.*requests.recent;
-    if (!times) continue;
-    if (1e3 * times->p99 > latency.p99_ms)
-      latency.source = fmt::format("server: {}", member.*requests.family);
-    latency.p50_ms = std::max(latency.p50_ms.value_or(0), 1e3 * times->p50);
-    latency.p95_ms = std::max(latency.p95_ms.value_or(0), 1e3 * times->p95);
-    latency.p99_ms = std::max(latency.p99_ms.value_or(0), 1e3 * times->p99);
+    const auto p50 = ms_now(member, requests.metrics.p50);
+    if (!p50) continue;
+    const auto p99 = ms_now(member, requests.metrics.p99);
+    if (slowest == nullptr || p99 > latency.p99_ms) slowest = &member;
+    latency.p50_ms = std::max(latency.p50_ms, p50);
+    latency.p95_ms = std::max(latency.p95_ms, ms_now(member, requests.metrics.p95));
+    latency.p99_ms = std::max(latency.p99_ms, p99);
   }
-  if (latency.p50_ms) return latency;
-  if (const auto* member = slowest(requests.metrics, members)) {
-    const auto ms = [member](Metric metric) {
-      const auto seconds = member->values.get(metric);
-      return seconds ? std::optional(*seconds * 1e3) : std::nullopt;
-    };
-    const auto& [p50, p95, p99] = requests.metrics;
-    return {ms(p50), ms(p95), ms(p99), fmt::format("server: {}", member->*requests.family)};
-  }
+  if (slowest != nullptr) latency.source = fmt::format("server: {}", slowest->*requests.family);
+  return latency;
+}
+
+Latency latency_of(const Requests& requests, const model::ProbeLatency& probe,
+                   const model::Observation& observation, std::span<const MemberView> members) {
+  if (!members.empty() && std::ranges::all_of(members, requests.fail)) return {};
+  auto measured = measured_by_servers(requests, members);
+  if (measured.p50_ms && !has_mixed_versions(observation)) return measured;
   return {probe.p50_ms, probe.p95_ms, probe.p99_ms, probe.p50_ms ? "probe" : ""};
 }
 
@@ -125,11 +83,15 @@ Latency latency_of(const Requests& requests, const model::ProbeLatency& probe,
 void raise_to_slowest_member(Latency& reads, std::span<const MemberView> members) {
   if (reads.source != "probe") return;
   for (const auto& member : members) {
-    if (member.values.get(kUp) == 0.0) continue;
+    const auto median = ms_now(member, kProbeReadP50);
     for (auto* const quantile : {&reads.p50_ms, &reads.p95_ms, &reads.p99_ms}) {
-      if (*quantile) *quantile = std::max(*quantile, member.read_probe_median_1m_ms);
+      if (*quantile) *quantile = std::max(*quantile, median);
     }
   }
+}
+
+bool has_verdict(const model::Assessment& judged, model::Check check) {
+  return std::ranges::find(judged.verdicts, check, &model::Verdict::check) != judged.verdicts.end();
 }
 
 // Of a member that is down, only old values are known, and no quota.
@@ -162,7 +124,14 @@ void set_sizes(ClusterMetrics& out, std::span<const MemberView> members) {
 }  // namespace
 
 void apply_reach(const model::Assessment& judged, std::span<MemberView> members) {
+  const bool is_outage =
+      judged.quorum.has_quorum == false || has_verdict(judged, model::Check::kNoLeader);
+  const bool has_alarm = has_verdict(judged, model::Check::kAlarmNospace) ||
+                         has_verdict(judged, model::Check::kAlarmCorrupt);
   for (std::size_t i = 0; i < std::min(judged.members.size(), members.size()); ++i) {
+    members[i].reads_fail =
+        is_outage || std::ranges::count(judged.partition.cut_off, judged.members[i].name) != 0;
+    members[i].writes_fail = members[i].reads_fail || has_alarm;
     const auto reach = judged.members[i].reach;
     // Another member answers at this address: nothing is known about this one.
     if (reach == model::Reach::kUnknown || reach == model::Reach::kMisAddressed) continue;
@@ -173,20 +142,18 @@ void apply_reach(const model::Assessment& judged, std::span<MemberView> members)
 ClusterMetrics combine(const model::Observation& observation, std::span<const MemberView> members) {
   ClusterMetrics out;
   out.at = observation.at.wall;
-  for (const auto& definition : model::metric_definitions()) {
-    if (const auto total = total_of(definition, members)) out.totals.set(definition.metric, *total);
-  }
-  out.request_rate = out.totals.get(kRequestRate);
-  out.error_ratio = out.totals.get(kErrorRatio);
+  for (const auto& each : model::metric_definitions())
+    out.totals.assign(each.metric, model::total_in(Period::kRules, members, each.metric));
+  out.request_rate = model::total_in(Period::kNow, members, kRequestRate);
+  out.error_ratio = model::total_in(Period::kNow, members, kErrorRatio);
 
-  const auto measuring = has_mixed_versions(observation) ? std::span<const MemberView>() : members;
-  auto read = latency_of(kReads, observation.probes.read, measuring);
+  auto read = latency_of(kReads, observation.probes.read, observation, members);
   raise_to_slowest_member(read, members);
   out.read_latency_p50_ms = read.p50_ms;
   out.read_latency_p95_ms = read.p95_ms;
   out.read_latency_p99_ms = read.p99_ms;
   out.read_latency_source = std::move(read.source);
-  auto write = latency_of(kWrites, observation.probes.write, measuring);
+  auto write = latency_of(kWrites, observation.probes.write, observation, members);
   out.write_latency_p50_ms = write.p50_ms;
   out.write_latency_p95_ms = write.p95_ms;
   out.write_latency_p99_ms = write.p99_ms;

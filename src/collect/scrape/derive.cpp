@@ -78,6 +78,14 @@ std::optional<double> in_ms(std::optional<double> seconds) {
   return seconds ? std::optional(*seconds * 1e3) : std::nullopt;
 }
 
+// etcd does not count connections. Without clients, a single member of 3.4 to 3.7 has 15 to 20
+// descriptors, including the monitor's two connections.
+constexpr double kIdleDescriptors = 17;
+constexpr double kDescriptorsOfPeer = 7;
+
+// Seconds. A request that failed later counts with the time that its client waited.
+constexpr double kQuickFailure = 1;
+
 // A broken page may claim any number of requests.
 constexpr double kMostCounted = 1e18;
 
@@ -106,9 +114,14 @@ std::optional<model::RecentTimes>* times_in(model::RecentRates& recent,
 
 class Derivation {
  public:
-  Derivation(const Digest& digest, const series::MemberSeries& series, SteadyTime at,
-             Duration window)
-      : digest_(digest), series_(series), window_(series, window_start(series, at - window), at) {}
+  // Series store microseconds, and the window must include a page at `from`.
+  Derivation(const Digest& digest, const series::MemberSeries& series, SteadyTime from,
+             SteadyTime to, PageView& out)
+      : digest_(digest),
+        series_(series),
+        window_(series, window_start(series, std::chrono::floor<std::chrono::microseconds>(from)),
+                to),
+        out_(out) {}
 
   model::RecentRates recent() {
     const auto reads = rate(Family::kGrpcStarted, Group::kRead);
@@ -129,14 +142,46 @@ class Derivation {
     return out;
   }
 
-  PageView run() {
+  void for_rules() {
     for (const auto& [metric, family] : kGauges) set(out_.values, metric, last(family));
-    for (const auto& [metric, family] : kRates) set(out_.values, metric, rate(family));
-    calls();
-    peer_traffic();
+    rates({});
+    if (handled().value_or(0) > 0) set(out_.values, kErrorRatio, error_ratio());
+    clients();
     differences();
     latencies();
-    return std::move(out_);
+    peer_round_trip();
+  }
+
+  void client_rates(const RequestCounts& own) {
+    rates(own);
+    const auto all = handled();
+    const auto started = out_.values.get(kRequestRate);
+    if (!all || !started) return;
+    const auto cancelled = increase(Family::kGrpcHandled, Group::kCancelled);
+    const double failures = std::max(0.0, add(failed(), cancelled).value_or(0) - own.failed);
+    const double ended = std::max(failures, *all - own.all);
+    if (*started == 0)
+      out_.values.set(kErrorRatio, 0);
+    else if (ended > 0)
+      out_.values.set(kErrorRatio, failures / ended);
+  }
+
+  void client_quantiles() {
+    failed_reads_ = increase(Family::kGrpcHandled, Group::kFailedRead).value_or(0);
+    failed_writes_ = increase(Family::kGrpcHandled, Group::kFailedWrite).value_or(0);
+    latencies();
+  }
+
+  void peer_round_trip() {
+    LatencyQuantiles slowest;
+    for (const auto& histogram : digest_.histograms()) {
+      if (histogram.family != Family::kPeerRtt) continue;
+      const auto quantiles = quantiles_of(histogram);
+      if (quantiles.p99 > slowest.p99) slowest = quantiles;
+    }
+    if (!slowest.p99) return;
+    set(out_.values, kPeerRttP99, slowest.p99);
+    publish("peer_round_trip", Family::kPeerRtt, slowest);
   }
 
  private:
@@ -144,8 +189,9 @@ class Derivation {
     return std::max(from, series.last_restart().value_or(SteadyTime::min()));
   }
 
-  std::optional<double> last(Family family, Group group = Group::kAll) const {
-    const auto column = digest_.column(family, group);
+  std::optional<double> last(Family family, Group group = Group::kAll,
+                             std::uint64_t peer = 0) const {
+    const auto column = digest_.column(family, group, peer);
     if (!column) return std::nullopt;
     const double value = series_.last(*column);
     return std::isnan(value) ? std::nullopt : std::optional(value);
@@ -160,37 +206,57 @@ class Derivation {
     return column ? window_.counter(*column).increase() : std::nullopt;
   }
 
+  // With a server-side error code.
+  std::optional<double> failed() const {
+    std::optional<double> sum;
+    for (const auto group : {Group::kFailed, Group::kFailedRead, Group::kFailedWrite})
+      sum = add(sum, increase(Family::kGrpcHandled, group));
+    return sum;
+  }
   // Calls that have ended.
   std::optional<double> handled() const {
-    return add(increase(Family::kGrpcHandled, Group::kFailed),
+    return add(add(failed(), increase(Family::kGrpcHandled, Group::kCancelled)),
                increase(Family::kGrpcHandled, Group::kOther));
   }
   std::optional<double> error_ratio() const {
     const auto all = handled();
     if (!all) return std::nullopt;
-    const auto failed = increase(Family::kGrpcHandled, Group::kFailed).value_or(0);
-    return *all > 0 ? std::clamp(failed / *all, 0.0, 1.0) : 0;
+    return *all > 0 ? std::clamp(failed().value_or(0) / *all, 0.0, 1.0) : 0;
   }
 
-  void calls() {
-    const auto reads = rate(Family::kGrpcStarted, Group::kRead);
-    const auto writes = rate(Family::kGrpcStarted, Group::kWrite);
+  std::optional<double> request_rate(Group group, std::uint32_t own) const {
+    const auto column = digest_.column(Family::kGrpcStarted, group);
+    if (!column) return std::nullopt;
+    const auto counter = window_.counter(*column);
+    if (!counter.rate()) return std::nullopt;
+    return std::max(0.0, counter.increase().value_or(0) - own) /
+           std::chrono::duration<double>(counter.covered()).count();
+  }
+
+  void rates(const RequestCounts& own) {
+    for (const auto& [metric, family] : kRates) set(out_.values, metric, rate(family));
+    const auto reads = request_rate(Group::kRead, own.reads);
+    const auto writes = request_rate(Group::kWrite, own.writes);
+    const auto others = request_rate(Group::kOther, own.all - own.reads - own.writes);
     set(out_.values, kReadRequestRate, reads);
     set(out_.values, kWriteRequestRate, writes);
-    set(out_.values, kRequestRate,
-        add(add(reads, writes), rate(Family::kGrpcStarted, Group::kOther)));
+    set(out_.values, kRequestRate, add(add(reads, writes), others));
+    peer_traffic();
+  }
 
-    if (handled().value_or(0) > 0) set(out_.values, kErrorRatio, error_ratio());
-
-    // etcd does not count connections. Clients that watch or keep a lease alive have an open
-    // stream.
+  void clients() {
     const auto opened = last(Family::kGrpcStarted, Group::kStream);
     const auto closed = last(Family::kGrpcHandled, Group::kStream);
-    if (opened && closed && *opened >= *closed) {
-      out_.values.set(kClientConnections, *opened - *closed);
-      out_.connections_source =
-          "open gRPC streams: grpc_server_started_total - grpc_server_handled_total";
+    if (opened && closed && *opened >= *closed) out_.values.set(kOpenStreams, *opened - *closed);
+
+    const auto descriptors = last(Family::kOpenFds);
+    if (!descriptors) return;
+    double estimate = *descriptors - kIdleDescriptors;
+    for (const auto peer : digest_.peers()) {
+      if (last(Family::kPeerActive, Group::kAll, peer) > 0.0) estimate -= kDescriptorsOfPeer;
     }
+    out_.values.set(kClientConnections, std::max(0.0, estimate));
+    out_.connections_source = "estimate: process_open_fds without files, listeners and peers";
   }
 
   void peer_traffic() {
@@ -222,11 +288,18 @@ class Derivation {
     LatencyQuantiles quantiles;
     bounds_.clear();
     counts_.clear();
+    // A histogram does not say which requests failed. Removing the fastest ones ensures that
+    // refusals never look like good service.
+    double failures = histogram.group == Group::kRead ? failed_reads_ : 0;
+    if (histogram.group == Group::kWrite) failures = failed_writes_;
     for (const auto bucket : histogram.buckets) {
       const auto window = window_.counter(bucket);
       quantiles.covered = std::max(quantiles.covered, window.covered());
       bounds_.push_back(digest_.bound_of(bucket));
-      counts_.push_back(std::max(0.0, window.increase().value_or(0)));
+      const double count = std::max(0.0, window.increase().value_or(0));
+      const double removed = bounds_.back() < kQuickFailure ? std::min(count, failures) : 0;
+      failures -= removed;
+      counts_.push_back(count - removed);
       quantiles.count += counts_.back();
     }
     quantiles.p50 = series::histogram_quantile(0.50, bounds_, counts_);
@@ -274,8 +347,9 @@ class Derivation {
   }
 
   void latencies() {
-    std::optional<LatencyQuantiles> slowest_peer;
+    out_.latencies.reserve(digest_.histograms().size());
     for (const auto& histogram : digest_.histograms()) {
+      if (histogram.family == Family::kPeerRtt) continue;
       const LatencyQuantiles quantiles = quantiles_of(histogram);
       switch (histogram.family) {
         case Family::kWalFsync:
@@ -297,17 +371,10 @@ class Derivation {
         case Family::kGrpcHandling:
           request(quantiles, histogram);
           break;
-        case Family::kPeerRtt:
-          if (quantiles.p99 && (!slowest_peer || *quantiles.p99 > *slowest_peer->p99))
-            slowest_peer = quantiles;
-          break;
         default:
           break;
       }
     }
-    if (!slowest_peer) return;
-    set(out_.values, kPeerRttP99, slowest_peer->p99);
-    publish("peer_round_trip", Family::kPeerRtt, *slowest_peer);
   }
 
   const Digest& digest_;
@@ -315,22 +382,41 @@ class Derivation {
   SeriesWindow window_;
   std::vector<double> bounds_;  // of one histogram at a time
   std::vector<double> counts_;
-  PageView out_;
+  double failed_reads_ = 0;
+  double failed_writes_ = 0;
+  PageView& out_;
 };
 
 }  // namespace
 
 PageView derive_page(const Digest& digest, const series::MemberSeries& series, SteadyTime at,
                      Duration window) {
-  return Derivation(digest, series, at, window).run();
+  PageView out;
+  Derivation(digest, series, at - window, at, out).for_rules();
+  out.latencies = std::vector<LatencySummary>();  // rules do not read them
+  return out;
+}
+
+void derive_client_rates(const Digest& digest, const series::MemberSeries& series,
+                         std::pair<SteadyTime, SteadyTime> pages, const RequestCounts& own,
+                         PageView& out) {
+  Derivation(digest, series, pages.first, pages.second, out).client_rates(own);
+}
+
+void derive_client_quantiles(const Digest& digest, const series::MemberSeries& series,
+                             std::pair<SteadyTime, SteadyTime> pages,
+                             std::optional<Duration> peer_window, PageView& out) {
+  const auto [from, to] = pages;
+  Derivation(digest, series, from, to, out).client_quantiles();
+  if (peer_window)
+    Derivation(digest, series, std::min(from, to - *peer_window), to, out).peer_round_trip();
 }
 
 model::RecentRates derive_recent(const Digest& digest, const series::MemberSeries& series,
                                  std::optional<SteadyTime> previous, SteadyTime at) {
-  // Series store microseconds, and the window must include the previous page.
-  const auto since = std::chrono::floor<std::chrono::microseconds>(
-      std::min(previous.value_or(at), at - kRecentWindow));
-  return Derivation(digest, series, at, at - since).recent();
+  PageView unused;
+  const auto since = std::min(previous.value_or(at), at - kRecentWindow);
+  return Derivation(digest, series, since, at, unused).recent();
 }
 
 void apply_status(const model::StatusSample& status, MetricValues& values) {
@@ -355,22 +441,20 @@ void apply_node(const NodeMetrics& node, MetricValues& values) {
   set(values, kHostSendRate, node.send_rate());
 }
 
-void apply_probe(const ProbeMetrics& kind, const ProbeWindow& window, SteadyTime now,
-                 model::MemberView& view) {
-  const auto& quantiles = window.quantiles(now);
-  if (quantiles.count == 0) return;
-  const auto median = window.short_quantile(now, 0.5);
-  set(view.values, kind.p50, median ? median : quantiles.p50);
-  set(view.values, kind.p95, quantiles.p95);
-  set(view.values, kind.p99, quantiles.p99);
-  view.latencies.push_back(LatencySummary{.operation = kind.operation,
-                                          .source = LatencySummary::Source::kProbe,
-                                          .origin = "probe",
-                                          .count = quantiles.count,
-                                          .window = ProbeWindow::kWindow,
-                                          .p50_ms = in_ms(quantiles.p50),
-                                          .p95_ms = in_ms(quantiles.p95),
-                                          .p99_ms = in_ms(quantiles.p99)});
+void ProbeMetrics::assign(const ProbeWindow::Quantiles& quantiles, MetricValues& values) const {
+  values.assign(p50, quantiles.p50);
+  values.assign(p95, quantiles.p95);
+  values.assign(p99, quantiles.p99);
+}
+
+const std::array<ProbeMetrics, kProbeKinds>& probe_metrics() {
+  static constexpr std::array<ProbeMetrics, kProbeKinds> kProbes = {{
+      {"linearizable_read", kProbeReadP50, kProbeReadP95, kProbeReadP99},
+      {"serializable_read", kProbeSerializableP50, kProbeSerializableP95, kProbeSerializableP99},
+      {"status", kProbeStatusP50, kProbeStatusP95, kProbeStatusP99},
+      {"write", kProbeWriteP50, kProbeWriteP95, kProbeWriteP99},
+  }};
+  return kProbes;
 }
 
 }  // namespace etcdmon::collect

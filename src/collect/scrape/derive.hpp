@@ -1,14 +1,18 @@
 // collect/scrape/derive.hpp: computes the metrics from series, Status and probes.
 #pragma once
 
+#include <array>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/clock.hpp"
 #include "collect/scrape/digest.hpp"
 #include "collect/scrape/node_metrics.hpp"
+#include "collect/scrape/own_requests.hpp"
 #include "collect/scrape/probe_window.hpp"
 #include "model/cluster_view.hpp"
 #include "model/member.hpp"
@@ -35,6 +39,17 @@ struct PageView {
 PageView derive_page(const Digest& digest, const series::MemberSeries& series, SteadyTime at,
                      Duration window = kRateWindow);
 
+/// The rates between two pages, as clients see them: without the monitor's `own`
+/// requests, and with cancelled requests as failures.
+void derive_client_rates(const Digest& digest, const series::MemberSeries& series,
+                         std::pair<SteadyTime, SteadyTime> pages, const RequestCounts& own,
+                         PageView& out);
+/// The quantiles between these pages, without requests that failed quickly. Round trips to peers
+/// are rare, so they cover `peer_window`; nullopt: they are left out.
+void derive_client_quantiles(const Digest& digest, const series::MemberSeries& series,
+                             std::pair<SteadyTime, SteadyTime> pages,
+                             std::optional<Duration> peer_window, PageView& out);
+
 /// `previous`: the time of the page before the one at `at`; nullopt: there is none.
 model::RecentRates derive_recent(const Digest& digest, const series::MemberSeries& series,
                                  std::optional<SteadyTime> previous, SteadyTime at);
@@ -44,16 +59,21 @@ void apply_status(const model::StatusSample& status, model::MetricValues& values
 
 void apply_node(const NodeMetrics& node, model::MetricValues& values);
 
+enum class ProbeKind : std::uint8_t { kLinearizableRead, kSerializableRead, kStatus, kWrite };
+inline constexpr std::size_t kProbeKinds = 4;
+
 /// The metrics of one kind of probe.
 struct ProbeMetrics {
   const char* operation;  ///< "linearizable_read"
   model::Metric p50, p95, p99;
+
+  void assign(const ProbeWindow::Quantiles& quantiles, model::MetricValues& values) const;
 };
-void apply_probe(const ProbeMetrics& kind, const ProbeWindow& window, SteadyTime now,
-                 model::MemberView& view);
+/// In the order of ProbeKind.
+const std::array<ProbeMetrics, kProbeKinds>& probe_metrics();
 
 /// Sets Metric::kUp of every member from its judged reach: 1 alive, 0 not, null if it is unknown.
-/// `members` in the order of `judged.members`.
+/// Also notes whose requests fail. `members` in the order of `judged.members`.
 void apply_reach(const model::Assessment& judged, std::span<model::MemberView> members);
 
 /// The metrics of the cluster: see model::MetricTotal. `members` in the order of

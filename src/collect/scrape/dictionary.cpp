@@ -93,11 +93,6 @@ bool is_read(std::string_view method) {
   return method == "Range" || method == "ReadonlyTxn";
 }
 
-Group group_of(std::string_view method) {
-  if (is_read(method)) return Group::kRead;
-  return is_write(method) ? Group::kWrite : Group::kOther;
-}
-
 // The codes that etcd's own alert rules count as errors of the server; NotFound, for example, is a
 // normal answer.
 bool is_server_error(std::string_view code) {
@@ -105,6 +100,13 @@ bool is_server_error(std::string_view code) {
       std::to_array<std::string_view>({"Unknown", "FailedPrecondition", "ResourceExhausted",
                                        "Internal", "Unavailable", "DataLoss", "DeadlineExceeded"});
   return std::ranges::find(kCodes, code) != kCodes.end();
+}
+
+Group group_of_outcome(Group method, std::string_view code) {
+  if (code == "Canceled") return Group::kCancelled;
+  if (!is_server_error(code)) return Group::kOther;
+  if (method == Group::kOther || code == "DeadlineExceeded") return Group::kFailed;
+  return method == Group::kRead ? Group::kFailedRead : Group::kFailedWrite;
 }
 
 bool set_grpc_group(const Labels& labels, Meaning& out) {
@@ -116,11 +118,10 @@ bool set_grpc_group(const Labels& labels, Meaning& out) {
     out.group = Group::kStream;
     return out.family != kGrpcHandling;
   }
-  out.group = labels.find("grpc_service") == "etcdserverpb.KV" ? group_of(*method) : Group::kOther;
-  if (out.family == kGrpcHandled) {
-    const auto code = labels.find("grpc_code");
-    out.group = code && is_server_error(*code) ? Group::kFailed : Group::kOther;
-  }
+  out.group =
+      labels.find("grpc_service") == "etcdserverpb.KV" ? group_of_method(*method) : Group::kOther;
+  if (out.family == kGrpcHandled)
+    out.group = group_of_outcome(out.group, labels.find("grpc_code").value_or(""));
   return out.family != kGrpcHandling || out.group != Group::kOther;
 }
 
@@ -134,7 +135,7 @@ bool set_group(const Labels& labels, Meaning& out) {
     case kRequest: {
       const auto type = labels.find("type");
       if (!type) return false;
-      out.group = group_of(*type);
+      out.group = group_of_method(*type);
       return out.group != Group::kOther;
     }
     case kApply:
@@ -145,6 +146,11 @@ bool set_group(const Labels& labels, Meaning& out) {
 }
 
 }  // namespace
+
+Group group_of_method(std::string_view method) {
+  if (is_read(method)) return Group::kRead;
+  return is_write(method) ? Group::kWrite : Group::kOther;
+}
 
 std::string_view name_of(Family family) {
   return row_of(family).name;

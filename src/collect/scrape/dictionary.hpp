@@ -47,8 +47,14 @@ enum class Group : std::uint8_t {
   kWrite,
   kOther,
   kStream,  ///< streaming calls: watches, lease keep-alives, snapshots
-  kFailed,  ///< completed unary calls with a server-side error code
+  /// Unary calls that ended with a server-side error code, except for the next two groups.
+  kFailed,
+  kFailedRead,   ///< with a code that etcd may return at once
+  kFailedWrite,  ///< likewise
+  kCancelled,    ///< unary calls whose client gave up
 };
+/// kRead, kWrite or kOther.
+Group group_of_method(std::string_view method);
 
 /// What the value of a line means. Values with equal meaning are summed.
 struct Meaning {

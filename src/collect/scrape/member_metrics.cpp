@@ -14,14 +14,6 @@ namespace {
 using enum model::Metric;
 using model::MetricValues;
 
-// In the order of ProbeKind.
-constexpr std::array<ProbeMetrics, kProbeKinds> kProbes = {{
-    {"linearizable_read", kProbeReadP50, kProbeReadP95, kProbeReadP99},
-    {"serializable_read", kProbeSerializableP50, kProbeSerializableP95, kProbeSerializableP99},
-    {"status", kProbeStatusP50, kProbeStatusP95, kProbeStatusP99},
-    {"write", kProbeWriteP50, kProbeWriteP95, kProbeWriteP99},
-}};
-
 // Of the periods in which durations are counted.
 constexpr std::chrono::seconds kShortestPeriod{30};
 constexpr std::chrono::seconds kLongestPeriod{90};
@@ -52,7 +44,10 @@ MemberMetrics::MemberMetrics(MemberMetricsOptions options)
       reader_(or_own(options_.pool)),
       series_(
           {.retention = options_.rate_window, .block_rows = kBlockRows, .tail_rows = kTailRows}),
-      node_(options_.data_dir) {}
+      node_(options_.data_dir),
+      periods_(options_.scrape_interval, options_.probe_window, options_.page_stale_after) {
+  probes_.fill(ProbeWindow(std::max(ProbeWindow::kWindow, options_.probe_window)));
+}
 
 // The start time is computed from the host's wall clock, which may be set without a restart. So a
 // second sign is needed: less CPU time than before, or a start after the previous page.
@@ -88,9 +83,11 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
     series_.note_restart();
     reader_.forget();
     last_sync_ = {};
+    periods_.on_restart();
   }
   // After failed scrapes, the counts since the last page are still needed.
-  series_.set_retention(options_.rate_window + (at - page_.at.value_or(at)));
+  const auto longest = std::max(options_.rate_window, options_.probe_window);
+  series_.set_retention(longest + (at - page_.at.value_or(at)));
   if (!series_.append(at, row)) return true;
   ++counts_.scrapes;
   page_times_.add(took, at);
@@ -99,8 +96,9 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   const auto next_wall = wall + (wall - page_.wall);
   page_.at = at;
   page_.wall = wall;
-  facts_ = digest_.facts(at, row);
+  page_.facts = digest_.facts(at, row);
   page_.view = derive_page(digest_, series_, at, options_.rate_window);
+  periods_.on_page(digest_, series_, at);
   auto& recent = page_.view.recent;
   recent = derive_recent(digest_, series_, previous, at);
   recent.since_last_sync = last_sync_.add(at, LastSync::totals_of(digest_, row));
@@ -142,10 +140,12 @@ void MemberMetrics::end_period(SteadyTime now) {
 
 void MemberMetrics::on_node_page(std::string_view body, SteadyTime at) {
   counts_.malformed += node_.on_page(body, at);
+  periods_.on_node_page();
 }
 
 void MemberMetrics::on_probe(ProbeKind kind, Duration took, SteadyTime ended) {
   probes_.at(static_cast<std::size_t>(kind)).add(took, ended);
+  periods_.on_probe(kind, true);
   constexpr std::chrono::milliseconds kSlowRead{100};
   if (kind == ProbeKind::kLinearizableRead && took > kSlowRead) slow_read_at_ = ended;
   // Without pages, probes end the period.
@@ -165,10 +165,14 @@ bool MemberMetrics::is_page_fresh(SteadyTime now) const {
 }
 
 void MemberMetrics::add_probes(SteadyTime now, model::MemberView& view) const {
-  for (std::size_t i = 0; i < kProbeKinds; ++i) apply_probe(kProbes[i], probes_[i], now, view);
-  const auto& reads = probes_[static_cast<std::size_t>(ProbeKind::kLinearizableRead)];
-  const auto median = reads.short_quantile(now, 0.5);
-  if (median) view.read_probe_median_1m_ms = *median * 1e3;
+  for (std::size_t i = 0; i < kProbeKinds; ++i) {
+    const auto& kind = probe_metrics()[i];
+    kind.assign(probes_[i].quantiles(now), view.values);
+    const auto median = probes_[i].short_quantile(now, 0.5);
+    if (!median) continue;
+    view.values.set(kind.p50, *median);
+    if (kind.p50 == kProbeReadP50) view.read_probe_median_1m_ms = *median * 1e3;
+  }
   view.metrics_time_1m = page_times_.short_quantile(now, 0.75);
 }
 
@@ -182,8 +186,6 @@ model::MemberView MemberMetrics::view(Now now,
 
   const bool status_fresh = status && now.steady - status->received <= options_.status_stale_after;
   if (is_page_fresh(now.steady)) {
-    view.latencies.reserve(page_.view.latencies.size() + kProbeKinds);
-    view.latencies = page_.view.latencies;
     view.read_latency_source = page_.view.read_source;
     view.write_latency_source = page_.view.write_source;
     view.client_connections_source = page_.view.connections_source;
@@ -198,6 +200,7 @@ model::MemberView MemberMetrics::view(Now now,
   const auto node_at = node_.last_at();
   if (node_at && now.steady - *node_at <= options_.page_stale_after) apply_node(node_, view.values);
   add_probes(now.steady, view);
+  periods_.describe(now.steady, probes_, node_, view);
   return view;
 }
 
@@ -207,9 +210,9 @@ std::size_t MemberMetrics::memory_bytes() const {
                       digest_.memory_bytes() + series_.memory_bytes() + size_trend_.memory_bytes() +
                       page_times_.memory_bytes() - sizeof(ProbeWindow);
   for (const auto& probe : probes_) bytes += probe.memory_bytes() - sizeof(ProbeWindow);
-  bytes += page_.view.latencies.capacity() * sizeof(model::LatencySummary);
+  bytes += periods_.memory_bytes();
   if (durations_.last) bytes += durations_.last->capacity() * sizeof(model::DurationBucket);
-  if (facts_) bytes += facts_->peers.size() * sizeof(model::MetricsFacts::Peer);
+  if (page_.facts) bytes += page_.facts->peers.size() * sizeof(model::MetricsFacts::Peer);
   return bytes;
 }
 

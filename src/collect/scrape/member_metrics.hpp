@@ -17,6 +17,7 @@
 #include "collect/scrape/node_metrics.hpp"
 #include "collect/scrape/page_reader.hpp"
 #include "collect/scrape/probe_window.hpp"
+#include "collect/scrape/short_periods.hpp"
 #include "collect/scrape/size_trend.hpp"
 #include "model/cluster_view.hpp"
 #include "model/durations.hpp"
@@ -25,15 +26,14 @@
 
 namespace etcdmon::collect {
 
-enum class ProbeKind : std::uint8_t { kLinearizableRead, kSerializableRead, kStatus, kWrite };
-inline constexpr std::size_t kProbeKinds = 4;
-
 struct MemberMetricsOptions {
   std::shared_ptr<LinePool> pool;  ///< shared by all members of the process; nullptr: its own
   Duration page_stale_after = std::chrono::seconds(35);    ///< after that its values are null
   Duration status_stale_after = std::chrono::seconds(35);  ///< likewise
   Duration rate_window = kRateWindow;
   std::string data_dir = "/var/lib/etcd";  ///< selects the disk in node_exporter
+  Duration scrape_interval = std::chrono::seconds(10);
+  Duration probe_window = ProbeWindow::kShortWindow;  ///< model::NowWindows::probes
 };
 
 /// Threads: one owner (the loop).
@@ -41,6 +41,10 @@ class MemberMetrics {
  public:
   explicit MemberMetrics(MemberMetricsOptions options = {});
 
+  /// Where the connections to the member count their requests.
+  const std::shared_ptr<OwnRequests>& own_requests() const { return periods_.own_requests(); }
+  /// To be called before a page is requested.
+  void on_scrape_start() { periods_.on_scrape_start(); }
   /// Reads a page of `/metrics`, which was complete at `at` and took `took`. False if it has none
   /// of etcd's lines, or is not the page of `owner`: see other_member().
   bool on_page(std::string_view body, SteadyTime at, WallTime wall, Duration took,
@@ -53,6 +57,7 @@ class MemberMetrics {
   void on_node_page(std::string_view body, SteadyTime at);
   /// Adds the latency of a successful probe.
   void on_probe(ProbeKind kind, Duration took, SteadyTime ended);
+  void on_failed_probe(ProbeKind kind) { periods_.on_probe(kind, false); }
   /// Whether an additional linearizable read is due, if the last one ended at `last_read`. After a
   /// slow one, the five regular reads of a minute are too few for a reliable median.
   bool needs_another_read(SteadyTime last_read, SteadyTime now) const;
@@ -61,7 +66,7 @@ class MemberMetrics {
   model::MemberView view(Now now, const std::optional<model::StatusSample>& status) const;
 
   /// Of the last page.
-  const std::optional<model::MetricsFacts>& facts() const { return facts_; }
+  const std::optional<model::MetricsFacts>& facts() const { return page_.facts; }
   /// The series of the rate window; digest() has the meaning of the columns.
   const series::MemberSeries& series() const { return series_; }
   const Digest& digest() const { return digest_; }
@@ -74,6 +79,7 @@ class MemberMetrics {
     std::optional<SteadyTime> at;  ///< nullopt: there was none
     WallTime wall;
     PageView view;
+    std::optional<model::MetricsFacts> facts;
   };
   /// How long operations took, counted in periods of about a minute.
   struct CountedDurations {
@@ -99,11 +105,11 @@ class MemberMetrics {
   NodeMetrics node_;
   SizeTrend size_trend_;
   LastSync last_sync_;
-  std::array<ProbeWindow, kProbeKinds> probes_;
+  ProbeWindows probes_;
+  mutable ShortPeriods periods_;  ///< a cache
   std::optional<SteadyTime> slow_read_at_;
   ProbeWindow page_times_{ProbeWindow::kShortWindow};
 
-  std::optional<model::MetricsFacts> facts_;
   MemberId other_member_;
   LastPage page_;
   CountedDurations durations_;

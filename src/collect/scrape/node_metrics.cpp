@@ -10,8 +10,6 @@ namespace etcdmon::collect {
 
 namespace {
 
-constexpr Duration kTrafficWindow = std::chrono::minutes(5);
-
 // True if `path` is below the mount point.
 bool lies_in(std::string_view path, std::string_view mount) {
   if (mount == "/") return true;
@@ -63,7 +61,7 @@ std::uint64_t NodeMetrics::on_page(std::string_view page, SteadyTime at) {
   disk_total_ = total.value;
   disk_free_ = free.value;
   traffic_.push_back(traffic);
-  std::erase_if(traffic_, [at](const Traffic& old) { return old.at < at - kTrafficWindow; });
+  std::erase_if(traffic_, [at](const Traffic& old) { return old.at < at - kKept; });
   return malformed;
 }
 
@@ -72,19 +70,22 @@ std::optional<SteadyTime> NodeMetrics::last_at() const {
   return traffic_.back().at;
 }
 
-std::optional<double> NodeMetrics::rate(std::optional<double> Traffic::* counter) const {
+std::optional<double> NodeMetrics::rate(std::optional<double> Traffic::* counter,
+                                        Duration length) const {
   series::CounterWindow window;
-  for (const auto& sample : traffic_) {
+  for (std::size_t i = 0; i < traffic_.size(); ++i) {
+    const auto& sample = traffic_[i];
+    if (sample.at < traffic_.back().at - length && i + 2 < traffic_.size()) continue;
     if (sample.*counter) window.add(sample.at, *(sample.*counter));
   }
   return window.rate();
 }
 
-std::optional<double> NodeMetrics::receive_rate() const {
-  return rate(&Traffic::received);
+std::optional<double> NodeMetrics::receive_rate(Duration window) const {
+  return rate(&Traffic::received, window);
 }
-std::optional<double> NodeMetrics::send_rate() const {
-  return rate(&Traffic::sent);
+std::optional<double> NodeMetrics::send_rate(Duration window) const {
+  return rate(&Traffic::sent, window);
 }
 
 }  // namespace etcdmon::collect

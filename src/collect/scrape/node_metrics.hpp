@@ -20,6 +20,8 @@ namespace etcdmon::collect {
 /// Threads: one owner.
 class NodeMetrics {
  public:
+  static constexpr Duration kKept = std::chrono::minutes(5);
+
   explicit NodeMetrics(std::string data_dir = "/var/lib/etcd") : data_dir_(std::move(data_dir)) {}
 
   /// Returns how many lines were malformed.
@@ -29,9 +31,10 @@ class NodeMetrics {
   /// Bytes; free are those that unprivileged users can write.
   std::optional<double> disk_total() const { return disk_total_; }
   std::optional<double> disk_free() const { return disk_free_; }
-  /// Bytes per second over the last five minutes.
-  std::optional<double> receive_rate() const;
-  std::optional<double> send_rate() const;
+  /// Bytes per second between the pages in the `window` before the last one, or between the last
+  /// two.
+  std::optional<double> receive_rate(Duration window = kKept) const;
+  std::optional<double> send_rate(Duration window = kKept) const;
 
  private:
   struct Traffic {
@@ -39,7 +42,7 @@ class NodeMetrics {
     std::optional<double> received;
     std::optional<double> sent;
   };
-  std::optional<double> rate(std::optional<double> Traffic::* counter) const;
+  std::optional<double> rate(std::optional<double> Traffic::* counter, Duration length) const;
 
   std::string data_dir_;
   std::optional<double> disk_total_;

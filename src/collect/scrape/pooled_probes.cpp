@@ -35,9 +35,6 @@ bool is_temporary(const Error& error) {
 
 }  // namespace
 
-PooledProbes::PooledProbes(Duration interval)
-    : window_(std::max(ProbeWindow::kShortWindow, 3 * interval)) {}
-
 void PooledProbes::add(const model::ProbeOutcome& outcome) {
   unavailable_ = outcome.ok() ? std::string() : outcome.error->message;
   if (!outcome.ok() && outcome.error->cause != Cause::kTimeout) return;
@@ -45,10 +42,11 @@ void PooledProbes::add(const model::ProbeOutcome& outcome) {
 }
 
 model::ProbeLatency PooledProbes::latency(SteadyTime now) const {
-  return {.samples = window_.quantiles(now).count,
-          .p50_ms = to_ms(window_.quantile_of_any(now, 0.50)),
-          .p95_ms = to_ms(window_.quantile_of_any(now, 0.95)),
-          .p99_ms = to_ms(window_.quantile_of_any(now, 0.99)),
+  const auto quantiles = window_.quantiles_since(now - length_);
+  return {.samples = quantiles.count,
+          .p50_ms = to_ms(quantiles.p50),
+          .p95_ms = to_ms(quantiles.p95),
+          .p99_ms = to_ms(quantiles.p99),
           .unavailable = unavailable_};
 }
 

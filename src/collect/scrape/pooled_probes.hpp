@@ -11,14 +11,12 @@
 
 namespace etcdmon::collect {
 
-/// The probes of all voters in the last minute, or in three intervals if that is longer. A longer
-/// window would show a change too late, so the high percentiles are usually the slowest probe.
+/// The probes of all voters. They are few, so the high percentiles are usually the slowest one.
 ///
 /// Threads: one owner.
 class PooledProbes {
  public:
-  /// `interval`: the time between two probes.
-  explicit PooledProbes(Duration interval);
+  explicit PooledProbes(Duration window) : length_(window), window_(window) {}
 
   /// An answer is a sample. So is a timeout, which counts with the time that the probe has waited,
   /// or the slowest requests would be missing. Other errors only explain why samples are missing.
@@ -29,6 +27,7 @@ class PooledProbes {
   model::ProbeLatency latency(SteadyTime now) const;
 
  private:
+  Duration length_;
   ProbeWindow window_;
   std::string unavailable_;
 };

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <span>
+
+#include <boost/container/small_vector.hpp>
 
 #include "base/histogram.hpp"
 
@@ -16,8 +19,11 @@ double seconds_of(std::uint16_t bucket) {
   return static_cast<double>(LogLinearBuckets::middle(bucket)) / 1e9;
 }
 
+// Holds the pulses of a minute without an allocation.
+using ProbeBuckets = boost::container::small_vector<std::uint16_t, 96>;
+
 // Reorders `buckets`.
-double quantile(std::vector<std::uint16_t>& buckets, double q) {
+double quantile(std::span<std::uint16_t> buckets, double q) {
   const auto rank = std::ceil(q * static_cast<double>(buckets.size()));
   const auto at = buckets.begin() + static_cast<std::ptrdiff_t>(std::max(rank, 1.0)) - 1;
   std::ranges::nth_element(buckets, at);
@@ -33,70 +39,73 @@ std::uint32_t ProbeWindow::ms_of(SteadyTime at) const {
 }
 
 std::size_t ProbeWindow::first_from(SteadyTime from) const {
-  const auto at = std::ranges::lower_bound(samples_, ms_of(from), {}, &Sample::at_ms);
-  return static_cast<std::size_t>(at - samples_.begin());
+  return static_cast<std::size_t>(std::ranges::lower_bound(times_, ms_of(from)) - times_.begin());
 }
 
 void ProbeWindow::add(Duration took, SteadyTime ended) {
-  if (samples_.empty()) base_ = ended;
-  if (samples_.size() == samples_.capacity() || samples_.size() >= kMaxSamples) drop_old(ended);
+  if (times_.empty()) base_ = ended;
+  if (times_.size() == times_.capacity() || times_.size() >= kMaxSamples) drop_old(ended);
   // The number of samples levels off, so doubling would leave much of the memory unused.
-  if (samples_.size() == samples_.capacity()) samples_.reserve(samples_.size() * 9 / 8 + 8);
+  if (times_.size() == times_.capacity()) {
+    times_.reserve(times_.size() * 9 / 8 + 8);
+    buckets_.reserve(times_.capacity());
+  }
   const auto nanoseconds = static_cast<std::uint64_t>(std::max<Duration::rep>(took.count(), 0));
   // Answers may arrive out of order, but the samples must be sorted.
-  const auto at_ms = std::max(ms_of(ended), samples_.empty() ? 0U : samples_.back().at_ms);
-  samples_.push_back({at_ms, static_cast<std::uint16_t>(LogLinearBuckets::index_of(nanoseconds))});
+  times_.push_back(std::max(ms_of(ended), times_.empty() ? 0U : times_.back()));
+  buckets_.push_back(static_cast<std::uint16_t>(LogLinearBuckets::index_of(nanoseconds)));
   stale_ = true;
 }
 
 void ProbeWindow::drop_old(SteadyTime now) {
   std::size_t first = first_from(now - window_);
-  if (samples_.size() - first >= kMaxSamples) first = samples_.size() - kMaxSamples / 2;
+  if (times_.size() - first >= kMaxSamples) first = times_.size() - kMaxSamples / 2;
   if (first == 0) return;
-  samples_.erase(samples_.begin(), samples_.begin() + static_cast<std::ptrdiff_t>(first));
-  if (samples_.empty()) {
+  times_.erase(times_.begin(), times_.begin() + static_cast<std::ptrdiff_t>(first));
+  buckets_.erase(buckets_.begin(), buckets_.begin() + static_cast<std::ptrdiff_t>(first));
+  if (times_.empty()) {
     base_ = now;
     return;
   }
-  const std::uint32_t shift = samples_.front().at_ms;
+  const std::uint32_t shift = times_.front();
   base_ += milliseconds(shift);
-  for (auto& sample : samples_) sample.at_ms -= shift;
+  for (auto& time : times_) time -= shift;
 }
 
 const ProbeWindow::Quantiles& ProbeWindow::quantiles(SteadyTime now) const {
   const bool same = !stale_ && now >= computed_at_ && now < valid_until_;
   const bool recent = now >= computed_at_ && now - computed_at_ < kRefresh;
   if (same || (recent && quantiles_.count >= kCheap)) return quantiles_;
-  std::vector<std::uint16_t> buckets;
-  const std::size_t first = first_from(now - window_);
-  buckets.reserve(samples_.size() - first);
-  for (std::size_t i = first; i < samples_.size(); ++i) buckets.push_back(samples_[i].bucket);
-  quantiles_ = Quantiles{.count = buckets.size(), .p50 = {}, .p95 = {}, .p99 = {}};
-  if (!buckets.empty()) quantiles_.p50 = quantile(buckets, 0.50);
-  if (buckets.size() >= kSamplesForP95) quantiles_.p95 = quantile(buckets, 0.95);
-  if (buckets.size() >= kSamplesForP99) quantiles_.p99 = quantile(buckets, 0.99);
+  const auto window = std::min(window_, kWindow);
+  quantiles_ = quantiles_since(now - window);
+  if (quantiles_.count < kSamplesForP95) quantiles_.p95.reset();
+  if (quantiles_.count < kSamplesForP99) quantiles_.p99.reset();
   computed_at_ = now;
-  valid_until_ = first == samples_.size() ? SteadyTime::max()
-                                          : base_ + milliseconds(samples_[first].at_ms) + window_;
+  valid_until_ = quantiles_.count == 0
+                     ? SteadyTime::max()
+                     : base_ + milliseconds(times_[times_.size() - quantiles_.count]) + window;
   stale_ = false;
   return quantiles_;
 }
 
-std::optional<double> ProbeWindow::quantile_of_any(SteadyTime now, double share) const {
-  return quantile_since(now - window_, share);
+ProbeWindow::Quantiles ProbeWindow::quantiles_since(SteadyTime from) const {
+  ProbeBuckets copy(buckets_.begin() + static_cast<std::ptrdiff_t>(first_from(from)),
+                    buckets_.end());
+  if (copy.empty()) return {};
+  const std::span all(copy.data(), copy.size());
+  return {all.size(), quantile(all, 0.50), quantile(all, 0.95), quantile(all, 0.99)};
+}
+
+std::optional<SteadyTime> ProbeWindow::last_at() const {
+  if (times_.empty()) return std::nullopt;
+  return base_ + milliseconds(times_.back());
 }
 
 std::optional<double> ProbeWindow::short_quantile(SteadyTime now, double share) const {
-  return quantile_since(now - kShortWindow, share);
-}
-
-std::optional<double> ProbeWindow::quantile_since(SteadyTime from, double share) const {
-  const std::size_t first = first_from(from);
-  if (first == samples_.size()) return std::nullopt;
-  std::vector<std::uint16_t> buckets;
-  buckets.reserve(samples_.size() - first);
-  for (std::size_t i = first; i < samples_.size(); ++i) buckets.push_back(samples_[i].bucket);
-  return quantile(buckets, share);
+  ProbeBuckets copy(buckets_.begin() + static_cast<std::ptrdiff_t>(first_from(now - kShortWindow)),
+                    buckets_.end());
+  if (copy.empty()) return std::nullopt;
+  return quantile({copy.data(), copy.size()}, share);
 }
 
 void ProbeWindow::count(SteadyTime from, SteadyTime to, model::Timed timed,
@@ -104,8 +113,7 @@ void ProbeWindow::count(SteadyTime from, SteadyTime to, model::Timed timed,
   constexpr std::size_t kMerged = LogLinearBuckets::kSub / 8;
   std::vector<std::size_t> buckets;
   const std::size_t end = first_from(to);
-  for (std::size_t i = first_from(from); i < end; ++i)
-    buckets.push_back(samples_[i].bucket / kMerged);
+  for (std::size_t i = first_from(from); i < end; ++i) buckets.push_back(buckets_[i] / kMerged);
   std::ranges::sort(buckets);
   const auto seconds = [](std::size_t bucket) {
     return static_cast<float>(static_cast<double>(LogLinearBuckets::lower_bound(bucket * kMerged)) /

@@ -13,7 +13,7 @@ namespace etcdmon::collect {
 
 /// The latencies of one kind of probe, each with an error of at most 0.8 %.
 ///
-/// There are few probes, so they are stored one by one: 8 bytes each, instead of ten histograms of
+/// There are few probes, so they are stored one by one: 6 bytes each, instead of ten histograms of
 /// 19 KiB.
 ///
 /// Threads: one owner.
@@ -27,6 +27,7 @@ class ProbeWindow {
   /// Beyond this the oldest are dropped.
   static constexpr std::size_t kMaxSamples = 12'000;
 
+  /// `window`: for how long probes are kept.
   explicit ProbeWindow(Duration window = kWindow) : window_(window) {}
 
   void add(Duration took, SteadyTime ended);
@@ -35,35 +36,34 @@ class ProbeWindow {
     std::size_t count = 0;
     std::optional<double> p50, p95, p99;  ///< seconds
   };
-  /// Over the whole window. With many probes the result may be five seconds old.
+  /// Over kWindow at most. With many probes the result may be five seconds old.
   const Quantiles& quantiles(SteadyTime now) const;
-  /// In seconds, over the whole window, however few probes there are; nullopt without one.
-  std::optional<double> quantile_of_any(SteadyTime now, double share) const;
+  /// Of the probes that ended at or after `from`, however few there are.
+  Quantiles quantiles_since(SteadyTime from) const;
+  /// When the newest probe ended.
+  std::optional<SteadyTime> last_at() const;
   /// In seconds, over the last kShortWindow; nullopt without a probe. `share`: 0.5 for the median.
   std::optional<double> short_quantile(SteadyTime now, double share) const;
 
   /// Adds the probes that ended in [from, to), in eight buckets for each power of two.
   void count(SteadyTime from, SteadyTime to, model::Timed timed, model::Durations& out) const;
 
-  std::size_t memory_bytes() const { return sizeof(*this) + samples_.capacity() * sizeof(Sample); }
+  std::size_t memory_bytes() const {
+    return sizeof(*this) + times_.capacity() * (sizeof(std::uint32_t) + sizeof(std::uint16_t));
+  }
 
  private:
   static constexpr Duration kRefresh = std::chrono::seconds(5);
   static constexpr std::size_t kCheap = 128;
 
-  struct Sample {
-    std::uint32_t at_ms;   ///< since base_
-    std::uint16_t bucket;  ///< of LogLinearBuckets, nanoseconds
-  };
-
-  std::optional<double> quantile_since(SteadyTime from, double share) const;
   void drop_old(SteadyTime now);
   std::uint32_t ms_of(SteadyTime at) const;
   /// The index of the first sample in a window that begins at `from`.
   std::size_t first_from(SteadyTime from) const;
 
   Duration window_;
-  std::vector<Sample> samples_;  ///< by time
+  std::vector<std::uint32_t> times_;    ///< milliseconds since base_, increasing
+  std::vector<std::uint16_t> buckets_;  ///< of LogLinearBuckets, nanoseconds; one for each time
   SteadyTime base_;
   mutable Quantiles quantiles_;
   mutable SteadyTime computed_at_;

@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "model/periods.hpp"
 #include "store/history/open_history.hpp"
 
 namespace etcdmon::store {
@@ -163,7 +164,8 @@ void HistoryRecorder::record(const model::ClusterView& view) {
   for (std::size_t i = 0; i < observation.members.size() && i < view.members.size(); ++i) {
     const auto& entry = observation.members[i].entry;
     if (entry.id.none()) continue;
-    MetricsRow row{view.cluster, entry.id, entry.name, observation.at.wall, view.members[i].values};
+    MetricsRow row{view.cluster, entry.id, entry.name, observation.at.wall,
+                   model::values_in(model::Period::kLastInterval, view.members[i])};
     const auto& durations = last.durations.emplace_back(view.members[i].durations);
     if (std::ranges::find(recorded, durations) == recorded.end()) row.durations = durations;
     row.interval = metrics_interval_;
@@ -173,7 +175,7 @@ void HistoryRecorder::record(const model::ClusterView& view) {
                MemberId{},
                {},
                observation.at.wall,
-               view.metrics.totals,
+               model::totals_in(model::Period::kLastInterval, view),
                {},
                metrics_interval_});
 }

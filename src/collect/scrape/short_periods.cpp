@@ -1,0 +1,135 @@
+#include "collect/scrape/short_periods.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "model/periods.hpp"
+
+namespace etcdmon::collect {
+
+namespace {
+
+model::LatencySummary summary_of_probes(const char* operation, Duration window,
+                                        const ProbeWindow::Quantiles& quantiles) {
+  return {.operation = operation,
+          .source = model::LatencySummary::Source::kProbe,
+          .origin = "probe",
+          .count = quantiles.count,
+          .window = window,
+          .p50_ms = 1e3 * quantiles.p50.value_or(0),
+          .p95_ms = 1e3 * quantiles.p95.value_or(0),
+          .p99_ms = 1e3 * quantiles.p99.value_or(0)};
+}
+
+void assign_host_traffic(const NodeMetrics& node, bool is_known, Duration window,
+                         model::MetricValues& values) {
+  values.assign(model::Metric::kHostReceiveRate,
+                is_known ? node.receive_rate(window) : std::nullopt);
+  values.assign(model::Metric::kHostSendRate, is_known ? node.send_rate(window) : std::nullopt);
+}
+
+}  // namespace
+
+ShortPeriods::ShortPeriods(Duration scrape_interval, Duration probe_window,
+                           Duration page_stale_after)
+    : interval_(scrape_interval),
+      probe_window_(probe_window),
+      stale_after_(page_stale_after),
+      own_(std::make_shared<OwnRequests>()) {}
+
+// Scrapes are late, fail, or are repeated during an incident, so pages cannot be counted.
+const ShortPeriods::Page& ShortPeriods::page_nearest_to(SteadyTime time) const {
+  return *std::ranges::min_element(
+      pages_, {}, [time](const Page& page) { return std::chrono::abs(page.at - time); });
+}
+
+void ShortPeriods::on_page(const Digest& digest, const series::MemberSeries& series,
+                           SteadyTime at) {
+  PageView now;
+  PageView last;
+  if (!pages_.empty()) {
+    const auto windows = model::now_windows(interval_);
+    const auto& first = page_nearest_to(at - windows.rates);
+    const auto oldest = page_nearest_to(at - windows.quantiles).at;
+    derive_client_rates(digest, series, {first.at, at}, own_->at_most() - first.own, now);
+    derive_client_quantiles(digest, series, {oldest, at}, probe_window_, now);
+
+    const auto& previous = page_nearest_to(at - interval_);
+    derive_client_rates(digest, series, {previous.at, at}, own_->at_most() - previous.own, last);
+    derive_client_quantiles(digest, series, {previous.at, at}, std::nullopt, last);
+    // etcd probes a peer every 30 s, so most intervals have no round trip of their own.
+    last.values.assign(model::Metric::kPeerRttP99, now.values.get(model::Metric::kPeerRttP99));
+    std::erase_if(pages_, [oldest](const Page& page) { return page.at < oldest; });
+  }
+  pages_.push_back({at, before_scrape_});
+  values_ = std::make_shared<const model::ShortValues>(model::ShortValues{now.values, last.values});
+  latencies_ = std::move(now.latencies);
+  valid_until_ = SteadyTime::min();
+}
+
+void ShortPeriods::on_probe(ProbeKind kind, bool has_latency) {
+  const bool had = std::exchange(has_latency_.at(static_cast<std::size_t>(kind)), has_latency);
+  // One pulse among sixty is not worth an update.
+  if (had != has_latency || (has_latency && kind != ProbeKind::kStatus))
+    valid_until_ = SteadyTime::min();
+}
+
+// Also plans an update for the moment at which that changes.
+bool ShortPeriods::is_current(std::optional<SteadyTime> page, Duration lifetime, SteadyTime now) {
+  if (!page || now > *page + lifetime) return false;
+  valid_until_ = std::min(valid_until_, *page + lifetime);
+  return true;
+}
+
+void ShortPeriods::update(SteadyTime now, const ProbeWindows& probes, const NodeMetrics& node) {
+  const auto windows = model::now_windows(interval_);
+  const auto slack = interval_ / 2;  // for scrapes that are late
+  valid_until_ = now + interval_;
+
+  auto values = std::make_shared<model::ShortValues>();
+  std::vector<model::LatencySummary> latencies;
+  const auto page = pages_.empty() ? std::nullopt : std::optional(pages_.back().at);
+  if (is_current(page, stale_after_, now)) {
+    values->now = values_->now;
+    const auto end = std::ranges::find(latencies_, model::LatencySummary::Source::kProbe,
+                                       &model::LatencySummary::source);
+    latencies.reserve(static_cast<std::size_t>(end - latencies_.begin()) + kProbeKinds);
+    latencies.assign(latencies_.begin(), end);
+  }
+  if (is_current(page, interval_ + slack, now)) values->last_interval = values_->last_interval;
+  assign_host_traffic(node, is_current(node.last_at(), stale_after_, now), windows.rates + slack,
+                      values->now);
+  assign_host_traffic(node, is_current(node.last_at(), interval_ + slack, now), interval_ + slack,
+                      values->last_interval);
+
+  for (std::size_t i = 0; i < kProbeKinds; ++i) {
+    const auto& kind = probe_metrics()[i];
+    ProbeWindow::Quantiles all;
+    ProbeWindow::Quantiles last;
+    if (has_latency_[i]) all = probes[i].quantiles_since(now - probe_window_);
+    if (all.count != 0) {
+      // A probe stands for the intervals until the next one.
+      last =
+          probes[i].quantiles_since(std::min(now - interval_, probes[i].last_at().value_or(now)));
+      latencies.push_back(summary_of_probes(kind.operation, probe_window_, all));
+    }
+    kind.assign(all, values->now);
+    kind.assign(last, values->last_interval);
+  }
+  values_ = std::move(values);
+  latencies_ = std::move(latencies);
+}
+
+void ShortPeriods::describe(SteadyTime now, const ProbeWindows& probes, const NodeMetrics& node,
+                            model::MemberView& view) {
+  if (now > valid_until_) update(now, probes, node);
+  view.short_values = values_;
+  view.latencies = latencies_;
+}
+
+std::size_t ShortPeriods::memory_bytes() const {
+  return sizeof(OwnRequests) + sizeof(model::ShortValues) + pages_.capacity() * sizeof(Page) +
+         latencies_.size() * sizeof(model::LatencySummary);
+}
+
+}  // namespace etcdmon::collect
