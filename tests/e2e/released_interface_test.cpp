@@ -190,7 +190,7 @@ model::ClusterViewPtr view_with_all_metrics() {
   auto view = api::test::example_view();
   view.backup.last = view.observation.at.wall;
   view.assessment.verdicts.emplace_back();
-  view.metrics.error_ratio = 0;
+  view.metrics.totals.set(model::Metric::kErrorRatio, 0);
   view.metrics.db_quota = 1;
   for (const auto& metric : model::metric_definitions())
     view.members.front().values.set(metric.metric, 1);

@@ -118,6 +118,7 @@ inline model::ClusterView example_view() {
   view.members.resize(3);
   view.metrics.at = at.wall;
   view.metrics.request_rate = 1250.5;
+  view.metrics.totals.set(model::Metric::kRequestRate, 1250.5);
   view.metrics.read_latency_p50_ms = 2.5;
   view.metrics.read_latency_p95_ms = 8.2;
   view.metrics.read_latency_p99_ms = 15.3;

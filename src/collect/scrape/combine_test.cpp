@@ -1,3 +1,4 @@
+#include <tuple>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -45,7 +46,8 @@ TEST(Combine, SumsOwnWorkAndTakesTheLargestOfTheRest) {
                                                          {kUp, 0}}),
                                                  member({})});
   EXPECT_EQ(metrics.at, seen.at.wall);
-  EXPECT_EQ(metrics.request_rate, 40);
+  EXPECT_EQ(metrics.request_rate, 10) << "a member that is down serves no requests now";
+  EXPECT_EQ(metrics.totals.get(kRequestRate), 40);
   EXPECT_EQ(metrics.totals.get(kPutRate), 6);
   EXPECT_EQ(metrics.totals.get(kWatchers), 5);
   EXPECT_EQ(metrics.totals.get(kWalFsyncP99), 0.5);
@@ -78,6 +80,27 @@ TEST(ApplyReach, MembersThatAreJudgedAliveAreUp) {
     EXPECT_EQ(members[i].values.get(kUp), table[i].second) << model::name_of(table[i].first);
 }
 
+TEST(Combine, RequestsThatFailHaveNoLatency) {
+  using model::Check;
+  model::Observation seen;
+  seen.probes.read.p50_ms = seen.probes.write.p50_ms = 2;
+  for (const auto& [check, reads, writes] :
+       std::vector<std::tuple<Check, bool, bool>>{{Check::kQuorumLost, false, false},
+                                                  {Check::kNoLeader, false, false},
+                                                  {Check::kAlarmNospace, true, false},
+                                                  {Check::kVersionSkew, true, true}}) {
+    model::Assessment judged;
+    judged.members.emplace_back().reach = model::Reach::kReachable;
+    judged.verdicts.emplace_back().check = check;
+    judged.quorum.has_quorum = check != Check::kQuorumLost;
+    std::vector members{member({{kServerReadP50, 0.001}})};
+    apply_reach(judged, members);
+    const auto metrics = combine(seen, members);
+    EXPECT_EQ(metrics.read_latency_p50_ms.has_value(), reads) << model::name_of(check);
+    EXPECT_EQ(metrics.write_latency_p50_ms.has_value(), writes) << model::name_of(check);
+  }
+}
+
 TEST(Combine, ErrorRatiosAreWeightedByRequests) {
   const auto metrics = combine({}, std::vector{member({{kRequestRate, 90}, {kErrorRatio, 0}}),
                                                member({{kRequestRate, 10}, {kErrorRatio, 0.5}}),
@@ -94,7 +117,7 @@ TEST(Combine, LatenciesAreThoseOfTheSlowestMember) {
   model::Observation seen;
   seen.probes.read.p50_ms = 7;
   const auto metrics = combine(seen, std::vector{fast, slow});
-  EXPECT_EQ(metrics.read_latency_p50_ms, 0.5);
+  EXPECT_EQ(metrics.read_latency_p50_ms, 1);
   EXPECT_EQ(metrics.read_latency_p95_ms, 3);
   EXPECT_EQ(metrics.read_latency_p99_ms, 4);
   EXPECT_EQ(metrics.read_latency_source, "server: grpc_server_handling_seconds");

@@ -165,7 +165,7 @@ TEST_F(MemberMetricsTest, Values3423) {
   EXPECT_EQ(get(kRevision), 2);
   EXPECT_EQ(get(kKeys), 1);
   EXPECT_EQ(get(kLeases), 0);
-  EXPECT_EQ(get(kClientConnections), 0);
+  EXPECT_EQ(get(kOpenStreams), 0);
   EXPECT_EQ(get(kLeaderChangesSeen), 1);
   EXPECT_EQ(get(kScrapeDuration), 0.003);
   EXPECT_EQ(get(kScrapeBytes), body.size());
@@ -190,7 +190,7 @@ TEST_F(MemberMetricsTest, ServerLatenciesComeFromRequestsIn37) {
   EXPECT_EQ(seen.read_latency_source, "");
   EXPECT_NEAR(*get(kServerWriteP50), 0.0005, 1e-12);  // 3 puts within 1 ms
   EXPECT_EQ(latency(seen, "write")->count, 3U);
-  EXPECT_EQ(get(kClientConnections), 0);
+  EXPECT_EQ(get(kOpenStreams), 0);
 }
 
 TEST_F(MemberMetricsTest, OpenStreamsCountAsClients) {
@@ -200,7 +200,7 @@ TEST_F(MemberMetricsTest, OpenStreamsCountAsClients) {
                   "stream\"}",
                   "12"),
        0s);
-  EXPECT_EQ(get(kClientConnections), 12);
+  EXPECT_EQ(get(kOpenStreams), 12);
   EXPECT_THAT(view().client_connections_source, testing::HasSubstr("open gRPC streams"));
 }
 

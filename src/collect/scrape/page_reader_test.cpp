@@ -306,7 +306,7 @@ INSTANTIATE_TEST_SUITE_P(
         MeaningCase{"HandledUnavailable",
                     "grpc_server_handled_total{grpc_code=\"Unavailable\",grpc_method=\"Put\",grpc_"
                     "service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 3",
-                    Meaning{.family = Family::kGrpcHandled, .group = Group::kFailed}},
+                    Meaning{.family = Family::kGrpcHandled, .group = Group::kFailedWrite}},
         MeaningCase{
             "HandlingTxn",
             "grpc_server_handling_seconds_count{grpc_method=\"Txn\",grpc_service=\"etcdserverpb."

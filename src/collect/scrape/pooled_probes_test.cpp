@@ -20,7 +20,7 @@ const Error kTimedOut{ErrorCode::kDeadlineExceeded, "no answer in time", Cause::
 const Error kDenied{ErrorCode::kPermissionDenied, "etcdserver: permission denied"};
 
 TEST(PooledProbes, FollowAChangeWithinAMinute) {
-  PooledProbes probes(6s);
+  PooledProbes probes(1min);
   EXPECT_EQ(probes.latency(at(0s)), model::ProbeLatency{});
   int sent = 0;
   for (const int ms : {2, 250, 4}) {
@@ -36,7 +36,7 @@ TEST(PooledProbes, FollowAChangeWithinAMinute) {
 }
 
 TEST(PooledProbes, EveryThirdProbeMayFail) {
-  PooledProbes probes(6s);
+  PooledProbes probes(1min);
   for (int i = 0; i < 600; ++i) {
     if (i % 3 == 0)
       probes.add(failed(i * 6s, {ErrorCode::kUnavailable, "etcdserver: leader changed"}));
@@ -49,7 +49,7 @@ TEST(PooledProbes, EveryThirdProbeMayFail) {
 }
 
 TEST(PooledProbes, ATimeoutCountsWithTheTimeThatItTook) {
-  PooledProbes probes(6s);
+  PooledProbes probes(1min);
   for (int i = 0; i < 20; ++i) probes.add(answered(i * 6s, 2ms));
   for (int i = 20; i < 24; ++i) probes.add(failed(i * 6s, kTimedOut, 2s));
   const auto now = probes.latency(at(144s));
@@ -59,7 +59,7 @@ TEST(PooledProbes, ATimeoutCountsWithTheTimeThatItTook) {
 }
 
 TEST(PooledProbes, WithoutNewSamplesTheLatenciesAreUnknown) {
-  PooledProbes probes(6s);
+  PooledProbes probes(1min);
   for (int i = 0; i < 30; ++i) probes.add(answered(i * 1s, 2ms));
   probes.skip("no voter answers");
   EXPECT_TRUE(probes.latency(at(80s)).p95_ms);

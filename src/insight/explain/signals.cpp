@@ -17,8 +17,7 @@ using model::Metric;
 using enum ValueUnit;
 using std::chrono::seconds;
 
-// Quantiles of whole minutes are those of all operations in that minute. Those of shorter steps
-// cover the last five or ten minutes: p99 then shows a change at once, the median too late.
+// Few operations fit into a shorter step, so its median would follow a single slow one.
 constexpr seconds kWholeMinute{60};
 
 constexpr std::array kSignals = std::to_array<Signal>({
@@ -34,7 +33,7 @@ constexpr std::array kSignals = std::to_array<Signal>({
      .unit = kPerSecond,
      .least = 2,
      .of_members = false},
-    // Shows a change within half a minute; the rates of requests are averages over five minutes.
+    // Also known if /metrics cannot be read.
     {.metric = Metric::kRevision,
      .name = "key changes",
      .cause = CauseKind::kLoad,

@@ -1,0 +1,184 @@
+#include "collect/scrape/short_periods.hpp"
+
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "collect/scrape/member_metrics.hpp"
+#include "collect/scrape/test_clock.hpp"
+#include "model/periods.hpp"
+
+namespace etcdmon::collect {
+namespace {
+
+using namespace std::chrono_literals;
+using model::Metric;
+using model::Period;
+
+// A member that counts Puts as etcd does with --metrics=extensive.
+class CountingMember {
+ public:
+  explicit CountingMember(const std::string& code = "OK") : ended_{{"OK", 0}, {code, 0}} {
+    scrape(0s);
+  }
+
+  void puts(int count, const std::string& code = "OK", bool is_slow = false) {
+    ended_.at(code) += count;
+    all_ += count;
+    if (!is_slow) fast_ += count;
+  }
+  void scrape(Duration after = 10s, std::string page = {}) {
+    const char* const labels =
+        R"(grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary")";
+    page += fmt::format("grpc_server_started_total{{{}}} {}\n", labels, all_);
+    for (const auto& [code, count] : ended_)
+      page +=
+          fmt::format("grpc_server_handled_total{{grpc_code=\"{}\",{}}} {}\n", code, labels, count);
+    for (const auto& [bound, count] :
+         {std::pair("0.005", fast_), {"5", fast_}, {"10", all_}, {"+Inf", all_}})
+      page += fmt::format("grpc_server_handling_seconds_bucket{{{},le=\"{}\"}} {}\n", labels, bound,
+                          count);
+    wait(after);
+    metrics_.on_scrape_start();
+    EXPECT_TRUE(metrics_.on_page(page, now(), WallTime{} + elapsed_, 1ms));
+  }
+  void wait(Duration time) { elapsed_ += time; }
+
+  SteadyTime now() const { return test::at(elapsed_); }
+  MemberMetrics& metrics() { return metrics_; }
+  std::optional<double> get(Period period, Metric metric) const {
+    return model::value_in(period, metrics_.view({now(), WallTime{} + elapsed_}, {}), metric);
+  }
+
+ private:
+  MemberMetrics metrics_;
+  std::map<std::string, int> ended_;
+  int all_ = 0;
+  int fast_ = 0;
+  Duration elapsed_{0};
+};
+
+TEST(ShortPeriods, ABurstHasItsHeightAndLength) {
+  CountingMember member;
+  for (int i = 0; i < 30; ++i) member.scrape();
+  for (const auto& [rate, now, for_rules] :
+       std::vector<std::tuple<int, double, double>>{{300, 100, 10},
+                                                    {300, 200, 20},
+                                                    {300, 300, 30},
+                                                    {0, 200, 30},
+                                                    {0, 100, 30},
+                                                    {0, 0, 30}}) {
+    member.puts(10 * rate);
+    member.scrape();
+    EXPECT_EQ(member.get(Period::kLastInterval, Metric::kRequestRate), rate);
+    EXPECT_EQ(member.get(Period::kNow, Metric::kRequestRate), now);
+    EXPECT_EQ(member.get(Period::kRules, Metric::kRequestRate), for_rules);
+  }
+}
+
+TEST(ShortPeriods, AdditionalScrapesDoNotShortenAPeriod) {
+  CountingMember member;
+  member.puts(300);
+  for (int i = 0; i < 15; ++i) member.scrape(2s);
+  EXPECT_EQ(member.get(Period::kNow, Metric::kRequestRate), 10);
+  EXPECT_EQ(member.get(Period::kLastInterval, Metric::kRequestRate), 0);
+}
+
+TEST(ShortPeriods, AnIntervalWithoutAPageHasNoRate) {
+  CountingMember member;
+  member.puts(100);
+  member.scrape();
+  member.wait(16s);
+  EXPECT_EQ(member.get(Period::kLastInterval, Metric::kRequestRate), std::nullopt);
+  EXPECT_EQ(member.get(Period::kNow, Metric::kRequestRate), 10);
+  member.wait(20s);
+  EXPECT_EQ(member.get(Period::kNow, Metric::kRequestRate), std::nullopt);
+  member.puts(800);
+  member.scrape(4s);
+  EXPECT_EQ(member.get(Period::kNow, Metric::kRequestRate), 20);
+}
+
+TEST(ShortPeriods, OnlyRulesIgnoreClientsThatGiveUp) {
+  for (const auto& [code, now, for_rules] :
+       std::vector<std::tuple<std::string, double, double>>{{"Canceled", 0.25, 0},
+                                                            {"Unavailable", 0.25, 0.25},
+                                                            {"DeadlineExceeded", 0.25, 0.25},
+                                                            {"NotFound", 0, 0}}) {
+    CountingMember member(code);
+    member.puts(30);
+    member.puts(10, code);
+    member.scrape();
+    EXPECT_EQ(member.get(Period::kNow, Metric::kErrorRatio), now) << code;
+    EXPECT_EQ(member.get(Period::kRules, Metric::kErrorRatio), for_rules) << code;
+  }
+}
+
+TEST(ShortPeriods, TheMonitorsRequestsAreLeftOut) {
+  constexpr std::string_view kPath = "/etcdserverpb.KV/Txn";
+  for (const int clients : {0, 10}) {
+    CountingMember member("Canceled");
+    auto& own = *member.metrics().own_requests();
+    for (int i = 0; i < 4; ++i) own.on_started(kPath);
+    own.on_ended(kPath, true, std::nullopt);
+    own.on_ended(kPath, true, ErrorCode::kDeadlineExceeded);
+    own.on_ended(kPath, false, ErrorCode::kUnavailable);
+    member.puts(1 + clients);
+    member.puts(2, "Canceled");  // the monitor does not know yet that the fourth has failed
+    member.scrape();
+    EXPECT_EQ(member.get(Period::kNow, Metric::kWriteRequestRate), clients / 10.0);
+    EXPECT_EQ(member.get(Period::kNow, Metric::kErrorRatio), 0);
+  }
+}
+
+TEST(ShortPeriods, AllQuantilesShareSixIntervals) {
+  CountingMember member;
+  member.puts(100'000);
+  for (int i = 1; i <= 7; ++i) {
+    member.puts(10, "OK", true);
+    member.scrape();
+    for (const auto metric : {Metric::kServerWriteP50, Metric::kServerWriteP99}) {
+      EXPECT_EQ(member.get(Period::kNow, metric) > 5.0, i == 7) << i;
+      EXPECT_EQ(member.get(Period::kLastInterval, metric) > 5.0, i > 1) << i;
+    }
+  }
+}
+
+TEST(ShortPeriods, AFailedRequestIsSlowOrHasNoLatency) {
+  for (const bool is_slow : {false, true}) {
+    CountingMember member("Unavailable");
+    member.puts(100, "Unavailable", is_slow);
+    member.scrape();
+    EXPECT_EQ(member.get(Period::kNow, Metric::kServerWriteP50),
+              is_slow ? std::optional(7.5) : std::nullopt);
+  }
+}
+
+TEST(ShortPeriods, AProbeCountsUntilTheNextOneFails) {
+  CountingMember member;
+  member.metrics().on_probe(ProbeKind::kWrite, 2ms, member.now());
+  member.wait(18s);
+  for (const auto period : {Period::kNow, Period::kLastInterval})
+    EXPECT_NEAR(member.get(period, Metric::kProbeWriteP99).value_or(0), 0.002, 1e-4);
+  member.metrics().on_failed_probe(ProbeKind::kWrite);
+  for (const auto period : {Period::kNow, Period::kLastInterval})
+    EXPECT_EQ(member.get(period, Metric::kProbeWriteP50), std::nullopt);
+}
+
+TEST(ShortPeriods, ClientsAreTheDescriptorsThatNothingElseExplains) {
+  for (const auto& [descriptors, is_active, clients] :
+       std::vector<std::tuple<int, int, double>>{{21, 1, 0}, {74, 1, 50}, {67, 0, 50}}) {
+    CountingMember member;
+    member.scrape(
+        10s, fmt::format(
+                 "process_open_fds {}\netcd_network_active_peers{{Local=\"a\",Remote=\"b\"}} {}\n",
+                 descriptors, is_active));
+    EXPECT_EQ(member.get(Period::kNow, Metric::kClientConnections), clients);
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::collect
