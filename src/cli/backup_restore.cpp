@@ -10,7 +10,9 @@
 
 #include <fmt/format.h>
 
+#include "async/keep_value.hpp"
 #include "async/subprocess.hpp"
+#include "async/with_cleanup.hpp"
 #include "backup/database_file.hpp"
 #include "base/units.hpp"
 #include "cli/detail/one_time_certificate.hpp"
@@ -153,8 +155,10 @@ Task<Verification> query_restored(const RestoreTest& test, const launcher::Local
        .tls = *std::move(context),
        .tokens = logs_in ? etcd::make_token_source(test.login) : nullptr},
       Logger{});
-  const auto data = co_await read_restored(connection.client(), test.backup.revision, deadline);
-  co_await connection.close();
+  std::optional<Result<RestoredData>> answer;
+  auto reading = read_restored(connection.client(), test.backup.revision, deadline);
+  co_await async::with_cleanup(async::keep_value(std::move(reading), answer), connection.close());
+  const auto& data = *answer;
   if (!data) {
     co_return etcd::is_not_authorised(data.error())
         ? not_verified(
