@@ -110,5 +110,11 @@ TEST(LatencyProbeInterval, LeavesTimeToCompareMembersBetweenTwoWrites) {
   EXPECT_EQ(interval(0s), 120s) << "without pulses, health checks call Status";
 }
 
+TEST(NowWindows, HoldSixScrapesAndThreeProbes) {
+  EXPECT_EQ(now_windows_of({.metrics_interval = 1s}).probes, 1min);
+  EXPECT_EQ(now_windows_of({.metrics_interval = 30s}).probes, 3min);
+  EXPECT_EQ(now_windows_of({.pulse_interval = 0s}).probes, 6min);
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

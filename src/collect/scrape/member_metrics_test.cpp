@@ -193,7 +193,7 @@ TEST_F(MemberMetricsTest, ServerLatenciesComeFromRequestsIn37) {
   EXPECT_EQ(get(kOpenStreams), 0);
 }
 
-TEST_F(MemberMetricsTest, OpenStreamsCountAsClients) {
+TEST_F(MemberMetricsTest, CountsOpenStreams) {
   page(with_value(test_pages::load("3.5.16"),
                   "grpc_server_started_total{grpc_method=\"Watch\",grpc_service=\"etcdserverpb."
                   "Watch\",grpc_type=\"bidi_"
@@ -201,7 +201,7 @@ TEST_F(MemberMetricsTest, OpenStreamsCountAsClients) {
                   "12"),
        0s);
   EXPECT_EQ(get(kOpenStreams), 12);
-  EXPECT_THAT(view().client_connections_source, testing::HasSubstr("open gRPC streams"));
+  EXPECT_THAT(view().client_connections_source, testing::HasSubstr("estimate"));
 }
 
 TEST_F(MemberMetricsTest, ServerLatenciesComeFromHandlingTimesWithExtensiveMetrics) {
@@ -410,10 +410,10 @@ TEST_F(MemberMetricsTest, ProbesHaveQuantilesAndACount) {
   EXPECT_EQ(seen.values.get(kProbeWriteP50), std::nullopt);
   const auto* read = latency(seen, "linearizable_read");
   ASSERT_NE(read, nullptr);
-  EXPECT_EQ(read->count, 20U);
-  EXPECT_NEAR(*read->p50_ms, 10, 0.1);
+  EXPECT_EQ(read->count, 3U);
+  EXPECT_NEAR(*read->p50_ms, 19, 0.2);
   EXPECT_EQ(read->origin, "probe");
-  EXPECT_EQ(read->window, 10min);
+  EXPECT_EQ(read->window, 1min);
   EXPECT_EQ(latency(seen, "write"), nullptr);
   EXPECT_NEAR(*seen.read_probe_median_1m_ms, 19, 0.2);
   now_ = 700s;

@@ -72,8 +72,8 @@ TEST(PooledProbes, WithoutNewSamplesTheLatenciesAreUnknown) {
   EXPECT_EQ(probes.latency(at(101s)).unavailable, "");
 }
 
-TEST(PooledProbes, LongIntervalsHaveLongerWindows) {
-  PooledProbes probes(1min);
+TEST(PooledProbes, ProbesLastAsLongAsTheWindow) {
+  PooledProbes probes(3min);
   for (int i = 0; i < 100; ++i) probes.add(answered(i * 1min, 2ms));
   EXPECT_TRUE(probes.latency(at(102min)).p99_ms);
   EXPECT_FALSE(probes.latency(at(103min)).p99_ms);
