@@ -3,25 +3,30 @@
 
 import unittest
 
-from driver.report import INTRODUCTION, Row, Section, updated
+from driver import report
+from driver.report import Row, Section, updated
 
-PAGE = INTRODUCTION + """\
-| what | goal | measured |  |
+PAGE = """\
+| what | measured | goal | version |
 |---|---|---|---|
-| call | ≤ 1 | 0.8 | [met](#calls) |
-| status | ≤ 1 | 2.0 | [**not met**](#the-status-api-against-nginx) |
+| [A hung member appears on the console](#detection) | 3 s | ≤ 4 s: met | 0.1.0 |
+| [Memory for one cluster](#fleet) | 22 MB | ≤ 20 MB: **not met** | 0.3.0 |
 
-## Calls
-
-How.
-
-Taken 2026-12-20 on 2 cores with `scripts/perf.sh calls`, 1.0 minutes.
-
-## The status API, against nginx
+## Detection
 
 How.
 
-Taken 2026-12-20 on 2 cores with `scripts/perf.sh status_api`, 2.0 minutes.
+Version 0.1.0, measured 2026-12-20 on 2 cores with `scripts/perf.sh detection`, 1.0 minutes.
+
+## Fleet
+
+How.
+
+Version 0.3.0, measured 2026-12-23 on 2 cores with `scripts/perf.sh fleet`, 2.0 minutes.
+
+| what | measured | goal |
+|---|---|---|
+| status | 0.8 | ≤ 1: met |
 
 ## Anomaly detection
 
@@ -34,16 +39,20 @@ def section(name: str, title: str, *rows: Row) -> Section:
 
 
 class PageTest(unittest.TestCase):
-    def test_replaces_only_the_section(self) -> None:
-        page = updated(PAGE, section("status_api", "The status API, against nginx", Row("status", "≤ 1", "0.9", True)),
-                       "2026-12-21", "4 cores")
-        expected = PAGE.replace("2.0 | [**not met**]", "0.9 | [met]")
-        self.assertEqual(page, expected.replace("12-20 on 2 cores with `scripts/perf.sh s", "12-21 on 4 cores with `scripts/perf.sh s"))
+    def test_replaces_only_the_section_and_its_headlines(self) -> None:
+        rows = [Row("RSS, one real cluster of three", "≤ 20 MB", "19 MB", True), Row("status", "≤ 1", "0.9", True)]
+        page = updated(PAGE, section("fleet", "Fleet", *rows), "2026-12-24", "4 cores", "0.4.0")
+        expected = PAGE.replace("22 MB | ≤ 20 MB: **not met**", "19 MB | ≤ 20 MB: met").replace("0.8", "0.9")
+        self.assertEqual(page, expected.replace("0.3.0", "0.4.0").replace("12-23 on 2", "12-24 on 4"))
 
     def test_adds_a_section_before_the_last(self) -> None:
-        page = updated(PAGE, section("growth", "Growth", Row("exponent", "≤ 1.1", "1.0", True)), "2026-12-21", "4 cores")
-        self.assertIn("| exponent | ≤ 1.1 | 1.0 | [met](#growth) |\n\n## Calls\n", page)
-        self.assertIn("## Growth\n\nHow.\n\nTaken 2026-12-21 on 4 cores with `scripts/perf.sh growth`, 2.0 minutes.\n\n## Anomaly", page)
+        page = updated(PAGE, section("growth", "Growth", Row("exponent", "≤ 1.1", "1.0", True)), "2026-12-21", "4 cores", "0.4.0")
+        self.assertIn("| status | 0.8 | ≤ 1: met |\n\n## Growth\n", page)
+        self.assertIn("| exponent | 1.0 | ≤ 1.1: met |\n\n## Anomaly", page)
+
+    def test_real_page_has_each_headline(self) -> None:
+        for _, _, label in report.HEADLINES:
+            self.assertEqual(report.PAGE.read_text().count(f"\n| [{label}]"), 1, label)
 
 
 if __name__ == "__main__":

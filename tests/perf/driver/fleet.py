@@ -134,13 +134,13 @@ def measure(quick: bool) -> Section:
         tls = fleet.steady("mtls", certificates.make(folder))
         full = fleet.filled()
         bases = base(folder, quick)
-    section.row(f"CPU of a core, {ALL} members", "≤ 15 %", f"{plain['cpu']:.1f} % {plain['spread'].text(3)}", plain["cpu"] <= 15)
+    section.row(f"CPU of a core, {ALL} members", "≤ 15 %", f"{plain['cpu']:.1f} % (median {plain['spread'].text(3)})", plain["cpu"] <= 15)
     enough = full["rows"] >= 355
     section.row(f"RSS, {ALL} members, {full['rows']:.0f} rows each", "≤ 250 MB", f"{full['rss']:.0f} MB",
                 enough and full["rss"] <= 250)
     with_tls = full["rss"] + tls["rss"] - plain["rss"]
-    section.row("the same under mTLS", "CPU reported; ≤ 300 MB", f"{tls['cpu']:.1f} % {tls['spread'].text(3)}, {with_tls:.0f} MB",
-                with_tls <= 300)
+    section.row("the same under mTLS", "≤ 1.3 times the CPU; ≤ 300 MB", f"{tls['cpu']:.1f} % (median {tls['spread'].text(3)}), {with_tls:.0f} MB",
+                tls["cpu"] <= 1.3 * plain["cpu"] and with_tls <= 300)
     section.row("RSS, one real cluster of three", "≤ 20 MB", Spread(bases).text(3, "MB"), max(bases) <= 20)
     p99 = quantile(plain["latencies"], 0.99) * 1000
     section.row(f"status API at 1 000/s while {ALL} members are watched, p99", "≤ 5 ms",

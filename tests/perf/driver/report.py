@@ -14,6 +14,19 @@ KEPT = ROOT / "build" / "perf"
 PAGE = ROOT / "docs" / "development" / "performance.md"
 # Its figures need data that is not in the repository.
 LAST_SECTION = "Anomaly detection"
+# The rows that open the page instead of appearing in their section: the section's name, the start of Row.what, and the label.
+HEADLINES = [
+    ("detection", "member killed → API", "A killed member appears in the API"),
+    ("detection", "member hung", "A hung member appears on the console"),
+    ("alerting", "member killed → request at a webhook: built-in", "A killed member is reported to a webhook, with `for: 0s`"),
+    ("control", "warnings and pages", "False warnings and pages under load"),
+    ("fleet", "RSS, one real cluster", "Memory for one cluster"),
+    ("fleet", "RSS, 1000 members", "Memory for 1,000 members"),
+    ("fleet", "CPU of a core", "Share of a core for 1,000 members"),
+    ("fleet", "the same under mTLS", "1,000 members with mutual TLS"),
+    ("cost_to_etcd", "cost of a scrape to etcd 3.5", "etcd 3.5's CPU per scrape, relative to a scrape by Prometheus"),
+    ("check_perf", "`check perf` xl, CPU of a write ÷ etcdctl, etcd 3.5", "The benchmark's CPU per write, relative to `etcdctl check perf`"),
+]
 
 
 @dataclass
@@ -74,17 +87,8 @@ def machine() -> str:
     return f"{os.cpu_count()} virtual cores of {processor()}"
 
 
-INTRODUCTION = """# Performance
-
-Written by `make perf` (`scripts/perf.sh`) from its own runs, in which load generators, servers and monitor share one machine. `scripts/perf.sh fleet` takes one number and keeps the others; `tests/perf/run.py --help` lists them.
-
-**How to read it.** A virtual machine with neighbours needs twice the time for the same work a minute later, so absolute times say little.
-Whole processes are therefore compared in turn, round by round, and each ratio is taken within one round; a cell is
-`median [lowest–highest]` of the rounds. The CPU of a client is what `wait4` reports for the whole process, or the process's scheduler clock over
-a period; that of a server is the same clock of its processes, divided by the requests that they served. Latencies of closed-loop clients
-exclude the time for which a slower client would have waited.
-
-"""
+def project_version() -> str:
+    return re.findall(r"project\(etcd-monitor VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[0]
 
 
 def anchor(title: str) -> str:
@@ -92,9 +96,16 @@ def anchor(title: str) -> str:
     return re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-")
 
 
-def section_text(section: Section, date: str, where: str) -> str:
+def headline_of(section: Section, row: Row) -> Optional[str]:
+    return next((label for name, start, label in HEADLINES if name == section.name and row.what.startswith(start)), None)
+
+
+def section_text(section: Section, date: str, where: str, version: str) -> str:
     lines = [f"## {section.title}", "", section.method, "",
-             f"Taken {date} on {where} with `scripts/perf.sh {section.name}`, {section.seconds / 60:.1f} minutes."]
+             f"Version {version}, measured {date} on {where} with `scripts/perf.sh {section.name}`, {section.seconds / 60:.1f} minutes."]
+    goals = [[row.what, row.measured, f"{row.goal}: {verdict(row.met)}"] for row in section.rows if not headline_of(section, row)]
+    if goals:
+        lines += [""] + markdown_table(["what", "measured", "goal"], goals)
     for table in section.tables:
         lines += ["", f"{table.title}:", ""] + markdown_table(table.head, table.rows)
     if section.notes:
@@ -102,23 +113,20 @@ def section_text(section: Section, date: str, where: str) -> str:
     return "\n".join(lines) + "\n"
 
 
-def updated(page: str, section: Section, date: str, where: str) -> str:
-    """The page with new results of one section. The rows of the first table link to their section."""
+def updated(page: str, section: Section, date: str, where: str, version: str) -> str:
+    """The page with new results of one section."""
     summary, *texts = re.split(r"^(?=## )", page, flags=re.MULTILINE)
     known = {text.partition("\n")[0].removeprefix("## "): text for text in texts}
     last = known.pop(LAST_SECTION)
-    known[section.title] = section_text(section, date, where) + "\n"
-    rows = {anchor(title): [] for title in known}
-    for line in summary.splitlines():
-        link = re.search(r"\]\(#([^)]*)\) \|$", line)
-        if link and link[1] in rows and link[1] != anchor(section.title):
-            rows[link[1]].append(line)
-    own = [[row.what, row.goal, row.measured, f"[{verdict(row.met)}](#{anchor(section.title)})"] for row in section.rows]
-    rows[anchor(section.title)] = markdown_table([], own)[2:]
-    table = markdown_table(["what", "goal", "measured", ""], []) + [line for lines in rows.values() for line in lines]
-    return INTRODUCTION + "\n".join(table) + "\n\n" + "".join(known.values()) + last
+    known[section.title] = section_text(section, date, where, version) + "\n"
+    lines = summary.split("\n")
+    for row in section.rows:
+        if label := headline_of(section, row):
+            [at] = [index for index, line in enumerate(lines) if line.startswith(f"| [{label}]")]
+            lines[at] = f"| [{label}](#{anchor(section.title)}) | {row.measured} | {row.goal}: {verdict(row.met)} | {version} |"
+    return "\n".join(lines) + "".join(known.values()) + last
 
 
 def update_page(section: Section) -> None:
-    PAGE.write_text(updated(PAGE.read_text(), section, time.strftime("%Y-%m-%d", time.gmtime()), machine()))
+    PAGE.write_text(updated(PAGE.read_text(), section, time.strftime("%Y-%m-%d", time.gmtime()), machine(), project_version()))
     print(f"  wrote {PAGE.relative_to(ROOT)}", flush=True)

@@ -137,8 +137,7 @@ def measure(quick: bool) -> Section:
         ["Prometheus, all series", Spread(everything).text(3), f"{contest.series['all']:.0f}", f"{contest.memory['all']:.0f}"],
         ["Prometheus, same families", Spread(same).text(3), f"{contest.series['same']:.0f}", f"{contest.memory['same']:.0f}"]])
     section.notes = [
-        f"Of ours, taken off: {Spread(idle).text(2)} CPU seconds a second that this many members cost with everything but their "
-        "being there switched off.",
+        f"Subtracted from the monitor's CPU: {Spread(idle).text(2)} cores, which it uses for these members without scraping them.",
         f"Other processes kept {Spread(contest.others).text(2)} cores busy during the windows."]
     return section
 
