@@ -160,10 +160,9 @@ class Derivation {
     const auto cancelled = increase(Family::kGrpcHandled, Group::kCancelled);
     const double failures = std::max(0.0, add(failed(), cancelled).value_or(0) - own.failed);
     const double ended = std::max(failures, *all - own.all);
-    if (*started == 0)
-      out_.values.set(kErrorRatio, 0);
-    else if (ended > 0)
-      out_.values.set(kErrorRatio, failures / ended);
+    // Without a new request, a failure may be an earlier one of the monitor: the ratio is unknown.
+    if (*started == 0 && failures == 0) out_.values.set(kErrorRatio, 0);
+    if (*started > 0 && ended > 0) out_.values.set(kErrorRatio, failures / ended);
   }
 
   void client_quantiles() {
