@@ -173,7 +173,7 @@ void accept_leader(const JudgeInput& input, std::span<const MemberMemory> member
     const bool settling = input.now - memory.since < input.two_election_timeouts();
     if (settling && !memory.history.empty() && memory.history.back().to == winner.id) {
       memory.history.back().term = winner.term;
-    } else if (!settling) {
+    } else if (!settling && memory.term != 0) {
       record(memory, {winner.id, winner.id, winner.term, at.wall, at.steady,
                       fmt::format("re-elected in term {}", winner.term), ends_outage});
       memory.since = input.now;
