@@ -144,9 +144,9 @@ Result<std::vector<std::string>> wanted_roles(const Job& job) {
 
 Task<Result<Secret>> ask_password(ctl::Terminal& terminal) {
   if (!terminal.is_interactive()) {
-    auto line = co_await terminal.read_line();
+    auto line = co_await terminal.read_secret();
     if (!line) co_return std::move(line).error();
-    co_return Secret(line->value_or(""));
+    co_return line->value_or(Secret());
   }
   auto first = co_await terminal.read_password("Password: ");
   if (!first) co_return first;

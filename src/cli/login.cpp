@@ -52,11 +52,9 @@ Error login_usage_error(std::string message) {
 
 Task<Result<Secret>> read_login_token(ctl::Terminal& terminal) {
   if (terminal.is_interactive()) co_return co_await terminal.read_password("Token: ");
-  auto line = co_await terminal.read_line();
+  auto line = co_await terminal.read_secret();
   if (!line) co_return std::move(line).error();
-  auto token = line->value_or("");
-  if (token.ends_with('\r')) token.pop_back();
-  co_return Secret(std::move(token));
+  co_return line->value_or(Secret());
 }
 
 // The answer of /auth/me.

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/printable_text.hpp"
+#include "config/secret_text.hpp"
 #include "net/tls_server.hpp"
 
 namespace etcdmon::cli {
@@ -81,7 +82,7 @@ MonitorAddress with_given_credentials(MonitorAddress monitor, const config::Pars
   };
   auto token = monitor.token.reveal();
   replace(token, "token", kTokenVariable);
-  monitor.token = Secret(std::move(token));
+  monitor.token = config::decode_secret(token);
   replace(monitor.tls.ca_file, "cacert", kAuthorityVariable);
   replace(monitor.tls.cert_file, "cert", {});
   replace(monitor.tls.key_file, "key", {});

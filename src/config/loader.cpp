@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "base/file_access.hpp"
-#include "config/encoding.hpp"
 #include "config/list.hpp"
 #include "config/lookalikes.hpp"
+#include "config/secret_text.hpp"
 #include "config/suggest.hpp"
 #include "config/yaml.hpp"
 
@@ -238,10 +238,7 @@ void Loader::store_secret_file(const Field& field, void* owner, const Node& valu
     return;
   }
   files_.push_back(*name);
-  text = decode_marked(*text);
-  // Editors and `echo` add a newline that is not part of the secret.
-  if (text->ends_with('\n')) text->pop_back();
-  if (text->ends_with('\r')) text->pop_back();
+  text = decode_secret(*text).reveal();
   if (text->empty()) {
     add_issue(path, value.line, fmt::format("the file {} is empty", *name));
     return;
@@ -268,7 +265,8 @@ void Loader::apply_environment(const Environment& environment) {
                 fmt::format("sets the same option as {}; use only one of them", other->second));
       continue;
     }
-    apply_binding(binding, it->second, false);
+    const bool is_secret = binding.field().secret && !binding.reads_file;
+    apply_binding(binding, is_secret ? decode_secret(it->second).reveal() : it->second, false);
   }
   for (const auto& [name, value] : environment) {
     if (!name.starts_with(kEnvironmentPrefix) || std::ranges::find(known, name) != known.end())

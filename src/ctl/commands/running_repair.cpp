@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/printable_text.hpp"
+#include "config/secret_text.hpp"
 #include "etcd/defragmentation.hpp"
 #include "net/http_client.hpp"
 
@@ -44,8 +45,9 @@ net::HttpRequest request_to(std::string server) {
                            .url = Secret(server + "/api/v1/repairs"),
                            .tls = {.ca_file = environment_value("ETCD_MONITOR_SERVER_CACERT")},
                            .max_response_body = 16U << 20U};
-  if (const auto token = environment_value("ETCD_MONITOR_TOKEN"); !token.empty())
-    request.headers.emplace_back("Authorization", Secret("Bearer " + token));
+  if (const auto token = config::decode_secret(environment_value("ETCD_MONITOR_TOKEN"));
+      !token.empty())
+    request.headers.emplace_back("Authorization", Secret("Bearer " + token.reveal()));
   return request;
 }
 

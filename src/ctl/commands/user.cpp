@@ -17,9 +17,9 @@ namespace {
 // Asks for the password twice, or reads the first line of standard input.
 Task<Parsed<Secret>> new_password(CommandContext& context, std::string user, bool interactive) {
   if (!interactive) {
-    auto line = co_await context.terminal().read_line();
+    auto line = co_await context.terminal().read_secret();
     if (!line) co_return misuse(line.error().message);
-    co_return Secret(line->value_or(""));
+    co_return line->value_or(Secret());
   }
   auto first = co_await context.terminal().read_password(fmt::format("Password of {}: ", user));
   if (!first) co_return misuse(fmt::format("failed to ask password: {}", first.error().message));

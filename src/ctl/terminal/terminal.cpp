@@ -13,6 +13,8 @@
 #include <termios.h>
 
 #include "base/units.hpp"
+#include "config/encoding.hpp"
+#include "config/secret_text.hpp"
 
 namespace etcdmon::ctl {
 
@@ -95,6 +97,30 @@ struct Terminal::Input {
     return std::exchange(buffer, {});
   }
 
+  // In UTF-16 and UTF-32, a newline byte can be part of any character.
+  Result<void> convert_wide_text() {
+    while (buffer.size() < 2 && buffer != "\n" && fill()) {
+    }
+    const auto start = buffer.substr(0, 2);
+    if (start != "\xFF\xFE" && start != "\xFE\xFF" && start.find('\0') == std::string::npos)
+      return {};
+    ETCDMON_TRY(const auto bytes, rest(kMaxInput));
+    buffer = config::decode_text(bytes);
+    return {};
+  }
+
+  Result<std::optional<Secret>> secret() {
+    if (isatty(STDIN_FILENO) == 0) {
+      if (auto converted = convert_wide_text(); !converted) return std::move(converted).error();
+    }
+    ETCDMON_TRY(const auto text, line());
+    if (!text) return std::optional<Secret>();
+    if (text->find('\0') == std::string::npos) return std::optional(config::decode_secret(*text));
+    return Error{ErrorCode::kInvalidArgument,
+                 "the password or token on standard input is not text; save it as UTF-8",
+                 Cause::kLocal};
+  }
+
   static Error read_error() {
     return Error{ErrorCode::kInternal,
                  fmt::format("reading standard input: {}", std::strerror(errno)), Cause::kLocal};
@@ -128,6 +154,12 @@ Task<Result<std::string>> Terminal::read_rest(std::size_t limit) {
   return pool_->run(std::move(job));
 }
 
+Task<Result<std::optional<Secret>>> Terminal::read_secret() {
+  if (!pool_) pool_.emplace(async::BlockingPool::Options{.name = "input", .threads = 1});
+  auto job = [input = input_] { return input->secret(); };
+  return pool_->run(std::move(job));
+}
+
 Task<Result<Secret>> Terminal::read_password(std::string prompt) {
   if (read_size == 1) {
     co_return Error{
@@ -137,12 +169,12 @@ Task<Result<Secret>> Terminal::read_password(std::string prompt) {
   }
   fmt::print(stderr, "{}", prompt);
   const EchoOff echo_off;
-  auto line = co_await read_line();
+  auto line = co_await read_secret();
   if (!line) co_return std::move(line).error();
   if (!*line) {
     co_return Error{ErrorCode::kInvalidArgument, "no password was given", Cause::kLocal};
   }
-  co_return Secret(**std::move(line));
+  co_return **std::move(line);
 }
 
 Task<bool> Terminal::ask_yes_no(std::string question) {

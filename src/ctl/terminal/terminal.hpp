@@ -41,7 +41,10 @@ class Terminal {
   /// The rest of the input, unchanged. Errors: also kResourceExhausted: it has more than `limit`
   /// bytes.
   Task<Result<std::string>> read_rest(std::size_t limit = kMaxInput);
-  /// Prompts on standard error and does not echo the input.
+  /// The next line as a password or token: see config::decode_secret(). Errors: those of
+  /// read_line(), and kInvalidArgument: it is not text.
+  Task<Result<std::optional<Secret>>> read_secret();
+  /// The same with a prompt on standard error, and without echo.
   Task<Result<Secret>> read_password(std::string prompt);
   /// Asks a question on standard error; true for "y" or "yes".
   Task<bool> ask_yes_no(std::string question);
