@@ -18,8 +18,14 @@ constexpr app::Milliseconds kInspectionTimeout{5'000};
 
 bool is_complete(const model::ClusterView& view) {
   if (!view.assessment.healthy || !view.observation.last_health_check) return false;
-  return std::ranges::all_of(view.members, [](const model::MemberView& member) {
-    return member.scrapes >= 2 || member.scrape_failures > 0;
+  // One slow response must not make the benchmark refuse the cluster.
+  const bool timed_out =
+      std::ranges::any_of(view.observation.members, [](const model::MemberFacts& member) {
+        return member.scrape && member.scrape->error &&
+               member.scrape->error->cause == Cause::kTimeout;
+      });
+  return std::ranges::all_of(view.members, [timed_out](const model::MemberView& member) {
+    return member.scrapes >= 2 || member.scrape_failures >= (timed_out ? 4U : 1U);
   });
 }
 

@@ -89,11 +89,17 @@ double expected_growth(const RunSpec& spec) {
   return versions * (key + value + kVersionOverhead);
 }
 
+Objection without_metrics(std::string_view unknown) {
+  return {fmt::format(
+      "{} is unknown, because the members' /metrics could not be read: set --metrics-url",
+      unknown)};
+}
+
 void check_quota(const model::ClusterView& view, const RunSpec& spec, PreflightResult& result) {
   const auto size = view.metrics.db_size;
   const auto quota = view.metrics.db_quota;
   if (!size || !quota || *quota == 0) {
-    result.unknowns.emplace_back("the quota is not known: the members' /metrics could not be read");
+    result.objections.push_back(without_metrics("the quota"));
     return;
   }
   const auto used = static_cast<double>(*size);
@@ -114,9 +120,11 @@ void check_traffic(const model::ClusterView& view, const SafetyOptions& safety,
                    PreflightResult& result) {
   if (safety.test_cluster) return;
   const auto rate = view.metrics.request_rate;
-  if (!rate) {
-    result.unknowns.emplace_back(
-        "the cluster's other traffic is not known: the members' /metrics could not be read");
+  const auto is_unread = [](const model::MemberView& member) { return member.scrapes == 0; };
+  if (!rate && std::ranges::any_of(view.members, is_unread)) {
+    result.objections.push_back(without_metrics("the cluster's other traffic"));
+  } else if (!rate) {
+    result.unknowns.emplace_back("the cluster's other traffic could not be measured");
   } else if (*rate > safety.busy_above) {
     result.objections.push_back(
         {fmt::format("the cluster is serving {:.0f} other requests per second (--busy-above={:g})",

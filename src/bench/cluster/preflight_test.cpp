@@ -79,6 +79,14 @@ TEST(Preflight, ObjectionsAndWhetherTheyCanBeForced) {
          spec.search.emplace();
        },
        "the run would write about", true},
+      {"unknown quota", [](auto& view, auto&, auto&) { view.metrics.db_quota.reset(); },
+       "the quota is unknown", true},
+      {"no metrics, but a quota",
+       [](auto& view, auto&, auto&) {
+         view.members.emplace_back();
+         view.metrics.request_rate.reset();
+       },
+       "other traffic is unknown", true},
       {"busy", [](auto& view, auto&, auto&) { view.metrics.request_rate = 501; },
        "is serving 501 other requests per second", true},
       {"above a lower limit of traffic", [](auto&, auto& safety, auto&) { safety.busy_above = 10; },
@@ -111,13 +119,13 @@ TEST(Preflight, ATestClusterMayBeBusy) {
   EXPECT_THAT(check_cluster(view, {.test_cluster = true}, small_run()).objections, IsEmpty());
 }
 
-TEST(Preflight, MissingMetricsAreNoObjection) {
+TEST(Preflight, WarnsIfReadableMetricsGiveNoRate) {
   auto view = idle_cluster();
   view.metrics.request_rate.reset();
-  view.metrics.db_quota.reset();
+  view.members.emplace_back().scrapes = 1;
   const auto result = check_cluster(view, {}, small_run());
   EXPECT_THAT(result.objections, IsEmpty());
-  EXPECT_EQ(result.unknowns.size(), 2U);
+  EXPECT_EQ(result.unknowns.size(), 1U);
 }
 
 }  // namespace
