@@ -95,10 +95,14 @@ Console::Console(Options options, Logger logger)
 
 Console::Line Console::line_of(std::string_view word, const model::NotifiedAlert& alert,
                                WallTime at) {
+  // The summary of a user's rule begins with "Resolved after 40 s".
+  std::string_view summary = alert.summary;
+  if (alert.resolved && summary.starts_with("Resolved after "))
+    summary.remove_prefix(summary.find(' ') + 1);
   return {.at = at,
           .severity = alert.severity,
           .cluster = alert.cluster,
-          .text = fmt::format("{} {}", word, alert.summary),
+          .text = fmt::format("{} {}", word, summary),
           .advice = alert.resolved ? "" : alert.next.text,
           .rule = alert.rule,
           .runbook = alert.resolved ? "" : alert::runbook_reference(alert.runbook),

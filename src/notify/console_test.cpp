@@ -172,6 +172,14 @@ TEST(Console, ReportsADeadMemberOnce) {
   EXPECT_EQ(std::ranges::count(end, '\n'), 1);
 }
 
+TEST(Console, SaysResolvedOnce) {
+  Terminal terminal;
+  terminal.step({transition(What::kFiring, "RuleOfAUser", "infra1")});
+  auto end = transition(What::kResolved, "RuleOfAUser", "infra1");
+  end.alert.summary = "Resolved after 40 s: shop has few keys";
+  EXPECT_THAT(terminal.step({end}), HasSubstr("RESOLVED after 40 s: shop has few keys"));
+}
+
 TEST(Console, PrintsEachNewFact) {
   Terminal terminal;
   for (const auto& event : {transition(What::kFiring, "MemberUnreachable", "infra1"),
