@@ -46,6 +46,13 @@ config::FlagSpec config_output_flag() {
 int check_settings(const app::Loaded& loaded) {
   auto warnings = loaded.warnings;
   std::ranges::move(disabled_channel_warnings(loaded.settings), std::back_inserter(warnings));
+  const auto& teams = loaded.settings.alerts.teams;
+  if (teams.enabled &&
+      teams.webhook_url.reveal().find(".webhook.office.com/") != std::string::npos) {
+    warnings.emplace_back(
+        "alerts.teams.webhook_url is a retired Office 365 connector, which may accept messages "
+        "without delivering them: use the URL of a Teams workflow");
+  }
   auto errors = start_errors(loaded.settings, warnings);
   std::ranges::move(service_errors(loaded.settings), std::back_inserter(errors));
   std::ranges::move(backup_errors(loaded.settings), std::back_inserter(errors));

@@ -126,9 +126,8 @@ Json card_body(const model::Notification& notification, std::string_view externa
 const config::Schema& TeamsOptions::schema() {
   static const auto kSchema = channel_schema<TeamsOptions>(
       "Send alerts to Microsoft Teams.",
-      {webhook_url_field<TeamsOptions>(
-          "URL of the workflow \"Post to a channel when a webhook request is received\".",
-          "TEAMS_WEBHOOK_URL")});
+      {webhook_url_field<TeamsOptions>("URL of the workflow \"Send webhook alerts to a channel\".",
+                                       "TEAMS_WEBHOOK_URL")});
   return kSchema;
 }
 
