@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/ascii_case.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/monitor_client.hpp"
 #include "cli/start_up.hpp"
@@ -24,6 +25,11 @@ struct ReportFileType {
 };
 constexpr std::array<ReportFileType, 4> kReportFileTypes{
     {{".html", "html"}, {".htm", "html"}, {".json", "json"}, {".md", "markdown"}}};
+// Other names are accepted, because scripts use ones like report.2026-11 and tmp.Xa3f.
+constexpr auto kUnsupportedReportExtensions = std::to_array<std::string_view>(
+    {".pdf", ".ps",   ".doc", ".docx", ".odt",  ".rtf", ".epub", ".xls", ".xlsx",
+     ".ods", ".csv",  ".tsv", ".ppt",  ".pptx", ".xml", ".yaml", ".yml", ".png",
+     ".jpg", ".jpeg", ".svg", ".zip",  ".tar",  ".tgz", ".gz"});
 
 const Usage& report_usage() {
   static const Usage kUsage{
@@ -58,16 +64,28 @@ std::vector<config::FlagSpec> report_flags() {
   return flags;
 }
 
+std::string report_file_name(const config::ParsedFlags& flags) {
+  const auto* const file = flags.last("output");
+  return file == nullptr ? std::string() : to_lower(*file);
+}
+
 std::string report_format(const config::ParsedFlags& flags) {
   if (const auto* const given = flags.last("w")) return *given;
-  const auto* const file = flags.last("output");
+  const auto file = report_file_name(flags);
   for (const auto& [ending, format] : kReportFileTypes) {
-    if (file != nullptr && file->ends_with(ending)) return std::string(format);
+    if (file.ends_with(ending)) return std::string(format);
   }
   return "markdown";
 }
 
 std::vector<config::Issue> check_report_flags(const config::ParsedFlags& flags) {
+  const auto file = report_file_name(flags);
+  for (const auto extension : kUnsupportedReportExtensions) {
+    if (!file.ends_with(extension)) continue;
+    return {{{"--output", 0},
+             {},
+             fmt::format("cannot write a {} file; use .html, .md or .json", extension)}};
+  }
   const auto format = report_format(flags);
   if (std::ranges::find(kReportFileTypes, format, &ReportFileType::format) !=
       kReportFileTypes.end())
