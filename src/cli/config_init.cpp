@@ -11,6 +11,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/shell_word.hpp"
 #include "cli/check.hpp"
@@ -18,6 +19,7 @@
 #include "cli/detail/output_flag.hpp"
 #include "cli/start_up.hpp"
 #include "config/describe.hpp"
+#include "config/secret_text.hpp"
 
 namespace etcdmon::cli {
 
@@ -54,7 +56,9 @@ const Usage& config_init_usage() {
       .about =
           "Tests the connection to etcd, then writes the connection and channel settings to "
           "./config.yaml, or to --config. The file\nis readable only by its owner. Channel flags "
-          "also accept @FILE, which keeps the secret in that file.\n\nExit code 0: written; 1: the "
+          "also accept @FILE, which keeps the secret in that file.\n\nUnless other endpoints are "
+          "given, it also uses the endpoints, TLS files and login in ETCDCTL_* variables.\n\nExit "
+          "code 0: written; 1: the "
           "test failed, or the "
           "file cannot be written; 2: invalid flags.",
       .examples =
@@ -81,6 +85,54 @@ std::string flag_else_variable(const config::ParsedFlags& flags, const char* fla
   if (const auto* const value = flags.last(flag)) return *value;
   const auto found = environment.find(variable);
   return found == environment.end() ? std::string() : found->second;
+}
+
+struct EtcdctlSetting {
+  const char* flag;
+  const char* variable;    ///< without ETCDCTL_ or ETCD_MONITOR_
+  std::string_view group;  ///< the settings of a group must come from the same source
+};
+
+constexpr auto kEtcdctlSettings = std::to_array<EtcdctlSetting>({
+    {"endpoints", "ENDPOINTS", "cluster"},
+    {"discovery-srv", "DISCOVERY_SRV", "cluster"},
+    {"discovery-srv-name", "DISCOVERY_SRV_NAME", "service"},
+    {"cacert", "CACERT", "trust"},
+    {"insecure-skip-tls-verify", "INSECURE_SKIP_TLS_VERIFY", "trust"},
+    {"cert", "CERT", "certificate"},
+    {"key", "KEY", "certificate"},
+    {"user", "USER", "login"},
+    {"password", "PASSWORD", "login"},
+});
+
+// Flags for the ETCDCTL_* variables that the monitor's own flags and variables do not override.
+std::vector<std::string> import_etcdctl_variables(const config::ParsedFlags& flags,
+                                                  const config::Environment& environment) {
+  const auto own = [&](const char* flag, const char* variable) {
+    return flag_else_variable(flags, flag, environment,
+                              fmt::format("ETCD_MONITOR_{}", variable).c_str());
+  };
+  const bool has_password_file = !own("password-file", "PASSWORD_FILE").empty();
+  const auto is_overridden = [&](std::string_view group) {
+    return std::ranges::any_of(kEtcdctlSettings, [&](const EtcdctlSetting& each) {
+      return each.group == group && !own(each.flag, each.variable).empty();
+    });
+  };
+  // The credentials of one cluster must not be sent to another.
+  if (flags.is_on("help") || is_overridden("cluster")) return {};
+  std::vector<std::string> words;
+  std::vector<std::string> names;
+  for (const auto& [flag, variable, group] : kEtcdctlSettings) {
+    const auto found = environment.find(fmt::format("ETCDCTL_{}", variable));
+    if (found == environment.end() || found->second.empty() || is_overridden(group) ||
+        (group == "login" && has_password_file))
+      continue;
+    words.push_back(fmt::format("--{}={}", flag, found->second));
+    names.push_back(found->first);
+  }
+  if (!names.empty())
+    fmt::print(stderr, "etcd-monitor config init: using {}\n", fmt::join(names, ", "));
+  return words;
 }
 
 // The monitor may be started in another directory.
@@ -110,7 +162,7 @@ config::Node initial_cluster_section(const StartUp& start) {
   const auto in_file = file.empty() ? Result<std::string>("") : config::read_file(file);
   // A password flag overrides the variable, and a pipe cannot be read again.
   const bool keeps_file =
-      !cluster.password.empty() && in_file && in_file->starts_with(cluster.password.reveal());
+      !cluster.password.empty() && in_file && config::decode_secret(*in_file) == cluster.password;
   if (keeps_file) cluster.password = {};
   app::ClusterSettings defaults;
   defaults.name.clear();
@@ -204,11 +256,13 @@ void print_steps_after_init(const std::string& path, const config::Node& channel
 int run_config_init(const std::vector<std::string>& arguments) {
   auto known = config_init_flags();
   std::ranges::move(app::settings_flags(), std::back_inserter(known));
-  auto path = flag_else_variable(config::parse_flags(known, arguments), "config",
-                                 config::process_environment(), "ETCD_MONITOR_CONFIG");
+  const auto given = config::parse_flags(known, arguments);
+  const auto environment = config::process_environment();
+  auto path = flag_else_variable(given, "config", environment, "ETCD_MONITOR_CONFIG");
   if (path.empty()) path = app::kDefaultConfigFile;
-  // The file is written, not read.
   auto words = arguments;
+  std::ranges::move(import_etcdctl_variables(given, environment), std::back_inserter(words));
+  // The file is written, not read.
   words.emplace_back("--config=/dev/null");
   const auto [start, exit] =
       start_up(words, config_init_usage(), config_init_flags(), true, &check_output_flag);

@@ -117,6 +117,13 @@ TABLE: Dict[str, Row] = {
 }
 
 
+def saved_forms(secret: str) -> List[str]:
+    """The bytes that editors and shells write, as text for run_line()."""
+    forms = [secret.encode(), *(f"\ufeff{secret}\r\n".encode(encoding) for encoding in ("utf-8", "utf-16le", "utf-16be"))]
+    forms += [f"{secret}\n".encode("utf-16le")] if secret.isascii() else []
+    return [form.decode(errors="surrogateescape") for form in forms]
+
+
 def row_of(path: str) -> Row:
     return TABLE.get(path) or TABLE[path.split()[0] + " *"]
 
@@ -155,8 +162,8 @@ class Case(unittest.TestCase):
         return {"PATH": os.environ["PATH"], "HOME": str(self.folder), "ETCD_MONITOR_CONFIG": str(self.config), **more}
 
     def run_line(self, line: str, stdin: str = "", **variables: str) -> subprocess.CompletedProcess:
-        return subprocess.run([MONITOR, *shlex.split(line)], input=stdin, capture_output=True, text=True, timeout=60,
-                              cwd=self.folder, env=self.environment(**variables))
+        return subprocess.run([MONITOR, *shlex.split(line)], input=stdin, capture_output=True, timeout=60,
+                              encoding="utf-8", errors="surrogateescape", cwd=self.folder, env=self.environment(**variables))
 
     def output(self, line: str, code: int = 0, **options: str) -> str:
         done = self.run_line(line, **options)
@@ -248,6 +255,7 @@ class Case(unittest.TestCase):
                 ("incident list --limit=0", 2, "--limit: "), ("history events --from=soon", 2, "--from: "),
                 ("report --from=1h --to=2h", 2, "--from: must be before --to"), ("silence add a=b --for=long", 2, "--for: "),
                 ("repair approve 5f3b", 1, "`etcd-monitor repair list`"), ("incident show ffffff", 1, "no incident"),
+                ("report --output=week.pdf", 2, "--output: cannot write a .pdf file"), ("report -o html --output=A.DOCX", 2, ".docx"),
                 ("status now", 2, "unexpected argument"), ("status --server=a --endpoints=b", 2, "either")]:
             with self.subTest(line):
                 self.assertIn(message, error := self.error(line, code))
@@ -294,6 +302,40 @@ class Case(unittest.TestCase):
         self.assertEqual(self.output(f"ctl --endpoints={self.urls['prod']} get k"), "k\nv\n")
         self.assertIn(self.urls["full"], self.output("ctl --cluster-name=full endpoint status --cluster"))
 
+    def test_config_init_uses_the_variables_of_etcdctl(self):
+        prod, full = self.urls["prod"], self.urls["full"]
+        for flags, present, absent in (("", [prod, "ann", "exported"], []), (f"--endpoints={full}", [full], [prod, "exported"]),
+                                       ("--user=bob:typed", [prod, "bob", "typed"], ["exported"])):
+            self.output(f"config init --config=new.yaml --force {flags}", ETCDCTL_ENDPOINTS=prod, ETCDCTL_USER="ann:exported")
+            text = (self.folder / "new.yaml").read_text()
+            self.assertEqual([word for word in present + absent if word in text], present, flags)
+
+    def test_config_check_warns_about_a_retired_teams_connector(self):
+        for host, warns in (("example.webhook.office.com", True), ("workflow.example.com", False)):
+            config, _ = self.write_config("teams", alerts={"teams": {"enabled": True, "webhook_url": f"https://{host}/hook"}})
+            self.assertEqual("retired" in self.output(f"config check --config={config}"), warns)
+
+    def test_a_password_is_the_same_in_every_encoding_and_source(self):
+        password = " long password \u4e0a "  # in UTF-16, this character contains a newline byte
+        (self.folder / "auth").mkdir()
+        with etcds.Cluster(etcds.versions()[-1], self.folder / "auth", members=1, flags=["--bcrypt-cost=4"]) as cluster:
+            ctl, root = f"ctl --endpoints={cluster.urls}", f"--user='root:{password}'"
+            for line in (f"user add 'root:{password}'", "user grant-role root root", "auth enable"):
+                self.output(f"{ctl} {line}")
+            init = f"config init --config=auth.yaml --force --endpoints={cluster.urls} --user=root"
+            for form in saved_forms(password):
+                self.output(f"{ctl} {root} user passwd root --interactive=false", stdin=form)
+                self.output(f"{ctl} --user=root user list", stdin=form)
+                (self.folder / "password").write_bytes(form.encode(errors="surrogateescape"))
+                self.output(f"{init} --password-file=password")
+                self.assertIn("password_file", (self.folder / "auth.yaml").read_text())
+                self.output("ctl --config=auth.yaml user list")
+            self.output(init, ETCD_MONITOR_PASSWORD=f"\ufeff{password}\r")
+            self.output("ctl --config=auth.yaml user list")
+        for form in saved_forms("eleven long"):
+            self.assertIn("12 to 1024", self.error("user hash", stdin=form), "only the password counts")
+        self.assertIn("is not text", self.error("user hash", stdin="a long enough\0password"))
+
     def test_colours_need_a_terminal(self):
         for line in ("status", "alerts list", "check --cluster=full"):
             for variables, has_colours in (({}, True), ({"NO_COLOR": "1"}, False)):
@@ -334,7 +376,9 @@ class Case(unittest.TestCase):
             self.assertIn("requires a token", self.error(login, **laptop))
             self.assertIn("token", self.error(login, 1, stdin="etcdmon_wrong\n", **laptop))
             self.assertFalse(saved.exists())
-            self.assertIn("as laptop (viewer)", self.output(login, stdin=token + "\n", **laptop))
+            for form in saved_forms(token):
+                self.assertIn("as laptop (viewer)", self.output(login, stdin=form, **laptop))
+            self.output(login, ETCD_MONITOR_TOKEN=f"\ufeff{token}\r", **laptop)
             self.assertEqual(saved.stat().st_mode & 0o777, 0o600)
             self.assertIn(f"Monitor: https://127.0.0.1:{port}", self.output("status --cluster=prod", **laptop))
             self.assertIn("Monitor: http://", self.output("status --cluster=prod"), "the configuration comes first")
