@@ -38,7 +38,8 @@ constexpr Containers kContainers{
         [](const Member& member) {
           return std::vector{
               fmt::format("docker rm -f {} >/dev/null 2>&1 || true", helper_of(member)),
-              fmt::format("docker run -d --name {} --volumes-from \"$({})\" busybox sleep 86400",
+              fmt::format("docker run -d --name {} --volumes-from \"$({})\" "
+                          "\"${{BUSYBOX_IMAGE:-busybox}}\" sleep 86400",
                           helper_of(member), compose("ps -a -q", {&member, 1}))};
         },
     .in_helper = [](const Member& member) { return "docker exec -i " + helper_of(member); },

@@ -100,7 +100,7 @@ std::vector<std::string> start_copy(const Member& member) {
       fmt::format(R"(printf '{{"securityContext": %s}}' "${{context:-null}}" | )"
                   "{} --copy-to={} --same-node --profile=baseline "
                   "${{context:+--custom=/dev/stdin}} --share-processes=false "
-                  "--container={} --image=busybox -- sleep 86400",
+                  "--container={} --image=\"${{BUSYBOX_IMAGE:-busybox}}\" -- sleep 86400",
                   kubectl("debug", member), shell_word(pod_of(member).name + "-restore"),
                   field("name")),
       kubectl("wait --for=condition=Ready --timeout=5m pod", member, "-restore")};

@@ -168,7 +168,8 @@ const std::vector<StepCase> kSteps = {
     {"QuorumLost", "", majority_is_down,
      "Start s2 and s3, and do not restart anything else. Do not delete any data, and do not add or "
      "remove members.\n"
-     "10.0.0.2 and 10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
+     "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd; sleep 2; journalctl -u etcd -n 20 "
+     "--no-pager\n"
      "(s2 and s3 only)"},
     {"QuorumLost", "",
      [](AdvisedCluster& cluster) {
@@ -177,7 +178,8 @@ const std::vector<StepCase> kSteps = {
      },
      "Restart s2 and s3, which are hanging. Do not restart anything else. Do not delete any data, "
      "and do not add or remove members.\n"
-     "10.0.0.2 and 10.0.0.3$ systemctl restart etcd; journalctl -u etcd -n 20 --no-pager\n"
+     "10.0.0.2 and 10.0.0.3$ systemctl restart --no-block etcd; sleep 2; journalctl -u etcd -n 20 "
+     "--no-pager\n"
      "(s2 and s3 only)"},
     {"QuorumLost", "",
      [](AdvisedCluster& cluster) {
@@ -186,7 +188,8 @@ const std::vector<StepCase> kSteps = {
      "Start s2 and s3, and do not restart anything else. If etcd is running there but not "
      "responding, check its log for the cause, then restart it. Do not delete any data, and do not "
      "add or remove members.\n"
-     "10.0.0.2 and 10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
+     "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd; sleep 2; journalctl -u etcd -n 20 "
+     "--no-pager\n"
      "(s2 and s3 only)"},
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) { cluster.down("s3", Cause::kTimeout); },
@@ -519,6 +522,7 @@ TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
       {"talos", "", "MemberUnreachable", "", "talosctl -n 10.0.0.3 service etcd"},
       {"talos", "", "FsyncSlow", "", "talosctl -n 10.0.0.3 logs etcd"},
       {"kubeadm", "exec ", "AlarmNospace", "10.0.0.1", "/proc/$(pgrep -o -x etcd)/root/usr/local/"},
+      {"k3s", "", "MemberHung", "10.0.0.3", "ps -o pid,stat,wchan:20,etime,cmd -C k3s-server;"},
       {"k3s", "exec ", "AlarmNospace", "", "exec etcd-monitor ctl --endpoints="},
       {"k3s", "exec ", "NotAuthorised", "", "exec etcd-monitor check permissions --cluster=shop"},
       {"k3s", "exec ", "MetricsUnavailable", "", "exec etcd-monitor check --cluster=shop"},

@@ -5,6 +5,7 @@
 
 #include "alert/advice/steps.hpp"
 #include "alert/rule.hpp"
+#include "distribution/process_name.hpp"
 
 namespace etcdmon::alert {
 
@@ -15,9 +16,9 @@ namespace {
 // The second line counts how often the limit of a container or a service has stopped etcd.
 constexpr std::string_view kCpuCommand =
     "top -b -n 1 | head -n 15; grep -s throttled "
-    "/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/$(pgrep -xo etcd)/cgroup)/cpu.stat";
+    "/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/$(pgrep -xo {})/cgroup)/cpu.stat";
 constexpr std::string_view kStalledDiskCommand =
-    "ps -Lo stat,wchan:24,comm -C etcd | grep -v ^S; vmstat 1 3";
+    "ps -Lo stat,wchan:24,comm -C {} | grep -v ^S; vmstat 1 3";
 
 // What to look for, and the command that shows it.
 struct Inspection {
@@ -57,7 +58,7 @@ Inspection inspection_of(CauseKind kind, const AdviceFacts& facts, const Advised
         return {fmt::format("Check the volume of {}: a thread in state D is waiting for it. "
                             "Do not restart any other member.",
                             member.name),
-                std::string(kStalledDiskCommand)};
+                fmt::format(kStalledDiskCommand, distribution::process_name(*facts.run_by))};
       return {fmt::format("Check the disk of {}: stop or move other programs that use it.{}",
                           member.name,
                           member.leader ? " It is the leader, so it delays all writes." : ""),
@@ -66,7 +67,7 @@ Inspection inspection_of(CauseKind kind, const AdviceFacts& facts, const Advised
       return {fmt::format("Check whether other programs are using the CPU on {}, or a CPU limit is "
                           "throttling etcd.",
                           member.name),
-              std::string(kCpuCommand)};
+              fmt::format(kCpuCommand, distribution::process_name(*facts.run_by))};
     case CauseKind::kLargeReads:
       return {"Find the client that receives the most bytes, and make it paginate its reads.",
               list_clients(member)};

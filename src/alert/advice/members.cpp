@@ -6,6 +6,7 @@
 
 #include "alert/advice/steps.hpp"
 #include "alert/rule.hpp"
+#include "distribution/process_name.hpp"
 
 namespace etcdmon::alert {
 
@@ -244,7 +245,8 @@ Advice look_at_hung(const AdviceCase& about, const AdvisedMember& member) {
                           "that it is waiting for its disk. Do not restart any other member.",
                           member.name),
       .host = member.host,
-      .command = fmt::format("ps -o pid,stat,wchan:20,etime,cmd -C etcd; df -h {}",
+      .command = fmt::format("ps -o pid,stat,wchan:20,etime,cmd -C {}; df -h {}",
+                             distribution::process_name(*about.facts.run_by),
                              shell_word(about.access.data_dir)),
       .touches = "nothing"};
 }

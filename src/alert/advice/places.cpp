@@ -45,8 +45,13 @@ Advice run_and_read_log(const AdviceFacts& facts, const Members& members, std::s
   const auto line = [&](const distribution::Member& member) {
     if (command == nullptr) return std::string();
     const auto log = facts.run_by->log(member, kLinesAfterStart);
-    if (!changes || !facts.run_by->is_started_by_kubelet)
-      return fmt::format("{}; {}", command(member), log);
+    if (!changes || !facts.run_by->is_started_by_kubelet) {
+      auto run = command(member);
+      // systemctl would wait on the first host for a quorum that needs the others.
+      if (changes && members.size() > 1 && run.starts_with("systemctl "))
+        run.insert(run.rfind(' '), " --no-block").append("; sleep 2");
+      return fmt::format("{}; {}", run, log);
+    }
     // A pod that has not started may have no log.
     return fmt::format("{}; sleep 10; {} || journalctl -u kubelet -n {} --no-pager",
                        command(member), log, kLinesAfterStart);
