@@ -17,6 +17,7 @@
 #include "base/key_prefix.hpp"
 #include "etcd/kubernetes.hpp"
 #include "etcd/redact.hpp"
+#include "model/etcd_release.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::api {
@@ -148,6 +149,16 @@ std::string name_of_member(const model::ClusterViewPtr& view, MemberId id) {
   return member == members.end() ? std::string() : member->name;
 }
 
+// From 3.7 on, etcd answers a keys-only range from its index, which has no leases.
+bool lists_leases_without_values(const model::ClusterViewPtr& view) {
+  if (!view || view->observation.members.empty()) return false;
+  return std::ranges::all_of(view->observation.members, [](const model::MemberFacts& member) {
+    const auto release =
+        member.status ? model::parse_release(member.status->version) : std::nullopt;
+    return release && release->major == 3 && release->minor < 7;
+  });
+}
+
 /// Counts a running request.
 class RunningRead {
  public:
@@ -262,6 +273,8 @@ Task<Response> Keys::read(const Request& request, std::string cluster, Query que
   const auto deadline =
       std::min<Deadline>(request.deadline, std::chrono::steady_clock::now() + kReadTimeout);
   auto& options = query.options;
+  const bool with_values = !options.keys_only;
+  if (!lists_leases_without_values(views_.view(cluster))) options.keys_only = false;
   JsonWriter out;
   out.begin_object().member("cluster", cluster).key("keys").begin_array();
   std::int64_t written = 0;
@@ -279,7 +292,7 @@ Task<Response> Keys::read(const Request& request, std::string cluster, Query que
     if (count < 0) count = page->count();
     if (options.revision == 0) options.revision = page->header().revision();
     for (const auto& kv : page->kvs()) {
-      write_key(out, kv, !options.keys_only);
+      write_key(out, kv, with_values);
       if (kv.value().size() > kLargeValue) co_await async::yield();
     }
     written += page->kvs_size();

@@ -54,7 +54,9 @@ struct Store final : KeySource {
       auto& kv = *out.add_kvs();
       kv.set_key(at->first);
       kv.set_mod_revision(7);
-      if (!options.keys_only) kv.set_value(at->second);
+      if (options.keys_only) continue;
+      kv.set_value(at->second);
+      if (at->first == "lock") kv.set_lease(0xAB);
     }
     if (out.ByteSizeLong() > largest) co_return Error{ErrorCode::kResourceExhausted, "too large"};
     co_return out;
@@ -108,6 +110,19 @@ TEST_F(KeysTest, ShowsTextBytesAndObjectsButNoSecrets) {
     EXPECT_FALSE(without["keys"][0].contains("value")) << word;
   }
   EXPECT_TRUE(this->page("prefix=t&keys_only=False")["keys"][0].contains("value"));
+}
+
+TEST_F(KeysTest, ReadsValuesForTheirLeasesOnlyWhereEtcdRequiresIt) {
+  store_.stored["lock"] = "held";
+  for (const auto& [version, reads_values] :
+       {std::pair("3.6.5", false), std::pair("3.7.0", true), std::pair("", true)}) {
+    model::ClusterView view;
+    view.observation.members.emplace_back().status.emplace().version = version;
+    views_.published = std::make_shared<const model::ClusterView>(std::move(view));
+    const auto key = page("prefix=lock&keys_only")["keys"][0];
+    EXPECT_EQ(key["lease_hex"] == "ab", reads_values) << version;
+    EXPECT_FALSE(key.contains("value")) << version;
+  }
 }
 
 TEST_F(KeysTest, SumsUpPrefixes) {
