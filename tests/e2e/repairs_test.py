@@ -115,9 +115,10 @@ class Repairs(RepairCase):
         self.start_cluster(f"--quota-backend-bytes={16 * MIB}")
         self.fill()
         backups = self.folder / "backups"
-        self.start_monitor({"mode": "auto", "only_monitor": True}, backup={"directory": str(backups), "interval": "0s"})
+        self.start_monitor({"mode": "auto", "only_monitor": True}, backup={"directory": str(backups), "interval": "0s"},
+                           tls={"insecure_skip_verify": True})
         done = self.wait_for_state("done", 120)
-        self.assertEqual(done["backup"], "A backup was taken before the history was deleted.")
+        self.assertRegex(done["backup"], r"^A backup was taken before the history was deleted\. Warning: cluster prod: server certificates")
         self.assertEqual(len(list(backups.glob("prod/*.db"))), 1)
         self.assertEqual(self.put("small", 100), 200)
 

@@ -20,12 +20,12 @@ constexpr std::size_t kMaxOutput = 64U << 20U;  // about 40,000 backups
 
 // "etcd-monitor backup: prod: the disk is full" becomes "the disk is full".
 std::vector<std::string> messages_in(const std::string& text, const std::string& cluster) {
-  const auto prefix = fmt::format("etcd-monitor backup: {}: ", cluster);
   std::vector<std::string> messages;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
-    if (!line.empty())
-      messages.push_back(line.substr(line.starts_with(prefix) ? prefix.size() : 0));
+    for (const auto& prefix : {std::string("etcd-monitor backup: "), cluster + ": "})
+      if (line.starts_with(prefix)) line.erase(0, prefix.size());
+    if (!line.empty()) messages.push_back(line);
   }
   return messages;
 }

@@ -32,16 +32,15 @@ std::string find_backup_with(const Backups& backups, const std::string& cluster,
   return {};
 }
 
-// Returns why there is no backup; empty: it was made.
-Task<std::string> run_backup(Executor executor, BackupInput input, std::chrono::seconds limit) {
+Task<Result<BackupOutput>> run_backup(Executor executor, BackupInput input,
+                                      std::chrono::seconds limit) {
   auto child = start_backup_command(executor, {"now", "--no-verify"});
-  if (!child) co_return child.error().message;
+  if (!child) co_return child.error();
   const auto deadline = std::chrono::steady_clock::now() + limit;
-  const auto output = co_await finish_backup_command(*std::move(child), std::move(input), deadline);
-  if (output) co_return std::string();
-  if (output.error().code == ErrorCode::kDeadlineExceeded)
-    co_return fmt::format("it took longer than {}", human_duration(limit));
-  co_return output.error().message;
+  auto output = co_await finish_backup_command(*std::move(child), std::move(input), deadline);
+  if (!output && output.error().code == ErrorCode::kDeadlineExceeded)
+    output.error().message = fmt::format("it took longer than {}", human_duration(limit));
+  co_return output;
 }
 
 }  // namespace
@@ -61,9 +60,12 @@ Task<std::string> back_up_for_repair(RepairBackup request) {
   auto configuration = child_configuration(settings, request.cluster);
   if (!configuration) co_return fmt::format(kNone, configuration.error().message);
   BackupInput input{.cluster = request.cluster, .configuration = *std::move(configuration)};
-  const auto why = co_await run_backup(request.executor, std::move(input), limit);
-  if (!why.empty()) co_return fmt::format(kNone, why);
-  co_return std::string("A backup was taken before the history was deleted.");
+  const auto output = co_await run_backup(request.executor, std::move(input), limit);
+  if (!output) co_return fmt::format(kNone, output.error().message);
+  std::string text = "A backup was taken before the history was deleted.";
+  for (const auto& warning : output->warnings)
+    text += fmt::format(" Warning: {}{}", warning, warning.ends_with('.') ? "" : ".");
+  co_return text;
 }
 
 }  // namespace etcdmon::app
