@@ -91,6 +91,17 @@ void check_downgrade(const UpgradeFacts& facts, UpgradeIssues& issues) {
        {}});
 }
 
+void check_target_is_known(const UpgradeFacts& facts, UpgradeIssues& issues) {
+  if (!upgrade_guide(facts.target.minor).empty()) return;
+  issues.push_back(
+      {Effect::kEndangers,
+       fmt::format(
+           "This version of etcd-monitor does not know all requirements and bugs of etcd {}.",
+           to_string(facts.target)),
+       "Read etcd's upgrade guide and changelog, or use a newer etcd-monitor.",
+       {}});
+}
+
 void check_versions(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const auto members = members_by_release(facts.view);
   if (members.empty()) return;
@@ -343,7 +354,7 @@ void check_backup(const UpgradeFacts& facts, UpgradeIssues& issues) {
 
 void describe_downgrade(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const int minor = facts.target.minor;
-  if (!enters_minor(facts, minor)) return;
+  if (!enters_minor(facts, minor) || downgrade_guide(minor).empty()) return;
   issues.push_back({Effect::kNote,
                     fmt::format("After the upgrade, the cluster can be downgraded to 3.{}{}.",
                                 minor - 1, minor == 5 ? " if authentication is disabled" : ""),
@@ -382,6 +393,7 @@ std::string_view name_of(Effect effect) {
 std::vector<UpgradeIssue> check_upgrade(const UpgradeFacts& facts) {
   UpgradeIssues issues;
   check_downgrade(facts, issues);
+  check_target_is_known(facts, issues);
   check_versions(facts, issues);
   check_health(facts, issues);
   check_learners(facts, issues);

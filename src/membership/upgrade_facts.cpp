@@ -51,6 +51,8 @@ constexpr std::array kRemovedFlags{
     RemovedFlag{"experimental-*", 7, kNewName},
     RemovedFlag{"discovery", 7, "remove it: only a new cluster uses it"},
     RemovedFlag{"discovery-proxy", 7, "remove it: only a new cluster uses it"},
+    RemovedFlag{"max-snapshots", 8, ""},
+    RemovedFlag{"v2-deprecation", 8, ""},
 };
 
 bool matches(std::string_view pattern, std::string_view flag) {
@@ -62,7 +64,8 @@ bool matches(std::string_view pattern, std::string_view flag) {
 
 std::string_view guide_in(const std::array<std::string_view, 3>& guides, int minor) {
   const auto last = kFirst + static_cast<int>(guides.size()) - 1;
-  return guides.at(static_cast<std::size_t>(std::clamp(minor, kFirst, last) - kFirst));
+  if (minor > last) return {};
+  return guides.at(static_cast<std::size_t>(std::max(minor, kFirst) - kFirst));
 }
 
 }  // namespace

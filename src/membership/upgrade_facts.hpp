@@ -29,7 +29,7 @@ struct RemovedFlag {
 };
 /// nullptr: the flag still exists in 3.`minor`. `flag` may have a value: "logger=zap".
 const RemovedFlag* removed_flag(std::string_view flag, int minor);
-std::string_view upgrade_guide(int to_minor);  ///< its title
+std::string_view upgrade_guide(int to_minor);  ///< its title; empty: newer than these tables
 
 /// How to go from 3.`from_minor` to the minor version before it, without downtime.
 std::string downgrade_steps(int from_minor);

@@ -60,6 +60,13 @@ struct Cluster {
   }
 };
 
+TEST(RemovedFlags, IncludeThoseOfTheV2Store) {
+  for (const auto* flag : {"max-snapshots=5", "v2-deprecation=write-only"}) {
+    EXPECT_EQ(removed_flag(flag, 7), nullptr) << flag;
+    EXPECT_NE(removed_flag(flag, 8), nullptr) << flag;
+  }
+}
+
 struct UpgradeCase {
   const char* name;
   void (*change)(Cluster&);
@@ -105,6 +112,8 @@ INSTANTIATE_TEST_SUITE_P(
                       c.target = "3.7.1";
                     },
                     "3.7 requires 3.6.11 or newer"},
+        UpgradeCase{"UnknownTarget", [](Cluster& c) { c.target = "3.8"; },
+                    "does not know all requirements and bugs of etcd 3.8."},
         UpgradeCase{"UnfinishedUpgrade",
                     [](Cluster& c) { c.view.observation.members[0].status->version = "3.6.14"; },
                     "blocks: An earlier upgrade is incomplete: m2 and m3 still run 3.5.33."},
