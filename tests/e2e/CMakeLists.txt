@@ -52,6 +52,9 @@ set_tests_properties(Report PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2 COST 
 add_test(NAME CommandLine COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/command_line_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(CommandLine PROPERTIES LABELS e2e TIMEOUT 240 PROCESSORS 2)
 
+add_test(NAME ReleasedCommands COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/released_commands_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(ReleasedCommands PROPERTIES LABELS e2e TIMEOUT 400 PROCESSORS 2)
+
 add_test(NAME ManPages COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/man_pages_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(ManPages PROPERTIES LABELS e2e TIMEOUT 240)
 
