@@ -51,7 +51,12 @@ std::optional<double> value_in(Period period, const MemberView& member, Metric m
     return std::nullopt;
   if (!member.short_values) return member.values.get(metric);
   const auto& [now, last_interval] = *member.short_values;
-  return (period == Period::kNow ? now : last_interval).get(metric);
+  const auto& values = period == Period::kNow ? now : last_interval;
+  // Without requests, 0 would deny an outage, and lower the average of the history's points.
+  if (metric == Metric::kErrorRatio && values.get(Metric::kRequestRate) == 0.0 &&
+      (period == Period::kLastInterval || member.writes_fail))
+    return std::nullopt;
+  return values.get(metric);
 }
 
 MetricValues values_in(Period period, const MemberView& member) {

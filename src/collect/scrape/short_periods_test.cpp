@@ -131,6 +131,7 @@ TEST(ShortPeriods, TheMonitorsRequestsAreLeftOut) {
     member.scrape();
     EXPECT_EQ(member.get(Period::kNow, Metric::kWriteRequestRate), clients / 10.0);
     EXPECT_EQ(member.get(Period::kNow, Metric::kErrorRatio), 0);
+    EXPECT_EQ(member.get(Period::kLastInterval, Metric::kErrorRatio).has_value(), clients > 0);
   }
 }
 
