@@ -23,6 +23,7 @@ from driver.machine import Http, Program, free_port, run, tool, wait_for  # noqa
 
 # Part of a query, and what it needs to return data.
 CONDITIONS = {
+    "etcdmon_member_host_": "node_exporter on the members' hosts",
     "etcdmon_member_disk_": "node_exporter on the members' hosts",
     "etcdmon_cluster_db_growth_bytes_per_second": "an hour of database sizes, and growth",
     "offset 1m": "an election, an alert or a restart",

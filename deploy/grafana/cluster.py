@@ -35,7 +35,7 @@ def _facts() -> Line:
              series.backup_age(CLUSTER), series.BACKUP_AGE),
         stat(Text("Certificate expiry", "Days until the first certificate expires. Renew it when 30 days are left.", "CertificateExpiry", "No TLS"),
              series.days_left(CLUSTER), series.DAYS_LEFT),
-        stat(Text("Requests", "Rate of unary gRPC requests across all members."), _of("requests_per_second"), series.RATE),
+        stat(Text("Requests", "Unary gRPC requests started on all members, averaged over five minutes."), _of("requests_per_second"), series.RATE),
     ])
 
 
@@ -89,10 +89,10 @@ def _latency() -> Section:
     return Section("Latency", [
         Line(8, [
             graph(Text("Read latency", "Latency of linearizable reads, from etcd's metrics if available, otherwise from the monitor's probes."
-                       " Take action if the median stays above 100 ms.", "HighLatency", "Available after 1 minute, p99 after 10 minutes"),
+                       " Take action if the median stays above 100 ms.", "HighLatency", "No successful requests"),
                   quantiles("read"), Format("s", Limits(warning=0.1))),
             graph(Text("Write latency", "A majority of members must persist each write. If writes are slow, check the disks first.", "etcdGRPCRequestsSlow",
-                       "Available after 1 minute, p99 after 10 minutes"),
+                       "No successful requests"),
                   quantiles("write"), Format("s", Limits(critical=0.15))),
         ]),
         Line(8, [
@@ -100,6 +100,9 @@ def _latency() -> Section:
                   {"{{member}}": _each("wal_fsync_p99_seconds")}, Format("s", Limits(info=0.01, warning=0.5, critical=1))),
             graph(Text("Backend commit p99", "Good disks stay below 25 ms.", "etcdHighCommitDurations", "Not enough commits in the last five minutes"),
                   {"{{member}}": _each("backend_commit_p99_seconds")}, Format("s", Limits(info=0.025, warning=0.25))),
+            graph(Text("Proposal commit duration p99", "Time of the monitor's write probe, which passes through Raft.",
+                       no_data="No successful write probes"),
+                  {"{{member}}": _each("probe_write_p99_seconds")}, series.SECONDS),
             graph(Text("Apply duration p99", "Time to apply a request. Expensive requests, such as large range reads, increase it.", "ApplyLag",
                        "Requires etcd 3.5 or later"),
                   {"{{member}}": _each("apply_p99_seconds")}, series.SECONDS),
@@ -117,10 +120,19 @@ def _space_and_raft() -> Section:
             graph(Text("Time until the database is full", "Based on the last hour's growth. Take action below 4 hours.", "etcdExcessiveDatabaseGrowth",
                        "Not growing, or less than an hour of data"),
                   {"full in": full_in}, Format("s", Limits(warning=4 * series.HOUR, low=True))),
+            graph(Text("Database growth", "Growth of the largest database over the last hour.", no_data="Not enough data yet"),
+                  {"growth": _of("db_growth_bytes_per_second")}, Format("Bps")),
             graph(Text("Keys", "A count that keeps growing suggests that keys are never deleted."), {"keys": f"max({_each('keys')})"}),
         ]),
         Line(8, [
             graph(Text("Raft term", "The term increases with each election.", "LeaderChanges"), {"term": _of("raft_term")}, Format("none")),
+            graph(Text("Leader changes", "Leader changes since the monitor started.", "LeaderChanges"),
+                  {"changes": _of("leader_changes_total")}, Format("none")),
+            graph(Text("Proposals", "Raft proposals, averaged over five minutes. They fail during elections and without quorum."),
+                  {"committed": f"max({_each('proposals_committed_per_second')})", "applied": f"max({_each('proposals_applied_per_second')})",
+                   "failed": f"sum({_each('proposals_failed_per_second')})"}, series.RATE),
+        ]),
+        Line(8, [
             graph(Text("Replication lag", "Entries behind the leader. A member that keeps lagging is slow or has a poor connection.", "RevisionStall"),
                   {"{{member}}": _each("lag_entries")}, Format(limits=Limits(warning=1000))),
             graph(Text("Pending proposals", "Writes waiting to be committed by a majority.", "PendingProposals"),
@@ -130,12 +142,16 @@ def _space_and_raft() -> Section:
         ])])
 
 
+def _traffic(kind: str) -> "dict[str, str]":
+    return {"{{member}} received": _each(f"{kind}_receive_bytes_per_second"), "{{member}} sent": _each(f"{kind}_send_bytes_per_second")}
+
+
 def _load_and_hosts() -> Section:
     return Section("Load and hosts", [
         Line(8, [
-            graph(Text("Requests", "Rate of client requests. Use it to tell a change in load from a change in the cluster."),
+            graph(Text("Requests", "Requests started, including the monitor's, averaged over five minutes."),
                   {"reads": f"sum({_each('read_requests_per_second')})", "writes": f"sum({_each('write_requests_per_second')})"}, series.RATE),
-            graph(Text("Failed requests", "Percentage of requests that failed with a server-side error.", "etcdHighNumberOfFailedGRPCRequests"),
+            graph(Text("Failed requests", "Share of requests with a server-side error in the last five minutes.", "etcdHighNumberOfFailedGRPCRequests"),
                   {"failed": _of("error_ratio")}, Format("percentunit", Limits(warning=0.01, critical=0.05))),
             graph(Text("Watchers", "Slow watchers have fallen behind: their clients see changes late.", "SlowWatchers"),
                   {"watchers": f"sum({_each('watchers')})", "slow": f"sum({_each('slow_watchers')})"}),
@@ -143,6 +159,14 @@ def _load_and_hosts() -> Section:
                        "etcdMemberCommunicationSlow",
                        "Single-member cluster, or no samples in the last five minutes"),
                   {"{{member}}": _each("peer_rtt_p99_seconds")}, Format("s", Limits(warning=0.15))),
+        ]),
+        Line(8, [
+            graph(Text("Connected clients (estimate)", "Estimated from open file descriptors."), {"{{member}}": _each("client_connections")}),
+            graph(Text("Client traffic", "Bytes exchanged with gRPC clients, averaged over five minutes."), _traffic("client"), Format("Bps")),
+            graph(Text("Peer traffic", "Bytes exchanged between members, averaged over five minutes.", no_data="Single-member cluster"),
+                  _traffic("peer"), Format("Bps")),
+            graph(Text("Host traffic", "All network traffic of the members' hosts, averaged over five minutes.",
+                       no_data="Requires node_exporter: set node_exporter_url"), _traffic("host"), Format("Bps")),
         ]),
         Line(8, [
             graph(Text("CPU", "CPU cores used by etcd."), {"{{member}}": _each("cpu_cores")}),

@@ -69,7 +69,7 @@ def _raft() -> Section:
 
 def _clients() -> Section:
     return Section("Clients", [Line(8, [
-        graph(Text("Requests", "Rate of client requests to this member."),
+        graph(Text("Requests", "Requests started on this member, including the monitor's, averaged over five minutes."),
               {"reads": _now("read_requests_per_second"), "writes": _now("write_requests_per_second")}, series.RATE),
         graph(Text("Client traffic", "Large responses slow etcd down. Look for clients that list all keys."),
               {"received": _now("client_receive_bytes_per_second"), "sent": _now("client_send_bytes_per_second")}, Format("Bps")),

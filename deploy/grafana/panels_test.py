@@ -37,6 +37,14 @@ class Panels(unittest.TestCase):
             with self.subTest(board):
                 self.shows(query_of(board, title), MEMBERS, {'{member="m1"}': 2, '{member="m2"}': 1, '{member="m3"}': 0})
 
+    def test_the_cluster_dashboard_covers_health_resources_requests_and_etcd(self) -> None:
+        used = set(re.findall(r"etcdmon_(?:cluster_|member_)?(\w+)", dashboards()["cluster.json"]))
+        required = """up is_leader has_quorum peer_link cpu_cores resident_memory_bytes open_fds disk_free_bytes client_send_bytes_per_second
+            requests_per_second read_latency_p50_seconds read_latency_p95_seconds write_latency_p99_seconds error_ratio probe_write_p99_seconds
+            wal_fsync_p99_seconds backend_commit_p99_seconds db_size_bytes db_growth_bytes_per_second proposals_committed_per_second
+            proposals_applied_per_second proposals_pending proposals_failed_per_second watchers client_connections leader_changes_total"""
+        self.assertEqual(set(required.split()) - used, set())
+
 
 if __name__ == "__main__":
     unittest.main()
