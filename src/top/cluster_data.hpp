@@ -125,6 +125,16 @@ struct Maintenance {
   std::vector<std::string> unsent{};  ///< alerts that were not sent, the newest first
 };
 
+/// The number next to a chart.
+struct CurrentValue {
+  std::optional<double> value{};
+  std::optional<double> window{};  ///< seconds; monitors up to 0.4.0 do not report it
+  bool is_failing = false;         ///< the requests that it counts are only attempts
+};
+struct CurrentValues {
+  CurrentValue reads{}, writes{}, read_latency{}, fsync{};
+};
+
 struct ClusterData {
   std::string name;
   Quorum quorum;
@@ -139,8 +149,8 @@ struct ClusterData {
   IncidentStory incident{};
   Maintenance maintenance{};
   History history;
-  std::string read_quantile = "p99";  ///< of the read times
-  WallTime at;                        ///< of the data, by the clock of the monitor
+  CurrentValues current{};
+  WallTime at;  ///< of the data, by the clock of the monitor
 };
 
 /// What a frame is made of.

@@ -13,6 +13,7 @@
 #include "top/member_table.hpp"
 #include "top/paragraphs.hpp"
 #include "top/selection.hpp"
+#include "top/values.hpp"
 #include "top/verdict_rows.hpp"
 
 namespace etcdmon::top {
@@ -190,7 +191,14 @@ constexpr std::array kKeyTable = std::to_array<KeyHelp>({
     {"q", "q", "quit", 0, "quit"},
 });
 
-void add_keys(Rows& out, const Size& size, bool ascii) {
+std::string windows_line(const CurrentValues& current) {
+  if (!current.reads.window) return {};
+  return fmt::format("Rates, CPU: {}. READ, PEER: {}. FSYNC, COMMIT: {}.",
+                     window_text(current.reads.window), window_text(current.read_latency.window),
+                     window_text(current.fsync.window));
+}
+
+void add_keys(Rows& out, const CurrentValues& current, const Size& size, bool ascii) {
   out.emplace_back(size.width);
   for (const auto& help : kKeyTable) {
     auto& row = out.emplace_back(size.width);
@@ -200,9 +208,11 @@ void add_keys(Rows& out, const Size& size, bool ascii) {
   out.emplace_back(size.width).put(1, "Esc", Style::kStrong);
   out.back().put(8, "back");
   out.emplace_back(size.width);
+  const auto windows = windows_line(current);
   for (const auto* text :
-       {"READ FSYNC COMMIT PEER: p99 in ms. READ is the median until p99 is known.",
-        "LAG: raft entries. CPU: cores. MEM: GB. ▲: above the limit of a rule.",
+       {"READ FSYNC COMMIT PEER: p99 in ms. LAG: raft entries. CPU: cores. MEM: GB.",
+        windows.c_str(),
+        "▲: above the limit of a rule. FAIL: requests fail; the chart shows attempts.",
         "top is read-only: it changes nothing in etcd or in the monitor."})
     out.emplace_back(size.width).put(1, text, Style::kLabel);
 }
@@ -302,7 +312,7 @@ std::vector<Row> frame(const Scene& scene, const State& state, const Size& given
   auto rows = verdict_rows(scene, size);
   if (state.page == Page::kKeys) {
     rows.resize(1, Row(size.width));
-    add_keys(rows, size, options.ascii);
+    add_keys(rows, scene.cluster.current, size, options.ascii);
   } else {
     // The other pages have their own details.
     if (state.page != Page::kOverview) rows.resize(1, Row(size.width));

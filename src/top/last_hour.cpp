@@ -130,17 +130,16 @@ void put_member_line(Row& row, const ClusterData& cluster, const MemberRow& memb
 }
 
 struct Strip {
-  std::string_view metric;  ///< "{}" is the quantile
-  std::string_view brief;   ///< the label for one row
-  std::string_view name;    ///< of two rows: the first, and the second
-  std::string_view unit;
+  std::string_view metric;
+  CurrentValue CurrentValues::* current;
+  std::string_view name;
   double factor;  ///< from the metric's unit to the one shown
 };
 constexpr std::array<Strip, kStrips> kStripTable = {{
-    {"read_requests_per_second", "reads/s", "reads", "per second", 1},
-    {"write_requests_per_second", "writes/s", "writes", "per second", 1},
-    {"probe_read_{}_seconds", "read {} ms", "read {}", "ms, probe", 1e3},
-    {"wal_fsync_p99_seconds", "fsync ms", "WAL fsync", "ms, p99", 1e3},
+    {"read_requests_per_second", &CurrentValues::reads, "reads/s", 1},
+    {"write_requests_per_second", &CurrentValues::writes, "writes/s", 1},
+    {"probe_read_p99_seconds", &CurrentValues::read_latency, "read p99 ms", 1e3},
+    {"wal_fsync_p99_seconds", &CurrentValues::fsync, "fsync ms", 1e3},
 }};
 
 // The usual value is at half height or below, so that steady load looks calm.
@@ -164,28 +163,25 @@ std::string_view bar_of(double share, std::size_t row, std::size_t height) {
   return kBars[static_cast<std::size_t>(std::clamp(level - below, 0, 8))];
 }
 
-std::optional<double> latest_of(const Series& series, const Axis& axis) {
-  if (series.empty() || axis.to - series.back().at > axis.hold) return std::nullopt;
-  return series.back().value;
+std::string current_text(const CurrentValue& current, double factor) {
+  if (current.is_failing) return "FAIL";
+  if (!current.value) return std::string(kUnknownValue);
+  return digits(*current.value * factor, factor == 1 ? 3 : 2);
 }
 
 std::vector<Row> strip_rows(const Strip& strip, const ClusterData& cluster, const Axis& axis,
                             const std::vector<ChartMark>& marks, const ChartPlan& plan) {
-  const auto named = [&cluster](std::string_view text) {
-    return fmt::format(fmt::runtime(text), cluster.read_quantile);
-  };
-  const auto& series = cluster.history.of(named(strip.metric)).cluster;
-  const auto values = axis.values_of(series);
+  const auto& current = cluster.current.*strip.current;
+  const auto values = axis.values_of(cluster.history.of(strip.metric).cluster);
   const auto scale = scale_of(values);
   const auto height = plan.strip_height;
   std::vector<Row> rows(height, Row(axis.end() + 1));
-  rows.front().put(1, named(height == 1 ? strip.brief : strip.name));
-  if (height > 1) rows.back().put(1, shorten(strip.unit, axis.start - 2), Style::kLabel);
-  const auto latest = latest_of(series, axis);
-  rows.front().put_right(axis.start - 1,
-                         latest ? digits(*latest * strip.factor, strip.factor == 1 ? 3 : 2)
-                                : std::string(kUnknownValue),
-                         Style::kStrong);
+  rows.front().put(1, strip.name);
+  if (height > 1)
+    rows.back().put(1, current.is_failing ? "attempts" : window_text(current.window),
+                    Style::kLabel);
+  rows.front().put_right(axis.start - 1, current_text(current, strip.factor),
+                         current.is_failing ? Style::kCritical : Style::kStrong);
   for (std::size_t line = 0; line < height; ++line) {
     for (std::size_t i = 0; i < axis.columns; ++i) {
       if (values[i])

@@ -78,14 +78,13 @@ void describe_state(const Pages& pages, const json& member, const json& metrics,
   say("up", Tone::kGood);
 }
 
-MemberValues values_of(const json& member, const json& metrics, bool down,
-                       const std::string& read_metric) {
+MemberValues values_of(const json& member, const json& metrics, bool down) {
   MemberValues out{.db_size = number_in(member, "db_size"),
                    .db_in_use = number_in(member, "db_size_in_use")};
   // What was measured before the member went down is not its state.
   if (down) return out;
   out.lag = number_in(member, "lag");
-  out.read = number_in(metrics, read_metric.c_str());
+  out.read = number_in(metrics, "probe_read_p99_seconds");
   out.fsync = number_in(metrics, "wal_fsync_p99_seconds");
   out.commit = number_in(metrics, "backend_commit_p99_seconds");
   out.peer = number_in(metrics, "peer_rtt_p99_seconds");
@@ -166,10 +165,6 @@ bool is_down(const json& member) {
 }
 
 std::vector<MemberRow> member_rows(const Pages& pages) {
-  // A p99 needs 100 probes.
-  const bool has_p99 =
-      number_in(field_in(pages.metrics, "totals"), "probe_read_p99_seconds").has_value();
-  const std::string read_metric = has_p99 ? "probe_read_p99_seconds" : "probe_read_p50_seconds";
   std::vector<MemberRow> out;
   for (const auto& member : list_in(pages.members, "members")) {
     MemberRow row{.id = text_in(member, "id_hex"),
@@ -179,7 +174,7 @@ std::vector<MemberRow> member_rows(const Pages& pages) {
                   .down = is_down(member)};
     const auto& metrics = metrics_of(pages, row.id);
     describe_state(pages, member, metrics, row);
-    row.values = values_of(member, metrics, row.down, read_metric);
+    row.values = values_of(member, metrics, row.down);
     if (!row.down) row.above_limit = exceeded_limits(pages.limits, metrics);
     row.details = details_of(member, metrics);
     // Nothing is known of a member that has not answered yet.

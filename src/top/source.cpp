@@ -148,6 +148,21 @@ ClusterFacts facts_of(const Pages& pages, WallTime now) {
   return out;
 }
 
+CurrentValues current_values(const json& metrics) {
+  const auto current = [&metrics](const char* metric, const char* window) {
+    return CurrentValue{.value = number_in(field_in(metrics, "totals"), metric),
+                        .window = number_in(field_in(metrics, "windows"), window)};
+  };
+  CurrentValues out{.reads = current("read_requests_per_second", "rates_seconds"),
+                    .writes = current("write_requests_per_second", "rates_seconds"),
+                    .read_latency = current("probe_read_p99_seconds", "probes_seconds"),
+                    .fsync = current("wal_fsync_p99_seconds", "quantiles_seconds")};
+  const auto& failing = field_in(metrics, "failing");
+  out.reads.is_failing = flag_in(failing, "reads") == true;
+  out.writes.is_failing = flag_in(failing, "writes") == true;
+  return out;
+}
+
 std::set<std::string> down_ids(const json& members) {
   std::set<std::string> out;
   for (const auto& member : list_in(members, "members")) {
@@ -420,8 +435,7 @@ ClusterData cluster_data(const Pages& pages) {
   out.alerts = alert_rows(pages);
   out.events = event_rows(pages.events);
   out.history = pages.history;
-  const auto& totals = field_in(pages.metrics, "totals");
-  if (!number_in(totals, "probe_read_p99_seconds")) out.read_quantile = "p50";
+  out.current = current_values(pages.metrics);
   return out;
 }
 

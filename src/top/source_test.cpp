@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "top/detail/poller.hpp"
+#include "top/last_hour.hpp"
 #include "top/testing/scenes.hpp"
 #include "top/values.hpp"
 
@@ -35,6 +36,23 @@ TEST(ClusterFacts, DoNotTakeUnknownAlertsForNone) {
   EXPECT_EQ(cluster_data(pages).facts.alarms, "no alarms, alerts unknown");
   pages.alerts = {{"alerts", json::array()}};
   EXPECT_EQ(cluster_data(pages).facts.alarms, "no alarms, no alerts");
+}
+
+TEST(ClusterData, ChartLabelsShowCurrentValuesAndNotTheLastPoint) {
+  Pages pages;
+  pages.metrics = json::parse(R"({
+    "totals": {"read_requests_per_second": 200, "write_requests_per_second": 6},
+    "windows": {"rates_seconds": 6, "quantiles_seconds": 12, "probes_seconds": 60},
+    "failing": {"reads": false, "writes": true}})");
+  auto cluster = testing_scenes::healthy().cluster;
+  cluster.current = cluster_data(pages).current;
+  const auto rows = last_hour(cluster, {std::chrono::hours(1), "LAST HOUR"}, {80, 24},
+                              {.members = 0, .strips = kStrips, .strip_height = 2});
+  std::size_t row = 0;
+  for (const auto* label :
+       {" LAST HOUR", " reads/s     200", " last 6 s", " writes/s   FAIL", " attempts",
+        " read p99 ms   —", " last 60 s", " fsync ms      —", " last 12 s"})
+    EXPECT_THAT(rows.at(row++).text(), ::testing::StartsWith(label));
 }
 
 TEST(ClusterData, HasTheHeadlineOfTheMonitor) {

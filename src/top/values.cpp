@@ -73,6 +73,10 @@ std::string age_text(double seconds, AgeForm form) {
   return age < 2 * kDay ? text(kHour, "h") : text(kDay, "d");
 }
 
+std::string window_text(std::optional<double> seconds) {
+  return seconds ? fmt::format("last {:g} s", *seconds) : std::string();
+}
+
 SizeUnit unit_of_size(double bytes) {
   constexpr std::array<SizeUnit, 5> kUnits = {
       {{"B", 1}, {"kB", 1e3}, {"MB", 1e6}, {"GB", 1e9}, {"TB", 1e12}}};

@@ -25,6 +25,9 @@ enum class AgeForm : unsigned char { kFull, kBrief };
 /// "48 s", "17 min" (brief: "17 m"), "3 h", "12 d".
 std::string age_text(double seconds, AgeForm form = AgeForm::kFull);
 
+/// "last 30 s"; empty if the window is not known.
+std::string window_text(std::optional<double> seconds);
+
 struct SizeUnit {
   std::string_view name;
   double bytes;

@@ -27,11 +27,10 @@ struct MetricSeries {
 };
 
 /// The metrics that the charts show.
-inline constexpr std::array<std::string_view, 7> kChartMetrics = {"up",
+inline constexpr std::array<std::string_view, 6> kChartMetrics = {"up",
                                                                   "is_leader",
                                                                   "read_requests_per_second",
                                                                   "write_requests_per_second",
-                                                                  "probe_read_p50_seconds",
                                                                   "probe_read_p99_seconds",
                                                                   "wal_fsync_p99_seconds"};
 

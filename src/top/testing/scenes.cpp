@@ -86,6 +86,10 @@ Scene healthy() {
                                 .certificates = "TLS 212 d left",
                                 .read = "last linearizable read 12 s ago"},
                       .at = at("2026-12-20T14:32:07Z")};
+  cluster.current = {.reads = {.value = 1'840, .window = 30},
+                     .writes = {.value = 312, .window = 30},
+                     .read_latency = {.value = 0.0039, .window = 60},
+                     .fsync = {.value = 0.0031, .window = 60}};
   cluster.members = {member("infra1", "8211f1d0f64f3269", "follower", 41,
                             {.db_size = 3.28 * kGigabyte,
                              .db_in_use = 2.36 * kGigabyte,
@@ -182,6 +186,7 @@ Scene member_down() {
   for (auto& point : up) point.value = point.at < went_down ? 1 : 0;
   cluster.history.metrics["probe_read_p99_seconds"].cluster =
       hour_before(cluster.at, 0.0044, 0.0178, went_down);
+  cluster.current.read_latency.value = 0.0044;
   return scene;
 }
 
