@@ -19,7 +19,7 @@ Usage status_usage() {
   return {
       .line = "etcd-monitor status [flags]",
       .about =
-          "Prints the state of each cluster, its cause and the next step, as a running monitor "
+          "Prints each cluster's state, cause, next step and members, as a running monitor "
           "sees them.\nWith --endpoints, or if no monitor is specified and none is running on this "
           "machine, it runs `check` instead\nand takes the flags of `check`.\n\nExit code 0: "
           "healthy; 1: unhealthy; 2: unknown, or invalid flags.",
@@ -61,7 +61,12 @@ Result<int> print_monitor_status(const MonitorClient& monitor,
   ETCDMON_TRY(const auto summaries, monitor.get("/api/v1/clusters"));
   for (const auto& status : all) {
     fmt::print("{}", cluster_status_text(status, SystemClock{}.now().wall));
-    print_firing_count(summaries, json_text_of(status, "cluster"));
+    const auto cluster = status.value("cluster", "");
+    const auto query = "?cluster=" + url_escape(cluster);
+    ETCDMON_TRY(const auto members, monitor.get("/api/v1/cluster/members" + query));
+    ETCDMON_TRY(const auto metrics, monitor.get("/api/v1/metrics/current" + query));
+    fmt::print("{}", member_load_text(members, metrics));
+    print_firing_count(summaries, cluster);
     fmt::print("\n");
   }
   fmt::print("Monitor: {}\n", monitor.shown_url());

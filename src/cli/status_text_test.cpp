@@ -18,10 +18,30 @@ TEST(StatusText, HasTheTextsOfTheApi) {
     "next": {"text": "Look at it.", "host": "h2", "command": "iostat\ndf", "touches": "nothing"}})");
   EXPECT_EQ(cluster_status_text(status, {}),
             "prod: Writes are slow. They work.\n"
-            "  healthy, 3 of 3 voting members available, failure tolerance 1, leader m1 [2J\n"
+            "  3 of 3 voting members available, failure tolerance 1, leader m1 [2J\n"
             "  warning  FsyncSlow: Slow.\n\n"
             "  Cause (likely): The disk of m2 is slow.\n    80 ms\n\n"
             "  Next: Look at it.\n  Run on h2 (changes nothing):\n    iostat\n    df\n");
+}
+
+TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
+  const auto members = nlohmann::json::parse(R"({"members": [
+    {"id_hex": "b", "name": "m2", "role": "follower", "reach": "hung", "db_size": null},
+    {"id_hex": "a", "name": "m1", "role": "leader", "reach": "reachable", "db_size": 2600000000}]})");
+  auto metrics = nlohmann::json::parse(R"({"members": [
+    {"id_hex": "a", "failing": {"reads": false, "writes": true},
+     "metrics": {"read_requests_per_second": 200, "write_requests_per_second": 6,
+                 "probe_read_p99_seconds": 0.00125, "wal_fsync_p99_seconds": null}}]})");
+  const std::string table = R"(
+  MEMBER  ROLE      STATE      READS/S  WRITES/S  READ P99  FSYNC P99  DB SIZE
+  m1      leader    reachable  200      failing   1.25 ms   -          2.6 GB
+  m2      follower  hung       -        -         -         -          -
+)";
+  EXPECT_EQ(member_load_text(members, metrics), table);
+  metrics["windows"] = {{"rates_seconds", 6}, {"quantiles_seconds", 12}, {"probes_seconds", 60}};
+  EXPECT_EQ(member_load_text(members, metrics),
+            table + "  Rates cover the last 6 s, read latency 60 s and fsync latency 12 s.\n");
+  EXPECT_EQ(member_load_text(nlohmann::json::object(), metrics), "");
 }
 
 TEST(RelativeTime, IsAnAgeOrTheTimeThatRemains) {
