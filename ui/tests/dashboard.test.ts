@@ -18,6 +18,18 @@ test.each(["metrics", "alerts?tab=rules", "keys", "events"])("%s is readable in 
   await page.context().close();
 });
 
+test("the first range and its resolution fit a short history", async () => {
+  const { page, errors } = await world.open("/ui/c/prod-eu/metrics");
+  await page.getByRole("button", { name: "5 min", exact: true, pressed: true }).waitFor({ timeout: 40_000 });
+  await page.getByText("Requires node_exporter").first().waitFor();
+  await Promise.all([
+    page.waitForRequest(/metrics\/history.*apply_lag_entries.*from=300s/),
+    page.goto(page.url().replace("metrics", "members/infra1")),
+  ]);
+  expect(errors()).toEqual([]);
+  await page.context().close();
+});
+
 test("benchmarks are started, followed, and compared with one of choice", async () => {
   const { page, errors } = await world.open("/ui/c/prod-eu/benchmark");
   for (const button of ["Run a benchmark", "Run again"]) {
@@ -117,16 +129,16 @@ test("pages and rows are reached by keys", async () => {
   await page.keyboard.press("g");
   await page.keyboard.press("m");
   await page.getByRole("button", { name: "Live" }).waitFor();
+  await page.getByRole("button", { name: "1 h", exact: true }).press("Enter");
   await page.keyboard.press("-");
   await expect.poll(() => new URL(page.url()).search).toBe("?from=6h");
   await page.keyboard.press("j");
   await page.keyboard.press("Enter");
-  await page.getByRole("dialog", { name: /^Reads, (p99|median)$/ }).waitFor();
+  await page.getByRole("dialog", { name: "Peer round trip, p99" }).waitFor();
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Compare" }).click();
   await page.getByRole("button", { name: "Day before" }).waitFor();
-  await page.goBack();
-  await page.goBack();
+  for (let step = 0; step < 3; step += 1) await page.goBack();
   await page.keyboard.press("?");
   await page.getByRole("heading", { name: "Keyboard shortcuts" }).waitFor();
   await page.keyboard.press("Escape");

@@ -465,9 +465,10 @@ const forecasts = () => ({
 
 function current(each) {
   const isStopped = each.kind === "lost";
+  const failing = { reads: isStopped, writes: isStopped };
   const values = {
     ...VALUES,
-    ...(isStopped ? { write_requests_per_second: 0, read_requests_per_second: 92 } : {}),
+    ...(isStopped ? { write_requests_per_second: 6, read_requests_per_second: 92, probe_read_p99_seconds: null } : {}),
     process_start_time_seconds: time() / 1000 - 41 * 86_400,
   };
   return {
@@ -492,12 +493,15 @@ function current(each) {
       read: { samples: 200, missing_for_p95: 0, missing_for_p99: 0, unavailable: null },
       write: { samples: 200, missing_for_p95: 0, missing_for_p99: 0, unavailable: null },
     },
+    windows: { rates_seconds: 30, quantiles_seconds: 60, probes_seconds: 60 },
+    failing,
     totals: values,
     members: each.members.map((member) => ({
       id: 1,
       id_hex: member.id_hex,
       name: member.name,
       metrics: values,
+      failing,
       sources: {},
       scrapes: 1,
       scrape_failures: 0,

@@ -178,6 +178,33 @@ test("the leader is moved off a member before its restart", async () => {
   await page.context().close();
 });
 
+test("without quorum, attempted writes are not shown as a rate", async () => {
+  const { page } = await openTab(browser, `${url}/ui/c/ledger`);
+  await page.getByRole("button", { name: "Writes are failing" }).waitFor();
+  expect(await page.getByText(/\d writes\/s/).count()).toBe(0);
+  await page.getByRole("link", { name: "All metrics" }).click();
+  await page.locator(".values").getByText("failing").first().waitFor();
+  const groups = await page.locator(".rows > h2").allInnerTexts();
+  expect(groups.map((text) => text.split(" ")[0])).toEqual(["Health", "Resources", "Requests", "etcd"]);
+  await page.context().close();
+});
+
+test.each(["", "/metrics", "/members/infra1"])("no chart label is overlapped in prod-eu%s", async (path) => {
+  const { page } = await openTab(browser, `${url}/ui/c/prod-eu${path}`);
+  await page.locator(".tick", { hasText: "GB" }).first().waitFor();
+  await page.locator(".labels text").first().waitFor();
+  const overlapped = await page.evaluate(() => {
+    const others = [...document.querySelectorAll(".tick, .labels line")].map((each) => each.getBoundingClientRect());
+    return [...document.querySelectorAll(".chart-name, .labels text")].flatMap((label) => {
+      const { left, right, top, bottom } = label.getBoundingClientRect();
+      const isHit = others.some((box) => box.left < right && box.right > left && box.top < bottom && box.bottom > top);
+      return isHit ? [label.textContent] : [];
+    });
+  });
+  expect(overlapped).toEqual([]);
+  await page.context().close();
+});
+
 test("an unusual series is muted and unmuted", async () => {
   const { page, errors } = await openTab(browser, `${url}/ui/c/prod-eu/metrics`);
   await page.getByRole("button", { name: "Mute" }).click();

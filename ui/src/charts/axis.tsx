@@ -8,7 +8,7 @@ import { axisTimes, type Range, xOf } from "./scale";
 const DAY = 86_400_000;
 
 export const axisText = ({ from, to }: Range) =>
-  to - from <= 10 * 60_000 ? clock : to - from <= 2 * DAY ? minute : day;
+  to - from <= 15 * 60_000 ? clock : to - from <= 2 * DAY ? minute : day;
 
 interface AxisProps {
   range: Range;
@@ -41,6 +41,7 @@ export function Axis({ range, cursor, text = axisText(range) }: AxisProps) {
 
 // Pixels, at the size of the labels.
 const LETTER = 6.2;
+const BELOW_TEXT = 19;
 const USUAL_WIDTH = 800;
 
 interface Label extends Mark {
@@ -75,14 +76,13 @@ export function MarkLabels({ marks, range }: { marks: readonly Mark[]; range: Ra
   }, []);
   return (
     <svg className="labels" aria-hidden="true" ref={chart}>
-      <Marks marks={marks} range={range} />
+      <Marks marks={marks} range={range} top={BELOW_TEXT} />
       {placed(marks, range, width).map((label) => (
         <text
           key={`${label.at} ${label.text}`}
           className={`halo ${label.tone || "ink"}`}
           x={`${label.x}%`}
-          dx={label.toTheLeft ? -4 : 4}
-          y="17"
+          y="14"
           textAnchor={label.toTheLeft ? "end" : "start"}
         >
           {label.text}

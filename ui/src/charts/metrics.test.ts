@@ -13,9 +13,8 @@ test.each([
 });
 
 test.each([
-  [{ probe_read_p99_seconds: null, server_write_p99_seconds: null }, ["Reads, median", "Writes, median"]],
-  [{ probe_read_p99_seconds: null, server_write_p99_seconds: 0.007 }, ["Reads, median", "Writes, p99"]],
-  [{ probe_read_p99_seconds: 0.004, server_write_p99_seconds: 0 }, ["Reads, p99", "Writes, p99"]],
-])("latency charts show the probes' median where there is no p99: %o", (values, names) => {
-  expect(withValues([CHARTS.reads, CHARTS.writes], values).map((chart) => chart.name)).toEqual(names);
+  [null, "probe_write_p99_seconds"],
+  [0, "server_write_p99_seconds"],
+])("with a server-side write latency of %s, the chart shows %s", (value, metric) => {
+  expect(withValues([CHARTS.writes], { server_write_p99_seconds: value })[0]?.metric).toBe(metric);
 });

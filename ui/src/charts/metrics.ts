@@ -12,6 +12,8 @@ export interface Chart {
   tick?: (value: number) => string;
   /** Shown while the cluster has no value of `metric`. */
   fallback?: Chart;
+  /** Shown instead of an empty chart. */
+  needs?: string;
 }
 
 const ms = { factor: 1000, text: (value: number) => digits(value, value < 10 ? 2 : 3) };
@@ -19,16 +21,29 @@ const plain = { factor: 1, text: (value: number) => digits(value) };
 const short = (value: number) => String(Number(digits(value)));
 const bytes = { factor: 1, text: (value: number) => size(value), tick: (value: number) => size(value, 2) };
 
-// A p99 of probes needs 100 of them, and etcd measures whole writes by default only from 3.7 on.
-const readProbe = { metric: "probe_read_p50_seconds", name: "Reads, median", unit: "ms, probe", ...ms };
-const writeProbe = { metric: "probe_write_p50_seconds", name: "Writes, median", unit: "ms, probe", ...ms };
+export const readChart = (quantile: string): Chart => ({
+  metric: `probe_read_${quantile}_seconds`,
+  name: `Read latency, ${quantile}`,
+  unit: "ms, probe",
+  ...ms,
+});
+
+/** By default, etcd measures whole writes only from 3.7 on. */
+export function writeChart(quantile: string): Chart {
+  const from = (source: string) => ({
+    metric: `${source}_write_${quantile}_seconds`,
+    name: `Write latency, ${quantile}`,
+    unit: `ms, ${source}`,
+    ...ms,
+  });
+  return { ...from("server"), fallback: from("probe") };
+}
 
 export const CHARTS = {
-  reads: { metric: "probe_read_p99_seconds", name: "Reads, p99", unit: "ms, probe", fallback: readProbe, ...ms },
-  writes: { metric: "server_write_p99_seconds", name: "Writes, p99", unit: "ms, server", fallback: writeProbe, ...ms },
-  requests: { metric: "requests_per_second", name: "Requests", unit: "per second", ...plain },
+  reads: readChart("p99"),
+  writes: writeChart("p99"),
   fsync: { metric: "wal_fsync_p99_seconds", name: "WAL fsync, p99", unit: "ms, server", ...ms },
-  commit: { metric: "backend_commit_p99_seconds", name: "Commit, p99", unit: "ms, server", ...ms },
+  commit: { metric: "backend_commit_p99_seconds", name: "Backend commit, p99", unit: "ms, server", ...ms },
   behind: { metric: "apply_lag_entries", name: "Apply lag", unit: "entries", ...plain },
   cpu: { metric: "cpu_cores", name: "CPU", unit: "cores", ...plain },
   memory: { metric: "resident_memory_bytes", name: "Memory", unit: "resident", ...bytes },

@@ -3,7 +3,7 @@ import { memo } from "react";
 import type { UnusualValue } from "../data/types";
 import type { Mark } from "../judge/events";
 import { parse } from "../text/time";
-import { areaOf, type Point, pathOf, type Range, type Scale, xOf, yOf } from "./scale";
+import { areaOf, dotsOf, type Point, pathOf, type Range, type Scale, xOf, yOf } from "./scale";
 
 export interface Line {
   /** Class of its colour: "m1" to "m5", "soft" for the background, "" for ink. */
@@ -34,11 +34,11 @@ export interface PlotProps {
   picked?: Range | null;
 }
 
-export function Marks({ marks, range }: { marks: readonly Mark[]; range: Range }) {
+export function Marks({ marks, range, top = 0 }: { marks: readonly Mark[]; range: Range; top?: number }) {
   return marks.map((mark, index) => {
     const x = `${xOf(mark.at, range)}%`;
     if (mark.at < range.from || mark.at > range.to) return null;
-    return <line key={`${mark.at} ${index}`} className={`event ${mark.tone}`} x1={x} x2={x} y1="0" y2="100%" />;
+    return <line key={`${mark.at} ${index}`} className={`event ${mark.tone}`} x1={x} x2={x} y1={top} y2="100%" />;
   });
 }
 
@@ -64,6 +64,25 @@ function Unusual({ values, range }: { values: readonly UnusualValue[]; range: Ra
     );
   });
 }
+
+// Memoized, so that moving the cursor does not compute the paths again.
+const Lines = memo(function Lines({
+  lines,
+  range,
+  gap,
+  top,
+}: Pick<PlotProps, "lines" | "range" | "gap"> & { top: number }) {
+  return lines.map(({ tone, points }, index) => {
+    const path = pathOf(points, range, top, gap);
+    const dots = dotsOf(path);
+    return (
+      <g key={`${tone} ${index}`}>
+        <path className={`plot ${tone}`} d={path} />
+        {dots && <path className={`plot isolated ${tone}`} d={dots} />}
+      </g>
+    );
+  });
+});
 
 export const Plot = memo(function Plot(props: PlotProps) {
   const {
@@ -106,13 +125,7 @@ export const Plot = memo(function Plot(props: PlotProps) {
         {limits.map((limit) => (
           <path key={limit.text} className={`limit ${limit.tone ?? ""}`} d={`M0 ${yOf(limit.at, scale.top)}H1000`} />
         ))}
-        {lines.map((line, index) => (
-          <path
-            key={`${line.tone} ${index}`}
-            className={`plot ${line.tone}`}
-            d={pathOf(line.points, range, scale.top, gap)}
-          />
-        ))}
+        <Lines {...{ lines, range, gap }} top={scale.top} />
       </svg>
       {limits.map((limit) => (
         <text

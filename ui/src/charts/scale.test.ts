@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { areaOf, type Point, pathOf, scaleOf, valueAt, xOf } from "./scale";
+import { areaOf, dotsOf, type Point, pathOf, scaleOf, valueAt, xOf } from "./scale";
 
 const range = { from: 0, to: 100 };
 
@@ -26,6 +26,14 @@ test("a line has a gap where nothing was seen", () => {
   expect(areaOf(points, range, 2, 15)).toBe(
     "M0.0 50.0L100.0 0.0L100.0 100L0.0 100zM600.0 0.0L700.0 50.0L700.0 100L600.0 100z",
   );
+});
+
+test.each([
+  ["", ""],
+  ["M1 2L3 4", ""],
+  ["M1 2M3 4L5 6M7 8", "M1 2h0M7 8h0"],
+])("the isolated points of %j", (path, dots) => {
+  expect(dotsOf(path)).toBe(dots);
 });
 
 test("an old value is not the present one", () => {

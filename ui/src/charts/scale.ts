@@ -52,6 +52,10 @@ export function pathOf(points: readonly Point[], range: Range, top: number, gap:
   return path;
 }
 
+/** The points of a path that have no neighbour, as segments of length 0: a round line cap draws them as dots. */
+export const dotsOf = (path: string): string =>
+  (path.match(/M[^ML]+(?=M|$)/g) ?? []).map((move) => `${move}h0`).join("");
+
 /** The same lines, closed along the bottom. */
 export function areaOf(points: readonly Point[], range: Range, top: number, gap: number): string {
   const lines = pathOf(points, range, top, gap).split("M").filter(Boolean);

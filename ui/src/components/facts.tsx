@@ -6,6 +6,7 @@ import { restoreText } from "../judge/backup";
 import { datesOf, nextLimit } from "../judge/forecast";
 import { parse, sameDay, secondsSince, since } from "../text/time";
 import { age, milliseconds, percent, UNKNOWN } from "../text/units";
+import { lastText } from "../text/window";
 import { Wait } from "./block";
 import { Link } from "./link";
 
@@ -51,22 +52,16 @@ function databaseFact({ metrics }: FactSources): Fact {
 }
 
 function latencyFact({ metrics }: FactSources): Fact {
-  const [read, write] = [metrics?.read_latency_p99, metrics?.write_latency_p99];
-  const missing = Math.max(metrics?.probes.read.missing_for_p99 ?? 0, metrics?.probes.write.missing_for_p99 ?? 0);
-  const ms = (value: number | null | undefined) => milliseconds(value == null ? null : value / 1000);
-  if (read == null && write == null && metrics?.read_latency_p50 != null) {
-    const more = missing > 0 ? `median; p99 after ${missing} more probes` : "median";
-    return {
-      value: `${ms(metrics.read_latency_p50)} / ${ms(metrics.write_latency_p50)} ms`,
-      more,
-    };
-  }
-  const title = `reads: ${metrics?.sources.read_latency ?? "unknown"}; writes: ${metrics?.sources.write_latency ?? "unknown"}`;
-  const known = read != null || write != null;
+  if (!metrics) return { value: UNKNOWN, more: "" };
+  const { read_latency_p99: read, write_latency_p99: write, sources, windows } = metrics;
+  const ms = (value: number | null) => milliseconds(value === null ? null : value / 1000);
+  const covered = [sources.read_latency, sources.write_latency]
+    .filter(Boolean)
+    .map((source) => lastText(source === "probe" ? windows.probes_seconds : windows.quantiles_seconds));
   return {
-    value: known ? `${ms(read)} / ${ms(write)} ms` : UNKNOWN,
-    more: "p99, last 10 minutes",
-    title,
+    value: read === null && write === null ? UNKNOWN : `${ms(read)} / ${ms(write)} ms`,
+    more: covered.length === 0 ? "" : `p99, ${[...new Set(covered)].join(" / ")}`,
+    title: `reads: ${sources.read_latency ?? "unknown"}; writes: ${sources.write_latency ?? "unknown"}`,
   };
 }
 

@@ -7,6 +7,7 @@ import { exceededBy } from "../judge/limits";
 import { byName, isDown, memberState, nameOf } from "../judge/member";
 import { bySeverity } from "../judge/severity";
 import { integer, milliseconds, number, size, UNKNOWN } from "../text/units";
+import { type Windows, withWindow } from "../text/window";
 import { AboveLimit } from "./above_limit";
 import { Wait } from "./block";
 import { DatabaseBar } from "./database_bar";
@@ -24,18 +25,18 @@ interface Props {
   now: number;
 }
 
-const HEADINGS: [string, string][] = [
+const HEADINGS: [name: string, unit: string, metric?: string][] = [
   ["Lag", "entries"],
-  ["Read p99", "ms"],
-  ["WAL fsync p99", "ms"],
-  ["Commit p99", "ms"],
-  ["Peer p99", "ms"],
-  ["CPU", "cores"],
+  ["Read p99", "ms", "probe_read_p99_seconds"],
+  ["WAL fsync p99", "ms", "wal_fsync_p99_seconds"],
+  ["Commit p99", "ms", "backend_commit_p99_seconds"],
+  ["Peer p99", "ms", "peer_rtt_p99_seconds"],
+  ["CPU", "cores", "cpu_cores"],
   ["Memory", "GB"],
   ["Certificate", "days left"],
 ];
 
-function Head({ quota, isMedian = false }: { quota: number | null | undefined; isMedian?: boolean }) {
+function Head({ quota, windows }: { quota: number | null | undefined; windows?: Windows }) {
   return (
     <thead>
       <tr>
@@ -44,11 +45,11 @@ function Head({ quota, isMedian = false }: { quota: number | null | undefined; i
         <th>State</th>
         <th>Version</th>
         <th>Database {quota ? `(quota ${size(quota, 2)})` : ""}</th>
-        {HEADINGS.map(([name, unit]) => (
+        {HEADINGS.map(([name, unit, metric = ""]) => (
           <th key={name} className="num">
-            {isMedian && name === "Read p99" ? "Read p50" : name}
+            {name}
             <br />
-            {unit}
+            {withWindow(unit, metric, windows)}
           </th>
         ))}
       </tr>
@@ -81,19 +82,12 @@ export const NoMembers = () => (
 
 export const MemberTable = memo(function MemberTable({ members, cut, ...common }: Props) {
   const limits = useLimits(common.cluster);
-  // The 99th percentile needs ten minutes of probes.
-  const isMedian = common.metrics?.totals.probe_read_p99_seconds === null;
   return (
     <table className="members">
-      <Head quota={members.find((member) => member.db_quota !== null)?.db_quota} isMedian={isMedian} />
+      <Head quota={members.find((member) => member.db_quota !== null)?.db_quota} windows={common.metrics?.windows} />
       <tbody>
         {byName(members).map((member) => (
-          <Row
-            key={member.id_hex ?? member.name}
-            {...common}
-            {...{ member, limits, isMedian }}
-            cutFor={cut.get(member.name)}
-          />
+          <Row key={member.id_hex ?? member.name} {...common} {...{ member, limits }} cutFor={cut.get(member.name)} />
         ))}
       </tbody>
     </table>
@@ -104,7 +98,6 @@ type RowProps = Omit<Props, "members" | "cut"> & {
   member: Member;
   cutFor: number | null | undefined;
   limits: readonly MetricLimit[];
-  isMedian: boolean;
 };
 
 /** For values that are no metric: the limit of the worst pending or firing alert of these rules. */
@@ -115,7 +108,7 @@ function alerted(alerts: readonly Alert[] | undefined, rules: RegExp, member: st
   return worst && { severity: worst.severity, text: `${worst.severity} threshold` };
 }
 
-function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits, isMedian }: RowProps) {
+function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits }: RowProps) {
   const values = metrics?.members.find((each) => each.id_hex === member.id_hex)?.metrics ?? {};
   const state = memberState(member, { cutFor, hasLeader, startedAt: values.process_start_time_seconds, alerts }, now);
   const down = isDown(member);
@@ -123,11 +116,10 @@ function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits,
   const name = nameOf(member);
   const above = (metric: string) => exceededBy(limits, metric, values);
   const latency = (metric: string) => [milliseconds(values[metric]), above(metric)] as const;
-  const read = values[isMedian ? "probe_read_p50_seconds" : "probe_read_p99_seconds"];
   const numbers = [
     [integer(member.lag), alerted(alerts, /^(RevisionStall|LearnerLagging)$/, name)],
     // The limit is on the median, and no higher percentile is below that.
-    [milliseconds(read), above("probe_read_p50_seconds")],
+    [milliseconds(values.probe_read_p99_seconds), above("probe_read_p50_seconds")],
     latency("wal_fsync_p99_seconds"),
     latency("backend_commit_p99_seconds"),
     latency("peer_rtt_p99_seconds"),

@@ -52,7 +52,7 @@ export const usePeers = (cluster: string | null) =>
 export const useLeader = (cluster: string | null) =>
   useResource<Leader>(of("cluster/leader", cluster), { every: 30_000, topics: ["status"] });
 export const useCurrentMetrics = (cluster: string | null) =>
-  useResource<CurrentMetrics>(of("metrics/current", cluster), { every: 10_000 });
+  useResource<CurrentMetrics>(of("metrics/current", cluster), { ...STATE, every: 10_000 });
 const NO_LIMITS: readonly MetricLimit[] = [];
 export const useLimits = (cluster: string): readonly MetricLimit[] =>
   useResource<{ limits: MetricLimit[] }>(of("metrics/limits", cluster), { every: 300_000 }).data?.limits ?? NO_LIMITS;

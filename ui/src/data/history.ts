@@ -1,11 +1,11 @@
 // Metrics over time, from the history of the server. Without one, they begin when the page was opened.
-import { useEffect, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import type { Point, Range } from "../charts/scale";
 import { parse } from "../text/time";
 import { Problem, query } from "./client";
 import { serverClock } from "./clock";
 import { useCurrentMetrics } from "./cluster";
-import { useResource } from "./page";
+import { useNow, useResource } from "./page";
 import type { CurrentMetrics, HistoryStatus, MetricHistory } from "./types";
 
 export const HOUR = 3_600_000;
@@ -70,9 +70,10 @@ function seriesOf(history: MetricHistory, metric: string): Series {
 }
 
 function convert(history: MetricHistory, metric: string): Series {
+  // The average of a long step would hide a short outage.
   const points = (rows: readonly unknown[]) =>
-    (rows as [string, number][]).flatMap(([at, average]): Point[] =>
-      typeof average === "number" ? [[parse(at) ?? 0, average]] : [],
+    (rows as [string, number, number][]).flatMap(([at, average, min]): Point[] =>
+      typeof average === "number" ? [[parse(at) ?? 0, metric === "up" ? min : average]] : [],
     );
   const rows = history.series
     .filter((each) => (each.metric ?? metric) === metric)
@@ -121,6 +122,14 @@ export function timesOf({ length, end, back = 0 }: Window): { from: string; to: 
   return { from: text(end - back - length), to: text(end - back) };
 }
 
+const MAX_METRICS_PER_REQUEST = 16;
+
+function batchOf(metric: string, group: readonly string[]): readonly string[] {
+  const index = group.indexOf(metric);
+  const first = index - (index % MAX_METRICS_PER_REQUEST);
+  return group.slice(first, first + MAX_METRICS_PER_REQUEST);
+}
+
 /** Whether the monitor keeps a history; undefined: not known yet. */
 function useIsKept(): boolean | undefined {
   const { data, problem } = useResource<HistoryStatus>("/api/v1/history", { every: 300_000, urgent: true });
@@ -130,7 +139,7 @@ function useIsKept(): boolean | undefined {
 
 /**
  * `cluster`: null requests nothing. `member`: an id, a name, "cluster", or null for all.
- * `group`: metrics that the screen shows together. One request reads them all.
+ * `group`: metrics that the screen shows together. They share their requests.
  */
 export function useHistory(
   cluster: string | null,
@@ -140,7 +149,7 @@ export function useHistory(
   group: readonly string[] = [metric],
 ): Series {
   const isKept = useIsKept();
-  const parameters = { cluster, metric: group.join(","), member, ...timesOf(window) };
+  const parameters = { cluster, metric: batchOf(metric, group).join(","), member, ...timesOf(window) };
   const path = isKept && cluster && query("/api/v1/metrics/history", parameters);
   const refresh = Math.max(window.back ? MIN_REFRESH_OF_PAST : MIN_REFRESH, window.length / REFRESHES);
   const every = window.end === null ? refresh : 0;
@@ -156,4 +165,15 @@ export function useHistory(
   if (data) return seriesOf(data, metric);
   if (cluster && isNotKept) return seenSeries(cluster, metric);
   return problem ? failedSeries(problem) : NO_SERIES;
+}
+
+/**
+ * A live window, shortened to the part that has data. Charts must request this window, because the server chooses
+ * the resolution by its length. `group` must contain "up".
+ */
+export function useFittedWindow(cluster: string | null, longest: Window, group: readonly string[] = ["up"]): Window {
+  const { end } = longest;
+  const up = useHistory(end === null ? cluster : null, "up", longest, null, group);
+  const length = lengthWithData(longest, up, useNow(10_000));
+  return useMemo(() => ({ length, end }), [length, end]);
 }

@@ -6,7 +6,7 @@ import { type Limit, Plot } from "../charts/plot";
 import { largestOf, type Point, scaleOf } from "../charts/scale";
 import { ChartName } from "../components/chart_name";
 import { toneOf } from "../components/sign";
-import { HOUR, lengthWithData, rangeOf, useHistory, type Window } from "../data/history";
+import { HOUR, rangeOf, useFittedWindow, useHistory, type Window } from "../data/history";
 import { useNow } from "../data/page";
 import type { Alert, Member, Rule } from "../data/types";
 import type { Mark } from "../judge/events";
@@ -60,10 +60,9 @@ interface Props {
 
 export function AlertChart({ alert, metric, rule, members }: Props) {
   const now = useNow(STEP);
-  const { length, end } = windowOf(alert, now);
-  const window = useMemo(() => ({ length, end }), [length, end]);
+  const window = useFittedWindow(alert.cluster, windowOf(alert, now));
+  const { length: shown, end } = window;
   const history = useHistory(alert.cluster, metric, window);
-  const shown = end === null ? lengthWithData(window, history, now) : length;
   const range = useMemo(() => rangeOf({ length: shown, end }, now), [shown, end, now]);
   const chart = useMemo(() => chartOf(metric), [metric]);
   const member = members.find((each) => nameOf(each) === alert.subject)?.id_hex;

@@ -15,19 +15,19 @@ import { UnusualText } from "../components/unusual";
 import { useUnusualOf, useUnusualValues } from "../data/anomalies";
 import { query } from "../data/client";
 import { useEvents, useLimits } from "../data/cluster";
-import { HOUR, lengthWithData, type Series, timesOf, useHistory } from "../data/history";
+import { HOUR, type Series, timesOf, useFittedWindow, useHistory } from "../data/history";
 import { MINUTE, useNow } from "../data/page";
 import type { CurrentMetrics, UnusualValue } from "../data/types";
 import { MARKED, type Mark, marksOf } from "../judge/events";
 import { exceededBy } from "../judge/limits";
 import { digits, integer, milliseconds, size } from "../text/units";
+import { withWindow } from "../text/window";
 
 const OF_MEMBERS = ["up", "is_leader"];
 const OF_CLUSTER = [
   "read_requests_per_second",
   "write_requests_per_second",
   "probe_read_p99_seconds",
-  "probe_read_p50_seconds",
   "wal_fsync_p99_seconds",
   "db_size_bytes",
 ];
@@ -156,7 +156,7 @@ function totalsOf(metrics: CurrentMetrics | undefined, end: number | null, serie
 export const LastHour = memo(function LastHour({ cluster, members, metrics, end = null }: Props) {
   const latest = useNow(STEP);
   const now = end ?? latest;
-  const window = useMemo(() => ({ length: HOUR, end }), [end]);
+  const window = useFittedWindow(cluster, { length: HOUR, end }, OF_MEMBERS);
   const events = useEvents({ cluster, ...timesOf(window), type: MARKED, limit: 50 }).data?.events;
   const marks = useMemo(() => marksOf(events ?? []), [events]);
   const unusual = useUnusualValues(cluster, window);
@@ -164,29 +164,23 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
   const leads = useHistory(cluster, "is_leader", window, null, OF_MEMBERS);
   const reads = useHistory(cluster, "read_requests_per_second", window, "cluster", OF_CLUSTER);
   const writes = useHistory(cluster, "write_requests_per_second", window, "cluster", OF_CLUSTER);
-  const quantiles = {
-    p99: useHistory(cluster, "probe_read_p99_seconds", window, "cluster", OF_CLUSTER),
-    p50: useHistory(cluster, "probe_read_p50_seconds", window, "cluster", OF_CLUSTER),
-  };
+  const probe = useHistory(cluster, "probe_read_p99_seconds", window, "cluster", OF_CLUSTER);
   const fsync = useHistory(cluster, "wal_fsync_p99_seconds", window, "cluster", OF_CLUSTER);
   const database = useHistory(cluster, "db_size_bytes", window, "cluster", OF_CLUSTER);
   const totals = totalsOf(metrics, end, {
     read_requests_per_second: reads,
     write_requests_per_second: writes,
-    probe_read_p99_seconds: quantiles.p99,
-    probe_read_p50_seconds: quantiles.p50,
+    probe_read_p99_seconds: probe,
     wal_fsync_p99_seconds: fsync,
     db_size_bytes: database,
   });
-  // The 99th percentile needs ten minutes of probes.
-  const quantile = totals.probe_read_p99_seconds == null ? "p50" : "p99";
-  const probe = `probe_read_${quantile}_seconds`;
-  const length = end === null ? lengthWithData(window, up, now) : HOUR;
+  const { length } = window;
   const range = useMemo(() => ({ from: now - length, to: now }), [now, length]);
   const limits = useLimits(cluster);
   const marked = (metric: string, text: string) => (
     <AboveLimit limit={exceededBy(limits, metric, totals)}>{text}</AboveLimit>
   );
+  const { failing, windows } = metrics ?? {};
   const common = { range, marks };
   const title = length === HOUR ? "Last hour" : `Last ${length / MINUTE} minutes`;
   return (
@@ -207,19 +201,26 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
       </div>
       <div className="strips tall">
         <Load {...common} reads={reads} writes={writes}>
-          <b className="m1">{integer(totals.read_requests_per_second)} reads/s</b>
-          <b className="m2">{integer(totals.write_requests_per_second)} writes/s</b>
+          <b className="m1">
+            {failing?.reads ? "Reads are failing" : `${integer(totals.read_requests_per_second)} reads/s`}
+          </b>
+          <b className="m2">
+            {failing?.writes ? "Writes are failing" : `${integer(totals.write_requests_per_second)} writes/s`}
+          </b>
+          <span className="muted">
+            {failing?.writes ? "chart: attempts/s" : withWindow("started", "requests_per_second", windows)}
+          </span>
         </Load>
         <Latency
           {...common}
           cluster={cluster}
-          name={quantile === "p50" ? "Reads, median" : "Reads, p99"}
-          metric={probe}
-          series={quantiles[quantile]}
+          name="Read latency, p99"
+          metric="probe_read_p99_seconds"
+          series={probe}
           unusual={unusual}
         >
-          <b>{marked("probe_read_p50_seconds", milliseconds(totals[probe]))} ms read</b>
-          <span className="muted">{quantile === "p50" ? "median" : "p99"}, probe</span>
+          <b>{marked("probe_read_p50_seconds", milliseconds(totals.probe_read_p99_seconds))} ms read</b>
+          <span className="muted">{withWindow("p99, probe", "probe_read_p99_seconds", windows)}</span>
         </Latency>
         <Latency
           {...common}
@@ -230,7 +231,7 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
           unusual={unusual}
         >
           <b>{marked("wal_fsync_p99_seconds", milliseconds(totals.wal_fsync_p99_seconds))} ms fsync</b>
-          <span className="muted">WAL p99, slowest disk</span>
+          <span className="muted">{withWindow("worst p99", "wal_fsync_p99_seconds", windows)}</span>
         </Latency>
         <Database {...common} series={database} quota={metrics?.db_quota ?? null}>
           <b>{marked("db_size_bytes", size(metrics?.db_size ?? totals.db_size_bytes))} database</b>

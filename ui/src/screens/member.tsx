@@ -3,7 +3,7 @@ import { type ReactNode, useMemo } from "react";
 import { address } from "../address";
 import { Axis, MarkLabels } from "../charts/axis";
 import { useLimitedScale } from "../charts/limited_scale";
-import { CHARTS, type Chart, metricsOf, withValues } from "../charts/metrics";
+import { CHARTS, type Chart, metricsOf } from "../charts/metrics";
 import { Plot } from "../charts/plot";
 import type { Point, Range } from "../charts/scale";
 import { Tenure } from "../charts/tenure";
@@ -11,6 +11,7 @@ import { AboveLimit } from "../components/above_limit";
 import { Block } from "../components/block";
 import { ChartName } from "../components/chart_name";
 import { ChartState } from "../components/chart_state";
+import { ChartValue } from "../components/chart_value";
 import { DatabaseBar } from "../components/database_bar";
 import { Link } from "../components/link";
 import { MoveLeader } from "../components/move_leader";
@@ -19,15 +20,17 @@ import { RuleTag } from "../components/rule_tag";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { useAlerts, useCurrentMetrics, useEvents, useLimits, useMembers, usePeers, useStatus } from "../data/cluster";
-import { HOUR, lengthWithData, useHistory } from "../data/history";
-import { MINUTE, useNow } from "../data/page";
+import { HOUR, useFittedWindow, useHistory, type Window } from "../data/history";
+import { useNow } from "../data/page";
 import type { CurrentMetrics, Member, Members, MetricLimit, Peers } from "../data/types";
+import { currentOf } from "../judge/current";
 import { MARKED, type Mark, marksOf } from "../judge/events";
-import { exceeded, exceededBy } from "../judge/limits";
+import { exceededBy } from "../judge/limits";
 import { byName, cutOff, isDown, memberState, nameOf } from "../judge/member";
 import { sentence } from "../text/sentence";
 import { date, secondsSince, since } from "../text/time";
 import { age, count, digits, integer, percent, size, UNKNOWN } from "../text/units";
+import { type Windows, windowText } from "../text/window";
 
 type Pair = [string, ReactNode];
 type Values = CurrentMetrics["totals"];
@@ -133,6 +136,11 @@ function Details({
       <Pairs
         title="Clients"
         pairs={[
+          [
+            "Connected clients",
+            values.client_connections == null ? UNKNOWN : `${integer(values.client_connections)} (estimate)`,
+          ],
+          ["Open streams", integer(values.open_streams)],
           ["Watchers", values.watchers == null ? UNKNOWN : `${integer(values.watchers)}, ${slow}`],
           ["Leases", integer(values.leases)],
           [
@@ -159,7 +167,7 @@ function Details({
   );
 }
 
-const WINDOW = { length: 6 * HOUR, end: null };
+const LONGEST = { length: 6 * HOUR, end: null };
 const SHOWN: Chart[] = [CHARTS.fsync, CHARTS.commit, CHARTS.reads, CHARTS.behind, CHARTS.cpu, CHARTS.memory];
 const GROUP = ["up", "is_leader", ...metricsOf(SHOWN)];
 const NO_POINTS: readonly Point[] = [];
@@ -168,20 +176,16 @@ interface StripProps {
   cluster: string;
   id: string;
   name: string;
+  window: Window;
   range: Range;
   marks: readonly Mark[];
+  chart: Chart;
+  value: ReturnType<typeof currentOf>;
+  windows: Windows | undefined;
 }
 
-function Strip({
-  chart,
-  value,
-  cluster,
-  id,
-  name,
-  range,
-  marks,
-}: StripProps & { chart: Chart; value: number | null | undefined }) {
-  const history = useHistory(cluster, chart.metric, WINDOW, null, GROUP);
+function Strip({ chart, value, cluster, id, name, range, marks, window, windows }: StripProps) {
+  const history = useHistory(cluster, chart.metric, window, null, GROUP);
   const lines = useMemo(() => {
     const scaled = [...history.members].map(([member, points]) => ({
       name: member === id ? name : member,
@@ -199,11 +203,9 @@ function Strip({
         <ChartName name={chart.name} unit={chart.unit} lines={own} text={chart.text}>
           <b>{chart.name}</b>
           <span className="muted">
-            <AboveLimit limit={exceeded(thresholds, value)}>
-              {value == null ? UNKNOWN : chart.text(value * chart.factor)}
-            </AboveLimit>{" "}
-            {chart.unit}
+            <ChartValue {...{ chart, value, thresholds }} /> {value !== "failing" && chart.unit}
           </span>
+          <span className="muted window">{windowText(chart.metric, windows)}</span>
         </ChartName>
       </div>
       <Plot {...{ range, marks, scale, lines, limits }} gap={history.gap} tick={chart.tick} />
@@ -211,20 +213,25 @@ function Strip({
   );
 }
 
-function Charts({ values, ...common }: Omit<StripProps, "range" | "marks"> & { values: Values }) {
-  const now = useNow(MINUTE);
+function Charts({
+  metrics,
+  ...common
+}: Pick<StripProps, "cluster" | "id" | "name"> & { metrics: CurrentMetrics | undefined }) {
+  const now = useNow(10_000);
+  const window = useFittedWindow(common.cluster, LONGEST, GROUP);
+  const measured = metrics?.members.find((each) => each.id_hex === common.id);
   const events = useEvents({ cluster: common.cluster, from: "6h", type: MARKED, limit: 50 }).data?.events;
   const marks = useMemo(() => marksOf(events ?? []), [events]);
-  const up = useHistory(common.cluster, "up", WINDOW, null, GROUP);
-  const leads = useHistory(common.cluster, "is_leader", WINDOW, null, GROUP);
-  const length = lengthWithData(WINDOW, up, now);
+  const up = useHistory(common.cluster, "up", window, null, GROUP);
+  const leads = useHistory(common.cluster, "is_leader", window, null, GROUP);
+  const { length } = window;
   const range = useMemo(() => ({ from: now - length, to: now }), [now, length]);
   return (
     <div className="grow member-charts">
       <div className="head">
         <h2>Last {length < 2 * HOUR ? `${length / 60_000} minutes` : "6 hours"}</h2>
         <ChartState of={up}>{`dark: ${common.name} · grey: other members`}</ChartState>
-        <Link className="push" href={`${address(common.cluster, "metrics")}?range=6h`}>
+        <Link className="push" href={`${address(common.cluster, "metrics")}?from=${length / 1000}s`}>
           Compare members
         </Link>
       </div>
@@ -241,8 +248,14 @@ function Charts({ values, ...common }: Omit<StripProps, "range" | "marks"> & { v
         />
       </div>
       <div className="strips tall six">
-        {withValues(SHOWN, values).map((chart) => (
-          <Strip key={chart.metric} {...common} {...{ chart, range, marks }} value={values[chart.metric]} />
+        {SHOWN.map((chart) => (
+          <Strip
+            key={chart.metric}
+            {...common}
+            {...{ chart, window, range, marks }}
+            value={currentOf(chart.metric, measured)}
+            windows={metrics?.windows}
+          />
         ))}
       </div>
       <div className="strips">
@@ -332,7 +345,7 @@ function Content({ members, id }: { members: Members; id: string }) {
       </div>
       <div className="sheet">
         <Details member={member} values={valuesOf(member)} limits={limits} peers={peers} now={now} />
-        <Charts cluster={cluster} id={member.id_hex ?? ""} name={nameOf(member)} values={valuesOf(member)} />
+        <Charts cluster={cluster} id={member.id_hex ?? ""} name={nameOf(member)} metrics={metrics} />
       </div>
     </>
   );

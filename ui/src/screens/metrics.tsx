@@ -1,8 +1,8 @@
 // Metrics of all members over time, or of two ranges side by side. The values under the pointer stand beside each chart.
-import { useCallback, useMemo, useState } from "react";
+import { Fragment, useCallback, useMemo, useState } from "react";
 import { address, go, setParameters, useView } from "../address";
 import { Axis, MarkLabels } from "../charts/axis";
-import { CHARTS, type Chart, metricsOf, withValues } from "../charts/metrics";
+import { type Chart, metricsOf, withValues } from "../charts/metrics";
 import type { Range } from "../charts/scale";
 import { useColumns } from "../components/columns";
 import { usePageTitle } from "../components/title";
@@ -10,13 +10,15 @@ import { UnusualSeries } from "../components/unusual_series";
 import { useUnusualValues } from "../data/anomalies";
 import { query } from "../data/client";
 import { useCurrentMetrics, useEvents, useMembers } from "../data/cluster";
-import { rangeOf, timesOf } from "../data/history";
+import { HOUR, rangeOf, timesOf, useFittedWindow } from "../data/history";
 import { useNow } from "../data/page";
 import { MARKED, marksOf } from "../judge/events";
 import { minute } from "../text/time";
 import { age } from "../text/units";
 import { ChooseRanges } from "./metrics/choose";
 import { COMPARED, ComparedRow } from "./metrics/compared";
+import { GROUPS, SHOWN, SHOWN_METRICS } from "./metrics/groups";
+import { HealthRows } from "./metrics/health";
 import { Legend } from "./metrics/legend";
 import { offsetOf, otherWindow, parametersOf, type Ranges, rangesIn, windowOf, zoomed } from "./metrics/ranges";
 import { Row, toneOf } from "./metrics/row";
@@ -24,8 +26,7 @@ import { ChartArea, useSelection } from "./metrics/selection";
 import { PickedRange, Tools } from "./metrics/tools";
 import { QuotaForecast } from "./quota_forecast";
 
-const SHOWN: Chart[] = [CHARTS.reads, CHARTS.writes, CHARTS.requests, CHARTS.fsync, CHARTS.commit, CHARTS.memory];
-const [SHOWN_GROUP, COMPARED_GROUP] = [metricsOf(SHOWN), metricsOf(COMPARED)];
+const COMPARED_GROUP = metricsOf(COMPARED);
 
 interface ChartsProps {
   cluster: string;
@@ -71,7 +72,7 @@ function useActions({ cluster, ranges, range, now, show }: ChartsProps) {
 }
 
 function MemberCharts(props: ChartsProps) {
-  const { cluster, charts, ranges, range, now, show } = props;
+  const { cluster, ranges, range, now, show } = props;
   const { window } = ranges;
   const { selection, actions } = useActions(props);
   const { cursor, picked } = selection;
@@ -80,15 +81,32 @@ function MemberCharts(props: ChartsProps) {
   const events = useEvents({ cluster, ...timesOf(window), type: MARKED, limit: 50 });
   const marks = useMemo(() => marksOf(events.data?.events ?? []), [events.data]);
   const unusual = useUnusualValues(cluster, window);
+  const metrics = useCurrentMetrics(cluster).data;
+  const current = cursor === null && window.end === null ? metrics : undefined;
   const toggle = (id: string) => {
     const next = new Set(hidden);
     if (!next.delete(id)) next.add(id);
     setHidden(next);
   };
-  const common = { cluster, window, range, marks, unusual, columns, hidden, cursor, picked, group: SHOWN_GROUP };
+  const common = {
+    cluster,
+    window,
+    range,
+    marks,
+    unusual,
+    columns,
+    hidden,
+    cursor,
+    picked,
+    current,
+    group: SHOWN_METRICS,
+  };
   return (
     <div className="charts">
-      <div className="chart">
+      <div className="chart pinned">
+        <div />
+        <Axis range={range} cursor={cursor} />
+        <div className="muted values-at">{cursor === null ? "latest values" : `values at ${minute(cursor)}`}</div>
         <div className="muted">Events</div>
         <MarkLabels marks={marks} range={range} />
         <div className="values keys">
@@ -106,16 +124,19 @@ function MemberCharts(props: ChartsProps) {
         </div>
       </div>
       <ChartArea selection={selection} onZoomOut={() => show({ ...ranges, window: zoomed(window, 1, now) })}>
-        {charts.map((chart) => (
-          <Row key={chart.metric} chart={chart} {...common} />
+        {Object.entries(GROUPS).map(([name, charts]) => (
+          <Fragment key={name}>
+            <h2>
+              {name} {name === "Health" && <small>thick: leader · thin: follower · dotted: down</small>}
+            </h2>
+            {name === "Health" && <HealthRows {...common} />}
+            {withValues(charts, metrics?.totals).map((chart) => (
+              <Row key={chart.name} chart={chart} {...common} />
+            ))}
+          </Fragment>
         ))}
         {picked && <PickedRange {...{ picked, range, now, actions }} />}
       </ChartArea>
-      <div className="chart">
-        <div />
-        <Axis range={range} cursor={cursor} />
-        <div className="muted values-at">{cursor === null ? "latest values" : `values at ${minute(cursor)}`}</div>
-      </div>
       <QuotaForecast cluster={cluster} />
     </div>
   );
@@ -153,9 +174,11 @@ function Comparison(props: ChartsProps) {
 
 export function Metrics({ cluster }: { cluster: string }) {
   const { parameters } = useView();
-  const ranges = useMemo(() => rangesIn(parameters), [parameters]);
+  const isChosen = ["from", "to", "range"].some((name) => parameters.has(name));
+  const fitted = useFittedWindow(isChosen ? null : cluster, { length: HOUR, end: null }, SHOWN_METRICS).length;
+  const ranges = useMemo(() => rangesIn(parameters, fitted), [parameters, fitted]);
   const { window, other } = ranges;
-  const now = useNow(window.length / 360);
+  const now = useNow(Math.max(5000, window.length / 360));
   const range = useMemo(() => rangeOf(window, now), [window, now]);
   // Back returns to the range before.
   const show = useCallback((next: Ranges) => setParameters(parametersOf(next, now)), [now]);

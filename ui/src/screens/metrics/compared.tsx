@@ -66,7 +66,7 @@ export function ComparedRow({ chart, cluster, a, b, range, offset, cursor, picke
   const text = (value: number | null) => (value === null ? UNKNOWN : chart.text(value));
   return (
     <>
-      <div>
+      <div className="row-name">
         <ChartName name={chart.name} unit={chart.unit} lines={lines} text={chart.text}>
           <b>{chart.name}</b>
           <span className="muted">{chart.unit}</span>

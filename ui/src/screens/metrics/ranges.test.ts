@@ -27,7 +27,7 @@ test("the address leads back to the ranges", () => {
   };
   expect(shown(past)).toEqual(["2026-12-22T00:18Z", "2026-12-22T00:58Z", "2026-12-21T00:18Z"]);
   const live: Ranges = { window: { length: HOUR, end: null }, other: { back: 24 * HOUR } };
-  expect(shown(live)).toEqual([null, null, "24h"]);
+  expect(shown(live)).toEqual(["1h", null, "24h"]);
   expect(shown(live, true)).toEqual(["2026-12-22T00:00Z", "2026-12-22T01:00Z", "2026-12-21T00:00Z"]);
   expect(shown({ window: { length: HOUR, end: null }, other: null }, true)[2]).toBeNull();
 });

@@ -5,6 +5,7 @@ import { HOUR, rangeOf, type Window } from "../../data/history";
 const DAY = 24 * HOUR;
 
 export const LENGTHS = [
+  { value: "5m", text: "5 min", length: HOUR / 12 },
   { value: "15m", text: "15 min", length: HOUR / 4 },
   { value: "1h", text: "1 h", length: HOUR },
   { value: "6h", text: "6 h", length: 6 * HOUR },
@@ -12,7 +13,6 @@ export const LENGTHS = [
   { value: "7d", text: "7 d", length: 7 * DAY },
   { value: "30d", text: "30 d", length: 30 * DAY },
 ];
-const USUAL = HOUR;
 const SHORTEST = 60_000;
 
 export interface Ranges {
@@ -41,12 +41,12 @@ function usualBack(length: number): number {
   return Math.max(7 * DAY, length);
 }
 
-/** Links of release 0.2.0 have `range`, `to` and `compare`. */
-export function rangesIn(parameters: URLSearchParams): Ranges {
+/** Links of release 0.2.0 have `range`, `to` and `compare`. `usual`: the length if the address has none. */
+export function rangesIn(parameters: URLSearchParams, usual = HOUR): Ranges {
   const from = parameters.get("from") ?? parameters.get("range") ?? "";
   const [start, end] = [timeOf(from), timeOf(parameters.get("to"))];
   const between = start !== undefined && end !== undefined && end > start ? end - start : undefined;
-  const length = Math.max(SHORTEST, durationOf(from) ?? between ?? USUAL);
+  const length = Math.max(SHORTEST, durationOf(from) ?? between ?? usual);
   const window = { length, end: end ?? (start === undefined ? null : start + length) };
   const vs = parameters.get("vs") ?? "";
   const back = durationOf(vs) ?? (parameters.has("compare") ? usualBack(length) : undefined);
@@ -74,7 +74,7 @@ export function parametersOf({ window, other }: Ranges, now: number, fixed = fal
   return {
     range: null,
     compare: null,
-    from: isLive ? (window.length === USUAL ? null : lengthText(window.length)) : timeText(from),
+    from: isLive ? lengthText(window.length) : timeText(from),
     to: isLive ? null : timeText(to),
     vs: start === null ? null : isLive && "back" in (other ?? {}) ? lengthText(from - start) : timeText(start),
   };

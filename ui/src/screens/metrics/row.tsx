@@ -4,16 +4,16 @@ import { useLimitedScale } from "../../charts/limited_scale";
 import type { Chart } from "../../charts/metrics";
 import { Plot } from "../../charts/plot";
 import { type Point, type Range, valueAt } from "../../charts/scale";
-import { AboveLimit } from "../../components/above_limit";
 import { ChartName } from "../../components/chart_name";
+import { ChartValue } from "../../components/chart_value";
 import type { Column } from "../../components/columns";
 import { UnusualText } from "../../components/unusual";
 import { useUnusualOf } from "../../data/anomalies";
 import { NO_SERIES, useHistory, type Window } from "../../data/history";
-import type { UnusualValue } from "../../data/types";
+import type { CurrentMetrics, UnusualValue } from "../../data/types";
+import { currentOf } from "../../judge/current";
 import type { Mark } from "../../judge/events";
-import { exceeded } from "../../judge/limits";
-import { UNKNOWN } from "../../text/units";
+import { windowText } from "../../text/window";
 
 const TONES = ["m1", "m2", "m3", "m4", "m5"];
 export const toneOf = (index: number) => TONES[index] ?? "soft";
@@ -28,12 +28,14 @@ export interface RowProps {
   hidden: ReadonlySet<string>;
   cursor: number | null;
   picked: Range | null;
+  /** Undefined: the values next to the charts come from the history. */
+  current: CurrentMetrics | undefined;
   /** The metrics of all rows. */
   group: readonly string[];
 }
 
 export function Row({ chart, ...props }: RowProps & { chart: Chart }) {
-  const { cluster, window, range, marks, unusual, columns, hidden, cursor, picked, group } = props;
+  const { cluster, window, range, marks, unusual, columns, hidden, cursor, picked, group, current } = props;
   const history = useHistory(cluster, chart.metric, window, null, group);
   const lines = useMemo(
     () =>
@@ -48,18 +50,31 @@ export function Row({ chart, ...props }: RowProps & { chart: Chart }) {
   const strange = useUnusualOf(unusual, chart.metric, shown);
   const isEmpty = lines.every((line) => line.points.length === 0);
   const why = history.problem ? "unavailable" : history === NO_SERIES ? "loading" : "no data";
-  const textAtCursor = (id: string) => {
-    const points = lines.find((line) => line.id === id)?.points ?? [];
-    const value = valueAt(points, cursor ?? range.to, history.gap * 2);
-    if (value === null) return UNKNOWN;
-    return <AboveLimit limit={exceeded(thresholds, value / chart.factor)}>{chart.text(value)}</AboveLimit>;
+  const shownValue = (id: string) => {
+    if (hidden.has(id)) return null;
+    if (current)
+      return currentOf(
+        chart.metric,
+        current.members.find((each) => each.id_hex === id),
+      );
+    return valueAt(history.members.get(id) ?? [], cursor ?? range.to, history.gap);
   };
+  if (chart.needs && why === "no data" && [...history.members.values()].every((points) => points.length === 0)) {
+    return (
+      <>
+        <div>
+          <b>{chart.name}</b>
+        </div>
+        <div className="row-text muted">{chart.needs}</div>
+      </>
+    );
+  }
   return (
     <>
-      <div>
+      <div className="row-name">
         <ChartName name={chart.name} unit={chart.unit} lines={lines} text={chart.text}>
           <b>{chart.name}</b>
-          <span className="muted">{isEmpty ? `${chart.unit}; ${why}` : chart.unit}</span>
+          <span className="muted">{[chart.unit, isEmpty && why].filter(Boolean).join("; ")}</span>
           <UnusualText values={strange} />
         </ChartName>
       </div>
@@ -69,10 +84,15 @@ export function Row({ chart, ...props }: RowProps & { chart: Chart }) {
         gap={history.gap}
         tick={chart.tick}
       />
-      <div className="values">
-        {columns.map(({ id }) => (
-          <span key={id}>{textAtCursor(id)}</span>
-        ))}
+      <div>
+        <div className="values">
+          {columns.map(({ id }) => (
+            <span key={id}>
+              <ChartValue {...{ chart, thresholds }} value={shownValue(id)} />
+            </span>
+          ))}
+        </div>
+        <div className="muted values-at">{windowText(chart.metric, current?.windows)}</div>
       </div>
     </>
   );

@@ -116,11 +116,13 @@ export function Tools(props: Props) {
         <CopyLink link={link} />
         <details className="menu">
           <summary className="button">CSV</summary>
-          {charts.map((chart) => (
-            <a key={chart.metric} href={csv(chart)} download={`${cluster}-${chart.metric}.csv`}>
-              {chart.name}
-            </a>
-          ))}
+          <div>
+            {charts.map((chart) => (
+              <a key={chart.name} href={csv(chart)} download={`${cluster}-${chart.metric}.csv`}>
+                {chart.name}
+              </a>
+            ))}
+          </div>
         </details>
       </span>
     </div>
@@ -134,7 +136,7 @@ interface PickedProps {
   actions: Record<string, () => void>;
 }
 
-/** Stands at the marked range. */
+/** On the side of the marked range. */
 export function PickedRange({ picked, range, now, actions }: PickedProps) {
   const isRight = xOf((picked.from + picked.to) / 2, range) > 50;
   const text = (time: number) => (range.to - range.from <= HOUR ? clock(time) : since(time, now));

@@ -1,0 +1,68 @@
+// The health rows of the Metrics page: each member's availability and role, the leader, quorum and partitions.
+import { Fragment } from "react";
+import type { Point } from "../../charts/scale";
+import { Tenure } from "../../charts/tenure";
+import { useStatus } from "../../data/cluster";
+import { useHistory } from "../../data/history";
+import { useConnection } from "../../data/page";
+import type { ClusterStatus } from "../../data/types";
+import { count } from "../../text/units";
+import type { RowProps } from "./row";
+
+const NONE: readonly Point[] = [];
+
+type State = [text: string, tone?: "warn" | "crit"];
+const UNKNOWN_STATE: State = ["Unknown."];
+
+function leaderState({ has_leader, leader, leader_changes }: ClusterStatus): State {
+  const changes = `${count(leader_changes, "leader change")} since monitoring started.`;
+  return has_leader ? [`${leader} is the leader. ${changes}`] : [`No leader. ${changes}`, "crit"];
+}
+
+function quorumState({ has_quorum, available, voters, quorum_size }: ClusterStatus): State {
+  if (has_quorum === null || voters === null) return UNKNOWN_STATE;
+  const counts = `${available} of ${count(voters, "voting member")} available, ${quorum_size} needed.`;
+  return has_quorum ? [counts] : [`Quorum is lost. ${counts}`, "crit"];
+}
+
+function partitionState({ network_partition, partition }: ClusterStatus): State {
+  if (network_partition) return [`Detected: ${count(partition.cut_links.length, "link")} cut.`, "crit"];
+  if (partition.suspected) return ["Suspected.", "warn"];
+  return ["None detected."];
+}
+
+const STATES = { "Leader now": leaderState, "Quorum now": quorumState, "Partition now": partitionState };
+
+export function HealthRows({ cluster, window, range, marks, columns, group }: RowProps) {
+  const { data: status, problem } = useStatus(cluster);
+  const isKnown = useConnection().live && !problem && status && status.state !== "unknown";
+  const up = useHistory(cluster, "up", window, null, group);
+  const leads = useHistory(cluster, "is_leader", window, null, group);
+  return (
+    <>
+      {Object.entries(STATES).map(([name, stateOf]) => {
+        const [text, tone = ""] = isKnown ? stateOf(status) : UNKNOWN_STATE;
+        return (
+          <Fragment key={name}>
+            <div>
+              <b>{name}</b>
+            </div>
+            <div className={`row-text ${tone}`}>{text}</div>
+          </Fragment>
+        );
+      })}
+      {columns.map(({ id, name }) => (
+        <Fragment key={id}>
+          <div className="who">{name}</div>
+          <Tenure
+            {...{ range, marks }}
+            up={up.members.get(id) ?? NONE}
+            leads={leads.members.get(id) ?? NONE}
+            gap={up.gap}
+          />
+          <div />
+        </Fragment>
+      ))}
+    </>
+  );
+}
