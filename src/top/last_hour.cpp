@@ -138,7 +138,7 @@ struct Strip {
 constexpr std::array<Strip, kStrips> kStripTable = {{
     {"read_requests_per_second", &CurrentValues::reads, "reads/s", 1},
     {"write_requests_per_second", &CurrentValues::writes, "writes/s", 1},
-    {"probe_read_p99_seconds", &CurrentValues::read_latency, "read p99 ms", 1e3},
+    {"probe_read_p99_seconds", &CurrentValues::read_latency, "read ms", 1e3},
     {"wal_fsync_p99_seconds", &CurrentValues::fsync, "fsync ms", 1e3},
 }};
 
@@ -177,9 +177,8 @@ std::vector<Row> strip_rows(const Strip& strip, const ClusterData& cluster, cons
   const auto height = plan.strip_height;
   std::vector<Row> rows(height, Row(axis.end() + 1));
   rows.front().put(1, strip.name);
-  if (height > 1)
-    rows.back().put(1, current.is_failing ? "attempts" : window_text(current.window),
-                    Style::kLabel);
+  const auto covered = (strip.factor == 1 ? "" : "p99 ") + window_text(current.window);
+  if (height > 1) rows.back().put(1, current.is_failing ? "attempts" : covered, Style::kLabel);
   rows.front().put_right(axis.start - 1, current_text(current, strip.factor),
                          current.is_failing ? Style::kCritical : Style::kStrong);
   for (std::size_t line = 0; line < height; ++line) {

@@ -51,7 +51,7 @@ TEST(ClusterData, ChartLabelsShowCurrentValuesAndNotTheLastPoint) {
   std::size_t row = 0;
   for (const auto* label :
        {" LAST HOUR", " reads/s     200", " last 6 s", " writes/s   FAIL", " attempts",
-        " read p99 ms   —", " last 60 s", " fsync ms      —", " last 12 s"})
+        " read ms       —", " p99 last 60 s", " fsync ms      —", " p99 last 12 s"})
     EXPECT_THAT(rows.at(row++).text(), ::testing::StartsWith(label));
 }
 
