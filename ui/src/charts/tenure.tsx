@@ -45,8 +45,9 @@ export const Tenure = memo(function Tenure({ up, leads, gap, range, marks }: Pro
     <svg className="tenure" aria-hidden="true">
       <Marks marks={marks} range={range} />
       {parts.map((part, index) => {
-        // A point covers the time until the next one.
-        const to = index === parts.length - 1 && range.to - part.to < gap ? range.to : part.to;
+        // A point covers the time until the next one, or until an event that may have changed the role.
+        const until = Math.min(range.to, ...marks.map((mark) => mark.at).filter((at) => at > part.to));
+        const to = index === parts.length - 1 && range.to - part.to < gap ? until : part.to;
         const x = (time: number) => `${Math.min(100, Math.max(0, xOf(time, range)))}%`;
         return <line key={part.from} className={part.role} x1={x(part.from)} x2={x(to)} y1="50%" y2="50%" />;
       })}

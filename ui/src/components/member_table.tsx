@@ -140,7 +140,7 @@ function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits 
       <td>{member.version ?? UNKNOWN}</td>
       <td>
         <DatabaseBar size={member.db_size} used={member.db_size_in_use} quota={member.db_quota} />
-        <AboveLimit limit={above("db_size_bytes")}>{size(member.db_size)}</AboveLimit>
+        <AboveLimit limit={above("db_size_bytes")}>{size(values.db_size_bytes ?? member.db_size)}</AboveLimit>
       </td>
       {numbers.map(([text, limit], index) => (
         <td key={HEADINGS[index]?.[0]} className="num">

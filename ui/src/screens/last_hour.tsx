@@ -116,6 +116,7 @@ function Database({ range, marks, series, quota, children }: StripProps & { seri
   );
 }
 
+const FAILING = <span className="crit">are failing</span>;
 const NONE: readonly Point[] = [];
 
 interface RoleProps {
@@ -202,10 +203,10 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
       <div className="strips tall">
         <Load {...common} reads={reads} writes={writes}>
           <b className="m1">
-            {failing?.reads ? "Reads are failing" : `${integer(totals.read_requests_per_second)} reads/s`}
+            {failing?.reads ? <>Reads {FAILING}</> : `${integer(totals.read_requests_per_second)} reads/s`}
           </b>
           <b className="m2">
-            {failing?.writes ? "Writes are failing" : `${integer(totals.write_requests_per_second)} writes/s`}
+            {failing?.writes ? <>Writes {FAILING}</> : `${integer(totals.write_requests_per_second)} writes/s`}
           </b>
           <span className="muted">
             {failing?.writes ? "chart: attempts/s" : withWindow("started", "requests_per_second", windows)}

@@ -205,7 +205,7 @@ function Strip({ chart, value, cluster, id, name, range, marks, window, windows 
           <span className="muted">
             <ChartValue {...{ chart, value, thresholds }} /> {value !== "failing" && chart.unit}
           </span>
-          <span className="muted window">{windowText(chart.metric, windows)}</span>
+          <span className="muted window">{typeof value === "number" && windowText(chart.metric, windows)}</span>
         </ChartName>
       </div>
       <Plot {...{ range, marks, scale, lines, limits }} gap={history.gap} tick={chart.tick} />

@@ -83,7 +83,7 @@ export function QuotaForecast({ cluster }: { cluster: string }) {
             y="94%"
             textAnchor={xOf(now, range) > 70 ? "end" : "start"}
           >
-            today, {size(last[1])}
+            today, {size(metrics?.db_size ?? last[1])}
           </text>
         </svg>
         <Words metrics={metrics} />

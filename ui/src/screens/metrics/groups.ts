@@ -46,7 +46,7 @@ export const GROUPS: Record<string, Chart[]> = {
     chart("proposals_failed_per_second", "Proposals failed"),
     chart("watchers", "Watchers"),
     chart("client_connections", "Connected clients", { unit: "estimate" }),
-    chart("leader_changes_seen_total", "Leader changes", { unit: "since member start" }),
+    chart("leader_changes_seen_total", "Leader changes", { unit: "since member start, including the first election" }),
   ],
 };
 

@@ -59,6 +59,7 @@ export function Row({ chart, ...props }: RowProps & { chart: Chart }) {
       );
     return valueAt(history.members.get(id) ?? [], cursor ?? range.to, history.gap);
   };
+  const hasNumbers = columns.some(({ id }) => typeof shownValue(id) === "number");
   if (chart.needs && why === "no data" && [...history.members.values()].every((points) => points.length === 0)) {
     return (
       <>
@@ -92,7 +93,7 @@ export function Row({ chart, ...props }: RowProps & { chart: Chart }) {
             </span>
           ))}
         </div>
-        <div className="muted values-at">{windowText(chart.metric, current?.windows)}</div>
+        <div className="muted values-at">{hasNumbers && windowText(chart.metric, current?.windows)}</div>
       </div>
     </>
   );
