@@ -82,6 +82,7 @@ export function MarkLabels({ marks, range }: { marks: readonly Mark[]; range: Ra
           key={`${label.at} ${label.text}`}
           className={`halo ${label.tone || "ink"}`}
           x={`${label.x}%`}
+          dx={label.toTheLeft ? -4 : 4}
           y="14"
           textAnchor={label.toTheLeft ? "end" : "start"}
         >
