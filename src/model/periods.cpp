@@ -10,6 +10,10 @@ const MetricDefinition& definition_of(Metric metric) {
   return metric_definitions()[static_cast<std::size_t>(metric)];
 }
 
+bool is_member_down(const MemberView& member) {
+  return member.values.get(Metric::kUp) == 0.0;
+}
+
 bool is_latency_of_failures(const MemberView& member, Metric metric) {
   if (!member.reads_fail && !member.writes_fail) return false;
   const auto quantile = quantile_of(metric);
@@ -45,10 +49,14 @@ NowWindows now_windows(Duration scrape_interval) {
 }
 
 std::optional<double> value_in(Period period, const MemberView& member, Metric metric) {
-  if (period == Period::kRules || definition_of(metric).window == MetricWindow::kNone)
-    return member.values.get(metric);
-  if (member.values.get(Metric::kUp) == 0.0 || is_latency_of_failures(member, metric))
-    return std::nullopt;
+  if (period == Period::kRules || metric == Metric::kUp) return member.values.get(metric);
+  const auto& definition = definition_of(metric);
+  if (definition.window == MetricWindow::kNone) {
+    // Its last sizes still hold, but it has no clients, watchers or leader.
+    const bool has_ended = definition.total == MetricTotal::kSum && is_member_down(member);
+    return has_ended ? std::nullopt : member.values.get(metric);
+  }
+  if (is_member_down(member) || is_latency_of_failures(member, metric)) return std::nullopt;
   if (!member.short_values) return member.values.get(metric);
   const auto& [now, last_interval] = *member.short_values;
   const auto& values = period == Period::kNow ? now : last_interval;
@@ -86,8 +94,9 @@ std::optional<double> total_in(Period period, std::span<const MemberView> member
 
 MetricValues totals_in(Period period, const ClusterView& view) {
   auto totals = view.metrics.totals;
+  const bool lacks_member = std::ranges::any_of(view.members, is_member_down);
   for (const auto& each : metric_definitions()) {
-    if (each.window != MetricWindow::kNone)
+    if (lacks_member || each.window != MetricWindow::kNone)
       totals.assign(each.metric, total_in(period, view.members, each.metric));
   }
   return totals;

@@ -1,3 +1,6 @@
+#include <algorithm>
+#include <span>
+
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 #include "model/periods.hpp"
@@ -23,6 +26,16 @@ void write_probe(JsonWriter& json, std::string_view name, const model::ProbeLate
   json.end_object();
 }
 
+void write_failing(JsonWriter& json, std::span<const model::MemberView> members) {
+  const auto on_all = [members](bool model::MemberView::* fail) {
+    return !members.empty() && std::ranges::all_of(members, fail);
+  };
+  json.key("failing").begin_object();
+  json.member("reads", on_all(&model::MemberView::reads_fail));
+  json.member("writes", on_all(&model::MemberView::writes_fail));
+  json.end_object();
+}
+
 void write_member(JsonWriter& json, const model::MemberFacts& facts,
                   const model::MemberView& member) {
   json.begin_object();
@@ -34,6 +47,7 @@ void write_member(JsonWriter& json, const model::MemberFacts& facts,
   json.member_or_null("server_write", member.write_latency_source);
   json.member_or_null("client_connections", member.client_connections_source);
   json.end_object();
+  write_failing(json, {&member, 1});
   json.member("scrapes", member.scrapes);
   json.member("scrape_failures", member.scrape_failures);
   json.member("malformed_lines", member.malformed_lines);
@@ -72,6 +86,7 @@ std::string current_metrics_page(const ClusterView& view) {
   json.member("quantiles_seconds", seconds(metrics.windows.quantiles));
   json.member("probes_seconds", seconds(metrics.windows.probes));
   json.end_object();
+  write_failing(json, view.members);
   json.key("probes").begin_object();
   write_probe(json, "read", view.observation.probes.read);
   write_probe(json, "write", view.observation.probes.write);

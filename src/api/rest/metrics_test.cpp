@@ -55,6 +55,26 @@ TEST(CurrentMetricsPage, HasEveryMetricAndNullForUnknownValues) {
   EXPECT_TRUE(page["sources"]["write_latency"].is_null());
 }
 
+TEST(CurrentMetricsPage, ShowsNowWithItsWindow) {
+  using model::Metric;
+  auto view = example_view();
+  view.metrics.windows.rates = std::chrono::seconds(30);
+  model::ShortValues recent;
+  recent.now.set(Metric::kRequestRate, 200);
+  for (auto& member : view.members) {
+    member.values.set(Metric::kRequestRate, 20);
+    member.values.set(Metric::kWatchers, 5);
+    member.values.set(Metric::kUp, &member == view.members.data() ? 1 : 0);
+    member.short_values = std::make_shared<const model::ShortValues>(recent);
+    member.writes_fail = true;
+  }
+  const auto page = json::parse(current_metrics_page(view));
+  EXPECT_EQ(page["windows"]["rates_seconds"], 30);
+  EXPECT_EQ(page["failing"], (json{{"reads", false}, {"writes", true}}));
+  EXPECT_EQ(page["totals"]["requests_per_second"], 200) << "members that are down do not count";
+  EXPECT_EQ(page["totals"]["watchers"], 5);
+}
+
 TEST(CurrentMetricsPage, SaysWhyLatenciesAreUnknown) {
   auto view = example_view();
   view.observation.probes.read = {.samples = 57};

@@ -114,6 +114,8 @@ std::optional<model::RecentTimes>* times_in(model::RecentRates& recent,
 
 class Derivation {
  public:
+  enum class Peers : std::uint8_t { kAll, kActive };
+
   // Series store microseconds, and the window must include a page at `from`.
   Derivation(const Digest& digest, const series::MemberSeries& series, SteadyTime from,
              SteadyTime to, PageView& out)
@@ -149,7 +151,7 @@ class Derivation {
     clients();
     differences();
     latencies();
-    peer_round_trip();
+    peer_round_trip(Peers::kAll);
   }
 
   void client_rates(const RequestCounts& own) {
@@ -171,10 +173,12 @@ class Derivation {
     latencies();
   }
 
-  void peer_round_trip() {
+  void peer_round_trip(Peers peers) {
     LatencyQuantiles slowest;
     for (const auto& histogram : digest_.histograms()) {
       if (histogram.family != Family::kPeerRtt) continue;
+      if (peers == Peers::kActive && last(Family::kPeerActive, Group::kAll, histogram.peer) == 0.0)
+        continue;
       const auto quantiles = quantiles_of(histogram);
       if (quantiles.p99 > slowest.p99) slowest = quantiles;
     }
@@ -408,7 +412,8 @@ void derive_client_quantiles(const Digest& digest, const series::MemberSeries& s
   const auto [from, to] = pages;
   Derivation(digest, series, from, to, out).client_quantiles();
   if (peer_window)
-    Derivation(digest, series, std::min(from, to - *peer_window), to, out).peer_round_trip();
+    Derivation(digest, series, std::min(from, to - *peer_window), to, out)
+        .peer_round_trip(Derivation::Peers::kActive);
 }
 
 model::RecentRates derive_recent(const Digest& digest, const series::MemberSeries& series,
