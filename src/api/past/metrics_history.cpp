@@ -201,6 +201,10 @@ Result<store::MetricsQuery> MetricsHistory::read(const Request& request,
   ETCDMON_TRY(range.from, time_parameter(request, "from", now, range.to - kDefaultSpan));
   if (range.from >= range.to) return invalid_query("from: must be before \"to\"");
   range.step = default_step(range.from, range.to);
+  // With a step below the scrape interval, a third of this window, charts would have gaps.
+  if (const auto view = views_.view(range.cluster))
+    range.step =
+        std::max(range.step, std::chrono::ceil<milliseconds>(view->metrics.windows.rates / 3));
   if (const auto text = request.parameter("step")) {
     const auto step = parse_duration(*text);
     if (!step || *step < milliseconds(1))

@@ -29,11 +29,13 @@ struct TwoClusters final : ViewSource {
     auto view = std::make_shared<model::ClusterView>();
     view->cluster = cluster;
     view->observation.members = {test::facts(test::kSecond, "m2", 2379)};
+    view->metrics.windows.rates = 3 * scrape_interval;
     return view;
   }
   MonitorFacts monitor() const override { return {}; }
 
   std::vector<std::string> names = {"prod", "test"};
+  Duration scrape_interval = 10s;
 };
 
 struct MetricsHistoryTest : testing::Test {
@@ -70,6 +72,11 @@ struct MetricsHistoryTest : testing::Test {
 
   MetricsHistoryTest() { history.add_to(router); }
 };
+
+TEST_F(MetricsHistoryTest, TheDefaultStepIsAtLeastOneScrape) {
+  views.scrape_interval = 30s;
+  EXPECT_EQ(ask_json("?cluster=prod&metric=up")["step_seconds"], 30);
+}
 
 TEST_F(MetricsHistoryTest, ReturnsTheLastHourByDefault) {
   const auto page = ask_json("?cluster=prod&metric=db_size_bytes");
