@@ -20,7 +20,9 @@ constexpr std::string_view kCtlClusterHelp =
     "\nTo use a cluster from etcd-monitor's configuration, with its endpoints, TLS files and "
     "credentials:\n\n"
     "      --config file        the configuration file (ETCD_MONITOR_CONFIG, or ./config.yaml)\n"
-    "      --cluster-name text  the cluster, if the file has several\n";
+    "      --cluster-name text  the cluster, if the file has several\n"
+    "\nTo read the backups of a monitor that has no configuration file:\n\n"
+    "      --backup-directory dir  the monitor's flag of this name\n";
 
 // A pipe may be the input of the command.
 Result<std::string> read_regular_file(const std::string& path) {
@@ -39,7 +41,7 @@ int run_ctl(const std::vector<std::string>& arguments) {
   const auto& environment = call->environment;
   const std::vector<std::pair<std::string, std::string>> variables(environment.begin(),
                                                                    environment.end());
-  let_ctl_read_backups(arguments);
+  let_ctl_read_monitor(*call);
   ctl::Session session(ctl::Session::Use::kOneCommand);
   const auto warn = [&environment] {
     const auto warning = warning_about_configuration(environment, read_regular_file);

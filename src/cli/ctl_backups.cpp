@@ -1,6 +1,7 @@
 #include "cli/detail/ctl_backups.hpp"
 
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -13,10 +14,14 @@
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
 #include "backup/work_directory.hpp"
+#include "base/rfc3339.hpp"
+#include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "cli/detail/backup.hpp"
 #include "cli/detail/interruptible.hpp"
+#include "cli/detail/monitor_client.hpp"
 #include "cli/interrupt.hpp"
+#include "ctl/context/monitor_records.hpp"
 #include "ctl/files/database_file.hpp"
 #include "launcher/scratch_dir.hpp"
 
@@ -25,17 +30,32 @@ namespace etcdmon::cli {
 namespace {
 
 struct BackupLookup {
-  std::string config{};   // empty: as for other commands
+  app::LoadRequest load{};
   std::string cluster{};  // empty: any
+
+  std::vector<std::string> clusters_in(const app::Settings& settings) const {
+    if (!cluster.empty()) return {cluster};
+    std::vector<std::string> names;
+    for (const auto& each : settings.clusters) names.push_back(each.name);
+    return names;
+  }
 };
 
-std::string last_value_of(const std::vector<std::string>& arguments, const std::string& flag) {
-  std::string value;
-  for (std::size_t i = 0; i < arguments.size() && arguments[i] != "--"; ++i) {
-    if (arguments[i] == flag && i + 1 < arguments.size()) value = arguments[i + 1];
-    if (arguments[i].starts_with(flag + '=')) value = arguments[i].substr(flag.size() + 1);
-  }
-  return value;
+// A running ctl command has its own signal handlers, and needs them back afterwards.
+template <class T>
+Result<T> run_for_ctl(Loop& loop, Task<Result<T>> task) {
+  struct sigaction on_interrupt{};
+  struct sigaction on_terminate{};
+  ::sigaction(SIGINT, nullptr, &on_interrupt);
+  ::sigaction(SIGTERM, nullptr, &on_terminate);
+  std::optional<Interrupt> interrupt(std::in_place);
+  auto result = run_interruptible(loop, std::move(task), interrupt->stop(), Deadline::max());
+  const bool was_interrupted = interrupt->stop();
+  interrupt.reset();
+  ::sigaction(SIGINT, &on_interrupt, nullptr);
+  ::sigaction(SIGTERM, &on_terminate, nullptr);
+  if (!result || was_interrupted) return Error{ErrorCode::kCancelled, "interrupted"};
+  return *std::move(result);
 }
 
 Task<Result<void>> decrypt_for_ctl(const backup::BackupRecord& record, std::string from,
@@ -115,9 +135,7 @@ Task<Result<etcd::MappedFile>> map_from_storage(const BackupRequest& request,
 }
 
 Task<Result<etcd::MappedFile>> map_named_backup(Loop& loop, BackupLookup lookup, std::string name) {
-  app::LoadRequest load{.arguments = {}, .environment = config::process_environment()};
-  if (!lookup.config.empty()) load.arguments.push_back("--config=" + lookup.config);
-  const auto loaded = app::load_settings(load);
+  const auto loaded = app::load_settings(lookup.load);
   const auto missing = [&name](const std::string& reason) {
     return Error{ErrorCode::kNotFound,
                  fmt::format("the file {} does not exist, and {}", name, reason)};
@@ -128,10 +146,10 @@ Task<Result<etcd::MappedFile>> map_named_backup(Loop& loop, BackupLookup lookup,
     co_return missing(
         "no backups are configured: specify the monitor's configuration with --config");
   const BackupRequest request{.loop = loop, .settings = loaded.settings};
-  for (const auto& cluster : loaded.settings.clusters) {
-    if (!name.starts_with(cluster.name)) continue;
-    if (!lookup.cluster.empty() && cluster.name != lookup.cluster) continue;
-    const auto storage = open_backup_storage(request, cluster.name);
+  const auto clusters = lookup.clusters_in(loaded.settings);
+  for (const auto& cluster : clusters) {
+    if (!name.starts_with(cluster)) continue;
+    const auto storage = open_backup_storage(request, cluster);
     if (!storage) co_return storage.error();
     const auto backups = co_await (*storage)->list();
     if (!backups) co_return backups.error();
@@ -146,21 +164,96 @@ Result<etcd::MappedFile> map_for_ctl(const BackupLookup& lookup, const std::stri
   const bool exists = std::filesystem::exists(name, ignored);
   const bool is_name = !exists && name.find('/') == std::string::npos;
   if (!is_name && (!exists || require_decrypted(name))) return map_file(name);
-  Interrupt interrupt;
   Loop loop{1};
-  auto file = run_interruptible(
-      loop, is_name ? map_named_backup(loop, lookup, name) : map_encrypted_file(name),
-      interrupt.stop(), Deadline::max());
-  if (!file || interrupt.stop()) return Error{ErrorCode::kCancelled, "interrupted"};
-  return *std::move(file);
+  return run_for_ctl(loop,
+                     is_name ? map_named_backup(loop, lookup, name) : map_encrypted_file(name));
+}
+
+Result<std::vector<ctl::ListedBackup>> list_for_ctl(const BackupLookup& lookup,
+                                                    std::uint64_t cluster_id) {
+  const auto loaded = app::load_settings(lookup.load);
+  const auto clusters = lookup.clusters_in(loaded.settings);
+  std::vector<ctl::ListedBackup> listed;
+  // ./config.yaml may belong to another program. An invalid --config was reported before.
+  if (!loaded.issues.empty() || !loaded.settings.backup.is_configured()) return listed;
+  if (clusters.size() != 1)
+    return Error{ErrorCode::kInvalidArgument, "choose a cluster with --cluster-name"};
+  Loop loop{1};
+  const BackupRequest request{.loop = loop, .settings = loaded.settings};
+  ETCDMON_TRY(const auto storage, open_backup_storage(request, clusters[0]));
+  ETCDMON_TRY(const auto records, run_for_ctl(loop, storage->list()));
+  for (const auto& each : records) {
+    if (each.cluster_id && each.cluster_id->value != cluster_id) continue;
+    listed.push_back({.name = each.name, .revision = each.revision, .bytes = each.bytes});
+  }
+  return listed;
+}
+
+Result<std::vector<ctl::RevisionTimes::Interval>> revision_intervals_in(
+    const nlohmann::json& answer) try {
+  const std::chrono::seconds step(answer.at("step_seconds").get<int>());
+  std::vector<ctl::RevisionTimes::Interval> intervals;
+  for (const auto& series : answer.at("series")) {
+    // The columns begin with time, average, minimum and maximum.
+    for (const auto& point : series.at("points")) {
+      ETCDMON_TRY(const auto at, parse_rfc3339(point.at(0).get<std::string>()));
+      intervals.push_back(
+          {at, at + step, point.at(2).get<std::int64_t>(), point.at(3).get<std::int64_t>()});
+    }
+  }
+  return intervals;
+} catch (const nlohmann::json::exception& error) {
+  return Error{ErrorCode::kInternal, error.what()};
+}
+
+Result<ctl::RevisionTimes> read_revision_times(BackupLookup lookup) {
+  lookup.load.extra_flags = monitor_client_flags();
+  lookup.load.arguments.emplace_back("--timeout=3s");
+  const auto loaded = app::load_settings(lookup.load);
+  ETCDMON_TRY(const auto monitor, MonitorClient::from(loaded, lookup.load.environment));
+  const auto clusters = lookup.clusters_in(loaded.settings);
+  ctl::RevisionTimes times(SystemClock{}.now().wall);
+  if (clusters.size() != 1) return times;
+  for (const auto* const period : {"5h&step=10s", "32h&step=1m", "720h&step=1h"}) {
+    const auto answer = monitor.get(
+        fmt::format("/api/v1/metrics/history?metric=revision&member=cluster&cluster={}&from={}",
+                    url_escape(clusters[0]), period));
+    // The client's advice names flags that ctl does not have.
+    if (!answer && answer.error().cause != Cause::kNone)
+      return Error{ErrorCode::kUnavailable, "cannot connect to " + monitor.shown_url()};
+    if (!answer) return answer.error();
+    ETCDMON_TRY(auto intervals, revision_intervals_in(*answer));
+    times.add(std::move(intervals));
+  }
+  return times;
 }
 
 }  // namespace
 
-void let_ctl_read_backups(const std::vector<std::string>& arguments) {
-  const BackupLookup lookup{.config = last_value_of(arguments, "--config"),
-                            .cluster = last_value_of(arguments, "--cluster-name")};
+void let_ctl_read_monitor(const CtlCall& call) {
+  auto& records = ctl::monitor_records() = {.configured_flags = call.configured_flags};
+  BackupLookup lookup{.load = {.arguments = {}, .environment = config::process_environment()}};
+  for (const auto& [flag, value] : call.monitor_flags) {
+    records.flags += fmt::format(" {}={}", flag, shell_word(value));
+    if (flag == "--cluster-name") {
+      lookup.cluster = value;
+    } else {
+      lookup.load.arguments.push_back(fmt::format("{}={}", flag, value));
+    }
+  }
   ctl::set_backup_source([lookup](const std::string& name) { return map_for_ctl(lookup, name); });
+  records.backups = [lookup](std::uint64_t id) { return list_for_ctl(lookup, id); };
+  // Without these flags, a monitor on this host may be watching another cluster.
+  if (call.monitor_flags.empty()) return;
+  records.times = [lookup] {
+    auto times = read_revision_times(lookup);
+    if (times) return *std::move(times);
+    fmt::print(stderr,
+               "Times from the monitor's history are not available (set ETCD_MONITOR_SERVER and "
+               "ETCD_MONITOR_TOKEN if needed): {}\n",
+               times.error().message);
+    return ctl::RevisionTimes();
+  };
 }
 
 }  // namespace etcdmon::cli

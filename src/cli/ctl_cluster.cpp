@@ -22,7 +22,7 @@ Result<CtlClusterFlags> take_cluster_flags(std::vector<std::string>& arguments) 
   for (auto word = arguments.begin(); word != arguments.end() && *word != "--";) {
     const auto equals = word->find('=');
     const auto name = word->substr(0, equals);
-    if (name != "--config" && name != "--cluster-name") {
+    if (name != "--config" && name != "--cluster-name" && name != "--backup-directory") {
       ++word;
       continue;
     }
@@ -52,11 +52,13 @@ Result<app::ClusterSettings> load_ctl_cluster(const CtlClusterFlags& taken,
 }
 
 // ctl warns about a variable whose flag is given too, so those are left out.
-void set_ctl_variables(config::Environment& environment, const app::ClusterSettings& cluster,
+void set_ctl_variables(CtlCall& call, const app::ClusterSettings& cluster,
                        const ctl::FlagValues& given) {
   const auto set = [&](std::string_view flag, const char* variable, const std::string& value) {
-    environment.erase(variable);
-    if (!value.empty() && !given.is_set(flag)) environment[variable] = value;
+    call.environment.erase(variable);
+    if (value.empty() || given.is_set(flag)) return;
+    call.environment[variable] = value;
+    call.configured_flags.emplace_back(flag);
   };
   const bool names_own = given.is_set("endpoints") || given.is_set("discovery-srv");
   const auto unless_named = [names_own](const std::string& value) {
@@ -84,12 +86,14 @@ void set_ctl_variables(config::Environment& environment, const app::ClusterSetti
 
 Result<CtlCall> with_configured_cluster(CtlCall call, const config::ReadFile& read_file) {
   ETCDMON_TRY(const auto taken, take_cluster_flags(call.arguments));
-  if (taken.empty()) return call;
+  call.monitor_flags = taken;
+  if (taken.empty() || (taken.contains("--backup-directory") && !taken.contains("--config")))
+    return call;
   const auto line = ctl::parse_command_line(call.arguments, {});
   // ctl prints the error or the help.
   if (!line || !line->help.empty()) return call;
   ETCDMON_TRY(const auto cluster, load_ctl_cluster(taken, call.environment, read_file));
-  set_ctl_variables(call.environment, cluster, line->flags);
+  set_ctl_variables(call, cluster, line->flags);
   return call;
 }
 

@@ -60,8 +60,9 @@ Task<Exit> run_command(Run& run) {
     if (opened.error().code == ErrorCode::kInvalidArgument) exit.code = ExitCode::kBadArguments;
     co_return exit;
   }
-  // `undelete` looks names up in a snapshot that it saves first.
-  if (run.request.flags.find("namespace") != nullptr && run.command.path != "undelete") {
+  // `undelete` and `deletions` look names up in a snapshot that they save first.
+  if (run.request.flags.find("namespace") != nullptr && run.command.path != "undelete" &&
+      run.command.path != "deletions") {
     auto wrong = co_await replace_object_names(run.context, run.command.path, run.request);
     if (wrong) co_return *std::move(wrong);
   }

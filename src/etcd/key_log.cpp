@@ -65,7 +65,8 @@ Result<std::int64_t> KeyLog::readable_revision(std::int64_t revision) const {
 }
 
 Result<void> KeyLog::visit(const KeyRange& range, const Visitor& visit) const {
-  return visit_key_bucket(file_, [&](const KeyEntry& entry, Position) {
+  return visit_key_bucket(file_, [&](KeyEntry entry, Position position) {
+    entry.position = position;
     if (is_in_range(entry.key, range)) visit(entry);
   });
 }

@@ -22,6 +22,7 @@ struct KeyEntry {
   std::int64_t version = 0;
   std::int64_t lease = 0;
   bool is_deletion = false;
+  std::uint64_t position = 0;  ///< for KeyLog::at(); set by KeyLog::visit()
 };
 
 /// etcd stores one entry for each change, ordered by revision.

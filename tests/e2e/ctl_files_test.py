@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""ctl_files_test.py ETCD_MONITOR [--all-versions] [TEST...]: `ctl --file`, `ctl history` and `ctl undelete` on real etcd."""
+"""ctl_files_test.py ETCD_MONITOR [--all-versions] [TEST...]: `ctl --file`, `ctl history`, `ctl deletions` and `ctl undelete` on real etcd."""
 
 import base64
+import http.server
 import json
 import os
 import select
@@ -102,6 +103,14 @@ class CtlCase(unittest.TestCase):
         revision = self.put({"tick": ""})
         self.call("kv/compaction", revision=revision, physical=True)
         return revision
+
+    def delete_prefix(self, prefix: str) -> int:
+        return json.loads(self.ctl("del", "--prefix", prefix, "-w=json"))["header"]["revision"]
+
+    def pause(self) -> None:
+        """Separates two deletions."""
+        for _ in range(10):
+            self.put({"tick": ""})
 
     def clear(self) -> None:
         self.call("kv/deleterange", key=encoded("/"), range_end=encoded("0"))
@@ -254,7 +263,7 @@ class Undelete(CtlCase):
                 before_last = self.delete("/app", "/app/1", "/app/again", "/app/leased", "/other")
                 self.delete("/app/2")
                 self.put({"/app/again": "new"})
-                self.ctl("undelete", *words.format(before_last=before_last).split())
+                self.ctl("undelete", *words.format(before_last=before_last).split(), "--yes")
                 self.assertEqual(self.contents(), {"/app/again": "new"} | {key: key for key in wanted.split()})
                 self.assertEqual(len(list(self.snapshots.iterdir())), 1)
 
@@ -357,6 +366,168 @@ class Undelete(CtlCase):
             ctl("undelete /app/ --file=saved.db", "ann:secret", says="Restored 1 key")
             ctl("del /app/1")
             ctl("undelete /app/", says="Restored 1 key")
+            ctl("del /app/1")
+            (self.folder / "tls.yaml").write_text(json.dumps({"clusters": [
+                {"endpoints": [cluster.urls], "tls": {"ca_file": str(tls["ca"])}, "user": "root", "password": "secret"}]}))
+            self.environment["ETCD_MONITOR_SERVER"] = self.cluster.urls
+            listed = self.type_commands("  etcd-monitor ctl --config=tls.yaml deletions")[0]
+            self.assertIn("Restored 1 key", self.type_commands(listed)[0])
+
+
+class Deletions(CtlCase):
+    def listed(self, *words: str) -> List[Dict[str, Any]]:
+        return json.loads(self.ctl("deletions", "-w=json", *words))["deletions"]
+
+    def undo(self, deletion: Dict[str, Any]) -> None:
+        self.type_commands(f"  {deletion['command']} --yes")
+
+    def configure(self, points: Sequence[Any] = (), **backup: Any) -> str:
+        """A monitor whose history has these points of the metric `revision`."""
+        body = json.dumps({"step_seconds": 10, "series": [{"points": points}]}).encode()
+
+        class History(http.server.BaseHTTPRequestHandler):
+            def do_GET(self) -> None:
+                self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
+
+        server = http.server.HTTPServer(("127.0.0.1", 0), History)
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        (self.folder / "monitor.yaml").write_text(json.dumps({
+            "clusters": [{"name": "prod", "endpoints": [self.cluster.urls]}], "api": {"host": "127.0.0.1", "port": server.server_port},
+            "backup": backup | {"verify": {"enabled": False}}}))
+        return "--config=monitor.yaml"
+
+    def back_up_and_compact(self) -> None:
+        self.type_commands("  etcd-monitor backup now --config=monitor.yaml")
+        self.compact()
+
+    def test_groups(self) -> None:
+        for steps, sizes in (("/a/1 /a/2", [2]), ("/a/1 pause /a/2", [1, 1]), ("/a/1 /a/", [1, 2]), ("/a/1 /b/1 /a/2", [2, 1]),
+                             ("/a/ /b/", [3, 2]), ("/", [5]), ("/a/1 put /a/1", [1, 1]), ("/leased", [])):
+            with self.subTest(steps):
+                self.clear()
+                values = dict.fromkeys(("/a/1", "/a/2", "/a/3", "/b/1", "/b/it's"), "")
+                self.put(values)
+                self.put({"/leased": ""}, lease=self.call("lease/grant", TTL=600)["ID"])
+                for step in steps.split():
+                    self.pause() if step == "pause" else self.put(values) if step == "put" else self.delete_prefix(step)
+                listed = self.listed()
+                self.assertEqual([each["keys"] for each in listed], sizes)
+                for each in reversed(listed):
+                    before = len(self.contents())
+                    self.undo(each)
+                    self.assertEqual(len(self.contents()) - before, each["keys"] - each["recreated_keys"])
+
+    def test_choice(self) -> None:
+        for is_saved in (False, True):
+            for flag, typed, code, wanted in (("", "", 1, ""), ("--dry-run", "", 0, ""), ("--yes", "", 0, "ann bob" + " revoked" * (not is_saved)),
+                                              ("--deletion={new}", "", 0, "ann bob"), ("--deletion={old}", "", 0, "revoked"), ("--deletion=1", "", 1, ""),
+                                              ("", "{new}", 0, "ann bob"), ("", "all", 0, "ann bob revoked"), ("", "y", 1, "")):
+                with self.subTest(is_saved=is_saved, flag=flag, typed=typed):
+                    self.clear()
+                    self.put(dict.fromkeys(("/app/ann", "/app/bob", "/app/revoked"), "admin"))
+                    revisions = {"old": self.delete("/app/revoked")}
+                    if is_saved:
+                        self.listed()
+                        self.compact()
+                    revisions["new"] = self.delete_prefix("/app/")
+                    if typed:
+                        answer = f"{typed}\ny\n".format(**revisions).encode()
+                        self.assertEqual(self.answer(["undelete", "/app/"], b"Which deletion", {"tick": ""}, answer), code)
+                    else:
+                        self.ctl("undelete", "/app/", *flag.format(**revisions).split(), code=code, says="" if "=" in flag else "2 separate deletions")
+                    self.assertEqual(sorted(self.contents()), [f"/app/{name}" for name in wanted.split()])
+        for words in ("undelete /app/ --deletion=0", "undelete /app/ --deletion=2 --rev=2", "deletions /a /b"):
+            self.ctl(*words.split(), code=128)
+
+    def test_a_definition_returns_with_its_resources(self) -> None:
+        self.put(OTHERS | SHOP | {WIDGET + "-retired": stored("Widget", "retired")})
+        self.delete(WIDGET + "-retired")
+        self.put({DEFINITION: stored("CustomResourceDefinition", "crd", terminating=True)})
+        self.pause()
+        inside = self.put({WIDGET: stored("Widget", "widget", state="shutting down")})
+        self.delete(WIDGET, DEFINITION)
+        deletion = self.listed()[-1]
+        self.assertEqual((deletion["name"], deletion["time"], deletion["resources"]),
+                         ("crd/widgets.example.com", "2026-01-01T00:00:00Z", {"customresourcedefinitions": 1, "widgets.example.com": 1}))
+        self.ctl("history", deletion["name"], says="at 2026-01-01T00:00:00Z")
+        self.ctl("undelete", deletion["name"], "--dry-run", says="Will write 2 keys")
+        self.ctl("undelete", deletion["name"], f"--deletion={inside}", "--yes")
+        self.assertEqual(self.contents(), OTHERS | SHOP)
+
+    def test_helm_uninstall(self) -> None:
+        old, new = (f"/registry/secrets/shop/sh.helm.release.v1.web.v{number}" for number in (9, 10))
+        role = {"/registry/clusterroles/web": json.dumps({"kind": "ClusterRole", "metadata": {"uid": "role", "annotations": {
+            "meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "shop"}}})}
+        for record in ('{"kind": "Secret", "metadata": {"uid": "1", "labels": {"status": "%s"}}}', "k8s:enc:aescbc:v1:key1:%s"):
+            with self.subTest(record):
+                self.clear()
+                self.put(OTHERS | SHOP | role | {SECRET: record % ""})
+                for key, status in ((old, "pending-install"), (old, "deployed"), (new, "pending-upgrade"), (old, "superseded"), (new, "deployed")):
+                    self.put({key: record % status})
+                before = self.contents()
+                self.put({new: record % "uninstalling"})
+                self.delete("/registry/deployments/shop/web", *role)
+                self.pause()
+                self.delete(old, new)
+                self.pause()
+                self.delete("/registry/replicasets/shop/web-1")
+                [deletion] = self.listed()
+                self.assertEqual(deletion["name"], "Helm release shop/web")
+                self.undo(deletion)
+                self.assertEqual(self.contents(), before)
+
+    def test_finds_the_backup_the_next_morning(self) -> None:
+        service = S3Service()
+        self.addCleanup(service.server.server_close)
+        self.addCleanup(service.server.shutdown)
+        subprocess.run(["age-keygen", "-o", key := self.folder / "age.key"], check=True, capture_output=True)
+        recipient = subprocess.check_output(["age-keygen", "-y", key], text=True).strip()
+        config = self.configure(s3={"bucket": "backups", "endpoint": service.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"},
+                                compression="gzip", encryption={"enabled": True, "recipients": [recipient]})
+        self.put(OTHERS | SHOP | {SECRET: SHOP[SECRET] + "outdated", WIDGET + "-retired": stored("Widget", "retired")})
+        self.back_up_and_compact()
+        self.delete(WIDGET + "-retired")
+        self.put({SECRET: SHOP[SECRET], "/app/1": "", "/app/2": ""})
+        before = self.contents()
+        self.delete_prefix("/app/")
+        began = self.put({NAMESPACE: stored("Namespace", "ns", terminating=True)})
+        self.back_up_and_compact()
+        self.delete_shop(finish=False)
+        ended = self.delete(NAMESPACE)
+        self.compact()
+        for _ in range(3):
+            self.back_up_and_compact()
+        self.ctl("defrag")
+        self.ctl("deletions", config, code=1, says="set AGE_KEY_FILE")
+        self.environment["AGE_KEY_FILE"] = str(key)
+        for words in ([], [f"--deletion={began}"], [f"--deletion={ended}"]):
+            self.assertEqual(json.loads(self.ctl("undelete", "namespace/shop", config, "--dry-run", "-w=json", *words))["keys"], list(SHOP))
+        _, keys, namespace = self.listed(config)
+        self.undo(keys)
+        self.undo(namespace)
+        self.assertEqual(self.contents(), before)
+
+    def test_times_from_the_monitor(self) -> None:
+        start = self.put({"/a/1": "", "/a/2": ""})
+        self.delete("/a/1", "/a/2")
+        self.assertEqual([each["time"] for each in self.listed()], [None])
+        config = self.configure([[f"2020-01-01T{time}Z", 0, start + more, start + more]
+                                 for time, more in (("10:00:00", 0), ("10:00:10", 1), ("18:00:00", 1), ("18:00:10", 2))])
+        self.assertEqual([(each["time"], each["time_margin_seconds"]) for each in self.listed(config)],
+                         [("2020-01-01T10:00:10Z", 10), ("2020-01-01T18:00:10Z", 10)])
+        self.ctl("history", "/a/2", config, says="deleted  at 2020-01-01T18:00:10Z")
+
+    def test_an_overwritten_value(self) -> None:
+        self.put({"/k": "old"})
+        self.compact()
+        self.put({"/k": "new"})
+        for command in ("history", "undelete", "deletions") * 2:
+            done = subprocess.run(self.command(command, "/k"), env=self.environment, capture_output=True, text=True)
+            self.assertEqual(self.type_commands(done.stdout + done.stderr), ["/k\nold\n"], command)
+            if command == "deletions":
+                self.compact()
 
 
 class ClusterChecks(CtlCase):
@@ -443,6 +614,7 @@ class ClusterChecks(CtlCase):
 class SavedHistory(CtlCase):
     def save_deletion(self, *keys: str) -> Path:
         """Afterwards only the returned snapshot has the keys."""
+        self.pause()
         self.put({key: key for key in keys})
         self.delete(*keys)
         self.ctl("undelete", keys[0], "--dry-run", says=f"saved in {self.snapshots}/")
@@ -455,7 +627,7 @@ class SavedHistory(CtlCase):
         self.save_deletion("/a/3")
         self.ctl("undelete", "/typo", code=1)
         self.ctl("undelete", "/a/1", says="unknown whether these keys had newer values")
-        self.ctl("undelete", "/a/", says="Restored 2 keys")
+        self.ctl("undelete", "/a/", "--yes", says="Restored 2 keys")
         self.ctl("undelete", "/b")
         self.assertEqual(self.contents(), {key: key for key in ("/a/1", "/a/2", "/a/3", "/b")})
         self.assertEqual(len(list(self.snapshots.iterdir())), 3, "one snapshot for each compaction")
@@ -536,11 +708,13 @@ class SavedHistory(CtlCase):
         os.truncate(large, 8_000_000_000)
         self.ctl("undelete", "/typo", code=1, says="deleted the snapshot of this run")
         self.assertEqual(set(self.snapshots.iterdir()), {needed, large})
+        self.pause()
         self.put({"/a/2": ""})
         self.delete("/a/2")
         self.ctl("undelete", "/a/", "--dry-run", says=f"deleted {large}")
         self.compact()
-        self.ctl("undelete", "/a/", says="Restored 2 keys")
+        self.assertEqual(self.answer(["undelete", "/a/"], b"Which deletion", {"tick": ""}, b"all\ny\n"), 0)
+        self.assertEqual(set(self.contents()), {"/a/1", "/a/2"})
 
 
 class Room(CtlCase):
@@ -658,8 +832,9 @@ class Interruptions(InterruptionCase):
             if "/app/0" in self.contents():
                 break
         self.compact()
+        self.pause()
         self.delete("/app/later")
-        self.ctl("undelete", "/app/", says="deleted at different revisions")
+        self.ctl("undelete", "/app/", "--yes")
         self.assertEqual(self.contents(), values | {"/app/later": ""})
 
 

@@ -1,13 +1,12 @@
-// cli/detail/ctl_backups.hpp: lets `ctl --file` read the monitor's backups.
+// cli/detail/ctl_backups.hpp: lets `ctl` read the monitor's backups and history.
 #pragma once
 
-#include <string>
-#include <vector>
+#include "cli/detail/ctl_cluster.hpp"
 
 namespace etcdmon::cli {
 
 /// From now on, --file also accepts the name of a backup, and the path of a compressed or encrypted
-/// one. `arguments`: those of `ctl`, which may have --config and --cluster-name.
-void let_ctl_read_backups(const std::vector<std::string>& arguments);
+/// one. Also sets ctl::monitor_records().
+void let_ctl_read_monitor(const CtlCall& call);
 
 }  // namespace etcdmon::cli

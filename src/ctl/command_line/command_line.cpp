@@ -60,6 +60,8 @@ Result<std::string> choose(std::string_view group, const std::string& word) {
   if (possible.size() > 1)
     std::erase_if(possible,
                   [](const auto& name) { return name == "history" || name == "undelete"; });
+  // A mistyped `del`, such as `delet KEY`, must not succeed.
+  std::erase(possible, "deletions");
   if (possible.size() == 1) return possible.front();
   return unknown(group, word, names);
 }

@@ -189,12 +189,17 @@ constexpr std::array kTopKeys = {
     Flag{"duration", kDuration, "10s", "how long to watch; at most 10m"}, kNamespace,
     number("top", "20", "number of rows to print; 0: all")};
 constexpr std::array kTxn = {Flag{"interactive", kSwitch, "false", "prompt for each part", 'i'}};
+constexpr Flag kAlwaysPrefix =
+    toggle("prefix", "the argument is a prefix, even if it is also a key");
+constexpr std::array kDeletionsFlags = {kAllNamespaces, kFileFlag, kNamespace, kAlwaysPrefix,
+                                        kSnapshotDir};
 constexpr std::array kUndelete = {
     kAllNamespaces,
+    number("deletion", "0", "undo only the deletion that includes this revision"),
     kDryRun,
     kFileFlag,
     kNamespace,
-    toggle("prefix", "the argument is a prefix, even if it is also a key"),
+    kAlwaysPrefix,
     number("rev", "0", "select the keys that existed at this revision"),
     kSnapshotDir,
     kYes};
@@ -256,17 +261,31 @@ constexpr std::string_view kHistoryDetails =
     "Lists the changes since the last compaction, oldest first. `get --rev` and `decode --rev` "
     "print\n"
     "a whole version, and so does -w json, in base64. Without --file, a member scans its history.\n"
-    "Earlier changes come from the snapshots that `undelete` saved.\n"
+    "Earlier changes come from the snapshots that `undelete` and `deletions` saved.\n"
+    "Times come from deletionTimestamp or, with --config, from the running monitor.\n"
     "Exit code 1: the key has no stored versions.\n\n"
     "  history /app/config\n  history deployment/web -n shop --file backup.db";
+constexpr std::string_view kDeletionsDetails =
+    "Lists deletions, oldest first, each with the command that undoes it. Without --file, saves\n"
+    "a snapshot and searches it, those of earlier runs and, with --config, up to 32 backups or\n"
+    "8 GB. Encrypted backups need AGE_KEY_FILE. Times come from deletionTimestamp or, with\n"
+    "--config, from the running monitor.\n\n"
+    "A namespace, a custom resource definition or a Helm release is one deletion. Other deletes\n"
+    "are grouped if they are in the same namespace or folder, at most 10 revisions apart, and not\n"
+    "known to be over a minute apart. Range deletes are not grouped with deletes of single keys.\n"
+    "Keys with a lease and pods with an owner are not listed.\n"
+    "Exit code 1: the history or a backup could not be read.\n\n"
+    "  deletions\n  deletions /app/ -w json\n  deletions namespace/shop --config monitor.yaml\n"
+    "  deletions crd/widgets.example.com --file backup.db";
 constexpr std::string_view kUndeleteDetails =
     "Prints what it can and cannot restore, and asks for confirmation. Never overwrites a key.\n"
-    "Without --file, saves a snapshot and takes the last value of each deleted key in its\n"
-    "history, or in the snapshots of earlier runs.\n"
+    "Without --file, searches the same history as `deletions`. If several deletions match, asks\n"
+    "which one; --yes undoes all that the newest matching snapshot or backup has.\n"
     "With --file, takes the keys that exist in the file. Skips keys with a lease, and pods\n"
     "with an owner. After an interruption, run it again. Exit code 1: no keys were found, or some\n"
     "could not be restored.\n\n"
     "  undelete /app/ --dry-run\n  undelete namespace/shop\n"
+    "  undelete crd/widgets.example.com --deletion 48211 --config monitor.yaml\n"
     "  undelete deployment/web -n shop --file backup.db";
 constexpr std::string_view kPutDetails =
     "Without <value>, reads it from standard input. Write -- before a value that begins with a\n"
@@ -311,6 +330,8 @@ constexpr std::array kCommandSpecs = {
                 kDecodeDetails, kDecode},
     CommandSpec{"defrag", "", "release free space of the database to the file system", {}, kDefrag},
     CommandSpec{"del", "<key> [range_end]", "delete keys", kDelDetails, kDel},
+    CommandSpec{"deletions", "[prefix, namespace/NAME or crd/NAME]",
+                "list deletions that can be undone", kDeletionsDetails, kDeletionsFlags},
     CommandSpec{"diff", "[endpoints of another cluster]", "compare clusters, members or a backup",
                 kDiffDetails, kDiff},
     CommandSpec{"downgrade cancel", "", "cancel a downgrade"},

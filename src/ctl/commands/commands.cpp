@@ -18,6 +18,7 @@ constexpr std::array kCommands = {
     CtlCommand{"decode", &run_decode},
     CtlCommand{"defrag", &run_defrag},
     CtlCommand{"del", &run_del},
+    CtlCommand{"deletions", &run_deletions},
     CtlCommand{"diff", &run_diff},
     CtlCommand{"downgrade cancel", &run_downgrade_cancel},
     CtlCommand{"downgrade enable", &run_downgrade_enable},

@@ -53,6 +53,7 @@ Task<Exit> run_role_revoke_permission(CommandContext& context, const Request& re
 Task<Exit> run_snapshot_save(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_top_keys(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_txn(CommandContext& context, const Request& request, Printer& printer);
+Task<Exit> run_deletions(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_user_add(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_user_delete(CommandContext& context, const Request& request, Printer& printer);

@@ -12,11 +12,13 @@
 #include "ctl/commands/commands.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/command_context.hpp"
+#include "ctl/context/monitor_records.hpp"
 #include "ctl/files/database_file.hpp"
 #include "ctl/files/key_pages.hpp"
 #include "ctl/text/go_json_writer.hpp"
+#include "ctl/undelete/deletion_text.hpp"
 #include "ctl/undelete/history_snapshots.hpp"
-#include "ctl/undelete/stored_object.hpp"
+#include "ctl/undelete/undelete_plan.hpp"
 #include "etcd/kubernetes.hpp"
 #include "etcd/redact.hpp"
 #include "etcd/watch.hpp"
@@ -50,7 +52,8 @@ std::string summary_of_value(const wire::KeyValue& kv) {
 /// Prints one line for each change.
 class HistoryLines {
  public:
-  HistoryLines(Printer& printer, bool as_json) : printer_(printer), as_json_(as_json) {}
+  HistoryLines(Printer& printer, bool as_json, RevisionTimes times)
+      : printer_(printer), as_json_(as_json), times_(std::move(times)) {}
 
   /// The revision of the last line; 0: there is none.
   std::int64_t revision() const { return revision_; }
@@ -60,6 +63,19 @@ class HistoryLines {
   /// The key was deleted after the last line, at an unknown revision.
   void set_deleted() { exists_ = false; }
 
+  /// The next lines are from this file, or from the cluster if it is empty.
+  void set_source(std::string file, std::int64_t compacted) {
+    file_ = std::move(file);
+    compacted_ = compacted;
+  }
+
+  /// Prints the value that the last line replaced. Empty: that line is not an update.
+  std::string command_for_old_value(const FlagValues& flags) const {
+    if (!exists_ || previous_.kv.create_revision() != last_.kv.create_revision()) return {};
+    return command_to_read(ctl_for_same_cluster(flags), previous_.file,
+                           {previous_.kv.key(), previous_.kv.value(), previous_.readable_at});
+  }
+
   void print(wire::KeyValue kv, bool is_deletion) {
     if (!as_json_ && revision_ == 0) row("REVISION", "CHANGE", "VERSION", "SIZE", "VALUE");
     revision_ = kv.mod_revision();
@@ -68,22 +84,35 @@ class HistoryLines {
                                     : kv.version() == 1 ? "created"
                                                         : "updated";
     const auto size = kv.value().size();
+    previous_ = std::exchange(last_, {kv, file_, std::max(revision_, compacted_)});
+    auto time = times_.of(revision_);
+    const auto deleted = deletion_time_of(kv.value());
+    if (deleted && !is_terminating_object(previous_.kv.value()))
+      time = ChangeTime{*deleted, *deleted};
+    const auto when = time ? "  at " + time_text(*time) : std::string();
     if (!printer_.shows_secrets()) etcd::redact(kv);
-    if (as_json_) return print_json(kv, change, size);
-    if (is_deletion) return printer_.line(fmt::format("{:>10}  {}", revision_, change));
+    if (as_json_) return print_json(kv, change, size, time);
+    if (is_deletion) return printer_.line(fmt::format("{:>10}  {}{}", revision_, change, when));
     const auto lease = static_cast<std::uint64_t>(kv.lease());
     row(fmt::to_string(revision_), change, fmt::to_string(kv.version()), human_bytes(size),
-        summary_of_value(kv) + (lease == 0 ? "" : fmt::format(", lease {:x}", lease)));
+        summary_of_value(kv) + (lease == 0 ? "" : fmt::format(", lease {:x}", lease)) + when);
   }
 
  private:
+  struct Version {
+    wire::KeyValue kv{};
+    std::string file{};
+    std::int64_t readable_at = 0;
+  };
+
   void row(std::string_view revision, std::string_view change, std::string_view version,
            std::string_view size, std::string_view value) {
     printer_.line(
         fmt::format("{:>10}  {:<7}  {:>7}  {:>9}  {}", revision, change, version, size, value));
   }
 
-  void print_json(const wire::KeyValue& kv, std::string_view change, std::size_t size) {
+  void print_json(const wire::KeyValue& kv, std::string_view change, std::size_t size,
+                  const std::optional<ChangeTime>& time) {
     std::string line;
     GoJsonWriter json(line);
     json.open('{').field("revision", revision_).field("change", change);
@@ -91,20 +120,28 @@ class HistoryLines {
       json.field("version", kv.version()).field("size_bytes", size).some("lease", kv.lease());
       json.key("value").bytes(kv.value());
     }
+    write_time_fields(json, time);
     json.close('}');
     printer_.line(line);
   }
 
   Printer& printer_;
   bool as_json_;
+  RevisionTimes times_;
+  std::string file_;
+  std::int64_t compacted_ = 0;
+  Version previous_;
+  Version last_;
   std::int64_t revision_ = 0;
   bool exists_ = false;
 };
 
 // These return the compacted revision.
 
-Result<std::int64_t> print_file_history(const etcd::KeyLog& log, const std::string& key,
+Result<std::int64_t> print_file_history(const DatabaseFile& file, const std::string& key,
                                         HistoryLines& lines) {
+  const auto& log = file.log;
+  lines.set_source(file.name, log.compact_revision());
   const auto done = log.visit(etcd::KeyRange::one(key), [&lines](const etcd::KeyEntry& entry) {
     lines.print(to_key_value(entry), entry.is_deletion);
   });
@@ -177,8 +214,10 @@ Task<Result<void>> print_saved_history(CommandContext& context, const FlagValues
   std::map<std::string, std::int64_t> last_in;
   auto done = saved.visit(at.range, [&](const etcd::KeyEntry& entry) {
     if (entry.revision >= end) return;
+    const auto& part = saved.part_of(entry.key);
+    lines.set_source(part.path, part.file->log.compact_revision());
     lines.print(to_key_value(entry), entry.is_deletion);
-    last_in[saved.part_of(entry).path] = entry.revision;
+    last_in[part.path] = entry.revision;
   });
   for (const auto& [path, revision] : last_in) {
     Terminal::note(fmt::format("Changes up to revision {} are from a saved snapshot: --file={}",
@@ -212,6 +251,7 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context, const Fla
     if (!oldest) co_return oldest.error();
     const auto saved = co_await print_saved_history(context, flags, options, *oldest, lines);
     if (!saved) co_return saved.error();
+    lines.set_source({}, compacted);
     if (!oldest->kvs().empty()) lines.print(oldest->kvs(0), false);
   }
   co_return compacted;
@@ -220,7 +260,7 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context, const Fla
 Task<Result<std::int64_t>> print_key_history(CommandContext& context, const Request& request,
                                              HistoryLines& lines) {
   const auto& key = request.arguments[0];
-  if (request.file) co_return print_file_history(request.file->log, key, lines);
+  if (request.file) co_return print_file_history(*request.file, key, lines);
   co_return co_await print_live_history(context, request.flags, key, lines);
 }
 
@@ -245,7 +285,8 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
   if (format != "simple" && format != "json")
     co_return Exit{ExitCode::kBadFeature, "history supports the output formats simple and json"};
   const auto& key = request.arguments[0];
-  HistoryLines lines(printer, format == "json");
+  const auto& times = monitor_records().times;
+  HistoryLines lines(printer, format == "json", times && !request.file ? times() : RevisionTimes());
   auto compacted = co_await print_key_history(context, request, lines);
   if (lines.revision() == 0 &&
       (compacted || compacted.error().code == ErrorCode::kPermissionDenied)) {
@@ -256,6 +297,8 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
   if (!compacted) co_return failed(compacted.error());
   if (*compacted > 0)
     Terminal::note(fmt::format("The history before revision {} has been compacted.", *compacted));
+  if (const auto command = lines.command_for_old_value(request.flags); !command.empty())
+    Terminal::note("This command prints the previous value:\n  " + command);
   if (lines.revision() != 0) co_return Exit{};
   co_return Exit{ExitCode::kError, fmt::format("{} has no stored versions", go_quoted(key))};
 }

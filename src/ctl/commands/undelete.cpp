@@ -1,5 +1,8 @@
 // `ctl undelete`: writes deleted keys back, from the history of the cluster or from a file.
 #include <algorithm>
+#include <charconv>
+#include <cstdio>
+#include <filesystem>
 #include <limits>
 #include <map>
 #include <optional>
@@ -8,7 +11,6 @@
 
 #include <fmt/format.h>
 
-#include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "ctl/changes/confirmation.hpp"
 #include "ctl/commands/arguments.hpp"
@@ -16,9 +18,8 @@
 #include "ctl/commands/object_names.hpp"
 #include "ctl/text/go_json_writer.hpp"
 #include "ctl/undelete/cluster_checks.hpp"
-#include "ctl/undelete/history_snapshots.hpp"
+#include "ctl/undelete/deletion_text.hpp"
 #include "ctl/undelete/missing_key_writer.hpp"
-#include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
 
@@ -26,10 +27,8 @@ namespace {
 
 constexpr std::size_t kListedUndeleteKeys = 30;
 
-struct UndeleteSource {
-  KeyHistory history{};
-  std::string title{};
-  Parsed<Selection> selection{};
+struct UndeleteSource : DeletionSearch {
+  Selection selection{};
 };
 
 std::optional<Exit> check_undelete_request(const Request& request) {
@@ -40,35 +39,83 @@ std::optional<Exit> check_undelete_request(const Request& request) {
   if (words[0].empty() && !flags.on("prefix"))
     return bad_arguments("the key is empty: add --prefix to undelete all keys");
   if (flags.number("rev") < 0) return bad_arguments("--rev must be 0 or more");
-  if (request.file && flags.is_set("snapshot-dir"))
-    return bad_arguments("--snapshot-dir has no effect with --file");
-  const auto format = flags.text("write-out");
-  if (format != "simple" && format != "json")
-    return Exit{ExitCode::kBadFeature, "undelete supports the output formats simple and json"};
+  if (flags.is_set("deletion") && flags.number("deletion") < 1)
+    return bad_arguments("--deletion must be a revision that `ctl deletions` lists");
+  if (flags.is_set("deletion") && flags.is_set("rev"))
+    return bad_arguments("--deletion and --rev cannot be set at the same time, choose one");
   return std::nullopt;
 }
 
-// Names of objects are looked up in the files, since the cluster may have none of that resource.
-Task<Parsed<Selection>> select_in_history(CommandContext& context, Request request,
-                                          const KeyHistory& history) {
-  using Match = UndeleteTarget::Match;
-  const bool from_history = !request.file;
-  std::optional<Exit> wrong;
-  for (auto part = history.parts.rbegin(); part != history.parts.rend(); ++part) {
-    request.file = part->file;
-    wrong = co_await replace_object_names(context, "undelete", request);
-    if (!wrong) break;
+void print_undelete_notes(const std::vector<std::string>& lines) {
+  for (const auto& line : lines) Terminal::note(line);
+}
+
+tl::unexpected<Exit> nothing_written(const std::string& reason) {
+  return tl::unexpected(Exit{ExitCode::kError, "nothing was written: " + reason});
+}
+
+Parsed<ChosenDeletions> deletion_at(const FlagValues& flags, const DeletionSearch& search,
+                                    std::int64_t revision) {
+  const auto& deleted = search.deleted;
+  const auto found = deleted.at(revision);
+  if (deleted.obstacle && (found.size() != 1 || !found[0]->cascade))
+    return tl::unexpected(failed(*deleted.obstacle));
+  print_undelete_notes(
+      describe_deletions(flags, search.target, found.empty() ? deleted.choices({}) : found));
+  if (found.size() == 1) return ChosenDeletions{found};
+  if (!found.empty()) {
+    return nothing_written(
+        fmt::format("{} deletions were in progress at revision {}. Run one of the commands above",
+                    found.size(), revision));
   }
-  if (wrong) co_return tl::unexpected(*std::move(wrong));
-  if (request.arguments.size() > 1) co_return misuse("undelete takes one object");
-  const auto& flags = request.flags;
-  const auto match = has_object_names(flags) ? Match::kKey : Match::kAny;
-  auto selection = select_keys(history, {.word = request.arguments[0],
-                                         .match = flags.on("prefix") ? Match::kPrefix : match,
-                                         .revision = flags.number("rev"),
-                                         .from_history = from_history});
-  if (!selection) co_return tl::unexpected(failed(selection.error()));
-  co_return *std::move(selection);
+  print_undelete_notes(notes_on_gaps(deleted, 0));
+  if (revision <= search.history.part_at(revision).file->log.compact_revision()) {
+    return nothing_written(fmt::format(
+        "the history of revision {} has been compacted. --config searches the monitor's backups; "
+        "--file without --deletion restores the keys of an earlier backup",
+        revision));
+  }
+  return nothing_written(
+      fmt::format("revision {} is not part of a deletion of {} that can be undone", revision,
+                  go_quoted(search.target.word)));
+}
+
+Task<Parsed<ChosenDeletions>> choose_deletions(Terminal& terminal, const FlagValues& flags,
+                                               const DeletionSearch& search) {
+  if (flags.is_set("deletion")) co_return deletion_at(flags, search, flags.number("deletion"));
+  if (search.deleted.obstacle) co_return tl::unexpected(failed(*search.deleted.obstacle));
+  const auto choices = search.deleted.choices(search.target.parent);
+  auto chosen = default_deletions(search.history, search.target, search.deleted);
+  if (choices.size() < 2) co_return chosen;
+  print_undelete_notes(describe_deletions(flags, search.target, choices));
+  if (flags.on("yes") || flags.on("dry-run")) {
+    Terminal::note(fmt::format(
+        "Warning: {} separate deletions match, and some may have been intended. --yes undoes {} of "
+        "them, beginning at revision {}. --deletion selects one.",
+        choices.size(), chosen.deletions.size(), chosen.deletions.front()->first));
+    co_return chosen;
+  }
+  if (!terminal.is_interactive()) {
+    co_return nothing_written(fmt::format(
+        "{} separate deletions match. Select one with --deletion, as shown above", choices.size()));
+  }
+  fmt::print(stderr, "Which deletion do you want to undo? Enter its revision, or \"all\": ");
+  const auto line = co_await terminal.read_line();
+  const auto answer = line ? line->value_or("") : std::string();
+  if (answer == "all") co_return ChosenDeletions{choices};
+  std::int64_t revision = 0;
+  const auto* const end = answer.data() + answer.size();
+  if (std::from_chars(answer.data(), end, revision).ptr != end || revision < 1)
+    co_return nothing_written(go_quoted(answer) + " is not a revision");
+  co_return deletion_at(flags, search, revision);
+}
+
+// A file that has the keys is a backup from before their deletion.
+bool takes_existing_keys(const Request& request, const DeletionSearch& search) {
+  if (request.flags.number("rev") != 0) return true;
+  if (!request.file || request.flags.is_set("deletion") || search.deleted.obstacle) return false;
+  const auto* const own = search.deleted.last_of(search.target.parent);
+  return search.deleted.has_existing_keys && (own == nullptr || own->cascade->recreated_at != 0);
 }
 
 std::string age_of_file(const std::string& path) {
@@ -83,52 +130,30 @@ std::int64_t selected_at(const Candidate& candidate, const Selection& selection)
   return candidate.deleted_at != 0 ? candidate.deleted_at : selection.revision;
 }
 
-std::set<std::string> needed_snapshots(const UndeleteSource& source) {
-  std::set<std::string> paths;
-  if (!source.selection) return paths;
-  for (const auto& each : source.selection->keys) {
-    paths.insert(source.history.part_at(selected_at(each, *source.selection)).path);
-    if (!each.versions.empty()) paths.insert(source.history.part_of(each.versions.back()).path);
-  }
-  return paths;
-}
-
 // A saved snapshot may be days old, so the user must know what comes from it.
 void note_saved_values(const UndeleteSource& source, UndeletePlan& plan) {
   const auto& history = source.history;
-  const auto& keys = source.selection->keys;
-  std::map<std::string, std::size_t> counts;
+  const auto& keys = source.selection.keys;
+  std::map<const KeyHistory::Part*, std::size_t> counts;
   bool may_be_stale = false;
   for (const auto& write : plan.writes) {
-    const auto& part = history.part_of(write.entry);
+    const auto& part = history.part_of(write.entry.key);
     if (&part == &history.parts.back()) continue;
-    ++counts[part.path];
+    ++counts[&part];
     const auto selected = std::ranges::lower_bound(keys, write.entry.key, {}, &Candidate::key);
     if (selected != keys.end() && selected->key == write.entry.key)
-      may_be_stale |= selected_at(*selected, *source.selection) <= history.end_of_gaps();
+      may_be_stale |= selected_at(*selected, source.selection) <= history.end_of_gaps();
   }
-  for (const auto& [path, count] : counts) {
-    plan.notes.push_back(fmt::format("From the snapshot that was saved {} ago in {}: {}.",
-                                     age_of_file(path), path, key_count(count)));
+  for (const auto& [part, count] : counts) {
+    const auto kind =
+        part->is_backup ? std::string("backup")
+                        : fmt::format("snapshot that was saved {} ago in", age_of_file(part->path));
+    plan.notes.push_back(fmt::format("From the {} {}: {}.", kind, part->path, key_count(count)));
   }
   if (!may_be_stale) return;
   plan.notes.emplace_back(
       "Part of the history since then was compacted, so it is unknown whether these keys had newer "
       "values in between.");
-}
-
-// Without the password, which ctl asks for.
-std::string ctl_for_same_cluster(const FlagValues& flags) {
-  std::string command = "etcd-monitor ctl";
-  for (const std::string_view name :
-       {"endpoints", "discovery-srv", "discovery-srv-name", "cacert", "cert", "key",
-        "tls-server-name", "insecure-transport", "insecure-skip-tls-verify", "user"}) {
-    if (!flags.is_set(name)) continue;
-    const auto value = flags.text(name);
-    command += fmt::format(" --{}={}", name,
-                           shell_word(name == "user" ? value.substr(0, value.find(':')) : value));
-  }
-  return command;
 }
 
 // Compacts only the history that the new snapshot has, if there is one.
@@ -150,9 +175,11 @@ Exit refuse_for_room(const Request& request, const KeyHistory& history,
 Task<std::optional<Exit>> check_plan_again(CommandContext& context, const Request& request,
                                            const UndeleteSource& source,
                                            const UndeletePlan& confirmed) {
-  const auto now = co_await plan_undelete(context, source.history, *source.selection);
+  const auto now = co_await plan_undelete(context, source.history, source.selection);
   if (!now) co_return failed(now.error());
   if (!now->room.shortage.empty()) co_return refuse_for_room(request, source.history, *now);
+  if (!now->plan.has_kubernetes_objects() && !confirmed.has_kubernetes_objects())
+    co_return std::nullopt;
   std::set<std::string_view> keys;
   for (const auto& write : confirmed.writes) keys.insert(write.entry.key);
   const auto changed = [](std::string_view key, std::string_view reason) {
@@ -171,12 +198,15 @@ Task<std::optional<Exit>> check_plan_again(CommandContext& context, const Reques
 
 Exit nothing_selected(const Request& request, const UndeleteSource& source) {
   auto text = fmt::format("{} has no {}keys for {}", source.title,
-                          !request.file && source.selection->revision == 0 ? "deleted " : "",
+                          !request.file && source.selection.revision == 0 ? "deleted " : "",
                           go_quoted(request.arguments[0]));
   if (const auto compacted = source.history.newest().compact_revision(); compacted > 0)
-    text +=
-        fmt::format(". It begins at revision {}: specify an earlier backup with --file", compacted);
-  for (const auto& note : source.selection->notes) Terminal::note(note);
+    text += fmt::format(
+        ". It begins at revision {}: specify an earlier backup with --file, or the monitor's "
+        "backups with --config",
+        compacted);
+  print_undelete_notes(source.selection.notes);
+  print_undelete_notes(describe_overwrites(source));
   return {ExitCode::kError, std::move(text)};
 }
 
@@ -185,7 +215,7 @@ ChangePlan change_of_undelete(const UndeleteSource& source, const UndeletePlan& 
   ChangePlan change{.lines = describe(plan, lists_all ? std::numeric_limits<std::size_t>::max()
                                                       : kListedUndeleteKeys),
                     .question = fmt::format("Write {}?", key_count(plan.writes.size()))};
-  const auto revision = source.selection->revision;
+  const auto revision = source.selection.revision;
   change.lines.insert(change.lines.begin(),
                       revision == 0
                           ? fmt::format("Source: the last values in {}.", source.title)
@@ -249,16 +279,12 @@ Exit report_undelete(const Request& request, const KeyHistory& history, Undelete
 
 Task<Exit> undelete_from(CommandContext& context, const Request& request,
                          const UndeleteSource& source, Printer& printer) {
-  if (!source.selection) co_return source.selection.error();
   const auto& history = source.history;
-  auto checked = co_await plan_undelete(context, history, *source.selection);
+  auto checked = co_await plan_undelete(context, history, source.selection);
   if (!checked) co_return failed(checked.error());
-  if (source.selection->keys.empty()) co_return nothing_selected(request, source);
+  if (source.selection.keys.empty()) co_return nothing_selected(request, source);
   auto& plan = checked->plan;
   note_saved_values(source, plan);
-  std::error_code ignored;
-  if (request.file && !plan.different.empty() && !std::filesystem::exists(source.title, ignored))
-    plan.notes.emplace_back("To find the backup by its name, commands need the same --config.");
   const bool is_dry_run = request.flags.on("dry-run");
   if (!checked->room.shortage.empty()) {
     if (!is_dry_run) co_return refuse_for_room(request, history, *checked);
@@ -293,27 +319,19 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
 
 Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer& printer) {
   if (auto wrong = check_undelete_request(request)) co_return *std::move(wrong);
-  if (request.file) {
-    UndeleteSource source{.history = KeyHistory::of(request.file), .title = request.file->name};
-    source.selection = co_await select_in_history(context, request, source.history);
-    co_return co_await undelete_from(context, request, source, printer);
+  auto search = co_await search_deletions(context, "undelete", request);
+  if (!search) co_return search.error();
+  UndeleteSource source{*std::move(search)};
+  if (takes_existing_keys(request, source)) {
+    source.deleted = {};
+    auto selection = select_existing(source.history, source.target, request.flags.number("rev"));
+    if (!selection) co_return failed(selection.error());
+    source.selection = *std::move(selection);
+  } else {
+    const auto chosen = co_await choose_deletions(context.terminal(), request.flags, source);
+    if (!chosen) co_return chosen.error();
+    source.selection = select_deleted(source.target, source.deleted, *chosen);
   }
-  // After a linearizable read, the member has applied the deletion.
-  etcd::Kv kv(context.cluster());
-  etcd::GetOptions any{.range = etcd::KeyRange::one("/"), .count_only = true};
-  const auto now = co_await kv.get(std::move(any), context.deadline());
-  if (!now && now.error().code != ErrorCode::kPermissionDenied) co_return failed(now.error());
-  if (!now) co_return failed(snapshot_failure(now.error()));
-  const HistorySnapshots snapshots(request.flags, now->header().cluster_id());
-  auto history = co_await snapshots.save(context, now->header().revision());
-  if (!history) {
-    snapshots.print_location();
-    co_return failed(history.error());
-  }
-  UndeleteSource source{.history = *std::move(history), .title = "the history of the cluster"};
-  source.selection = co_await select_in_history(context, request, source.history);
-  snapshots.limit_size(source.history.parts.back(), needed_snapshots(source));
-  snapshots.print_location();
   co_return co_await undelete_from(context, request, source, printer);
 }
 

@@ -50,32 +50,32 @@ etcd::KeyRange range_through(std::string_view first, std::string_view last) {
 Task<Result<void>> compare_candidates(CommandContext& context, const KeyHistory& history,
                                       const KubernetesRoots& roots, std::span<const Candidate> keys,
                                       UndeletePlan& plan) {
-  std::map<std::string_view, const Candidate*> existing;
+  const auto find = [keys](std::string_view key) -> const Candidate* {
+    const auto found = std::lower_bound(
+        keys.begin(), keys.end(), key,
+        [](const Candidate& each, std::string_view wanted) { return each.key < wanted; });
+    return found != keys.end() && found->key == key ? &*found : nullptr;
+  };
+  std::vector<const Candidate*> existing;
   const LiveVisitor find_existing = [&](const wire::KeyValue& live) {
-    const auto found =
-        std::ranges::lower_bound(keys, std::string_view(live.key()), {}, &Candidate::key);
-    if (found != keys.end() && found->key == live.key()) existing.emplace(found->key, &*found);
+    if (const auto* const found = find(live.key())) existing.push_back(found);
   };
   const etcd::GetOptions names{.range = range_through(keys.front().key, keys.back().key),
                                .keys_only = true};
   const auto listed = co_await visit_live_keys(context, names, find_existing);
   if (!listed) co_return listed.error();
   for (const auto& each : keys)
-    if (!each.was_recreated && !existing.contains(each.key)) plan.add(each, roots);
+    if (!each.was_recreated && !std::ranges::binary_search(existing, &each)) plan.add(each, roots);
   plan.existing += existing.size();
   if (existing.empty()) co_return Result<void>{};
 
   const LiveVisitor find_different = [&](const wire::KeyValue& live) {
-    const auto found = existing.find(live.key());
-    if (found == existing.end()) return;
-    const auto& versions = found->second->versions;
-    if (versions.empty() || versions.back().value == live.value()) return;
-    const auto* const intact = found->second->last_intact_version();
-    const auto& old = intact != nullptr ? *intact : versions.back();
-    if (old.value != live.value()) plan.different.push_back(DifferentKey::of(old, history));
+    const auto* const old = find(live.key());
+    if (old != nullptr && old->revision != 0 && old->value != live.value())
+      plan.different.push_back(DifferentKey::of(*old, history));
   };
-  const etcd::GetOptions values{
-      .range = range_through(existing.begin()->first, existing.rbegin()->first)};
+  const etcd::GetOptions values{.range =
+                                    range_through(existing.front()->key, existing.back()->key)};
   co_return co_await visit_live_keys(context, values, find_different);
 }
 
@@ -115,8 +115,8 @@ Task<Result<bool>> remove_used_encryptions(CommandContext& context, std::string 
 Task<Result<void>> block_unknown_encryptions(CommandContext& context, UndeletePlan& plan) {
   std::map<std::string_view, std::set<std::string>> unknown;
   for (const auto& write : plan.writes) {
-    if (write.is_kubernetes() && !write.path.prefix.empty())
-      unknown[write.path.prefix].insert(encryption_of(write.entry.value));
+    if (write.is_kubernetes() && !write.path().prefix.empty())
+      unknown[write.path().prefix].insert(encryption_of(write.entry.value));
   }
   for (auto& [resource, encryptions] : unknown) {
     const auto has_values =
@@ -126,7 +126,7 @@ Task<Result<void>> block_unknown_encryptions(CommandContext& context, UndeletePl
   }
   plan.block([&unknown](const PlannedWrite& write) -> std::string {
     const auto encryption = encryption_of(write.entry.value);
-    if (!write.is_kubernetes() || !unknown[write.path.prefix].contains(encryption)) return {};
+    if (!write.is_kubernetes() || !unknown[write.path().prefix].contains(encryption)) return {};
     if (encryption.empty()) {
       return "The value is not encrypted, unlike all others of its resource, so the API server may "
              "be unable to read it. Create the object from the output of `decode --file`";
@@ -167,13 +167,13 @@ Task<Result<void>> block_taken_allocations(CommandContext& context, std::string 
   // Of two deleted Services with the same address, the later one returns.
   std::multimap<std::int64_t, const PlannedWrite*, std::greater<>> services;
   for (const auto& write : plan.writes) {
-    if (write.path.prefix != prefix) continue;
-    if (write.object) services.emplace(write.entry.revision, &write);
-    if (!write.object) ++unreadable;
+    if (write.path().prefix != prefix) continue;
+    if (write.object()) services.emplace(write.entry.revision, &write);
+    if (!write.object()) ++unreadable;
   }
   std::map<std::string_view, std::string> obstacles;
   for (const auto& [revision, write] : services) {
-    const auto& wanted = write->object->allocations;
+    const auto& wanted = write->object()->allocations;
     const auto taken = std::ranges::find_if(
         wanted, [&holders](const std::string& each) { return holders.contains(each); });
     if (taken == wanted.end()) {
@@ -201,7 +201,7 @@ class RelatedObjects {
   static Result<RelatedObjects> find(const KeyHistory& history, std::int64_t revision,
                                      const UndeletePlan& plan) {
     RelatedObjects related;
-    for (const auto& write : plan.writes) related.by_root_[write.path.root];
+    for (const auto& write : plan.writes) related.by_root_[write.path().root];
     for (auto& [root, found] : related.by_root_) {
       ETCDMON_TRY(found.namespaces, resource_prefix_in(history, root, "namespaces"));
       ETCDMON_TRY(found.volumes, resource_prefix_in(history, root, "persistentvolumes"));
@@ -218,8 +218,8 @@ class RelatedObjects {
 
   /// nullptr: not a custom resource.
   const Candidate* definition_of(const PlannedWrite& write) const {
-    const auto& definitions = by_root_.at(write.path.root).definitions;
-    const auto found = definitions.find(write.path.resource());
+    const auto& definitions = by_root_.at(write.path().root).definitions;
+    const auto found = definitions.find(write.path().resource());
     return found == definitions.end() ? nullptr : &found->second;
   }
 
@@ -227,8 +227,8 @@ class RelatedObjects {
   std::vector<std::string> parents_of(const PlannedWrite& write) const {
     std::vector<std::string> keys;
     if (!write.is_kubernetes()) return keys;
-    const auto& namespaces = by_root_.at(write.path.root).namespaces;
-    const auto name = write.path.name_space;
+    const auto& namespaces = by_root_.at(write.path().root).namespaces;
+    const auto name = write.path().name_space;
     if (!name.empty() && !namespaces.empty()) keys.push_back(namespaces + std::string(name));
     if (const auto* const definition = definition_of(write)) keys.emplace_back(definition->key);
     return keys;
@@ -310,9 +310,10 @@ Task<Result<void>> block_orphans(CommandContext& context, const RelatedObjects& 
 Task<Result<void>> note_lost_volumes(CommandContext& context, const RelatedObjects& related,
                                      UndeletePlan& plan) {
   const auto planned = planned_keys(plan);
-  for (const auto& [entry, claim, path] : plan.writes) {
+  for (const auto& write : plan.writes) {
+    const auto* const claim = write.object();
     if (!claim || claim->volume.empty()) continue;
-    const auto key = related.volume_key(path, claim->volume);
+    const auto key = related.volume_key(write.path(), claim->volume);
     if (planned.contains(key)) continue;
     const auto live = co_await read_live_object(context, key);
     if (!live) co_return live.error();
@@ -320,7 +321,7 @@ Task<Result<void>> note_lost_volumes(CommandContext& context, const RelatedObjec
     const bool exists = volume && !volume->is_terminating;
     if (exists && (volume->claim.empty() || volume->claim == claim->uid)) continue;
     plan.notes.push_back(fmt::format("The claim {} will be Lost: its volume {} {}.",
-                                     go_quoted(entry.key), go_quoted(claim->volume),
+                                     go_quoted(write.entry.key), go_quoted(claim->volume),
                                      exists ? "belongs to another claim" : "was deleted"));
   }
   co_return Result<void>{};
@@ -335,8 +336,8 @@ Task<Result<void>> check_objects(CommandContext& context, const KeyHistory& hist
   if (done) done = co_await block_orphans(context, *related, plan);
   std::set<std::string> services;
   for (const auto& write : plan.writes) {
-    if (write.is_kubernetes() && write.path.resource() == "services")
-      services.emplace(write.path.prefix);
+    if (write.is_kubernetes() && write.path().resource() == "services")
+      services.emplace(write.path().prefix);
   }
   for (const auto& prefix : services)
     if (done) done = co_await block_taken_allocations(context, prefix, plan);
@@ -379,6 +380,7 @@ Task<Result<CheckedPlan>> plan_undelete(CommandContext& context, const KeyHistor
   }
   CheckedPlan checked{.plan = {.notes = selection.notes}};
   auto& plan = checked.plan;
+  plan.writes.reserve(selection.keys.size());
   auto done = co_await compare_selection(context, history, selection, plan);
   if (done && plan.has_kubernetes_objects())
     done = co_await check_objects(context, history, selection, plan);

@@ -200,7 +200,8 @@ void HistorySnapshots::print_location() const {
   const auto all = paths();
   if (all.empty()) return;
   Terminal::note(fmt::format(
-      "The history is saved in {}* ({}). Later runs of undelete and history use it, even after a "
+      "The history is saved in {}* ({}). Later runs of deletions, undelete and history use it, "
+      "even after a "
       "compaction. Snapshots contain all values, and are kept for {} days, up to {} per cluster.",
       (directory_ / name_prefix_).string(), human_bytes(total_size_of(all)),
       kSnapshotRetention.count(), human_bytes(kMaxSavedBytes)));

@@ -1,6 +1,7 @@
 #include "ctl/undelete/key_history.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace etcdmon::ctl {
 
@@ -60,15 +61,27 @@ const KeyHistory::Part& KeyHistory::part_at(std::int64_t revision) const {
   return parts.back();
 }
 
-const KeyHistory::Part& KeyHistory::part_of(const etcd::KeyEntry& entry) const {
+const KeyHistory::Part& KeyHistory::part_of(std::string_view key) const {
   const std::less<const char*> is_before;
   for (const auto& part : parts) {
     const auto bytes = part.file->mapping.bytes();
-    if (!is_before(entry.key.data(), bytes.data()) &&
-        is_before(entry.key.data(), bytes.data() + bytes.size()))
+    if (!is_before(key.data(), bytes.data()) && is_before(key.data(), bytes.data() + bytes.size()))
       return part;
   }
   return parts.back();
+}
+
+bool KeyHistory::insert(Part part) {
+  const auto age = [](const Part& each) {
+    return std::pair(each.file->log.revision(), each.file->log.compact_revision());
+  };
+  const auto& log = part.file->log;
+  const auto next = std::ranges::lower_bound(parts, age(part), {}, age);
+  if (next == parts.end() || !is_continuation(log, next->file->log)) return false;
+  if (log.compact_revision() == next->file->log.compact_revision()) return true;
+  if (next != parts.begin() && !is_continuation(std::prev(next)->file->log, log)) return false;
+  parts.insert(next, std::move(part));
+  return true;
 }
 
 bool is_continuation(const etcd::KeyLog& older, const etcd::KeyLog& newer) {

@@ -14,6 +14,7 @@ struct KeyHistory {
   struct Part {
     SharedDatabase file{};
     std::string path{};  ///< for --file
+    bool is_backup = false;
   };
 
   std::vector<Part> parts{};  ///< oldest first
@@ -29,8 +30,10 @@ struct KeyHistory {
   const etcd::KeyLog& newest() const { return parts.back().file->log; }
   /// The oldest part that reaches `revision`; else, or for 0, the newest one.
   const Part& part_at(std::int64_t revision) const;
-  /// The part whose bytes `entry` refers to.
-  const Part& part_of(const etcd::KeyEntry& entry) const;
+  /// The part whose bytes `key` refers to.
+  const Part& part_of(std::string_view key) const;
+  /// Adds an earlier state. Returns false if the file is from another history.
+  bool insert(Part part);
 };
 
 /// Whether `newer` can be a later state of `older`. The cluster ID does not prove that: it is the

@@ -29,6 +29,11 @@ std::string ObjectPath::resource() const {
   return kubernetes_resource(below_default_root(root, prefix));
 }
 
+bool ObjectPath::is_parent() const {
+  return (prefix.ends_with("/namespaces/") && resource() == "namespaces") ||
+         prefix.ends_with("/apiextensions.k8s.io/customresourcedefinitions/");
+}
+
 Result<KubernetesRoots> KubernetesRoots::in(const KeyHistory& history) {
   KubernetesRoots roots;
   const auto done = history.visit(etcd::KeyRange::all(), [&roots](const etcd::KeyEntry& entry) {

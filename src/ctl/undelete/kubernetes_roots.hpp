@@ -21,6 +21,8 @@ struct ObjectPath {
 
   /// As in kubectl: "pods".
   std::string resource() const;
+  /// Of a namespace or a custom resource definition.
+  bool is_parent() const;
 };
 
 class KubernetesRoots {

@@ -11,7 +11,7 @@ namespace etcdmon::ctl {
 
 namespace {
 
-using PendingEntries = std::deque<const etcd::KeyEntry*>;
+using PendingEntries = std::deque<const KeyVersion*>;
 
 // The defaults of etcd's --max-txn-ops and --max-request-bytes, the latter with room for the login.
 constexpr std::size_t kUndeleteOperations = 128;
@@ -74,6 +74,7 @@ Task<Result<void>> write_missing_keys(CommandContext& context, std::span<const P
   etcd::Kv kv(context.cluster());
   PendingEntries pending;
   for (const auto& write : writes) pending.push_back(&write.entry);
+  result.written.reserve(writes.size());
   TransferProgress progress;
   auto max_keys = kUndeleteOperations;
   Result<void> outcome;

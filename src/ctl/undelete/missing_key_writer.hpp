@@ -14,7 +14,7 @@ namespace etcdmon::ctl {
 /// What has happened so far; also valid after an error.
 struct WrittenKeys {
   std::vector<std::string_view> written{};
-  std::vector<etcd::KeyEntry> existing{};     ///< another client created them in the meantime
+  std::vector<KeyVersion> existing{};         ///< another client created them in the meantime
   std::vector<std::string_view> too_large{};  ///< for one request to this cluster
   std::int64_t revision = 0;                  ///< of the cluster after the last transaction
 };

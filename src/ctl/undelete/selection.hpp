@@ -1,43 +1,15 @@
-// ctl/undelete/selection.hpp: finds the keys that `undelete` may bring back in a history.
+// ctl/undelete/selection.hpp: the keys that `undelete` may bring back.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/result.hpp"
-#include "ctl/undelete/kubernetes_roots.hpp"
+#include "ctl/undelete/deleted_keys.hpp"
 
 namespace etcdmon::ctl {
-
-/// What the user asked for.
-struct UndeleteTarget {
-  enum class Match : std::uint8_t {
-    kAny,  ///< the first that exists: "namespace/NAME", a key, a prefix, "RESOURCE/NAME"
-    kKey,
-    kPrefix,
-  };
-
-  std::string word{};
-  Match match = Match::kAny;
-  std::int64_t revision = 0;  ///< take the keys that existed then; 0: not given
-  /// The file is a snapshot from after the deletion, so its history has the keys. Otherwise the
-  /// keys that exist in the file are taken, if there are any.
-  bool from_history = false;
-};
-
-/// A key from one creation to its deletion.
-struct Candidate {
-  std::string_view key{};
-  std::vector<etcd::KeyEntry> versions{};  ///< oldest first; empty: they were compacted
-  std::int64_t deleted_at = 0;             ///< 0: it exists at the selected revision
-  bool was_recreated = false;              ///< it exists again, so it is compared and never written
-
-  /// The last version from before Kubernetes began to delete it; nullptr: none.
-  const etcd::KeyEntry* last_intact_version() const;
-};
 
 /// Lifetime: has views of the files' bytes.
 struct Selection {
@@ -48,12 +20,30 @@ struct Selection {
   std::vector<std::string> notes{};
 };
 
-/// Errors: kOutOfRange: the revision was compacted; kFailedPrecondition: the user must name a
-///         revision, or a key.
-Result<Selection> select_keys(const KeyHistory& history, UndeleteTarget target);
+/// The keys that existed at `revision`; 0: the newest one. Errors: kOutOfRange: it was compacted.
+Result<Selection> select_existing(const KeyHistory& history, const UndeleteTarget& target,
+                                  std::int64_t revision);
 
-/// The keys in `range` that have entries up to `revision`, each since its last creation, sorted; 0:
-/// the newest revision.
+struct ChosenDeletions {
+  std::vector<const Deletion*> deletions{};  ///< oldest first
+  /// Other keys that were deleted since this revision are compared or reported, but not written.
+  /// nullopt: only those that were deleted along with the chosen ones are reported.
+  std::optional<std::int64_t> reports_since{};
+};
+
+/// If the user does not choose: the deletion of the target's parent, else all deletions in the
+/// newest file that has any, and older ones that an interrupted run has begun to undo.
+ChosenDeletions default_deletions(const KeyHistory& history, const UndeleteTarget& target,
+                                  const DeletedKeys& deleted);
+
+/// Takes the keys out of `deleted`.
+Selection select_deleted(const UndeleteTarget& target, DeletedKeys& deleted,
+                         const ChosenDeletions& chosen);
+
+/// How to get the keys that were deleted in a gap after `revision`.
+std::vector<std::string> notes_on_gaps(const DeletedKeys& deleted, std::int64_t revision);
+
+/// The last generation of each key in `range` up to `revision`, sorted; 0: the newest revision.
 Result<std::vector<Candidate>> candidates_in(const KeyHistory& history, const etcd::KeyRange& range,
                                              std::int64_t revision);
 

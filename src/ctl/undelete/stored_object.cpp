@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/printable_text.hpp"
+#include "base/rfc3339.hpp"
 #include "etcd/kubernetes.hpp"
 
 namespace etcdmon::ctl {
@@ -60,6 +61,8 @@ std::string kms_key_id(std::string_view message) {
 }  // namespace
 
 std::optional<StoredObject> read_object(std::string_view value) {
+  if (!has_kubernetes_mark(value) && value.find("\"kind\"") == std::string_view::npos)
+    return std::nullopt;
   const auto text =
       value.starts_with('{') ? std::string(value) : etcd::kubernetes_json(value).value_or("");
   if (text.empty()) return std::nullopt;
@@ -72,6 +75,16 @@ std::optional<StoredObject> read_object(std::string_view value) {
   for (const auto& owner : object_field(json, "/metadata/ownerReferences"))
     object.owners.push_back(object_text(owner, "/uid"));
   object.is_terminating = !object_text(json, "/metadata/deletionTimestamp").empty();
+  if (const auto time = parse_rfc3339(object_text(json, "/metadata/deletionTimestamp"))) {
+    // The timestamp is the end of the grace period.
+    const auto& grace = object_field(json, "/metadata/deletionGracePeriodSeconds");
+    object.deleted = *time - std::chrono::seconds(grace.is_number_integer() ? grace.get<int>() : 0);
+  }
+  if (const auto name = object_text(json, "/metadata/annotations/meta.helm.sh~1release-name");
+      !name.empty())
+    object.release =
+        object_text(json, "/metadata/annotations/meta.helm.sh~1release-namespace") + '/' + name;
+  object.is_uninstalling = object_text(json, "/metadata/labels/status") == "uninstalling";
   object.runs_pods = object.kind == "Pod" || object_field(json, "/spec/template").is_object() ||
                      object_field(json, "/spec/jobTemplate").is_object();
   if (object.kind == "PersistentVolumeClaim") object.volume = object_text(json, "/spec/volumeName");
@@ -83,6 +96,11 @@ std::optional<StoredObject> read_object(std::string_view value) {
 bool is_terminating_object(std::string_view value) {
   const auto object = read_object(value);
   return object && object->is_terminating;
+}
+
+std::optional<WallTime> deletion_time_of(std::string_view value) {
+  const auto object = read_object(value);
+  return object ? object->deleted : std::nullopt;
 }
 
 bool has_kubernetes_mark(std::string_view value) {

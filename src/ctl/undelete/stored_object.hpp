@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/clock.hpp"
+
 namespace etcdmon::ctl {
 
 struct StoredObject {
@@ -18,12 +20,18 @@ struct StoredObject {
   std::string claim{};                ///< of a PersistentVolume: the uid of its claim
   /// Of a Service, what no other one may have: "cluster IP 10.96.0.10", "node port 30080".
   std::vector<std::string> allocations{};
+  std::optional<WallTime> deleted{};  ///< when its deletion was requested
+  std::string release{};              ///< of Helm, which installed it: "NAMESPACE/NAME"
+  bool is_uninstalling = false;       ///< of the record of a Helm release
+
+  bool is_owned_pod() const { return kind == "Pod" && !owners.empty(); }
 };
 
 /// nullopt: not a Kubernetes object, or encrypted.
 std::optional<StoredObject> read_object(std::string_view value);
 
 bool is_terminating_object(std::string_view value);
+std::optional<WallTime> deletion_time_of(std::string_view value);
 
 /// Whether the value begins like Kubernetes' protobuf or encryption, even if it is damaged.
 bool has_kubernetes_mark(std::string_view value);

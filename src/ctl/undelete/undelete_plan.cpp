@@ -9,6 +9,7 @@
 
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
+#include "ctl/context/monitor_records.hpp"
 #include "ctl/text/go_text.hpp"
 
 namespace etcdmon::ctl {
@@ -31,27 +32,27 @@ constexpr int kUnknownOwnerLevel = kEncryptedLevel + 1;
 
 int level_of_kind(const PlannedWrite& write) {
   const bool is_encrypted = !encryption_of(write.entry.value).empty();
-  const auto resource = write.path.resource();
-  const auto kind = write.object ? write.object->kind : std::string();
+  const auto resource = write.path().resource();
+  const auto kind = write.object() ? write.object()->kind : std::string();
   if (kind == "Namespace" || resource == "namespaces") return kNamespaceLevel;
   if (kind == "CustomResourceDefinition" || resource == "customresourcedefinitions")
     return kDefinitionLevel;
   if (is_encrypted) return kEncryptedLevel;
-  return write.object && write.object->runs_pods ? kWorkloadLevel : kDataLevel;
+  return write.object() && write.object()->runs_pods ? kWorkloadLevel : kDataLevel;
 }
 
 std::vector<int> levels_of(const std::vector<PlannedWrite>& writes) {
   std::vector<int> levels;
   std::map<std::string_view, std::size_t> by_uid;
   for (const auto& write : writes) {
-    if (write.object) by_uid.emplace(write.object->uid, levels.size());
+    if (write.object()) by_uid.emplace(write.object()->uid, levels.size());
     levels.push_back(level_of_kind(write));
   }
   bool changed = !by_uid.empty();
   for (int depth = 0; changed && depth < kMaxOwnerDepth; ++depth) {
     const auto before = levels;
     for (std::size_t i = 0; i < writes.size(); ++i) {
-      const auto& object = writes[i].object;
+      const auto* const object = writes[i].object();
       if (!object || levels[i] < kDataLevel) continue;
       for (const auto& uid : object->owners) {
         const auto owner = by_uid.find(uid);
@@ -75,29 +76,35 @@ void append_limited(std::vector<std::string>& lines, std::size_t count, std::siz
 const char* why_unchecked(const PlannedWrite& write) {
   const auto value = write.entry.value;
   const bool is_marked = has_kubernetes_mark(value);
-  if (write.path.prefix.empty()) {
+  if (write.path().prefix.empty()) {
     if (!is_marked) return nullptr;
     return "The value is a Kubernetes object, but it cannot be checked: its key is not below the "
            "--etcd-prefix of a known API server";
   }
-  if (write.object || !encryption_of(value).empty()) return nullptr;
+  if (write.object() || !encryption_of(value).empty()) return nullptr;
   if (is_cbor(value))
     return "The Kubernetes object is stored as CBOR, which undelete cannot check. Create it again "
            "with kubectl";
-  if (!is_marked && !write.path.has_api_server) return nullptr;
+  if (!is_marked && !write.path().has_api_server) return nullptr;
   return "The key belongs to Kubernetes, but its value is damaged or has an unknown format";
 }
 
 }  // namespace
 
-DifferentKey DifferentKey::of(const etcd::KeyEntry& old, const KeyHistory& history) {
-  const auto& part = history.part_of(old);
+std::string command_to_read(const std::string& ctl, const std::string& file,
+                            const KeyVersion& old) {
+  return fmt::format("{} {} {}--rev={} {}{}{}", ctl, read_object(old.value) ? "decode" : "get",
+                     file.empty() ? "" : "--file=" + shell_word(file) + ' ', old.revision,
+                     old.key.find("/secrets/") != std::string_view::npos ? "--show-secrets " : "",
+                     old.key.starts_with('-') ? "-- " : "", shell_word(old.key));
+}
+
+DifferentKey DifferentKey::of(const KeyVersion& old, const KeyHistory& history) {
+  const auto& part = history.part_of(old.key);
   const auto revision = std::max(old.revision, part.file->log.compact_revision());
   return {old.key, revision,
-          fmt::format("etcd-monitor ctl {} --file={} --rev={} {}{}{}",
-                      read_object(old.value) ? "decode" : "get", shell_word(part.path), revision,
-                      old.key.find("/secrets/") != std::string_view::npos ? "--show-secrets " : "",
-                      old.key.starts_with('-') ? "-- " : "", shell_word(old.key))};
+          command_to_read("etcd-monitor ctl" + monitor_records().flags, part.path,
+                          {old.key, old.value, revision})};
 }
 
 void UndeletePlan::add(const Candidate& candidate, const KubernetesRoots& roots) {
@@ -105,27 +112,22 @@ void UndeletePlan::add(const Candidate& candidate, const KubernetesRoots& roots)
   const auto leave_out = [&](Kind kind, const char* reason) {
     left_out.push_back({candidate.key, kind, reason});
   };
-  const auto& versions = candidate.versions;
-  if (versions.empty())
-    return leave_out(Kind::kLost, "The value was compacted; specify an earlier backup with --file");
-  if (versions.back().lease != 0)
+  auto object = read_object(candidate.value);
+  if (candidate.has_lease)
     return leave_out(Kind::kIntended, "The key had a lease, and would never expire without it");
-  const auto* version = &versions.back();
-  auto object = read_object(version->value);
-  if (object && object->kind == "Pod" && !object->owners.empty())
+  if (object && object->is_owned_pod())
     return leave_out(Kind::kIntended, "The pod has an owner, which creates a new one");
   if (object && object->is_terminating && candidate.deleted_at == 0)
     return leave_out(Kind::kIntended, "The object was already being deleted at that revision");
-  if (object && object->is_terminating) {
-    version = candidate.last_intact_version();
-    if (version == nullptr) {
-      return leave_out(Kind::kLost,
-                       "The versions from before the deletion were compacted; specify an earlier "
-                       "backup with --file");
-    }
-    object = read_object(version->value);
+  if (candidate.revision == 0 || (object && object->is_terminating)) {
+    return leave_out(Kind::kLost,
+                     "The versions from before the deletion were compacted; specify an earlier "
+                     "backup with --file");
   }
-  PlannedWrite write{*version, std::move(object), roots.path_of(candidate.key)};
+  PlannedWrite write{{candidate.key, candidate.value, candidate.revision}};
+  if (const auto path = roots.path_of(candidate.key); object || !path.prefix.empty())
+    write.details =
+        std::make_unique<PlannedWrite::Details>(PlannedWrite::Details{std::move(object), path});
   if (const auto* const reason = why_unchecked(write)) return leave_out(Kind::kLost, reason);
   writes.push_back(std::move(write));
 }
@@ -140,6 +142,7 @@ void UndeletePlan::block(const std::function<std::string(const PlannedWrite&)>& 
 }
 
 void UndeletePlan::finish() {
+  if (!has_kubernetes_objects()) return;
   const auto levels = levels_of(writes);
   std::vector<std::size_t> order(writes.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
@@ -160,7 +163,6 @@ void UndeletePlan::finish() {
         "Encrypted objects: {}. Their owners and deletion timestamps cannot be checked.",
         encrypted));
   }
-  if (!has_kubernetes_objects()) return;
   notes.emplace_back(
       "Not recoverable: the data in volumes with the reclaim policy Delete, and anything outside "
       "the cluster, such as load balancers.");

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,11 +16,20 @@
 namespace etcdmon::ctl {
 
 struct PlannedWrite {
-  etcd::KeyEntry entry{};
-  std::optional<StoredObject> object{};
-  ObjectPath path{};
+  struct Details {
+    std::optional<StoredObject> object{};
+    ObjectPath path{};
+  };
 
-  bool is_kubernetes() const { return object || has_kubernetes_mark(entry.value); }
+  KeyVersion entry{};
+  std::unique_ptr<const Details> details{};  ///< null for a plain key, to save memory
+
+  /// nullptr: not a Kubernetes object, or encrypted.
+  const StoredObject* object() const {
+    return details && details->object ? &*details->object : nullptr;
+  }
+  ObjectPath path() const { return details ? details->path : ObjectPath(); }
+  bool is_kubernetes() const { return object() != nullptr || has_kubernetes_mark(entry.value); }
 };
 
 struct LeftOutKey {
@@ -40,7 +50,7 @@ struct DifferentKey {
   std::int64_t revision = 0;  ///< at which the source has the old value
   std::string command{};      ///< prints the old value
 
-  static DifferentKey of(const etcd::KeyEntry& old, const KeyHistory& history);
+  static DifferentKey of(const KeyVersion& old, const KeyHistory& history);
 };
 
 /// Lifetime: has views of the file's bytes.
@@ -62,6 +72,9 @@ struct UndeletePlan {
   std::size_t count(LeftOutKey::Kind kind) const;
   bool has_kubernetes_objects() const;
 };
+
+/// The command that prints `old`. `ctl`: the program with its flags. `file`: empty for the cluster.
+std::string command_to_read(const std::string& ctl, const std::string& file, const KeyVersion& old);
 
 /// "1 key", "2 keys".
 std::string key_count(std::size_t keys);

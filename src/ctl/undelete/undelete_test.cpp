@@ -76,10 +76,26 @@ TEST(UndeletePlan, RefusesKubernetesValuesThatItCannotCheck) {
   };
   for (const auto& each : cases) {
     UndeletePlan plan;
-    plan.add({.key = each.key, .versions = {{.key = each.key, .value = each.value}}},
-             roots_at({"/tenant/"}));
+    plan.add(Candidate{{each.key, each.value, 2}}, roots_at({"/tenant/"}));
     EXPECT_EQ(plan.writes.size(), each.is_written ? 1U : 0U) << each.key;
     EXPECT_EQ(plan.count(LeftOutKey::Kind::kLost), each.is_written ? 0U : 1U) << each.key;
+  }
+}
+
+TEST(RevisionTimes, AreAsExactAsTheObservations) {
+  const auto at = [](int seconds) { return WallTime(std::chrono::seconds(seconds)); };
+  RevisionTimes times(at(300));
+  // The first interval is from before a restore.
+  times.add({{at(1), at(60), 2, 900}, {at(60), at(120), 10, 20}, {at(120), at(180), 20, 40}});
+  times.add({{at(160), at(170), 30, 30}, {at(170), at(180), 40, 40}});
+  const struct {
+    std::int64_t revision;
+    int earliest, latest;
+  } cases[] = {{10, 0, 0}, {15, 60, 120}, {25, 120, 170}, {40, 160, 180}, {41, 170, 300}};
+  for (const auto& each : cases) {
+    const auto time = times.of(each.revision).value_or(ChangeTime());
+    EXPECT_EQ(time.earliest, at(each.earliest)) << each.revision;
+    EXPECT_EQ(time.latest, at(each.latest)) << each.revision;
   }
 }
 

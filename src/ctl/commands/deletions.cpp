@@ -1,0 +1,72 @@
+// `ctl deletions`: lists what was deleted, with the commands that undo it.
+#include <fmt/format.h>
+
+#include "ctl/commands/commands.hpp"
+#include "ctl/commands/object_names.hpp"
+#include "ctl/text/go_json_writer.hpp"
+#include "ctl/undelete/deletion_text.hpp"
+#include "ctl/undelete/selection.hpp"
+
+namespace etcdmon::ctl {
+
+namespace {
+
+std::string deletions_json(const FlagValues& flags, const DeletionSearch& search,
+                           const std::vector<std::string>& notes) {
+  std::string out;
+  GoJsonWriter json(out);
+  json.open('{').key("deletions").open('[');
+  for (const auto& each : search.deleted.deletions) {
+    json.open('{').field("first_revision", each.first).field("last_revision", each.last);
+    write_time_fields(json, each.time);
+    if (each.cascade) {
+      json.field("name", each.cascade->name);
+    } else {
+      json.key("name").null();
+    }
+    json.field("prefix", each.prefix).field("keys", each.keys);
+    json.field("recreated_keys", each.keys - each.missing).key("resources").open('{');
+    for (const auto& [resource, count] : each.resources) json.field(resource, count);
+    json.close('}').field("command", undelete_command(flags, search.target, each)).close('}');
+  }
+  json.close(']').field("compact_revision", search.history.newest().compact_revision());
+  json.key("notes").open('[');
+  for (const auto& note : notes) json.value(note);
+  json.close(']').close('}');
+  return out;
+}
+
+}  // namespace
+
+Task<Exit> run_deletions(CommandContext& context, const Request& request, Printer& printer) {
+  if (request.arguments.size() > (has_object_names(request.flags) ? 2U : 1U))
+    co_return bad_arguments("deletions takes at most one key, prefix or object");
+  const auto search = co_await search_deletions(context, "deletions", request);
+  if (!search) co_return search.error();
+  const auto& deleted = search->deleted;
+  auto notes = notes_on_gaps(deleted, 0);
+  notes.insert(notes.end(), search->target.notes.begin(), search->target.notes.end());
+  if (deleted.obstacle) notes.push_back(fmt::format("Warning: {}.", deleted.obstacle->message));
+  if (request.flags.text("write-out") == "json") {
+    printer.line(deletions_json(request.flags, *search, notes));
+  } else {
+    if (const auto compacted = search->history.newest().compact_revision(); compacted > 0) {
+      Terminal::note(fmt::format("The history before revision {} has been compacted.{}", compacted,
+                                 request.file ? ""
+                                              : " Earlier deletions are listed only if a saved "
+                                                "snapshot or a backup (--config) has them."));
+    }
+    std::vector<const Deletion*> all;
+    for (const auto& each : deleted.deletions) all.push_back(&each);
+    if (all.empty()) printer.line("No deletions that can be undone were found.");
+    const auto lines = all.empty() ? describe_overwrites(*search)
+                                   : describe_deletions(request.flags, search->target, all);
+    for (const auto& line : lines) printer.line(line);
+    for (const auto& note : notes) printer.line(note);
+  }
+  if (search->is_complete) co_return Exit{};
+  co_return Exit{ExitCode::kError,
+                 "the list may be incomplete, because a backup could not be read"};
+}
+
+}  // namespace etcdmon::ctl

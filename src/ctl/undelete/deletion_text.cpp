@@ -1,0 +1,123 @@
+#include "ctl/undelete/deletion_text.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/printable_text.hpp"
+#include "base/shell_word.hpp"
+#include "ctl/context/monitor_records.hpp"
+#include "ctl/text/go_text.hpp"
+#include "ctl/undelete/undelete_plan.hpp"
+
+namespace etcdmon::ctl {
+
+namespace {
+
+constexpr std::ptrdiff_t kNewestDeletions = 10;
+constexpr std::ptrdiff_t kLargestDeletions = 10;
+
+// Ends before the first byte that cannot be typed.
+std::string_view folder_of_deletion(const Deletion& deletion) {
+  auto folder = deletion.prefix.substr(0, deletion.prefix.rfind('/') + 1);
+  while (printable_line(folder) != folder) folder.remove_suffix(1);
+  return folder;
+}
+
+// The argument, and whether it is a prefix.
+std::pair<std::string, bool> argument_for(const UndeleteTarget& target, const Deletion& deletion) {
+  if (!target.word.empty()) return {target.word, target.match == UndeleteTarget::Match::kPrefix};
+  if (const auto& cascade = deletion.cascade; cascade && !cascade->is_release) {
+    const auto root = target.roots.root_of_names();
+    if (root && *root == target.roots.path_of(cascade->key).root) return {cascade->name, false};
+  }
+  if (deletion.keys == 1 && printable_line(deletion.prefix) == deletion.prefix)
+    return {std::string(deletion.prefix), false};
+  return {std::string(folder_of_deletion(deletion)), true};
+}
+
+std::string subject_of_deletion(const Deletion& deletion) {
+  const auto count = key_count(deletion.keys);
+  if (deletion.cascade) return fmt::format("{}, {}", deletion.cascade->name, count);
+  if (deletion.keys == 1) return go_quoted(deletion.prefix);
+  if (!deletion.name_space.empty())
+    return fmt::format("{} in the namespace {}", count, deletion.name_space);
+  const auto folder = folder_of_deletion(deletion);
+  return fmt::format("{}{}", count, folder.empty() ? "" : " under " + go_quoted(folder));
+}
+
+std::string summary_of_deletion(const Deletion& deletion) {
+  auto text = deletion.first == deletion.last
+                  ? fmt::format("Revision {}", deletion.first)
+                  : fmt::format("Revisions {} to {}", deletion.first, deletion.last);
+  text += fmt::format(", {}: {}", deletion.time ? time_text(*deletion.time) : "time unknown",
+                      subject_of_deletion(deletion));
+  std::vector<std::string> kinds;
+  for (const auto& [resource, count] : deletion.resources)
+    kinds.push_back(fmt::format("{}: {}", resource, count));
+  if (!kinds.empty() && deletion.keys > 1) text += fmt::format(" ({})", fmt::join(kinds, ", "));
+  if (deletion.missing < deletion.keys)
+    text += fmt::format("; {} created again since", key_count(deletion.keys - deletion.missing));
+  return printable_line(text);
+}
+
+}  // namespace
+
+std::string ctl_for_same_cluster(const FlagValues& flags) {
+  const auto& monitor = monitor_records();
+  auto command = "etcd-monitor ctl" + monitor.flags;
+  for (const std::string_view name :
+       {"endpoints", "discovery-srv", "discovery-srv-name", "cacert", "cert", "key",
+        "tls-server-name", "insecure-transport", "insecure-skip-tls-verify", "user"}) {
+    if (!flags.is_set(name) || std::ranges::count(monitor.configured_flags, name) > 0) continue;
+    const auto value = flags.text(name);
+    command += fmt::format(" --{}={}", name,
+                           shell_word(name == "user" ? value.substr(0, value.find(':')) : value));
+  }
+  return command;
+}
+
+std::string undelete_command(const FlagValues& flags, const UndeleteTarget& target,
+                             const Deletion& deletion) {
+  const auto [word, is_prefix] = argument_for(target, deletion);
+  auto options = fmt::format("--deletion={}", deletion.first);
+  if (is_prefix && !word.ends_with('/')) options += " --prefix";
+  for (const std::string_view name : {"file", "snapshot-dir"})
+    if (flags.is_set(name)) options += fmt::format(" --{}={}", name, shell_word(flags.text(name)));
+  return fmt::format("{} undelete {}", ctl_for_same_cluster(flags),
+                     word.starts_with('-') ? options + " -- " + shell_word(word)
+                                           : shell_word(word) + ' ' + options);
+}
+
+std::vector<std::string> describe_deletions(const FlagValues& flags, const UndeleteTarget& target,
+                                            std::vector<const Deletion*> deletions) {
+  const auto hidden = std::ssize(deletions) - kNewestDeletions - kLargestDeletions;
+  if (hidden > 0) {
+    std::ranges::stable_sort(deletions.begin(), deletions.end() - kNewestDeletions, {},
+                             &Deletion::missing);
+    deletions.erase(deletions.begin(), deletions.begin() + hidden);
+    std::ranges::sort(deletions, {}, &Deletion::first);
+  }
+  std::vector<std::string> lines;
+  for (const auto* const each : deletions) {
+    lines.push_back(summary_of_deletion(*each));
+    lines.push_back("  " + undelete_command(flags, target, *each));
+  }
+  if (hidden > 0) {
+    lines.push_back(fmt::format(
+        "Not shown: older, smaller deletions ({}). `ctl deletions -w json` lists all.", hidden));
+  }
+  return lines;
+}
+
+std::vector<std::string> describe_overwrites(const DeletionSearch& search) {
+  if (search.deleted.overwritten.empty()) return {};
+  std::vector<std::string> lines{"These commands print the most recently overwritten values:"};
+  for (const auto& each : search.deleted.overwritten)
+    lines.push_back("  " + DifferentKey::of(each.second, search.history).command);
+  return lines;
+}
+
+}  // namespace etcdmon::ctl
