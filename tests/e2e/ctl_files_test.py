@@ -134,6 +134,9 @@ class CtlCase(unittest.TestCase):
             os.close(terminal)
             screen = b""
             while question not in screen:
+                if not select.select([user], [], [], 60)[0]:
+                    run.kill()
+                    self.fail(f"the question was not asked: {screen!r}")
                 screen += os.read(user, 4096)
             self.put(meanwhile)
             os.write(user, answer)
@@ -346,10 +349,9 @@ class Undelete(CtlCase):
         self.ctl("undelete", "namespace/shop", "--dry-run", says='will be Lost: its volume "disk" was deleted')
 
     def test_asks_and_never_overwrites(self) -> None:
-        self.put({"/app/1": "old", "/app/2": "old"})
-        self.delete("/app/1", "/app/2")
         for answer, code, expected in ((b"n\n", 1, {"/app/1": "new"}), (b"y\n", 0, {"/app/1": "new", "/app/2": "old"})):
-            self.delete("/app/1")
+            self.put({"/app/1": "old", "/app/2": "old"})
+            self.delete("/app/1", "/app/2")
             self.assertEqual(self.answer(["undelete", "/app/"], b"Write 2 keys?", {"/app/1": "new"}, answer), code)
             self.assertEqual(self.contents(), expected)
 
@@ -418,6 +420,13 @@ class Deletions(CtlCase):
                     before = len(self.contents())
                     self.undo(each)
                     self.assertEqual(len(self.contents()) - before, each["keys"] - each["recreated_keys"])
+
+    def test_a_long_list_keeps_the_important_deletions(self) -> None:
+        small = {f"/{number}/key": "" for number in range(22)}
+        self.put(small | {NAMESPACE: SHOP[NAMESPACE], "/big/1": "", "/big/2": ""})
+        self.put({NAMESPACE: stored("Namespace", "ns", terminating=True)})
+        self.delete(NAMESPACE, "/big/1", "/big/2", *small)
+        self.assertRegex(self.ctl("deletions"), r"(?s)namespace/shop.*/big/.*/21/key.*Not shown: .*\(4\)")
 
     def test_choice(self) -> None:
         for is_saved in (False, True):

@@ -60,9 +60,13 @@ Parsed<ChosenDeletions> deletion_at(const FlagValues& flags, const DeletionSearc
   const auto found = deleted.at(revision);
   if (deleted.obstacle && (found.size() != 1 || !found[0]->cascade))
     return tl::unexpected(failed(*deleted.obstacle));
-  print_undelete_notes(
-      describe_deletions(flags, search.target, found.empty() ? deleted.choices({}) : found));
-  if (found.size() == 1) return ChosenDeletions{found};
+  const auto lines =
+      describe_deletions(flags, search.target, found.empty() ? deleted.choices({}) : found);
+  if (found.size() == 1) {
+    Terminal::note(lines.front());
+    return ChosenDeletions{found};
+  }
+  print_undelete_notes(lines);
   if (!found.empty()) {
     return nothing_written(
         fmt::format("{} deletions were in progress at revision {}. Run one of the commands above",

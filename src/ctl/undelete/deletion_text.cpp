@@ -18,6 +18,8 @@ namespace {
 
 constexpr std::ptrdiff_t kNewestDeletions = 10;
 constexpr std::ptrdiff_t kLargestDeletions = 10;
+// Smaller deletions matter less than that of a namespace, definition or release.
+constexpr std::size_t kManyDeletedKeys = 100;
 
 // Ends before the first byte that cannot be typed.
 std::string_view folder_of_deletion(const Deletion& deletion) {
@@ -95,8 +97,12 @@ std::vector<std::string> describe_deletions(const FlagValues& flags, const Undel
                                             std::vector<const Deletion*> deletions) {
   const auto hidden = std::ssize(deletions) - kNewestDeletions - kLargestDeletions;
   if (hidden > 0) {
-    std::ranges::stable_sort(deletions.begin(), deletions.end() - kNewestDeletions, {},
-                             &Deletion::missing);
+    std::ranges::stable_sort(
+        deletions.begin(), deletions.end() - kNewestDeletions, {}, [](const Deletion* each) {
+          return std::pair(
+              each->missing > 0 && (each->cascade || each->missing >= kManyDeletedKeys),
+              each->missing);
+        });
     deletions.erase(deletions.begin(), deletions.begin() + hidden);
     std::ranges::sort(deletions, {}, &Deletion::first);
   }
