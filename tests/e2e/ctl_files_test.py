@@ -219,6 +219,10 @@ class Files(CtlCase):
         self.save()  # commits the database
         file = f"--file={self.top}/m1/member/snap/db"
         self.ctl("get", "/k", file, code=1, says="in use by a running etcd")
+        self.ctl("snapshot", "status", file.removeprefix("--file="), says="in use by a running etcd")
+        self.ctl("snapshot", "restore", file.removeprefix("--file="), code=1, says="use --skip-hash-check")
+        (self.folder / "cut.db").write_bytes((self.folder / "saved.db").read_bytes()[:-32])
+        self.ctl("snapshot", "status", "cut.db", code=1, says="truncated")
         self.cluster.kill("m1")
         self.addCleanup(self.cluster.await_healthy, "m1")
         self.addCleanup(self.cluster.start, "m1")

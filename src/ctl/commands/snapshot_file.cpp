@@ -1,6 +1,7 @@
 // `ctl snapshot status` and `ctl snapshot restore`, which need no server.
 #include <chrono>
 #include <cstdlib>
+#include <filesystem>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "ctl/commands/commands.hpp"
 #include "ctl/output/output_options.hpp"
 #include "etcd/files/database.hpp"
+#include "etcd/files/snapshot_header.hpp"
 #include "etcd/snapshot_contents.hpp"
 
 namespace etcdmon::ctl {
@@ -80,13 +82,30 @@ SnapshotFile as_printed(const etcd::SnapshotContents& contents, Compat compat) {
           .version = contents.storage_version};
 }
 
+// Unlike --file, these commands accept the database of a running member.
+Result<etcd::MappedDatabase> map_snapshot_argument(const std::string& path) {
+  auto file = etcd::map_database(path);
+  if (file || file.error().code != ErrorCode::kFailedPrecondition) return file;
+  fmt::print(stderr, "Warning: {} is in use by a running etcd, and may change while it is read.\n",
+             path);
+  ETCDMON_TRY(auto mapping, etcd::MappedFile::open(path));
+  return etcd::MappedDatabase{std::move(mapping)};
+}
+
+// For a file without a checksum.
+bool is_truncated_snapshot(const std::string& path, std::string_view bytes, std::int64_t size) {
+  std::error_code ignored;
+  return std::ssize(bytes) == size && etcd::has_snapshot_header(bytes) &&
+         !std::filesystem::canonical(path, ignored).string().ends_with("/snap/db");
+}
+
 }  // namespace
 
 Exit run_snapshot_status(const Request& request, Printer& printer) {
   if (request.arguments.size() != 1) {
     return bad_arguments("snapshot status requires exactly one argument");
   }
-  const auto file = etcd::map_database(request.arguments[0]);
+  const auto file = map_snapshot_argument(request.arguments[0]);
   if (!file) return failed(file.error());
   const auto compat = parse_compat(request.flags.text("compat"));
   if (!compat) return failed(compat.error());
@@ -95,10 +114,10 @@ Exit run_snapshot_status(const Request& request, Printer& printer) {
   const auto kind = etcd::check_database(file->mapping.bytes());
   if (!kind) return failed(with_context(kind.error(), request.arguments[0]));
   if (*kind == etcd::DatabaseKind::kMember) {
-    fmt::print(stderr,
-               "Warning: {} has no checksum: it is a member's database file, or a snapshot that "
-               "lost its last 32 bytes.\n",
-               request.arguments[0]);
+    const auto& path = request.arguments[0];
+    if (is_truncated_snapshot(path, file->mapping.bytes(), contents->size))
+      return {ExitCode::kError, path + ": truncated: the SHA-256 at its end is missing"};
+    fmt::print(stderr, "Warning: {} is a member's database file, which has no checksum.\n", path);
   }
   printer.snapshot_status(as_printed(*contents, *compat));
   return printed(printer);
@@ -113,7 +132,7 @@ Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
   if ((flags.number("bump-revision") > 0) != flags.on("mark-compacted")) {
     return bad_arguments("--mark-compacted required if --revision-bump > 0");
   }
-  const auto file = etcd::map_database(request.arguments[0]);
+  const auto file = map_snapshot_argument(request.arguments[0]);
   if (!file) return failed(file.error());
   const auto contents = etcd::read_snapshot(file->mapping.bytes());
   if (!contents) return failed(with_context(contents.error(), request.arguments[0]));
