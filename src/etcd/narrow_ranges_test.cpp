@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "etcd/page_bound.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::etcd {
@@ -93,6 +94,35 @@ TEST(NarrowRanges, HaveEveryKeyOnceAndFewOthers) {
     EXPECT_TRUE(read == member.keys()) << read.size() << " keys of " << c.count;
     EXPECT_LE(member.requests, 10 + 4 * c.count / kPageKeys);
     EXPECT_LE(member.walked, kMaxWalkedForKey * c.count);
+  }
+}
+
+TEST(PageBound, AMemberWalksOverEachKeyOnlyAFewTimes) {
+  constexpr std::int64_t kPage = 500;
+  const KeysCase cases[] = {
+      {"Numbers", 50'000, [](int i) { return fmt::format("/app/items/{:08}", i); }},
+      {"Hashes", 50'000, mixed_hash},
+      {"Nested", 50'000, [](int i) { return fmt::format("/pods/team-{}/web-{}", i % 40, i); }},
+      {"Binary", 65'536,
+       [](int i) { return "\xff"s + static_cast<char>(i >> 8) + static_cast<char>(i); }},
+  };
+  for (const auto& c : cases) {
+    SCOPED_TRACE(c.name);
+    std::vector<std::string> keys;
+    for (int i = 0; i < c.count; ++i) keys.push_back(c.key(i));
+    FakeMember member(std::move(keys));
+    std::vector<std::string> read;
+    PageBound bound;
+    for (auto next = "\0"s; !next.empty();) {
+      const auto page = member.read({next, bound.end().empty() ? "\0"s : bound.end()}, kPage);
+      for (const auto& kv : page.kvs()) read.push_back(kv.key());
+      next = page.more() ? read.back() + '\0' : bound.end();
+      if (page.more()) bound.narrow(page.kvs(0).key(), read.back(), kPage, page.count() - kPage);
+      if (!page.more() && !next.empty()) bound.advance(page.kvs_size(), kPage);
+    }
+    EXPECT_TRUE(read == member.keys());
+    EXPECT_LE(member.requests, 5 * c.count / kPage);
+    EXPECT_LE(member.walked, 8 * c.count) << "with a fixed end: 50 times";
   }
 }
 

@@ -41,6 +41,7 @@ Deadline with_time_for_retry(Deadline deadline) {
 RangePages::RangePages(ClusterConnection& connection, GetOptions options, std::size_t page_bytes)
     : connection_(&connection),
       options_(std::move(options)),
+      end_(options_.range.end),
       page_bytes_(page_bytes),
       remaining_keys_(options_.limit > 0 ? options_.limit : kUnlimited),
       page_keys_(kFirstPageKeys) {
@@ -64,11 +65,12 @@ Task<Result<std::optional<wire::RangeResponse>>> RangePages::next(Deadline deadl
   if (done_) co_return std::optional<wire::RangeResponse>{};
   wire::RangeResponse page;
   do {
+    if (!stream_) page.Clear();
     const auto taken = co_await take_received(&page, deadline);
     // After an error, keys that did arrive are returned; the next call continues after them.
     if (!taken && page.kvs().empty()) co_return taken.error();
     if (!taken) break;
-  } while (stream_);
+  } while (stream_ || (page.kvs().empty() && !done_));
   co_return std::optional<wire::RangeResponse>(std::move(page));
 }
 
@@ -175,6 +177,9 @@ void RangePages::continue_after(const wire::RangeResponse& part, int first_new) 
   page_.more = page_.more || part.more();
   const std::int64_t keys = part.kvs_size() - first_new;
   if (keys == 0) return;
+  // With one key in a page, only the previous key shows how far apart keys are.
+  if (page_.keys == 0)
+    page_.first_key = page_keys_ == 1 ? options_.range.key : part.kvs(first_new).key();
   page_.keys += keys;
   returned_keys_ += keys;
   remaining_keys_ -= remaining_keys_ == kUnlimited ? 0 : keys;
@@ -182,12 +187,28 @@ void RangePages::continue_after(const wire::RangeResponse& part, int first_new) 
   options_.range.key.push_back('\0');
 }
 
+void RangePages::bound_next_page() {
+  auto& range = options_.range;
+  if (page_.more) {
+    const std::string_view last(range.key.data(), range.key.size() - 1);
+    bound_.narrow(page_.first_key, last, page_.keys, page_.count - page_.keys);
+  } else {
+    range.key = range.end;
+    bound_.advance(page_.keys, page_keys_);
+  }
+  const bool is_beyond = end_ != KeyRange::all().end && bound_.end() >= end_;
+  if (is_beyond || count_ - returned_keys_ <= PageBound::kFewKeys) bound_ = {};
+  range.end = bound_.end().empty() ? end_ : bound_.end();
+}
+
 void RangePages::finish_page(wire::RangeResponse& last) {
   if (count_ == 0) count_ = returned_keys_ - page_.keys + page_.count;
   last.set_count(count_);
-  last.set_more(page_.more);
-  done_ = !page_.more || remaining_keys_ == 0 || page_.keys == 0;
+  last.set_more(page_.more || (!bound_.end().empty() && returned_keys_ < count_));
+  done_ = !last.more() || remaining_keys_ == 0 || (page_.more && page_.keys == 0);
   if (done_) return;
+  bound_next_page();
+  if (page_.keys == 0) return;
   const auto bytes_per_key =
       std::max<std::size_t>(1, page_.bytes / static_cast<std::size_t>(page_.keys));
   page_keys_ = std::clamp(static_cast<std::int64_t>(page_bytes_ / bytes_per_key), std::int64_t{1},

@@ -10,6 +10,7 @@
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "etcd/kv.hpp"
+#include "etcd/page_bound.hpp"
 
 namespace etcdmon::etcd {
 
@@ -33,9 +34,9 @@ class RangePages {
   /// revision filters.
   static bool can_page(const GetOptions& options);
 
-  /// Requests everything in one page, which takes a member less work: for each page it walks over
-  /// all remaining keys. Call it before next(), and only if the member has memory for the whole
-  /// response. Falls back to pages if the response does not arrive in time.
+  /// Requests everything in one page, which takes a member less work. Call it before next(), and
+  /// only if the member has memory for the whole response. Falls back to pages if the response does
+  /// not arrive in time.
   void fetch_in_one_page();
 
   /// The next page; nullopt after the last one. The `count` of the last page is that of the range.
@@ -53,6 +54,7 @@ class RangePages {
     std::size_t bytes = 0;
     std::int64_t count = 0;  ///< of the range that was requested
     bool more = false;
+    std::string first_key{};
   };
 
   Task<Result<void>> begin_page(Deadline deadline);
@@ -60,10 +62,13 @@ class RangePages {
   Task<Result<void>> receive(Deadline deadline);
   Task<Result<void>> take_received(wire::RangeResponse* into, Deadline deadline);
   void continue_after(const wire::RangeResponse& part, int first_new);
+  void bound_next_page();
   void finish_page(wire::RangeResponse& last);
 
   ClusterConnection* connection_;
   GetOptions options_;  ///< of the next page
+  std::string end_;     ///< of the whole range
+  PageBound bound_;
   std::size_t page_bytes_;
   std::int64_t remaining_keys_;  ///< up to the caller's limit; max: no limit
   std::int64_t page_keys_;       ///< number of keys to request next

@@ -180,6 +180,17 @@ class Files(CtlCase):
         self.assertEqual(read.pop("old_revisions_bytes"), len("/a/1z" "/a/2yy" "/a/2"))
         self.assertEqual(read | {"prefixes": []}, live | {"prefixes": []})
 
+    def test_pages_with_guessed_ends_have_each_key_once(self) -> None:
+        keys = sorted(f"/p/{'ab~'[number % 3]}/{number}" for number in range(14_000))
+        for start in range(0, len(keys), 128):
+            self.call("kv/txn", success=[{"request_put": {"key": encoded(key)}} for key in keys[start:start + 128]])
+        self.put({"/q": "outside"})
+        for limit in (9_334, 20_000):
+            reply = json.loads(self.ctl("get", "/p/", "--prefix", f"--limit={limit}", "-w=json"))
+            self.assertTrue([kv["key"] for kv in reply["kvs"]] == list(map(encoded, keys[:limit])))
+            self.assertEqual((reply["count"], reply.get("more", False)), (len(keys), limit < len(keys)))
+        self.ctl("du", "/p/", "--rate=0", "-w=json", says=f'"keys":{len(keys)}')
+
     def test_history(self) -> None:
         self.put({"/k": "compacted"})
         kept = self.put({"/k": "kept"})

@@ -91,7 +91,7 @@ std::optional<Exit> check_format(const FlagValues& flags) {
   return std::nullopt;
 }
 
-// Large, because for each page a member walks over all remaining keys.
+// Large, because each page costs a member extra work.
 constexpr std::size_t kPageBytes = 64U << 20U;
 // How much memory a member may use for one response. etcdctl sets no limit.
 constexpr std::size_t kMaxSinglePage = 256U << 20U;
