@@ -438,6 +438,10 @@ backup:
   encryption:                        # encrypt backups with `age` before storing them; the monitor cannot decrypt them
     enabled: false
     recipients: []                   # public keys: [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p]
+  on_deletion:                       # save deleted values before the next compaction: docs/backups.md
+    enabled: true
+    max_per_hour: 4                  # per cluster, 1 to 60; mass deletions are counted separately
+    keep_count: 6                    # in addition to backup.keep_count, 1 to 1000; mass deletions are counted separately
 
 # Key usage by prefix: docs/analysis.md
 key_usage:                           # reads all values, Secrets included, only to measure their size; skips clusters that are unhealthy, slow or busy

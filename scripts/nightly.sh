@@ -21,6 +21,7 @@ faults        repairs during random faults
 explain       the diagnosis of real incidents
 on-call       the notifications of a week on real clusters, and of an upgrade during incidents
 undelete      `ctl undelete` of a namespace on real Kubernetes
+deletions     a deleted namespace is saved on real Kubernetes, and ordinary churn is not reported
 hosts         restores and rollbacks under real systemd and a real Docker engine
 simulation    the simulations, with many more seeds
 etcd-3.6      the tests that use real etcd, on 3.6
@@ -134,6 +135,11 @@ run_part() {
       scripts/get-etcd-3.5.sh
       build_program
       /usr/bin/python3 -B tests/matrix/undelete_test.py "$program"
+      ;;
+    deletions)
+      scripts/get-etcd-3.5.sh
+      build_program
+      /usr/bin/python3 -B tests/matrix/deletions_test.py "$program"
       ;;
     hosts)
       scripts/install-deps.sh --package # for systemd

@@ -19,6 +19,7 @@
 #include "api/alerts/silences.hpp"
 #include "api/benchmark/benchmarks.hpp"
 #include "api/cluster/backups.hpp"
+#include "api/cluster/deletions.hpp"
 #include "api/cluster/maintenance.hpp"
 #include "api/cluster/repairs.hpp"
 #include "api/cluster/what_if.hpp"
@@ -150,6 +151,7 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
   audit.add_to(router);
   login.add_to(router);
   keys.add_to(router);
+  add_deletions(router, server.parts_.deletions, server.parts_.views);
   stream.add_to(router);
   alertmanager.add_to(router);
   add_what_if(router, server.parts_.views);

@@ -42,6 +42,7 @@ class BenchmarkRunner;
 class CorsAndCompression;
 class CredentialSync;
 class DeadLetterService;
+class DeletionSource;
 class ForwardedRequests;
 class KeyUsageSource;
 class MaintenanceService;
@@ -74,6 +75,7 @@ struct ApiServerParts {
   RepairService& repairs;
   MaintenanceService& maintenance;
   BackupService& backups;
+  const DeletionSource& deletions;
   InsightServices insight;
   const ConnectionSource& connections;  ///< for reading keys
   store::StateStore& state;             ///< for users, tokens and the audit log

@@ -34,7 +34,7 @@ std::vector<DataLoss> find_losses(std::vector<BackupRecord> backups) {
   const BackupRecord* next = nullptr;
   std::int64_t most_keys = 0;  // of all later ones
   for (const auto& backup : backups) {
-    if (backup.is_bad()) continue;
+    if (backup.is_bad() || backup.follows_deletion()) continue;
     auto lasting = backup.loss_after;
     if (lasting.empty() && next != nullptr) lasting = break_between(backup, *next);
     if (!lasting.empty()) {

@@ -16,7 +16,7 @@ struct DataLoss {
   bool is_lasting = false;
 };
 
-/// The newest first. A damaged backup is not the last one before a loss.
+/// The newest first. Ignores damaged backups, and those that follow a deletion.
 std::vector<DataLoss> find_losses(std::vector<BackupRecord> backups);
 
 /// Whether `later` has a lower revision than `earlier`, or less than half of its keys.

@@ -64,7 +64,8 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
                                 .has_kubernetes_keys = contents->has_kubernetes_keys,
                                 .distribution = std::string(distribution.name()),
                                 .has_namespaces = distribution.has_namespaces(),
-                                .has_authentication = contents->has_authentication},
+                                .has_authentication = contents->has_authentication,
+                                .compact_revision = contents->compact_revision},
                      .has_checksum = has_checksum,
                      .unpacked = database.unpacked};
   for (const auto& [prefix, count] : by_prefix) {

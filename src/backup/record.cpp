@@ -128,6 +128,8 @@ BackupRecord record_of(const json& value) {
   if (value.contains("newest_entry"))
     record.newest_entry = value.at("newest_entry").get<std::int64_t>();
   if (value.contains("cluster_id")) record.cluster_id = ClusterId{id_of(value.at("cluster_id"))};
+  record.reason = parse_reason(value.value("reason", std::string()));
+  record.compact_revision = value.value("compact_revision", std::int64_t{0});
   if (value.contains("loss_after")) record.loss_after = value.at("loss_after");
   if (value.contains("corrected_time")) record.corrected_time = time_of(value.at("corrected_time"));
   if (value.contains("uptime")) {
@@ -180,6 +182,17 @@ std::string_view name_of(State state) {
   return "pending";
 }
 
+std::string_view name_of(Reason reason) {
+  if (reason == Reason::kNone) return {};
+  return reason == Reason::kDeletion ? "deletion" : "mass_deletion";
+}
+
+Reason parse_reason(std::string_view name) {
+  for (const auto reason : {Reason::kDeletion, Reason::kMassDeletion})
+    if (name_of(reason) == name) return reason;
+  return Reason::kNone;
+}
+
 std::string to_string(const Verification& verification) {
   switch (verification.state) {
     case State::kPending:
@@ -216,6 +229,13 @@ void sort_by_age(std::vector<BackupRecord>& backups, WallTime now) {
   });
 }
 
+std::vector<BackupRecord> restore_candidates(std::vector<BackupRecord> backups) {
+  const bool has_other = std::ranges::any_of(
+      backups, [](const auto& backup) { return !backup.follows_deletion() && !backup.is_bad(); });
+  if (has_other) std::erase_if(backups, std::mem_fn(&BackupRecord::follows_deletion));
+  return backups;
+}
+
 std::string backup_name(std::string_view cluster, WallTime taken_at, std::int64_t revision) {
   const auto time = std::chrono::system_clock::to_time_t(
       std::chrono::time_point_cast<std::chrono::system_clock::duration>(taken_at));
@@ -244,6 +264,8 @@ std::string to_json_text(const BackupRecord& record) {
   if (record.has_namespaces) value["namespaces"] = *record.has_namespaces;
   if (record.newest_entry) value["newest_entry"] = *record.newest_entry;
   if (record.cluster_id) value["cluster_id"] = to_hex(*record.cluster_id);
+  if (record.follows_deletion()) value["reason"] = name_of(record.reason);
+  if (record.compact_revision > 0) value["compact_revision"] = record.compact_revision;
   if (!record.loss_after.empty()) value["loss_after"] = record.loss_after;
   if (record.corrected_time) value["corrected_time"] = to_rfc3339(*record.corrected_time);
   if (!record.uptime.boot.empty()) value["uptime"] = to_json(record.uptime);

@@ -57,6 +57,15 @@ struct Encryption {
   bool operator==(const Encryption&) const = default;
 };
 
+/// What made the monitor take a backup outside its schedule.
+enum class Reason : std::uint8_t {
+  kNone,
+  kDeletion,  ///< of a Kubernetes namespace or custom resource definition
+  kMassDeletion,
+};
+std::string_view name_of(Reason reason);     ///< "", "deletion", "mass_deletion"
+Reason parse_reason(std::string_view name);  ///< kNone: unknown
+
 struct BackupRecord {
   std::string cluster{};
   std::string name{};  ///< of the snapshot file: "prod-20261220T233117Z-r48211.db"
@@ -85,6 +94,8 @@ struct BackupRecord {
   std::optional<Compression> compression{};  ///< nullopt: the snapshot is not compressed
   std::optional<Encryption> encryption{};    ///< nullopt: the snapshot is not encrypted
   std::string loss_after{};  ///< what happened to the cluster afterwards: see find_losses()
+  Reason reason = Reason::kNone;
+  std::int64_t compact_revision = 0;  ///< its history begins here; 0: complete, or unknown
 
   /// What the name of the stored file has after `name`: "", ".gz", ".age" or ".gz.age".
   std::string file_suffix() const;
@@ -94,6 +105,7 @@ struct BackupRecord {
   const std::string& file_sha256() const;
   /// Orders backups as they were made.
   WallTime order_time() const { return corrected_time.value_or(taken_at); }
+  bool follows_deletion() const { return reason != Reason::kNone; }
   bool is_good() const { return verification.state == Verification::State::kRestored; }
   bool is_bad() const { return verification.state == Verification::State::kFailed; }
   /// It was restored, or could not be verified.
@@ -113,6 +125,10 @@ WallTime time_for_age(WallTime taken_at, const std::optional<WallTime>& first_se
 void correct_time(BackupRecord& added, const std::vector<BackupRecord>& earlier);
 /// The newest first. Those from the future come last.
 void sort_by_age(std::vector<BackupRecord>& backups, WallTime now);
+
+/// Those that a restore may use by default: backups that follow a deletion lack the deleted keys,
+/// so they count only if no other backup is intact.
+std::vector<BackupRecord> restore_candidates(std::vector<BackupRecord> backups);
 
 std::string backup_name(std::string_view cluster, WallTime taken_at, std::int64_t revision);
 

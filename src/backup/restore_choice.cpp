@@ -64,10 +64,22 @@ Result<RestoreChoice> choose_for_restore(const Records& backups, const std::stri
     if (named->is_bad()) return damaged_backup(backups, *named);
     return RestoreChoice{.backup = *named};
   }
-  const auto found = newest_for_restore(backups);
-  if (found == backups.end()) return damaged_backup(backups, backups.front());
+  const auto candidates = restore_candidates(backups);
+  const auto found = newest_for_restore(candidates);
+  if (found == candidates.end()) return damaged_backup(backups, backups.front());
   RestoreChoice choice{.backup = *found};
-  for (auto newer = backups.begin(); newer != found; ++newer) {
+  if (found->follows_deletion()) {
+    choice.notes.push_back(fmt::format(
+        "{} was taken after a deletion, so restoring it does not bring the deleted keys back. "
+        "`etcd-monitor ctl deletions` shows how to recover them.",
+        found->name));
+  } else if (const auto newest = std::ranges::find(backups, false, &BackupRecord::is_bad);
+             newest->follows_deletion()) {
+    choice.notes.push_back(fmt::format(
+        "{} is newer, but was taken after a deletion. To restore that state, specify that backup.",
+        contents_of(*newest)));
+  }
+  for (auto newer = candidates.begin(); newer != found; ++newer) {
     choice.notes.push_back(
         newer->is_bad()
             ? fmt::format("{} is newer, but damaged: {}.", newer->name, newer->verification.why)

@@ -14,7 +14,8 @@ struct RestoreChoice {
 };
 
 /// The newest backup that was restored in a test or could not be tested, else the newest one that
-/// is not damaged. `backups`: the newest first; `name`: of a certain one, or empty.
+/// is not damaged, of the restore_candidates().
+/// `backups`: the newest first; `name`: of a certain one, or empty.
 /// Errors: kNotFound; kDataLoss: it is damaged, with the name of the newest good one;
 ///         kFailedPrecondition: it lacks data of an earlier one, so the user must name one.
 Result<RestoreChoice> choose_for_restore(const std::vector<BackupRecord>& backups,

@@ -45,5 +45,19 @@ TEST(RestoreChoice, IsTheNewestThatCanBeRestored) {
   }
 }
 
+TEST(RestoreChoice, DoesNotSilentlyUseTheBackupOfADeletion) {
+  std::vector backups{test::record(1, State::kRestored), test::record(2, State::kRestored)};
+  backups[0].reason = Reason::kMassDeletion;
+  backups[1].keys = 5000;
+  const auto usual = choose_for_restore(backups, "");
+  ASSERT_TRUE(usual);
+  EXPECT_EQ(usual->backup.name, "2h.db");
+  EXPECT_THAT(usual->notes, testing::ElementsAre(testing::HasSubstr("is newer, but was taken")));
+  backups[1].verification.state = State::kFailed;
+  const auto only = choose_for_restore(backups, "");
+  ASSERT_TRUE(only);
+  EXPECT_THAT(only->notes, testing::ElementsAre(testing::StartsWith("1h.db was taken after")));
+}
+
 }  // namespace
 }  // namespace etcdmon::backup

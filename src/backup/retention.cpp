@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <set>
 
 #include <fmt/format.h>
@@ -103,15 +104,34 @@ BackupSet daily_and_weekly(const std::vector<BackupRecord>& backups, const std::
   return chosen;
 }
 
+// Each has other deleted values, so a newer one does not replace it.
+std::vector<BackupRecord> expired_after_deletions(const std::vector<BackupRecord>& backups,
+                                                  const std::vector<Age>& ages,
+                                                  const Retention& retention) {
+  std::vector<BackupRecord> expired;
+  std::map<std::pair<Reason, bool>, std::size_t> counts;
+  for (std::size_t i = 0; i < backups.size(); ++i) {
+    const auto& backup = backups[i];
+    if (!backup.follows_deletion()) continue;
+    const auto count = ++counts[{backup.reason, backup.is_bad()}];
+    const bool too_many = count > (backup.is_bad() ? 1 : retention.keep_deletions);
+    const bool too_old =
+        retention.keep_for > Duration(0) && ages[i].without_outage > retention.keep_for;
+    if (too_many || too_old) expired.push_back(backup);
+  }
+  return expired;
+}
+
 }  // namespace
 
 std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
                                           const Retention& retention, WallTime now,
                                           const Uptime& uptime) {
   std::ranges::stable_sort(backups, std::greater{}, &BackupRecord::order_time);
+  auto expired = expired_after_deletions(backups, ages_of(backups, now, uptime), retention);
+  std::erase_if(backups, std::mem_fn(&BackupRecord::follows_deletion));
   const auto ages = ages_of(backups, now, uptime);
   auto reserved = daily_and_weekly(backups, ages, retention);
-  std::vector<BackupRecord> expired;
   std::size_t kept = 0;
   std::size_t bad = 0;
   bool good_kept = false;

@@ -16,6 +16,8 @@ struct Retention {
   /// above. Their sum is less than `keep_count`.
   std::size_t keep_daily = 0;
   std::size_t keep_weekly = 0;
+  /// Of the backups that follow a deletion, for each Reason. They are not part of `keep_count`.
+  std::size_t keep_deletions = 0;
 };
 
 /// The backups to delete, of those of one cluster. Keeps the newest one that was restored, and the

@@ -53,6 +53,19 @@ std::vector<BackupRecord> operator+(std::vector<BackupRecord> newer,
   return newer;
 }
 
+TEST(BackupsOfDeletions, DisplaceOnlyThoseWithTheSameReason) {
+  using enum Reason;
+  std::vector<BackupRecord> backups;
+  for (const auto reason :
+       {kDeletion, kDeletion, kDeletion, kDeletion, kMassDeletion, kNone, kNone, kNone}) {
+    backups.push_back(record(static_cast<int>(backups.size()) + 1, backups.empty() ? kBad : kGood));
+    backups.back().reason = reason;
+  }
+  EXPECT_THAT(expired_backups(backups, {.keep_count = 2, .keep_deletions = 2}, kNow, {}),
+              testing::ElementsAre(backups[3], backups[7]));
+  EXPECT_EQ(summarize(backups, "").last, backups[5].taken_at) << "they must not hide BackupAge";
+}
+
 struct RetentionCase {
   const char* name;
   std::vector<BackupRecord> backups;  // newest first

@@ -125,6 +125,26 @@ std::vector<config::ValidationError> EncryptionSettings::check() const {
   return {};
 }
 
+const Schema& OnDeletionSettings::schema() {
+  using T = OnDeletionSettings;
+  static const auto kSchema = Schema::of<T>(
+      "Backup",
+      {field("enabled", &T::enabled,
+             "Take a backup when many keys, a Kubernetes namespace or a custom resource definition "
+             "are deleted, so that the values survive the next compaction."),
+       field("max_per_hour", &T::max_per_hour,
+             "Maximum number of such backups per cluster and hour. Mass deletions are counted "
+             "separately.")
+           .min(1)
+           .max(60),
+       field("keep_count", &T::keep_count,
+             "Number of such backups to keep per cluster, in addition to `backup.keep_count`. Mass "
+             "deletions are counted separately.")
+           .min(1)
+           .max(1'000)});
+  return kSchema;
+}
+
 const Schema& BackupSettings::schema() {
   using T = BackupSettings;
   static const auto kSchema = Schema::of<T>(
@@ -170,7 +190,8 @@ const Schema& BackupSettings::schema() {
            .min(10s)
            .max(24h),
        field("verify", &T::verify, "Verification of backups by restoring them."),
-       field("encryption", &T::encryption, "Encryption of backups.")});
+       field("encryption", &T::encryption, "Encryption of backups."),
+       field("on_deletion", &T::on_deletion, "Backups that save deleted values.")});
   return kSchema;
 }
 
@@ -184,7 +205,8 @@ Retention BackupSettings::retention() const {
   return {.keep_count = keep_count,
           .keep_for = keep_for,
           .keep_daily = keep_daily.value_or(has_room ? kDays : 0),
-          .keep_weekly = keep_weekly.value_or(has_room ? kWeeks : 0)};
+          .keep_weekly = keep_weekly.value_or(has_room ? kWeeks : 0),
+          .keep_deletions = on_deletion.keep_count};
 }
 
 std::vector<config::ValidationError> BackupSettings::check() const {

@@ -55,6 +55,14 @@ struct EncryptionSettings {
   std::vector<config::ValidationError> check() const;
 };
 
+struct OnDeletionSettings {
+  bool enabled = true;
+  std::uint32_t max_per_hour = 4;
+  std::uint32_t keep_count = 6;
+
+  static const config::Schema& schema();
+};
+
 enum class CompressionFormat : std::uint8_t { kNone, kGzip };
 
 struct BackupSettings {
@@ -70,6 +78,7 @@ struct BackupSettings {
   std::chrono::milliseconds timeout{std::chrono::hours(1)};
   VerifySettings verify;
   EncryptionSettings encryption;
+  OnDeletionSettings on_deletion;
 
   /// Whether there is a place for backups.
   bool is_configured() const { return !directory.empty() || !s3.bucket.empty(); }

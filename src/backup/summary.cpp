@@ -7,7 +7,7 @@ namespace etcdmon::backup {
 model::BackupFacts summarize(const std::vector<BackupRecord>& backups,
                              const std::string& location) {
   model::BackupFacts facts;
-  for (const auto& backup : backups) {
+  for (const auto& backup : restore_candidates(backups)) {
     const auto& verification = backup.verification;
     if (!facts.last && backup.is_bad() && facts.trouble.empty())
       facts.trouble = fmt::format("{} cannot be restored: {}", backup.name, verification.why);

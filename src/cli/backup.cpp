@@ -87,6 +87,9 @@ std::vector<config::FlagSpec> backup_flags() {
        "now: leave verification to the monitor or to `verify`. An encrypted backup is still "
        "verified, since that is not possible later.",
        "", "", "Backup"},
+      {"reason", "name",
+       "now: deletion or mass_deletion. Such a backup is kept as `backup.on_deletion` specifies.",
+       "", "", "Backup"},
       {"bump-revision", "number",
        "restore-plan: how much to bump the revision, so that clients with caches read everything "
        "again. Default: for Kubernetes, beyond any revision that a client could have seen; "
@@ -123,6 +126,7 @@ std::optional<std::uint64_t> parse_bump(const std::string& text) {
 
 std::vector<config::Issue> check_backup_flags(const config::ParsedFlags& flags) {
   constexpr std::array kOnlySome{SubcommandFlag{"no-verify", "now"},
+                                 SubcommandFlag{"reason", "now"},
                                  SubcommandFlag{"bump-revision", "restore-plan"},
                                  SubcommandFlag{"distribution", "restore-plan"},
                                  SubcommandFlag{"initial-cluster", "restore-plan"},
@@ -136,6 +140,12 @@ std::vector<config::Issue> check_backup_flags(const config::ParsedFlags& flags) 
   }
   if (flags.last("run-with") != nullptr && flags.last("scripts") == nullptr)
     issues.push_back({{"--run-with", 0}, {}, "has no effect without --scripts"});
+  const auto* const reason = flags.last("reason");
+  if (reason != nullptr && backup::parse_reason(*reason) == backup::Reason::kNone)
+    issues.push_back(
+        {{"--reason", 0},
+         {},
+         fmt::format("unknown reason \"{}\"; use deletion or mass_deletion", *reason)});
   const auto* const bump = flags.last("bump-revision");
   if (bump != nullptr && !parse_bump(*bump))
     issues.push_back(
@@ -280,6 +290,8 @@ int run_backup(const std::vector<std::string>& arguments) {
                         .start_up = &*start};
   if (const auto* const bump = flags.last("bump-revision"))
     request.bump_revision = parse_bump(*bump);
+  if (const auto* const reason = flags.last("reason"))
+    request.reason = backup::parse_reason(*reason);
   const auto* const name = flags.last("cluster");
   for (const auto& cluster : settings.clusters) {
     if (name == nullptr || cluster.name == *name) request.clusters.push_back(&cluster);

@@ -264,6 +264,7 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
   BackupResult result{.location = storage->location()};
   if (deleted) result.deleted = std::move(deleted->names);
   ETCDMON_TRY(auto record, receive_from_any(request, cluster, work, sources, stop, deadline));
+  record.reason = request.reason;
   ETCDMON_TRY(auto file, pack_backup(request, cluster, {work, target ? *target : work}, record,
                                      stop, deadline));
   ETCDMON_TRY(result.record,

@@ -182,11 +182,15 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
   const bool has_encrypted = std::ranges::any_of(
       page.backups, [](const BackupRecord& backup) { return backup.encryption.has_value(); });
   if (has_encrypted) rows[0].emplace_back("ENCRYPTED FOR");
+  const bool has_reason = std::ranges::any_of(page.backups, &BackupRecord::follows_deletion);
+  if (has_reason) rows[0].emplace_back("REASON");
   for (const auto& backup : page.backups) {
     rows.push_back({backup.name, human_duration(now - backup.taken_at), human_bytes(backup.bytes),
                     fmt::to_string(backup.revision), fmt::to_string(backup.keys),
                     to_string(backup.verification)});
     if (has_encrypted) rows.back().push_back(keys_of(backup));
+    if (has_reason)
+      rows.back().emplace_back(backup.follows_deletion() ? name_of(backup.reason) : "-");
   }
   fmt::print("{}", columns(std::move(rows)));
   for (const auto& loss : backup::find_losses(page.backups))

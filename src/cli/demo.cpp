@@ -116,8 +116,8 @@ void print_suggestions(launcher::LocalEtcd& etcd, const app::Daemon& daemon) {
       "      etcd-monitor demo hang {2}     it stops responding\n"
       "      etcd-monitor demo start {2}    it recovers\n"
       "      etcd-monitor demo fill        the database runs out of space\n"
-      "      etcd-monitor demo ctl del --prefix /shop/config/\n"
-      "      etcd-monitor demo ctl undelete /shop/config/\n"
+      "      etcd-monitor demo ctl del --prefix /shop/\n"
+      "      etcd-monitor demo ctl deletions\n"
       "      etcd-monitor top              the dashboard in the terminal\n"
       "Members:\n",
       daemon.api_url(), shell_word(this_program().string()), etcd.member(last).name,
@@ -326,6 +326,9 @@ int run_demo_action(const app::Loaded& loaded, std::vector<std::string> command)
   if (action == "fill") return fill_demo(*demo);
   if (action == "ctl") {
     command.insert(command.begin(), fmt::format("--endpoints={}", fmt::join(demo->endpoints, ",")));
+    // The configuration leads to the demo's backups and its monitor.
+    command.insert(command.begin(),
+                   fmt::format("--config={}/{}", demo->directory, kDemoConfigFile));
     return run_ctl(command);
   }
   fmt::print("{}", demo->text);

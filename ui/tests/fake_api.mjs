@@ -1178,6 +1178,7 @@ export function serveFake(clusters, port = 0) {
     events: (each, parameters) => ({ events: events(each, parameters), next_cursor: null, missing: null }),
     kv: keys,
     "kv/prefixes": prefixes,
+    "kv/deletions": (cluster) => ({ cluster: cluster.name, deletions: [] }),
     "kv/prefixes/history": prefixHistory,
   };
   const server = createServer((request, response) => {

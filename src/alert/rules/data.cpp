@@ -1,9 +1,10 @@
-// Rules on alarms of etcd, and on members whose data differs.
+// Rules on alarms of etcd, on members whose data differs, and on deleted keys.
 #include <algorithm>
 
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
+#include "alert/rules/reported.hpp"
 #include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
@@ -38,6 +39,32 @@ void active_alarms(const RuleInput& input, std::vector<Finding>& findings) {
          .summary = fmt::format("{} is active on {} of {}.", kind, subject, input.seen.cluster),
          .detail = "etcdctl alarm list shows it."});
   }
+}
+
+constexpr std::string_view kListDeletions =
+    "If this was an accident, list the deletions: each comes with the command that undoes it.";
+
+const Finding* reported_deletion(const RuleInput& input) {
+  if (input.reported == nullptr) return nullptr;
+  const auto found = input.reported->find(kKeysDeleted);
+  return found == input.reported->end() || found->second.empty() ? nullptr : &found->second.front();
+}
+
+void deleted_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
+  const auto* const deletion = reported_deletion(input);
+  readings.push_back({.value = deletion == nullptr ? 0 : deletion->value.value_or(0)});
+}
+
+void say_deleted_share(const RuleInput& input, const Reading& /*reading*/, double /*limit*/,
+                       Finding& out) {
+  const auto* const deletion = reported_deletion(input);
+  if (deletion == nullptr) return;
+  out.summary = deletion->summary;
+  out.detail = deletion->detail;
+  out.next = deletion->next;
+  if (!out.next) return;
+  out.next->text = kListDeletions;
+  out.next->touches = "nothing";
 }
 
 }  // namespace
@@ -96,6 +123,24 @@ std::vector<Rule> data_rules() {
                                "with different contents. If newer data exists in a backup or "
                                "on the disk of a member, save it before it is deleted."),
        .relations = {.cause = CauseKind::kData}},
+      {.name = kKeysDeleted,
+       .help = "The number of keys fell suddenly.",
+       .tuning = beyond({kOff, 20.0, kOff}, 0s),
+       .measure = &deleted_share,
+       .say = &say_deleted_share,
+       .unit = Unit::kPercent,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "Many keys have been deleted.",
+                   .impact = "Applications that need these keys may fail.",
+                   .past = {"Many keys were deleted.",
+                            "Applications that needed these keys may have failed."}},
+       .ended = {Condition::kNone,
+                 "The deletion in {cluster} is no longer reported. This does not mean that the "
+                 "keys were restored."},
+       .next = without_command("If this was an accident, `etcd-monitor ctl deletions` shows what "
+                               "can be restored."),
+       .chart = only(model::Metric::kKeys),
+       .relations = {.cause = kNoCause}},
       {.name = "AlarmNospace",
        .help = "etcd raised NOSPACE: writes are refused.",
        .tuning = after(0s, 30s),

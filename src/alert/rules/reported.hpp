@@ -10,6 +10,8 @@ inline constexpr std::string_view kAnomaly = "Anomaly";
 inline constexpr std::string_view kBackupFailing = "BackupFailing";
 /// Its subject is the objective: "availability" or "read latency".
 inline constexpr std::string_view kErrorBudget = "ErrorBudget";
+/// At most one finding, whose value the rule compares with its limits.
+inline constexpr std::string_view kKeysDeleted = "KeysDeleted";
 /// Its subject is the prefix: "/registry/pods/".
 inline constexpr std::string_view kPrefixGrowth = "PrefixGrowth";
 /// The subject of these is the cluster.

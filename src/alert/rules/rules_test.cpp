@@ -220,6 +220,12 @@ const std::vector<Case> kHealth = {
        s.reported["BackupFailing"] = {{.summary = "The last 2 backups of prod failed."}};
      },
      kWarn, 1s},
+    {"HalfOfTheKeysAreDeleted", "KeysDeleted",
+     [](Scene& s) {
+       s.reported["KeysDeleted"] = {{.summary = "50 keys were deleted from prod.", .value = 50}};
+     },
+     kWarn, 1s},
+    {"NoKeysAreDeleted", "KeysDeleted", [](Scene&) {}, kSilent},
     {"BackupsWork", "BackupFailing", [](Scene&) {}, kSilent},
     {"BenchmarksGotWorse", "BenchmarkRegression",
      [](Scene& s) { s.benchmark = {52, "P99 6.12 ms, was 4.03 ms"}; }, kWarn, 1s},

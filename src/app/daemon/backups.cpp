@@ -24,6 +24,7 @@ namespace etcdmon::app {
 namespace {
 
 using namespace std::chrono_literals;
+using backup::Reason;
 using backup::Verification;
 using std::chrono::steady_clock;
 
@@ -43,6 +44,12 @@ Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
     records.push_back(std::move(record));
   }
   return records;
+}
+
+// Or requested by a user. The backup of a deletion must not postpone the schedule.
+const backup::BackupRecord* newest_scheduled(const std::vector<backup::BackupRecord>& backups) {
+  const auto found = std::ranges::find(backups, false, &backup::BackupRecord::follows_deletion);
+  return found == backups.end() ? nullptr : &*found;
 }
 
 std::string location_in(const std::string& page) {
@@ -129,6 +136,31 @@ Result<void> Backups::request_backup(const std::string& name) {
   return {};
 }
 
+bool Backups::save_deletion(const std::string& name, Reason reason) {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end()) return false;
+  auto& cluster = found->second;
+  cluster.deletion = reason;
+  // A verification can be repeated, but the next compaction does not wait.
+  if (cluster.page.activity == "verification") {
+    interrupt(name);
+    cluster.verified.clear();
+  }
+  cluster.changed.set();
+  return true;
+}
+
+deletions::BackupState Backups::state(const std::string& name) const {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end()) return {.settings = parts_.settings.backup, .is_listed = false};
+  const auto& cluster = found->second;
+  return {.settings = parts_.settings.backup,
+          .records = cluster.page.backups,
+          .is_saving = cluster.deletion != Reason::kNone,
+          .has_failed = !cluster.page.last_error.empty(),
+          .is_listed = cluster.reported.has_value()};
+}
+
 Task<> Backups::serve(std::string name) {
   auto& changed = clusters_.at(name).changed;
   while (true) {
@@ -145,6 +177,7 @@ Task<WallTime> Backups::step(std::string name) {
   if (!parts_.settings.backup.is_configured()) {
     cluster.page = {.cluster = name};
     cluster.is_requested = false;
+    cluster.deletion = Reason::kNone;
     tracker_.forget_made(name);
     forget_failures(name, cluster);
     report_failures(name, {});
@@ -152,10 +185,13 @@ Task<WallTime> Backups::step(std::string name) {
   }
   const Duration interval = parts_.settings.backup.interval;
   if (interval == Duration(0)) forget_failures(name, cluster);
+  const auto deletion = cluster.deletion;
+  if (deletion != Reason::kNone) co_await make_backup(name, deletion);
   const bool is_requested = cluster.is_requested;
   if (is_requested) co_await make_backup(name);
   const auto known = co_await read_backups(name);
   if (is_requested) cluster.is_requested = false;
+  if (deletion != Reason::kNone) cluster.deletion = Reason::kNone;
   if (!known) {
     if (interval == Duration(0)) co_return later;
     const auto now = SystemClock{}.now().wall;
@@ -163,19 +199,9 @@ Task<WallTime> Backups::step(std::string name) {
       note_failure(name, cluster, known.error().message);
     co_return next_backup(cluster.schedule, interval, now);
   }
-  const auto& backups = cluster.page.backups;
-  // If the file changes after its verification, it is verified again.
-  if (!backups.empty() && backups.front().verification.state != Verification::State::kPending)
-    cluster.verified.clear();
-  const bool is_new = !backups.empty() && backups.front().name != cluster.verified &&
-                      backups.front().verification.state == Verification::State::kPending;
-  if (is_new && parts_.settings.backup.verify.enabled) {
-    cluster.verified = backups.front().name;
-    // The result is in the record of the backup.
-    (void)co_await run(name, "verify");
-    (void)co_await read_backups(name);
-  }
+  if (parts_.settings.backup.verify.enabled) co_await verify_new(name);
   const auto now = SystemClock{}.now().wall;
+  if (cluster.deletion != Reason::kNone) co_return now;
   cluster.page.next.reset();
   if (interval == Duration(0)) {
     co_await repeat_verification(name);
@@ -188,6 +214,26 @@ Task<WallTime> Backups::step(std::string name) {
   }
   co_await make_backup(name);
   co_return now;
+}
+
+Task<> Backups::verify_new(std::string name) {
+  auto& cluster = clusters_.at(name);
+  std::set<std::string> pending;
+  const auto* const newest = newest_scheduled(cluster.page.backups);
+  for (const auto& backup : cluster.page.backups) {
+    if ((&backup == newest || backup.follows_deletion()) &&
+        backup.verification.state == Verification::State::kPending)
+      pending.insert(backup.name);
+  }
+  // If the file changes after its verification, it is verified again.
+  std::erase_if(cluster.verified,
+                [&pending](const auto& tried) { return !pending.contains(tried); });
+  for (const auto& each : pending) {
+    if (cluster.deletion != Reason::kNone || !cluster.verified.insert(each).second) continue;
+    // The result is in the record of the backup.
+    (void)co_await run(name, "verify", each);
+    if (cluster.deletion == Reason::kNone) (void)co_await read_backups(name);
+  }
 }
 
 Task<> Backups::repeat_verification(std::string name) {
@@ -230,8 +276,8 @@ Task<Result<void>> Backups::read_backups(std::string name) {
   cluster.page.backups = *std::move(records);
   cluster.page.location = location_in(*output);
   cluster.schedule.newest.reset();
-  if (!cluster.page.backups.empty())
-    cluster.schedule.newest = cluster.page.backups.front().taken_at;
+  if (const auto* const newest = newest_scheduled(cluster.page.backups))
+    cluster.schedule.newest = newest->taken_at;
   // Also after `etcd-monitor backup now`.
   if (cluster.schedule.newest > cluster.schedule.last_failure &&
       !backup::is_from_future(*cluster.schedule.newest, SystemClock{}.now().wall))
@@ -268,7 +314,8 @@ void Backups::report_new_backup(const std::string& name, Cluster& cluster) const
   // If the newest backup was deleted, an older one takes its place in the list.
   if (cluster.reported && newest > *cluster.reported) {
     const auto& made = backups.front();
-    publish_event(name, fmt::format("Backup {} was created: {}, revision {}.", made.name,
+    publish_event(name, fmt::format("Backup {} was created{}: {}, revision {}.", made.name,
+                                    made.follows_deletion() ? " after a deletion" : "",
                                     human_bytes(made.bytes), made.revision));
   }
   cluster.reported = std::max(newest, cluster.reported.value_or(newest));
@@ -289,9 +336,10 @@ Task<Result<void>> Backups::report(std::string cluster, WallTime at) {
   co_return reported;
 }
 
-Task<> Backups::make_backup(std::string name) {
+Task<> Backups::make_backup(std::string name, Reason reason) {
   auto& cluster = clusters_.at(name);
-  const auto output = co_await run(name, "now");
+  auto flag = reason == Reason::kNone ? std::string() : fmt::format("--reason={}", name_of(reason));
+  const auto output = co_await run(name, "now", std::move(flag));
   if (output) {
     forget_failures(name, cluster);
     logger_.info("backup created", {{"cluster", name}});
@@ -335,9 +383,10 @@ void Backups::report_failures(const std::string& name, const backup::Failures& f
   monitor->set_findings(alert::kBackupFailing, std::move(findings));
 }
 
-Task<Backups::Output> Backups::run(std::string name, std::string subcommand, std::string backup) {
+Task<Backups::Output> Backups::run(std::string name, std::string subcommand, std::string argument) {
   auto& cluster = clusters_.at(name);
-  const auto place = co_await places_.acquire(Deadline::max());
+  auto& places = cluster.deletion == Reason::kNone ? places_ : deletion_places_;
+  const auto place = co_await places.acquire(Deadline::max());
   auto configuration = child_configuration(parts_.settings, name);
   if (!configuration) co_return std::move(configuration).error();
   const auto& settings = parts_.settings.backup;
@@ -347,7 +396,7 @@ Task<Backups::Output> Backups::run(std::string name, std::string subcommand, std
   std::vector<std::string> arguments{subcommand};
   // The verification is a step of its own, which a repair may interrupt without losing the backup.
   if (subcommand == "now") arguments.emplace_back("--no-verify");
-  if (!backup.empty()) arguments.push_back(std::move(backup));
+  if (!argument.empty()) arguments.push_back(std::move(argument));
   auto child = start_backup_command(executor_, std::move(arguments));
   if (!child) co_return std::move(child).error();
   cluster.child = *std::move(child);

@@ -22,6 +22,7 @@
 #include "backup/page.hpp"
 #include "backup/schedule.hpp"
 #include "base/log.hpp"
+#include "deletions/recovery.hpp"
 
 namespace etcdmon::app {
 
@@ -29,8 +30,8 @@ class EventPublisher;
 class MonitoredClusters;
 
 /// Runs `etcd-monitor backup list`, `now` and `verify` as child processes, so that neither a large
-/// snapshot nor a faulty disk can disturb the monitor. At most two run at a time. Each receives its
-/// configuration, with the secrets, on standard input.
+/// snapshot nor a faulty disk can disturb the monitor. At most two run at a time, plus one that
+/// saves a deletion. Each receives its configuration, with the secrets, on standard input.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the references outlive it.
@@ -59,6 +60,9 @@ class Backups final : public api::BackupService {
 
   Task<Result<void>> report(std::string cluster, WallTime at) override;
   Result<void> request_backup(const std::string& name) override;
+  /// Takes a backup before any other work on the cluster. False: there is no such cluster.
+  bool save_deletion(const std::string& name, backup::Reason reason);
+  deletions::BackupState state(const std::string& name) const;
   /// Whether a backup is being made or verified.
   bool is_running(const std::string& cluster) const {
     const auto found = clusters_.find(cluster);
@@ -78,7 +82,7 @@ class Backups final : public api::BackupService {
   struct Cluster {
     backup::BackupsPage page{};
     backup::ScheduleState schedule{};
-    std::string verified{};            ///< name of the last backup whose verification was tried
+    std::set<std::string> verified{};  ///< pending backups whose verification was tried
     std::set<std::string> repeated{};  ///< older ones whose verification was repeated
     std::optional<SteadyTime> next_repeat{};
     std::string notice{};                 ///< the last one of clock_notice()
@@ -87,7 +91,8 @@ class Backups final : public api::BackupService {
     std::optional<WallTime> reported{};
     std::shared_ptr<async::Subprocess> child{};  ///< null: none runs
     bool is_requested = false;  ///< by a user; until that backup is listed or has failed
-    async::Event changed{};     ///< another step is due
+    backup::Reason deletion = backup::Reason::kNone;  ///< the same for save_deletion()
+    async::Event changed{};                           ///< another step is due
     std::unique_ptr<async::TaskScope> scope{};
   };
   /// The output of a child process, or why it failed.
@@ -97,10 +102,12 @@ class Backups final : public api::BackupService {
   /// Returns when the next backup or verification may be due.
   Task<WallTime> step(std::string name);
   Task<Result<void>> read_backups(std::string name);
-  Task<> make_backup(std::string name);
+  Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone);
+  /// The newest backup, and all that follow a deletion.
+  Task<> verify_new(std::string name);
   /// Verifies an older backup again, if that is due.
   Task<> repeat_verification(std::string name);
-  Task<Output> run(std::string name, std::string subcommand, std::string backup = {});
+  Task<Output> run(std::string name, std::string subcommand, std::string argument = {});
   void note_failure(const std::string& name, Cluster& cluster, const std::string& why);
   void forget_failures(const std::string& name, Cluster& cluster);
   void report_failures(const std::string& name, const backup::Failures& failures) const;
@@ -119,6 +126,7 @@ class Backups final : public api::BackupService {
   backup::BackupTracker tracker_;
   std::map<std::string, Cluster> clusters_;
   async::Semaphore places_{2};
+  async::Semaphore deletion_places_{1};
 };
 
 }  // namespace etcdmon::app

@@ -12,6 +12,7 @@
 #include "app/daemon/backups.hpp"
 #include "app/daemon/benchmarks.hpp"
 #include "app/daemon/cluster_access.hpp"
+#include "app/daemon/deletions.hpp"
 #include "app/daemon/insight.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/repairs.hpp"
@@ -86,6 +87,7 @@ Result<void> Daemon::start(TakeOver from) {
   if (auto started = start_monitoring(); !started) return started;
   start_benchmarks();
   if (auto started = start_repairs(); !started) return started;
+  if (auto started = start_deletions(); !started) return started;
   if (auto started = start_insight(); !started) return started;
   watch_isolation();
   return start_api(std::move(from.clients));
@@ -229,6 +231,7 @@ ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
     history_->record(*view);
     if (console_) console_->note(*view);
     if (workers_.repairs) workers_.repairs->look_at_database(*view);
+    if (workers_.deletions) workers_.deletions->tracker().add(*view);
     if (insight_) insight_->add(*view);
     if (api_) api_->publish(*view);
   };
@@ -278,6 +281,21 @@ Result<void> Daemon::start_repairs() {
   return workers_.repairs->start();
 }
 
+Result<void> Daemon::start_deletions() {
+  workers_.deletions =
+      std::make_unique<Deletions>(Deletions::Parts{.executor = loop_.get_executor(),
+                                                   .settings = settings_,
+                                                   .config_file = config_file_,
+                                                   .clusters = *clusters_,
+                                                   .access = *access_,
+                                                   .backups = *workers_.backups,
+                                                   .state = *state_,
+                                                   .events = *this,
+                                                   .logger = logger_});
+  lifecycle_.started("deletions", stop_of(workers_.deletions->tracker()));
+  return workers_.deletions->tracker().reload();
+}
+
 Result<void> Daemon::start_insight() {
   insight_ = std::make_unique<Insight>(Insight::Parts{.executor = loop_.get_executor(),
                                                       .settings = settings_,
@@ -323,6 +341,7 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
                           .repairs = *workers_.repairs,
                           .maintenance = *workers_.maintenances,
                           .backups = *workers_.backups,
+                          .deletions = workers_.deletions->tracker(),
                           .insight = insight_->services(),
                           .connections = *access_,
                           .state = state_->store(),
@@ -363,6 +382,7 @@ Task<bool> Daemon::stop(milliseconds limit) {
 
 // The API no longer finds the cluster when its other parts end.
 Task<> Daemon::remove_cluster(std::string name) {
+  co_await workers_.deletions->tracker().remove(name);
   co_await workers_.repairs->remove(name);
   co_await clusters_->remove(name);
   co_await workers_.backups->remove(name);
@@ -404,8 +424,9 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
   history_->reload(settings_.storage, settings_.monitoring.metrics_interval);
   co_await clusters_->reload(*options, changes.reconnect);
   // Without a wait in between, so that no request finds a new cluster in only some parts.
-  for (const auto& done : {clusters_->add_new(*std::move(options)), workers_.backups->add_new(),
-                           workers_.repairs->reload(), insight_->reload()}) {
+  for (const auto& done :
+       {clusters_->add_new(*std::move(options)), workers_.backups->add_new(),
+        workers_.repairs->reload(), workers_.deletions->tracker().reload(), insight_->reload()}) {
     if (!done)
       logger_.error("a new cluster is only partially monitored: restart the monitor",
                     {{"why", done.error().message}});

@@ -38,6 +38,7 @@ namespace etcdmon::app {
 class Backups;
 class Benchmarks;
 class ClusterAccess;
+class Deletions;
 class Insight;
 class MonitoredClusters;
 class Notifications;
@@ -87,6 +88,7 @@ class Daemon final : private EventPublisher {
     std::unique_ptr<Backups> backups;
     std::unique_ptr<Benchmarks> benchmarks;
     std::unique_ptr<Repairs> repairs;
+    std::unique_ptr<Deletions> deletions;
     std::unique_ptr<maintenance::Maintenances> maintenances;
   };
 
@@ -104,6 +106,7 @@ class Daemon final : private EventPublisher {
   Result<void> start_monitoring();
   void start_benchmarks();
   Result<void> start_repairs();
+  Result<void> start_deletions();
   Result<void> start_insight();
   void watch_isolation();
   Result<void> start_api(api::StandbyClients clients);

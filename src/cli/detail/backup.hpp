@@ -22,7 +22,8 @@ struct BackupRequest {
   bool json = false;
   bool verifies = true;  ///< `now`: false leaves that to a later `verify`
   std::optional<std::uint64_t> bump_revision{};
-  const StartUp* start_up = nullptr;  ///< of the command
+  backup::Reason reason = backup::Reason::kNone;  ///< `now`
+  const StartUp* start_up = nullptr;              ///< of the command
 };
 
 /// Errors: kFailedPrecondition: no place for backups is configured.

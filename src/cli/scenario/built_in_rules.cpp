@@ -7,7 +7,9 @@
 #include <fmt/format.h>
 
 #include "alert/engine.hpp"
+#include "alert/rules/reported.hpp"
 #include "cli/scenario/simulated_cluster.hpp"
+#include "deletions/recovery.hpp"
 #include "promql/series_notation.hpp"
 
 namespace etcdmon::cli::scenario {
@@ -57,6 +59,25 @@ std::vector<std::string> compare(const AlertCase& wanted,
   return lines;
 }
 
+// As in a cluster whose keys the monitor may not read.
+std::vector<alert::Finding> find_deletion(const SimulatedCluster& cluster,
+                                          deletions::KeyCounts& counts,
+                                          deletions::DeletionLog& log) {
+  const auto limit = alert::find_rule(alert::kKeysDeleted)
+                         ->tuning.limits[static_cast<std::size_t>(model::Severity::kWarning)];
+  const auto fall = counts.add(cluster.seen(), cluster.members()) ? counts.fall() : std::nullopt;
+  if (fall && fall->percent(fall->keys()) > limit) {
+    counts.accept();
+    if (auto deletion = deletion_of(*fall, std::nullopt); deletion.percent > limit)
+      log.add(std::move(deletion));
+  }
+  if (log.deletions.empty()) return {};
+  auto& newest = log.deletions.back();
+  newest.is_over |= alert_ends(newest, counts.keys(), cluster.seen().at.wall);
+  if (newest.is_over) return {};
+  return {finding_of(newest, cluster.seen().cluster)};
+}
+
 }  // namespace
 
 std::vector<AlertCase> take_built_in(alert::scenario::Test& test,
@@ -89,13 +110,21 @@ std::vector<Difference> run_built_in(const alert::scenario::Test& test,
   // A case uses the last evaluation at or before its time.
   std::ranges::stable_sort(cases, {}, &AlertCase::at);
   const alert::Thresholds thresholds;
+  deletions::KeyCounts counts;
+  deletions::DeletionLog log;
   auto next = cases.begin();
   for (promql::Millis at = 0; next != cases.end(); at += evaluation_interval) {
     auto& seen = **cluster;
     seen.look(at);
+    const alert::FindingsByRule reported{
+        {std::string(alert::kKeysDeleted), find_deletion(seen, counts, log)}};
     for (auto& [name, engine] : engines)
-      (void)engine.step(seen.seen().at, {seen.seen(), seen.judged(), seen.members(), thresholds,
-                                         seen.last_backup()});
+      (void)engine.step(seen.seen().at, {.seen = seen.seen(),
+                                         .assessment = seen.judged(),
+                                         .members = seen.members(),
+                                         .thresholds = thresholds,
+                                         .last_backup = seen.last_backup(),
+                                         .reported = &reported});
     for (; next != cases.end() && next->at < at + evaluation_interval; ++next) {
       if (auto lines = compare(*next, *engines.at(next->alert).active()); !lines.empty())
         differences.push_back({test.name, next->at, next->alert, std::move(lines)});

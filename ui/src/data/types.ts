@@ -81,6 +81,7 @@ export type Maintenance = Schemas["Maintenance"];
 export type MaintenancePlan = Schemas["MaintenancePlan"];
 export type MaintainedMember = Schemas["MaintainedMember"];
 export type Backups = Schemas["Backups"];
+export type Deletions = Schemas["Deletions"];
 export type BackupRecord = Schemas["BackupRecord"];
 export type Explanation = Schemas["Explanation"];
 export type ExplainedFinding = Schemas["ExplainedFinding"];

@@ -34,7 +34,8 @@ export function restoreText(backup: ClusterStatus["backup"]): { text: string; is
 /** The title of the screen: what is lost, then the time of a test, which lacks the copying and restarts of a real restore. */
 export function restoreTitle({ rpo_seconds: lost, rto_seconds: takes, backups }: Backups): [string, string] {
   if (lost === null) return ["No usable backup is known.", ""];
-  const newest = backups.find((each) => each.verification.state !== "failed");
+  const intact = backups.filter((each) => each.verification.state !== "failed");
+  const newest = intact.find((each) => !each.reason) ?? intact[0];
   const isVerified = newest?.verification.state === "restored";
   const rest =
     takes === null ? "Restore time was not measured." : `A test restore of one member took ${duration(takes)}.`;

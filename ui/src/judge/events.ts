@@ -19,6 +19,7 @@ export const NOTABLE = [
   "version_changed",
   "configuration_changed",
   "cluster_restored",
+  "keys_deleted",
   "maintenance_started",
   "maintenance_ended",
   "alert_firing",

@@ -1,7 +1,8 @@
 // Backups of a cluster: what a restore would lose, how long it takes, and which backups were tried.
-import { useEffect } from "react";
-import { Block } from "../components/block";
+import { useEffect, useState } from "react";
+import { Block, Unreadable } from "../components/block";
 import { Command } from "../components/command";
+import { EventList } from "../components/event_list";
 import { Moment } from "../components/moment";
 import { Prose } from "../components/prose";
 import { Question } from "../components/question";
@@ -9,10 +10,10 @@ import { ReadOnly } from "../components/read_only";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { change, query } from "../data/client";
-import { useConfiguration } from "../data/cluster";
+import { useConfiguration, useEvents } from "../data/cluster";
 import { MINUTE, resources, useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
-import type { BackupRecord, Backups } from "../data/types";
+import type { BackupRecord, Backups, Deletions } from "../data/types";
 import { restoreTitle, TONES, verificationText } from "../judge/backup";
 import { quoted } from "../text/shell";
 import { since } from "../text/time";
@@ -38,6 +39,7 @@ function Row({ backup, now }: { backup: BackupRecord; now: number }) {
       <td>{backup.member}</td>
       <td>
         <code>{backup.name}</code>
+        {backup.reason && <div className="second">after a {backup.reason.replace("_", " ")}</div>}
       </td>
     </tr>
   );
@@ -106,9 +108,60 @@ function Restore({ cluster }: { cluster: string }) {
   );
 }
 
+const FIRST_DELETIONS = 3;
+
+function DeletionList({ cluster, now }: { cluster: string; now: number }) {
+  const path = query("/api/v1/kv/deletions", { cluster });
+  const { data, problem } = useResource<Deletions>(path, { every: 30_000, topics: ["event"] });
+  const [showsAll, setShowsAll] = useState(false);
+  if (!data) return <Unreadable problem={problem} name="The deletions" />;
+  if (data.deletions.length === 0) return null;
+  const shown = showsAll ? data.deletions : data.deletions.slice(0, FIRST_DELETIONS);
+  return (
+    <section className="section half">
+      <h2>Deletions</h2>
+      {shown.map((deletion) => (
+        <div key={`${deletion.revision} ${deletion.target}`}>
+          <p>
+            <Sign tone={deletion.backup ? "ok" : "warn"} />
+            <Moment at={deletion.at} now={now} /> · <b>{deletion.summary}</b>
+          </p>
+          <p className="second">
+            <Prose text={deletion.recovery} /> To {deletion.target ? "undo the deletion" : "see what can be restored"},
+            run this on the monitor’s host:
+          </p>
+          <Command text={deletion.command} />
+        </div>
+      ))}
+      {shown.length < data.deletions.length && (
+        <button type="button" onClick={() => setShowsAll(true)}>
+          Show all {data.deletions.length} deletions
+        </button>
+      )}
+    </section>
+  );
+}
+
+/** For users who may not see the names of keys. */
+function DeletionEvents({ cluster, now }: { cluster: string; now: number }) {
+  const { why } = useRights();
+  const { data, problem } = useEvents({ cluster, type: "keys_deleted", limit: FIRST_DELETIONS });
+  if (!data) return <Unreadable problem={problem} name="The deletions" />;
+  if (data.events.length === 0) return null;
+  return (
+    <section className="section half">
+      <h2>Deletions</h2>
+      <p className="second">The names are hidden. {why("keys")}</p>
+      <EventList events={data.events} now={now} empty="" />
+    </section>
+  );
+}
+
 export function BackupsScreen({ cluster }: { cluster: string }) {
   const now = useNow(MINUTE);
   const answer = useResource<Backups>(query(PATH, { cluster }), { every: 30_000, topics: ["event"] });
+  const { known, may } = useRights();
+  const RecentDeletions = may("keys", cluster) ? DeletionList : DeletionEvents;
   usePageTitle(`Backups · ${cluster}`);
   return (
     <Block of={answer}>
@@ -133,6 +186,7 @@ export function BackupsScreen({ cluster }: { cluster: string }) {
                 <BackUpNow page={page} />
               </div>
             </div>
+            {known && <RecentDeletions cluster={cluster} now={now} />}
             {page.backups.length > 0 && (
               <>
                 <Restore cluster={cluster} />

@@ -1,0 +1,44 @@
+#include "api/cluster/deletions.hpp"
+
+#include "api/http/cluster_parameter.hpp"
+#include "api/http/json_writer.hpp"
+#include "api/rest/common.hpp"
+
+namespace etcdmon::api {
+
+namespace {
+
+std::string deletions_json(const std::string& cluster, const DeletionSource& source) {
+  JsonWriter out;
+  out.begin_object().member("cluster", cluster).key("deletions").begin_array();
+  for (const auto& each : source.deletions(cluster)) {
+    out.begin_object();
+    rest::write_time(out, "at", each.at);
+    out.member("revision", each.revision)
+        .member_or_null("target", each.target)
+        .member("keys", each.keys)
+        .member("prefixes", each.prefixes)
+        .member("summary", each.summary)
+        .member_or_null("backup", each.backup)
+        .member("recovery", each.recovery)
+        .member("command", each.command)
+        .end_object();
+  }
+  return out.end_array().end_object().take();
+}
+
+}  // namespace
+
+void add_deletions(HttpRouter& router, const DeletionSource& source, const ViewSource& views) {
+  router.add(
+      {"GET", "/api/v1/kv/deletions", Access::cluster(auth::Action::kKeys),
+       "recent deletions, and the commands to undo them"},
+      [&source, &views](const net::Request& request, const PathParameters&, const Caller& caller) {
+        std::string cluster;
+        if (auto refused = choose_cluster(request, views, caller, cluster))
+          return answered(*std::move(refused));
+        return answered(json_response(200, deletions_json(cluster, source)));
+      });
+}
+
+}  // namespace etcdmon::api
