@@ -87,7 +87,7 @@ def add_flag(node, component, flag):
     file.write_text(yaml.safe_dump(pod))
 
 
-def start_kubernetes(folder):
+def start_kubernetes(folder, *api_server_flags):
     network = Network(folder)
     node = Node(network, "node", f"{PREFIX}.11")
     node.file("/usr/local/bin/etcd-monitor").symlink_to(CELL.program)
@@ -96,6 +96,8 @@ def start_kubernetes(folder):
     control_plane.make_certificates([node])
     control_plane.run_phases(node, "etcd local", "control-plane all", etcd={"imageTag": images.etcd_tag(CELL.etcd)})
     add_flag(node, "kube-apiserver", f"--encryption-provider-config={PKI}/encryption.json")
+    for flag in api_server_flags:
+        add_flag(node, "kube-apiserver", flag)
     add_flag(node, "kube-controller-manager", "--controllers=*")
     node.start_containerd(ImageStore(CELL))
     node.run("systemctl start kubelet")

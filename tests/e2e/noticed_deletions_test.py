@@ -1,0 +1,188 @@
+#!/usr/bin/env python3
+"""noticed_deletions_test.py ETCD_MONITOR Secured|Expected|Objects: the monitor notices deletions on real etcd, and saves their values."""
+
+import json
+import os
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any, Dict, List
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "tests/perf"), str(ROOT / "tests/matrix")]
+from driver import etcds  # noqa: E402
+from driver.machine import Http, Program, free_port, wait_for  # noqa: E402
+from rig.certificates import Authority  # noqa: E402
+
+MONITOR = Path(sys.argv.pop(1)).resolve()
+PATIENCE = 60
+DEFINITIONS = "/registry/apiextensions.k8s.io/customresourcedefinitions/"
+
+
+class DeletionCase(unittest.TestCase):
+    def setUp(self) -> None:
+        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
+        self.addCleanup(scratch.cleanup)
+        self.folder = Path(scratch.name)
+        (self.folder / "etcd-monitor").symlink_to(MONITOR)
+        self.version = etcds.versions()[-1]
+        self.port = free_port()
+
+    def start_cluster(self, **options: Any) -> None:
+        self.cluster = etcds.Cluster(self.version, self.folder, **{"members": 1, **options})
+        self.addCleanup(self.cluster.__exit__)
+        self.cluster.__enter__()
+        self.etcdctl = [self.version.etcdctl, f"--endpoints={self.cluster.urls}", "--command-timeout=30s", "--dial-timeout=30s"]
+
+    def ctl(self, *words: str, stdin: str = "") -> str:
+        return subprocess.run([*self.etcdctl, *words], input=stdin, stdout=subprocess.PIPE, text=True, check=True).stdout
+
+    def put_keys(self, pattern: str, count: int, flags: str = "") -> None:
+        self.ctl("txn", stdin="\n" + "".join(f"put {flags} {pattern.format(number)} paid\n" for number in range(count)) + "\n\n")
+
+    def compact(self) -> None:
+        self.ctl("compaction", "--physical", str(json.loads(self.ctl("put", "tick", "1", "-w=json"))["header"]["revision"]))
+
+    def start_monitor(self, access: Dict[str, Any], **backup: Any) -> None:
+        config = self.folder / "config.yaml"
+        config.write_text(json.dumps({
+            "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(","), **access}],
+            "monitoring": {"metrics_interval": "1s"}, "backup": backup,
+            "api": {"host": "127.0.0.1", "port": self.port}, "storage": {"directory": str(self.folder / "state")}}))
+        self.monitor = Program([str(MONITOR), f"--config={config}"], self.folder / "monitor.log")
+        self.addCleanup(self.monitor.stop)
+
+    def api(self, path: str) -> Any:
+        return Http("127.0.0.1", self.port).json(f"/api/v1/{path}")
+
+    def wait(self, what: str, holds: Any) -> None:
+        try:
+            wait_for(holds, PATIENCE, what, pause=0.2)
+        except TimeoutError as error:
+            self.fail(f"{error}\n{(self.folder / 'monitor.log').read_text()}")
+
+    def wait_for_keys(self, count: int) -> None:
+        line = re.compile(rf"^etcdmon_member_keys{{.*}} {count}$", re.MULTILINE)
+        self.wait(f"{count} keys", lambda: line.search(Http("127.0.0.1", self.port).get("/metrics")[1].decode()))
+
+    def watchers(self, member: str) -> int:
+        return int(re.findall(rb"\netcd_debugging_mvcc_watcher_total (\S+)", self.cluster.page(member))[0])
+
+    def deletions(self) -> List[Dict[str, Any]]:
+        return self.api("kv/deletions")["deletions"]
+
+    def alert(self) -> Dict[str, Any]:
+        def found() -> List[Dict[str, Any]]:
+            return [each for each in self.api("alerts")["alerts"] if each["rule"] == "KeysDeleted"]
+        self.wait("the alert", found)
+        return found()[0]
+
+    def type(self, command: str) -> str:
+        done = subprocess.run(["bash", "-c", command], cwd=self.folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120,
+                              env={"PATH": f"{self.folder}:{os.environ['PATH']}", "HOME": str(self.folder)})
+        self.assertEqual(done.returncode, 0, f"{command}\n{done.stdout}{done.stderr}")
+        return done.stdout + done.stderr
+
+
+class Secured(DeletionCase):
+    def test_the_printed_command_restores_keys_after_a_compaction(self) -> None:
+        authority = Authority.create(self.folder)
+        authority.issue(self.folder / "server")
+        self.start_cluster(tls={"server_cert": f"{self.folder}/server.crt", "server_key": f"{self.folder}/server.key"}, flags=["--bcrypt-cost=4"])
+        self.etcdctl.append(f"--cacert={authority.certificate}")
+        self.put_keys("/shop/orders/{}", 100)
+        for line in ("user add root:secret", "user grant-role root root", "role add monitor", "role grant-permission monitor read health",
+                     "user add monitor:word", "user grant-role monitor monitor", "auth enable"):
+            self.ctl(*line.split())
+        self.etcdctl.append("--user=root:secret")
+        access = {"tls": {"ca_file": str(authority.certificate)}, "user": "monitor", "password": "word",
+                  "privileged": {"user": "root", "password": "secret"}}
+        backup = {"directory": str(self.folder / "backups"), "keep_count": 1, "verify": {"etcd_dir": [os.path.dirname(self.version.etcd)]}}
+        self.start_monitor(access, **backup)
+        self.wait("the scheduled backup", lambda: self.api("backups")["backups"])
+        self.ctl("put", "/shop/orders/late", "newer than the backup")
+        self.wait_for_keys(101)
+        before = self.ctl("get", "--prefix", "/shop/")
+
+        self.ctl("del", "--prefix", "/shop/")
+        self.assertEqual(self.alert()["summary"], "101 of 101 keys were deleted from prod.")
+        self.wait("two verified backups", lambda: [(each.get("reason"), each["verification"]["state"]) for each in self.api("backups")["backups"]]
+                  == [("mass_deletion", "restored"), (None, "restored")])
+        self.compact()
+        self.ctl("defrag")
+        self.monitor.stop()
+        self.start_monitor(access, **backup)
+        self.wait("the deletion after a restart", lambda: self.deletions()[0]["backup"])
+        self.assertRegex(self.type("etcd-monitor backup restore-plan --config=config.yaml"), r"taken[\s#]+after[\s#]+a[\s#]+deletion")
+        listed = self.type(self.alert()["next"]["command"])
+        self.type(re.findall(r"etcd-monitor ctl .*undelete .*", listed)[0] + " --yes")
+        self.assertEqual(self.ctl("get", "--prefix", "/shop/"), before)
+
+
+class Expected(DeletionCase):
+    def test_only_lasting_keys_count(self) -> None:
+        self.start_cluster()
+        lease = self.ctl("lease", "grant", "900").split()[1]
+        self.put_keys("/sessions/{}/token", 120, f"--lease={lease}")
+        for pattern in ("/registry/events/shop/{}", "/etcd-monitor/bench/{}", "/shop/orders/{}"):
+            self.put_keys(pattern, 100)
+        self.start_monitor({})
+        self.wait_for_keys(420)
+        for line, left in ((f"lease revoke {lease}", 300), ("del --prefix /registry/events/", 200), ("del --prefix /etcd-monitor/", 100),
+                           ("del --prefix /shop/", 0)):
+            self.ctl(*line.split())
+            self.wait_for_keys(left)
+        alert = self.alert()
+        self.assertRegex(alert["summary"], r"^100 of \d+ keys were deleted from prod, under /shop/orders/\.$")
+        self.assertIn("Backups are off. etcd keeps the deleted values", json.dumps(alert))
+        self.assertEqual(len(self.deletions()), 1)
+        self.assertEqual(self.watchers("m1"), 0)
+        self.compact()
+        self.wait("the compaction", lambda: "may be lost" in self.deletions()[0]["recovery"])
+
+
+class Objects(DeletionCase):
+    def put_object(self, key: str, **metadata: str) -> int:
+        value = json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": key.rpartition("/")[2], **metadata}})
+        return json.loads(self.ctl("put", key, value, "-w=json"))["header"]["revision"]
+
+    def test_each_is_one_event_and_the_watches_do_no_harm(self) -> None:
+        self.start_cluster(members=3, flags=["--election-timeout=5000"])
+        for key in ("/registry/namespaces/shop", "/registry/namespaces/default", DEFINITIONS + "widgets.example.com"):
+            self.put_object(key)
+        leader = self.cluster.leader()
+        followers = [name for name in self.cluster.names if name != leader]
+        self.etcdctl[1] = f"--endpoints={self.cluster.url(leader)}"
+        api_server = self.enterContext(subprocess.Popen([*self.etcdctl, "watch", "-i"], stdin=subprocess.PIPE, bufsize=0))
+        self.addCleanup(api_server.kill)
+        api_server.stdin.write(b"".join(b"watch resource%d\n" % number for number in range(20)))
+        self.start_monitor({}, directory=str(self.folder / "backups"), interval=0, verify={"enabled": False}, on_deletion={"max_per_hour": 1})
+        self.wait("two watches", lambda: sum(map(self.watchers, followers)) == 2)
+
+        begun = self.put_object("/registry/namespaces/shop", deletionTimestamp="2026-01-01T00:00:00Z")
+        self.wait("a backup while it is terminating", lambda: any(each["backup"] for each in self.deletions()))
+        self.assertIn(f"undelete namespace/shop --deletion={begun}", self.deletions()[0]["command"])
+        self.ctl("del", "/registry/namespaces/shop")
+
+        other, watched = sorted(followers, key=self.watchers)
+        self.cluster.programs[watched].signal(signal.SIGTERM)
+        # etcd would wait 15 s for an open watch: 5 s and two election timeouts.
+        self.cluster.programs[watched].process.wait(12)
+        self.ctl("del", DEFINITIONS + "widgets.example.com")
+        self.wait("two events", lambda: len(self.api("events?type=keys_deleted")["events"]) == 2)
+        self.assertEqual([each["target"] for each in self.deletions()], ["crd/widgets.example.com", "namespace/shop"])
+        events = json.dumps(self.api("events?type=keys_deleted"))
+        self.assertIn("max_per_hour` (1) was reached", events)
+        self.assertNotRegex(events, "shop|widgets")
+        self.assertEqual([each["reason"] for each in self.api("backups")["backups"]], ["deletion"])
+
+        api_server.kill()
+        self.wait("the end of all watches", lambda: self.watchers(leader) + self.watchers(other) == 0)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,96 @@
+#!/usr/bin/python3
+"""deletions_test.py ETCD_MONITOR [-k accidents|churn]: on a real Kubernetes, the monitor saves a deleted namespace before the compaction, and does not
+report 20 minutes of ordinary churn. Needs root."""
+
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+from deployments.kubeadm import Kubeadm
+from rig import versions
+from rig.host import run
+from rig.kubernetes import images
+from rig.kubernetes.control_plane import PKI
+from rig.waiting import require
+from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, start_kubernetes
+
+MINUTES = 20
+CONFIG = {
+    "clusters": [{"name": "prod", "endpoints": ["https://127.0.0.1:2379"], "tls": {
+        "ca_file": f"{PKI}/etcd/ca.crt", "cert_file": f"{PKI}/etcd/healthcheck-client.crt", "key_file": f"{PKI}/etcd/healthcheck-client.key"}}],
+    "backup": {"directory": "/var/lib/etcd-monitor/backups"}, "storage": {"directory": "/var/lib/etcd-monitor"}, "api": {"host": "127.0.0.1"}}
+
+
+def pod(*command, **spec):
+    return {"terminationGracePeriodSeconds": 1, "tolerations": [{"operator": "Exists"}], **spec,
+            "containers": [{"name": "main", "image": f"{images.REGISTRY}/pause:1", "command": ["busybox", *command]}]}
+
+
+def churn(minute):
+    """A Job and a rollout. Every ten minutes, also enough Events that their expiry is a large fall."""
+    yield {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": f"job-{minute}"},
+           "spec": {"ttlSecondsAfterFinished": 60, "template": {"spec": pod("true", restartPolicy="Never")}}}
+    yield {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"},
+           "spec": {"revisionHistoryLimit": 2, "selector": {"matchLabels": {"app": "web"}},
+                    "template": {"metadata": {"labels": {"app": "web", "release": str(minute)}}, "spec": pod("sleep", "100000")}}}
+    for number in range(0 if minute % 10 else 300):
+        yield {"apiVersion": "v1", "kind": "Event", "metadata": {"name": f"event-{minute}-{number}"},
+               "involvedObject": {"kind": "Pod", "namespace": "default", "name": "web"}}
+
+
+class Deletions(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        folder = Path(tempfile.mkdtemp())
+        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        cls.node = start_kubernetes(folder, "--event-ttl=7m")
+        cls.node.write("/etc/etcd-monitor/config.yaml", json.dumps(CONFIG))
+        cls.node.spawn("etcd-monitor", "--config=/etc/etcd-monitor/config.yaml", log="/var/log/etcd-monitor.log")
+        require(lambda: cls.api("backups").get("backups"), 120, "the scheduled backup")
+
+    @classmethod
+    def api(cls, path):
+        return json.loads(cls.node.run(f"curl -s 'http://127.0.0.1:8080/api/v1/{path}' || echo {{}}"))
+
+    def test_accidents_are_undone_after_a_compaction(self):
+        node = self.node
+        node.run("kubectl apply -f -; kubectl wait --for=condition=Established crd/widgets.example.com --timeout=100s", stdin=OF_CLUSTER)
+        node.run("kubectl create -f -; kubectl -n shop create secret generic late --from-literal=password=open-sesame",
+                 stdin=json.dumps({"apiVersion": "example.com/v1", "kind": "Widget", "metadata": {"name": "blue"}}))
+        read = "kubectl -n shop get secret/late -o jsonpath={.data} || true; kubectl get widget/blue -o jsonpath={.metadata.uid} || true"
+        before = node.run(read)
+        node.run("kubectl delete namespace/shop --timeout=200s; kubectl delete crd/widgets.example.com", timeout=300)
+        time.sleep(60)
+        revision = json.loads(node.run(f"{CTL} get / -w json"))["header"]["revision"]
+        node.run(f"{CTL} compaction {revision} --physical; {CTL} defrag")
+        deletions = self.api("kv/deletions")["deletions"]
+        self.assertEqual([each["target"] for each in deletions], ["crd/widgets.example.com", "namespace/shop"])
+        for each in deletions:
+            print(each["summary"], each["recovery"], each["command"], sep="\n", flush=True)
+            print(node.run(f"{each['command']} --yes 2>&1"), flush=True)
+        require(lambda: node.run(read) == before, 100, "the Secret and the Widget")
+
+    def test_churn_is_not_reported(self):
+        counts, begun = [], time.monotonic()
+        for minute in range(MINUTES):
+            self.node.run("kubectl apply --server-side -f -", stdin=json.dumps({"apiVersion": "v1", "kind": "List", "items": list(churn(minute))}))
+            time.sleep(max(0, begun + 60 * (minute + 1) - time.monotonic()))
+            counts.append(json.loads(self.node.run(f"{CTL} get --prefix / --limit=1 --keys-only -w json"))["count"])
+            print(f"minute {minute + 1}: {counts[-1]} keys", flush=True)
+            self.assertEqual([each for each in self.api("kv/deletions")["deletions"] if not each["target"]], [])
+        self.assertTrue(any(after < 0.8 * before for before, after in zip(counts, counts[2:])), "the Events did not expire")
+
+
+if __name__ == "__main__":
+    if IN_NAMESPACES in os.environ:
+        unittest.main(argv=[sys.argv[0], *sys.argv[2:]], warnings="ignore")
+    Kubeadm.prepare([CELL])
+    with tempfile.TemporaryDirectory(dir=versions.SOURCE / "build") as scratch:
+        environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
+        sys.exit(subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
+                                 sys.executable, "-B", *sys.argv], env=environment | {IN_NAMESPACES: "1", "TMPDIR": scratch}).returncode)
