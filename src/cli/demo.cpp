@@ -326,7 +326,10 @@ int run_demo_action(const app::Loaded& loaded, std::vector<std::string> command)
   if (action == "fill") return fill_demo(*demo);
   if (action == "ctl") {
     command.insert(command.begin(), fmt::format("--endpoints={}", fmt::join(demo->endpoints, ",")));
-    // The configuration leads to the demo's backups and its monitor.
+    // As after `demo env`, so that `ctl` finds the demo's backups and its monitor.
+    for (const auto& [name, value] : config::process_environment())
+      if (name.starts_with(config::kEnvironmentPrefix)) ::unsetenv(name.c_str());
+    ::setenv("ETCD_MONITOR_SERVER", demo->monitor_url.c_str(), 1);
     command.insert(command.begin(),
                    fmt::format("--config={}/{}", demo->directory, kDemoConfigFile));
     return run_ctl(command);

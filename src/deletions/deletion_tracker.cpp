@@ -8,6 +8,7 @@
 
 #include "deletions/losses.hpp"
 #include "deletions/object_watch.hpp"
+#include "net/endpoint.hpp"
 
 namespace etcdmon::deletions {
 

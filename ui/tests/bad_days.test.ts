@@ -157,6 +157,23 @@ test.each(KINDS)("with a %s monitor, no screen says that all is well", async (ki
   await page.context().close();
 });
 
+test("deletions have their commands, and names only with the right to read keys", async () => {
+  const { page } = await openTab(browser, `${url}/ui/c/prod-eu/backups`);
+  await page.getByRole("button", { name: "Show all 4 deletions" }).click();
+  await page.getByText("undelete namespace/ci-3 --deletion=48209997").waitFor();
+  const text = "A namespace was deleted from prod-eu.";
+  const event = { id: "1", type: "keys_deleted", at: new Date().toISOString(), severity: "info", text, detail: null };
+  await page.route(/type=keys_deleted/, (route) => route.fulfill({ json: { events: [event] } }));
+  await page.route("**/auth/me", async (route) => {
+    const me = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...me, authentication: true, may: ["read"], clusters: [] } });
+  });
+  await page.reload();
+  await page.getByText(text).waitFor();
+  expect(await page.getByText("namespace/").count()).toBe(0);
+  await page.context().close();
+});
+
 test("a list that cannot be read again says that it is old", async () => {
   const { page } = await openTab(browser, `${url}/ui/c/edge-011/alerts`);
   await page.getByText("No alerts are firing.").waitFor();

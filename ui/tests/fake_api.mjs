@@ -671,6 +671,21 @@ function prefixHistory(each) {
   };
 }
 
+function deletions(each) {
+  const of = (name, index) => ({
+    at: ago((index + 3) * HOUR),
+    revision: 48_210_000 - index,
+    target: `namespace/${name}`,
+    keys: null,
+    prefixes: [],
+    summary: `The namespace ${name} was deleted from ${each.name}.`,
+    backup: `${each.name}-3h.db`,
+    recovery: `The deleted values are saved in backup ${each.name}-3h.db.`,
+    command: `etcd-monitor ctl --cluster-name=${each.name} undelete namespace/${name} --deletion=${48_210_000 - index}`,
+  });
+  return { cluster: each.name, deletions: each.name === "prod-eu" ? ["shop", "ci-1", "ci-2", "ci-3"].map(of) : [] };
+}
+
 function backups(each) {
   const of = (hours, state, why = null) => ({
     format: 1,
@@ -1178,7 +1193,7 @@ export function serveFake(clusters, port = 0) {
     events: (each, parameters) => ({ events: events(each, parameters), next_cursor: null, missing: null }),
     kv: keys,
     "kv/prefixes": prefixes,
-    "kv/deletions": (cluster) => ({ cluster: cluster.name, deletions: [] }),
+    "kv/deletions": deletions,
     "kv/prefixes/history": prefixHistory,
   };
   const server = createServer((request, response) => {

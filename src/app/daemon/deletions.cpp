@@ -11,6 +11,7 @@
 #include "app/daemon/event_publisher.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/state_database.hpp"
+#include "bench/spec.hpp"
 
 namespace etcdmon::app {
 
@@ -69,7 +70,7 @@ bool Deletions::is_benchmarked(const std::string& cluster) const {
 }
 
 std::string Deletions::benchmark_prefix() const {
-  return parts_.settings.benchmark.prefix;
+  return bench::RunSpec{}.prefix;
 }
 
 deletions::BackupState Deletions::backups(const std::string& cluster) const {
