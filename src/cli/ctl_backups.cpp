@@ -181,10 +181,16 @@ Result<std::vector<ctl::ListedBackup>> list_for_ctl(const BackupLookup& lookup,
   Loop loop{1};
   const BackupRequest request{.loop = loop, .settings = loaded.settings};
   ETCDMON_TRY(const auto storage, open_backup_storage(request, clusters[0]));
-  ETCDMON_TRY(const auto records, run_for_ctl(loop, storage->list()));
+  ETCDMON_TRY(auto records, run_for_ctl(loop, storage->list()));
+  std::ranges::stable_partition(records, [](const backup::BackupRecord& each) {
+    return each.reason == backup::Reason::kMassDeletion;
+  });
   for (const auto& each : records) {
     if (each.cluster_id && each.cluster_id->value != cluster_id) continue;
-    listed.push_back({.name = each.name, .revision = each.revision, .bytes = each.bytes});
+    listed.push_back({.name = each.name,
+                      .revision = each.revision,
+                      .bytes = each.bytes,
+                      .follows_deletion = each.follows_deletion()});
   }
   return listed;
 }

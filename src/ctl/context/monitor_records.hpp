@@ -25,7 +25,7 @@ struct MonitorRecords {
   std::string flags{};
   /// The connection flags that the configuration has set.
   std::vector<std::string> configured_flags{};
-  /// Newest first.
+  /// Those of mass deletions first, otherwise newest first.
   std::function<Result<std::vector<ListedBackup>>(std::uint64_t cluster_id)> backups{};
   std::function<RevisionTimes()> times{};
 };
