@@ -18,6 +18,7 @@ long          the tests with the label `nightly`
 downgrade     earlier releases read what today's program has stored
 repairs       every repair of real clusters, on etcd 3.4 to 3.7
 faults        repairs during random faults
+calibration   the twenty metrics against independent measurements, on etcd 3.4 to 3.7
 explain       the diagnosis of real incidents
 on-call       the notifications of a week on real clusters, and of an upgrade during incidents
 undelete      `ctl undelete` of a namespace on real Kubernetes
@@ -66,17 +67,18 @@ test_on_etcd() {
   ETCDMON_ETCD_ONLY=$1 scripts/test.sh release -L 'integration|ctl|chaos|e2e|nightly' -E "$own_parts"
 }
 
-# The versions run side by side, since a repair mostly waits for its cluster.
-test_repairs() {
-  local version status=0
+# on_all_versions TEST [FLAG...]: the versions run side by side, since these tests mostly wait for their clusters.
+on_all_versions() {
+  local test=$1 name=${1##*/} versions=(3.4 3.5 3.6 3.7) version status=0
   local -A runs
-  for version; do
-    ETCDMON_ETCD_ONLY=$version /usr/bin/python3 -B tests/e2e/repairs_test.py "$program" -v >"build/repairs-$version.log" 2>&1 &
+  shift
+  for version in "${versions[@]}"; do
+    ETCDMON_ETCD_ONLY=$version /usr/bin/python3 -B "$test" "$program" "$@" >"build/$name-$version.log" 2>&1 &
     runs[$version]=$!
   done
-  for version; do
+  for version in "${versions[@]}"; do
     wait "${runs[$version]}" || status=1
-    cat "build/repairs-$version.log"
+    cat "build/$name-$version.log"
   done
   return $status
 }
@@ -113,7 +115,14 @@ run_part() {
       add_newer_etcd
       prepare_clusters
       build_program
-      test_repairs 3.4 3.5 3.6 3.7
+      on_all_versions tests/e2e/repairs_test.py -v
+      ;;
+    calibration)
+      add_newer_etcd
+      prepare_clusters
+      build_program
+      on_all_versions tests/calibration/calibration_test.py --nightly
+      on_all_versions tests/calibration/calibration_test.py --nightly --extensive --secure
       ;;
     faults)
       prepare_clusters
