@@ -77,6 +77,7 @@ test   wrk                                            HTTP load on the API
 test   nginx                                          the reverse proxy of the dashboard tests, and the peer of the API measurements
 test   redis-server                                   the outbox that several monitors share
 test   postgresql                                     history in a database that others run
+test   prometheus-node-exporter                       reports disk space in the calibration test
 test   prometheus-alertmanager                        takes the alerts of a channel, and says what it holds
 test   chromium                                       the browser that the dashboard is tested in
 test   npm|nodejs                                     runs the OIDC issuer that tests log in at, and the validator of the contract
@@ -223,6 +224,7 @@ if command -v systemctl >/dev/null; then
       nginx) "${as_root[@]}" systemctl --quiet disable nginx.service || say "could not disable nginx.service" ;;
       redis-server) "${as_root[@]}" systemctl --quiet disable redis-server.service || say "could not disable redis-server.service" ;;
       postgresql) "${as_root[@]}" systemctl --quiet disable postgresql.service || say "could not disable postgresql.service" ;;
+      prometheus-node-exporter) "${as_root[@]}" systemctl --quiet disable prometheus-node-exporter.service || say "could not disable prometheus-node-exporter.service" ;;
       prometheus-alertmanager) "${as_root[@]}" systemctl --quiet disable prometheus-alertmanager.service || say "could not disable prometheus-alertmanager.service" ;;
     esac
   done
