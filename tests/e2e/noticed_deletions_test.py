@@ -66,8 +66,10 @@ class DeletionCase(unittest.TestCase):
             self.fail(f"{error}\n{(self.folder / 'monitor.log').read_text()}")
 
     def wait_for_keys(self, count: int) -> None:
-        line = re.compile(rf"^etcdmon_member_keys{{.*}} {count}$", re.MULTILINE)
-        self.wait(f"{count} keys", lambda: line.search(Http("127.0.0.1", self.port).get("/metrics")[1].decode()))
+        """Also waits for two more scrapes, so that the next change is a separate one."""
+        self.wait(f"{count} keys", lambda: self.api("metrics/current")["totals"]["keys"] == count)
+        scrapes = self.api("metrics/current")["members"][0]["scrapes"]
+        self.wait("more scrapes", lambda: self.api("metrics/current")["members"][0]["scrapes"] >= scrapes + 2)
 
     def watchers(self, member: str) -> int:
         return int(re.findall(rb"\netcd_debugging_mvcc_watcher_total (\S+)", self.cluster.page(member))[0])
@@ -185,4 +187,4 @@ class Objects(DeletionCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(warnings="ignore")
