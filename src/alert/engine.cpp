@@ -440,17 +440,17 @@ void Engine::found(Slot& slot, Finding finding, Now now, Events& events) {
   if (may_fire && finding.since)
     note_return(record.alert, now.wall - (now.steady - *finding.since));
   if (note_presence(record, finding.presence, now)) touch(record);
-  record.has_own_next = finding.next.has_value();
-  if (finding.next && *finding.next != *record.alert.next) {
-    record.alert.next = *finding.next;
-    touch(record);
-  }
   renew(record, std::move(finding));
   hold(slot, record, severity, now, events, may_fire ? std::optional(severity) : std::nullopt);
 }
 
 void Engine::renew(AlertRecord& record, Finding finding) {
   auto& alert = record.alert;
+  record.has_own_next = finding.next.has_value();
+  if (finding.next && *finding.next != *alert.next) {
+    alert.next = *finding.next;
+    touch(record);
+  }
   const bool same_annotations = *alert.annotations == finding.annotations;
   const bool same = alert.summary == finding.summary && alert.detail == finding.detail &&
                     alert.value == finding.value && alert.threshold == finding.threshold;
