@@ -1,11 +1,12 @@
 #include <array>
 #include <csignal>
 #include <cstdlib>
-#include <execinfo.h>
 #include <fcntl.h>
 #include <span>
 #include <string_view>
 #include <unistd.h>
+
+#include <execinfo.h>
 
 #include "cli/command.hpp"
 

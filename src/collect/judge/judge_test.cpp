@@ -222,18 +222,6 @@ TEST(Judge, NoLeaderWhileAllAreAlive) {
   EXPECT_EQ(cluster.assessment.leader.history.back().reason, "re-elected in term 7");
 }
 
-// A leader that is known only from /metrics has the term 0.
-TEST(Judge, LearningTheTermIsNoElection) {
-  TestCluster cluster(3);
-  for (const std::uint64_t term : {0U, 2U}) {
-    cluster.follow({"a", "b", "c"}, "a", term);
-    cluster.run(30);
-    EXPECT_EQ(cluster.assessment.leader.name, "a");
-    EXPECT_EQ(cluster.assessment.leader.term, term);
-  }
-  EXPECT_EQ(cluster.assessment.leader.changes, 0U);
-}
-
 TEST(Judge, LeaderMovedTenTimes) {
   TestCluster cluster(3);
   cluster.run(30);

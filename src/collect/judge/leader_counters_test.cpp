@@ -97,5 +97,17 @@ TEST_F(LeaderCounters, ChangesDuringAnOutageBelongToIt) {
                                                      &model::LeaderChange::ends_outage, true))));
 }
 
+// A leader that is known only from /metrics has the term 0.
+TEST(Judge, LearningTheTermIsNoElection) {
+  test::TestCluster cluster(3);
+  for (const std::uint64_t term : {0U, 2U}) {
+    cluster.follow({"a", "b", "c"}, "a", term);
+    cluster.run(30);
+    EXPECT_EQ(cluster.assessment.leader.name, "a");
+    EXPECT_EQ(cluster.assessment.leader.term, term);
+  }
+  EXPECT_EQ(cluster.assessment.leader.changes, 0U);
+}
+
 }  // namespace
 }  // namespace etcdmon::collect
