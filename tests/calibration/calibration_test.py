@@ -119,8 +119,10 @@ class Calibration:
                                         (Metric.STORAGE, "disk_free_bytes", within(1)), (Metric.DATABASE, "db_size_bytes", within(10))):
             yield Row(metric, name, self.of_member("m1", name), self.kernel.since("m1", self.now - self.age, name), tolerance)
 
-    def growth(self):
-        truths = [self.kernel.rate("m1", "db_size_bytes", self.started, end) for _, end in self.windows()]
+    def growth(self, restarted):
+        # A starting etcd reads its whole file, which makes tmpfs allocate the unwritten pages too.
+        member = next(name for name in self.cluster.names if name != restarted)
+        truths = [self.kernel.rate(member, "db_size_bytes", self.started, end) for _, end in self.windows()]
         yield self.total(Metric.DATABASE, "db_growth_bytes_per_second", truths, RATE)
 
     def clients(self):
@@ -235,7 +237,7 @@ class Calibration:
         with self.client.writing(member, 50):
             self.compare("restart", 3, self.health, self.requests, self.proposals, rows)
         if self.nightly:  # growth is unknown for the first five minutes
-            self.compare("restart", 0, self.growth)
+            self.compare("restart", 0, lambda: self.growth(member))
 
     def outage(self):
         def rows():
