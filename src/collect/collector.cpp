@@ -6,6 +6,7 @@
 #include "async/when_all.hpp"
 #include "collect/discovery.hpp"
 #include "collect/first_read.hpp"
+#include "collect/wake_grid.hpp"
 #include "distribution/distribution.hpp"
 
 namespace etcdmon::collect {
@@ -87,7 +88,8 @@ void Collector::start(std::function<void(Urgency)> on_change) {
   update_watches();
 
   const auto every = [this](milliseconds interval, std::string_view what, auto method) {
-    const auto phase = phase_of(context_.options.cluster + "/" + std::string(what), interval);
+    auto phase = phase_of(context_.options.cluster + "/" + std::string(what), interval);
+    phase -= phase % kWakeGrid;
     const auto job = schedule_.every(
         interval, phase, [this, method](const Timeline::Due& due) { (this->*method)(due); });
     jobs_.push_back(job);

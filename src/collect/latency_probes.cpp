@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "async/when_all.hpp"
+#include "collect/wake_grid.hpp"
 #include "model/periods.hpp"
 
 namespace etcdmon::collect {
@@ -131,7 +132,7 @@ Duration LatencyProbes::random_below(Duration limit) {
 
 Task<> LatencyProbes::probe_read(std::vector<WatchPtr> watches) {
   ++runs_;
-  co_await async::sleep_for(random_below(kProbeJitter));
+  co_await async::sleep_until(next_wake_up(steady_clock::now() + random_below(kProbeJitter)));
   const auto voter = next_voter(watches, read_turn_);
   if (!voter) {
     reads_.skip(fmt::format("not sent: {}", kNoVoter));
@@ -146,7 +147,7 @@ Task<> LatencyProbes::probe_read(std::vector<WatchPtr> watches) {
 
 Task<> LatencyProbes::probe_write(std::vector<WatchPtr> watches) {
   if (!context_.options.monitoring.latency_probe) co_return;
-  co_await async::sleep_for(random_below(kProbeJitter));
+  co_await async::sleep_until(next_wake_up(steady_clock::now() + random_below(kProbeJitter)));
   if (writing_ || !empty_refusal_.allows(steady_clock::now())) co_return;
   const auto voter = next_voter(watches, write_turn_);
   auto reason = doubt_about_quorum(voter);

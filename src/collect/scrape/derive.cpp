@@ -291,6 +291,8 @@ class Derivation {
     LatencyQuantiles quantiles;
     bounds_.clear();
     counts_.clear();
+    bounds_.reserve(histogram.buckets.size());
+    counts_.reserve(histogram.buckets.size());
     // A histogram does not say which requests failed. Removing the fastest ones ensures that
     // refusals never look like good service.
     double failures = histogram.group == Group::kRead ? failed_reads_ : 0;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include <span>
+#include <utility>
 
 #include <boost/container/small_vector.hpp>
 
@@ -22,12 +22,13 @@ double seconds_of(std::uint16_t bucket) {
 // Holds the pulses of a minute without an allocation.
 using ProbeBuckets = boost::container::small_vector<std::uint16_t, 96>;
 
-// Reorders `buckets`.
-double quantile(std::span<std::uint16_t> buckets, double q) {
+// Reorders `buckets`. Those before `lower` are known to be below the result; it moves to the
+// result, so that a higher quantile has less to search.
+double quantile(ProbeBuckets& buckets, std::ptrdiff_t& lower, double q) {
   const auto rank = std::ceil(q * static_cast<double>(buckets.size()));
-  const auto at = buckets.begin() + static_cast<std::ptrdiff_t>(std::max(rank, 1.0)) - 1;
-  std::ranges::nth_element(buckets, at);
-  return seconds_of(*at);
+  const auto from = std::exchange(lower, static_cast<std::ptrdiff_t>(std::max(rank, 1.0)) - 1);
+  std::nth_element(buckets.begin() + from, buckets.begin() + lower, buckets.end());
+  return seconds_of(*(buckets.begin() + lower));
 }
 
 }  // namespace
@@ -92,8 +93,9 @@ ProbeWindow::Quantiles ProbeWindow::quantiles_since(SteadyTime from) const {
   ProbeBuckets copy(buckets_.begin() + static_cast<std::ptrdiff_t>(first_from(from)),
                     buckets_.end());
   if (copy.empty()) return {};
-  const std::span all(copy.data(), copy.size());
-  return {all.size(), quantile(all, 0.50), quantile(all, 0.95), quantile(all, 0.99)};
+  std::ptrdiff_t lower = 0;
+  return {copy.size(), quantile(copy, lower, 0.50), quantile(copy, lower, 0.95),
+          quantile(copy, lower, 0.99)};
 }
 
 std::optional<SteadyTime> ProbeWindow::last_at() const {
@@ -105,7 +107,8 @@ std::optional<double> ProbeWindow::short_quantile(SteadyTime now, double share) 
   ProbeBuckets copy(buckets_.begin() + static_cast<std::ptrdiff_t>(first_from(now - kShortWindow)),
                     buckets_.end());
   if (copy.empty()) return std::nullopt;
-  return quantile({copy.data(), copy.size()}, share);
+  std::ptrdiff_t lower = 0;
+  return quantile(copy, lower, share);
 }
 
 void ProbeWindow::count(SteadyTime from, SteadyTime to, model::Timed timed,

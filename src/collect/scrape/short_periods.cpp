@@ -84,7 +84,7 @@ bool ShortPeriods::is_current(std::optional<SteadyTime> page, Duration lifetime,
 void ShortPeriods::update(SteadyTime now, const ProbeWindows& probes, const NodeMetrics& node) {
   const auto windows = model::now_windows(interval_);
   const auto slack = interval_ / 2;  // for scrapes that are late
-  valid_until_ = now + interval_;
+  valid_until_ = now + interval_ + slack;
 
   auto values = std::make_shared<model::ShortValues>();
   std::vector<model::LatencySummary> latencies;
