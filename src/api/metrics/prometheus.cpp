@@ -375,6 +375,17 @@ std::string_view help_on_period(model::MetricWindow window) {
   return {};
 }
 
+// The writer keeps a reference to the text until the family has a sample.
+const std::vector<std::string>& metric_helps() {
+  static const auto kHelps = [] {
+    std::vector<std::string> helps;
+    for (const auto& metric : model::metric_definitions())
+      helps.emplace_back(metric.help).append(help_on_period(metric.window));
+    return helps;
+  }();
+  return kHelps;
+}
+
 void append_metric(ExpositionWriter& writer, const model::MetricDefinition& doc,
                    Clusters clusters) {
   for (const auto& cluster : clusters) {
@@ -459,9 +470,7 @@ void ClusterExposition::append(ExpositionWriter& writer, std::size_t part) const
   family -= kMemberRows.size();
   const auto& metric = model::metric_definitions()[family];
   if (first == 0)
-    writer.family(member_metric_names()[family],
-                  std::string(metric.help).append(help_on_period(metric.window)),
-                  kind_of(metric.name));
+    writer.family(member_metric_names()[family], metric_helps()[family], kind_of(metric.name));
   append_metric(writer, metric, clusters);
 }
 
