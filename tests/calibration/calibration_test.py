@@ -276,7 +276,8 @@ def calibrate(options, folder, stack):
 
     exporter, port = f"127.0.0.1:{free_port()}", free_port()
     stack.enter_context(Program(["prometheus-node-exporter", f"--web.listen-address={exporter}", "--web.disable-exporter-metrics",
-                                 "--collector.disable-defaults", "--collector.filesystem"], folder / "exporter.log"))
+                                 "--collector.disable-defaults", "--collector.filesystem",
+                                 "--collector.filesystem.mount-points-exclude=^/(proc|sys)"], folder / "exporter.log"))
     kernel = Kernel(cluster)
     stack.enter_context(repeating(kernel.sample, 0.25))
     run = Calibration(cluster, Client(cluster, password), kernel, Http("127.0.0.1", port), options.nightly)
