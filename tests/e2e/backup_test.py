@@ -508,7 +508,11 @@ class Compression(BackupCase):
                 file.write_bytes(subprocess.run([packer], input=content, capture_output=True, check=True).stdout)
                 self.assertEqual(self.ctl("get", "a", f"--file={file}"), "a\n1\n")
                 self.assertEqual(self.ctl("diff", f"--file={file}"), "")
-                self.assertEqual(self.ctl("snapshot", "status", str(file)), status)
+                # Only its place distinguishes such a database from a truncated snapshot, which `status` refuses.
+                placed = self.folder / packer / "snap/db"
+                placed.parent.mkdir(parents=True)
+                placed.write_bytes(file.read_bytes())
+                self.assertEqual(self.ctl("snapshot", "status", str(placed if content == restored else file)), status)
                 self.ctl("snapshot", "restore", str(file), f"--data-dir={file}.etcd", f"--skip-hash-check={content != snapshot}".lower())
                 self.assertEqual(self.ctl("get", "a", f"--file={file}.etcd/member/snap/db"), "a\n1\n")
                 plan = self.backup_json("restore-plan", str(file), "--distribution=systemd")
