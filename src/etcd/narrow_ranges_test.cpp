@@ -121,7 +121,7 @@ TEST(PageBound, AMemberWalksOverEachKeyOnlyAFewTimes) {
       if (!page.more() && !next.empty()) bound.advance(page.kvs_size(), kPage);
     }
     EXPECT_TRUE(read == member.keys());
-    EXPECT_LE(member.requests, 5 * c.count / kPage);
+    EXPECT_LE(member.requests, std::int64_t{5} * c.count / kPage);
     EXPECT_LE(member.walked, 8 * c.count) << "with a fixed end: 50 times";
   }
 }
