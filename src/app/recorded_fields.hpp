@@ -6,6 +6,7 @@
 #include <boost/preprocessor/variadic/to_seq.hpp>
 
 #include "app/recording.hpp"
+#include "model/trends.hpp"
 
 namespace etcdmon::app {
 
@@ -72,7 +73,10 @@ ETCDMON_FIELDS(model::PathFacts, round_trip, tried_at, silent_at);
 ETCDMON_FIELDS(model::MemberView, values, recent, latencies, read_probe_median_1m_ms,
                metrics_time_1m, durations, scrapes, scrape_failures, malformed_lines,
                read_latency_source, write_latency_source, client_connections_source, short_values,
-               reads_fail, writes_fail);
+               reads_fail, writes_fail, trends);
+ETCDMON_FIELDS(model::MemberTrends, rises, exits, snapshot_receivers);
+ETCDMON_FIELDS(model::Rise, indicator, usual, now, since);
+ETCDMON_FIELDS(model::MemoryBeforeExit, usual, last, at);
 ETCDMON_FIELDS(model::ShortValues, now, last_interval);
 ETCDMON_FIELDS(model::RecentRates, error_ratio, failed_proposals, failed_heartbeats, cpu_cores,
                client_sent_bytes, client_received_bytes, read_requests, requests, events, syncs,

@@ -85,6 +85,8 @@ struct NowWindows {
   }
 };
 
+struct MemberTrends;  // model/trends.hpp
+
 struct MemberView {
   MetricValues values;  ///< rates and quantiles as rules read them: Period::kRules
   RecentRates recent;
@@ -106,6 +108,7 @@ struct MemberView {
   /// By the judgement. Such requests have no latency.
   bool reads_fail = false;
   bool writes_fail = false;
+  std::shared_ptr<const MemberTrends> trends{};  ///< nullptr: it has no baseline yet
 };
 
 /// Metrics of the whole cluster: of Period::kNow, except for `totals`.

@@ -22,10 +22,12 @@ constexpr auto kCauses = std::to_array<CauseRow>({
     {"change", 0},
     {"clock", 0},
     {"monitor", 0},
+    {"quota", 0},
     {"compaction", 1},
     {"defragmentation", 1},
     {"large_reads", 1},
     {"load", 1},
+    {"snapshot", 1},
     {"watcher", 1},
     {"cpu", 2},
     {"memory", 2},
@@ -68,6 +70,12 @@ bool is_symptom(CauseKind kind) {
 
 std::string_view name_of(Certainty certainty) {
   return kCertainties.at(static_cast<std::size_t>(certainty));
+}
+
+std::string_view label_of(Certainty certainty) {
+  constexpr auto kLabels =
+      std::to_array<std::string_view>({"Possible cause", "Most likely cause", "Cause"});
+  return kLabels.at(static_cast<std::size_t>(certainty));
 }
 
 Certainty parse_certainty(std::string_view name) {

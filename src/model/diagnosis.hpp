@@ -21,11 +21,13 @@ enum class CauseKind : std::uint8_t {
   kChange,
   kClock,
   kMonitor,
+  kQuota,
   // Work for etcd.
   kCompaction,
   kDefragmentation,
   kLargeReads,
   kLoad,
+  kSnapshot,
   kWatcher,
   // Resources.
   kCpu,
@@ -57,6 +59,7 @@ bool is_symptom(CauseKind kind);
 enum class Certainty : std::uint8_t { kPossible, kLikely, kCertain };
 std::string_view name_of(Certainty certainty);     ///< "likely"
 Certainty parse_certainty(std::string_view name);  ///< kPossible if there is none with this name
+std::string_view label_of(Certainty certainty);    ///< "Most likely cause"
 
 /// A value or an event that speaks for or against a cause.
 struct CauseEvidence {
@@ -71,6 +74,7 @@ struct CauseEvidence {
   bool operator==(const CauseEvidence&) const = default;
 };
 
+/// If the cause is not known, `text` is empty, and `evidence` has the values that changed most.
 struct Diagnosis {
   CauseKind kind = CauseKind::kUnknown;
   std::string text{};  ///< one or two sentences: "The disk of m2 is slow."
