@@ -29,8 +29,9 @@ std::string join_names(Condition condition) {
 // Only its host or its peers can prove that a silent member is down.
 model::Presence presence_in(const model::Verdict& verdict, const model::Assessment& assessment) {
   using enum model::Presence;
-  const bool is_unknown = verdict.check == model::Check::kMemberUnreachable &&
-                          assessment.is_presence_unknown(verdict.subject);
+  const auto* const member = assessment.find_member(verdict.subject);
+  const bool is_unknown = verdict.check == model::Check::kMemberUnreachable && member != nullptr &&
+                          member->state == model::State::kUnknown;
   if (is_unknown) return kUnknown;
   return verdict.monitor_only ? kWorks : kDown;
 }

@@ -74,7 +74,7 @@ bool continues_elsewhere(const Alert& alert, const Rule& rule,
   if (assessment.healthy != false) return false;
   const auto* const member = judged_member(alert, assessment);
   return rule.topic == Topic::kLostMember && rule.recurs && member != nullptr &&
-         !model::is_alive(member->reach) && member->healthy == false;
+         !member->state.responds() && member->healthy == false;
 }
 
 void note_missing(AlertRecord& record, const Rule& rule, bool is_in_doubt,

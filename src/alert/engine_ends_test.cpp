@@ -6,6 +6,7 @@
 #include "alert/headline/headline.hpp"
 #include "alert/incident/incident_book.hpp"
 #include "alert/testing/scene.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -89,36 +90,36 @@ TEST(EndOfALostMember, DescribesWhatWasTrueMostOfTheTime) {
 }
 
 TEST(EndOfALostMember, SaysThatItWasDownOnlyIfThatWasProven) {
-  using enum model::Presence;
+  using enum model::State;
   constexpr auto kCutOff = "The monitor could not reach infra2.";
   const struct {
-    model::Presence presence;
+    model::State state;
     const char* summary;
     const char* text;
     const char* impact;
   } rows[] = {
       {kDown, "It was down for", "One member was down.", "Applications worked. infra2 was down"},
-      {kWorks, "This monitor could not reach it", kCutOff,
+      {kOutOfReach, "This monitor could not reach it", kCutOff,
        "Applications worked. The other members could reach it."},
       {kUnknown, "This monitor could not reach it", kCutOff, "The state of infra2 was unknown for"},
   };
   for (const auto& row : rows) {
     for (const bool restarts : {false, true}) {
-      SCOPED_TRACE(testing::Message() << name_of(row.presence) << ", restart: " << restarts);
+      SCOPED_TRACE(testing::Message() << name_of(row.state) << ", restart: " << restarts);
       Watched watched("MemberUnreachable");
       auto& member = watched.scene.assessment.members[1];
       auto& verdicts = watched.scene.assessment.verdicts;
       const auto working = member;
-      member.reach = model::Reach::kUnreachable;
-      member.presence = row.presence;
+      model::set_reach(member, model::Reach::kUnreachable);
+      member.state.kind = row.state;
       watched.scene.verdict(Check::kMemberUnreachable, Severity::kWarning, "infra2", member.id);
-      verdicts.back().monitor_only = row.presence == kWorks;
+      verdicts.back().monitor_only = row.state == kOutOfReach;
       watched.run(120s);
       if (restarts) {
         auto saved = watched.engine.state();
         for (auto& [id, record] : saved) record.time_by_presence = {};
         watched.engine.restore(std::move(saved), watched.scene.now.steady + 90s);
-        member.presence = kUnknown;
+        member.state.kind = kUnknown;
         watched.run(10s);
       }
       member = working;
@@ -182,7 +183,7 @@ TEST(EndOfAnAlert, NeedsOnlyAnAnswerOfItsMemberAfterARestart) {
     watched.run(70s);
     watched.engine.restore(watched.engine.state(), watched.scene.now.steady + 90s);
     watched.scene.assessment.verdicts.clear();
-    watched.scene.assessment.members[0].reach = reach;
+    model::set_reach(watched.scene.assessment.members[0], reach);
     watched.run(15s);
     EXPECT_EQ(watched.resolved.has_value(), reach == model::Reach::kReachable);
   }
@@ -192,9 +193,8 @@ TEST(EndOfAnAlert, KeepsTheNextStepOfItsProblem) {
   Watched watched("MemberUnreachable");
   auto& member = watched.scene.assessment.members[0];
   const auto healthy = member;
-  member.reach = model::Reach::kUnreachable;
+  model::set_reach(member, model::Reach::kUnreachable);
   member.cause = Cause::kRefused;
-  member.presence = model::Presence::kDown;
   watched.scene.verdict(Check::kMemberUnreachable, Severity::kWarning);
   watched.run(70s);
   const auto next_step = [&] { return watched.engine.active()->at(0)->next->text; };
@@ -240,7 +240,7 @@ TEST(EndOfAnAlert, IsUnknownBeforeTheFirstAnswerOfItsMember) {
   watched.run(70s);
   watched.engine.restore(watched.engine.state(), watched.scene.now.steady + 90s);
   watched.scene.members[0].read_probe_median_1m_ms.reset();
-  watched.scene.assessment.members[0].reach = model::Reach::kUnknown;
+  model::set_reach(watched.scene.assessment.members[0], model::Reach::kUnknown);
   watched.run(2s);
   const auto alert = watched.engine.active()->at(0);
   EXPECT_EQ(alert->evidence, model::Evidence::kAssumed);
@@ -270,13 +270,13 @@ TEST(EndOfAnAlert, CountsTheLastFailureOfAFlappingMemberWhole) {
     Watched watched("MemberFlapping");
     auto& assessment = watched.scene.assessment;
     watched.scene.verdict(Check::kMemberFlapping, Severity::kWarning);
-    assessment.members[0].reach = model::Reach::kUnreachable;
+    model::set_reach(assessment.members[0], model::Reach::kUnreachable);
     assessment.members[0].healthy = false;
     if (!is_monitor_cut_off) assessment.healthy = false;
     watched.run(120s);
     assessment.verdicts.clear();
     watched.run(480s);
-    assessment.members[0].reach = model::Reach::kReachable;
+    model::set_reach(assessment.members[0], model::Reach::kReachable);
     watched.run(130s);
     ASSERT_TRUE(watched.resolved);
     EXPECT_THAT(watched.resolved->summary,

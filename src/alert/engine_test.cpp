@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/testing/scene.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -132,7 +133,7 @@ TEST(Engine, AdvisesTheNextStepUntilTheAlertResolves) {
   auto scene = Scene::of(3);
   Engine engine("prod");
   EXPECT_FALSE(engine.next_step(scene.input()));
-  scene.assessment.members[2].reach = model::Reach::kUnreachable;
+  model::set_reach(scene.assessment.members[2], model::Reach::kUnreachable);
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning, "infra3", MemberId{3});
   const auto began = engine.step(scene.now, scene.input());
   ASSERT_FALSE(began.empty());
@@ -148,7 +149,7 @@ TEST(Engine, AdvisesTheNextStepUntilTheAlertResolves) {
   EXPECT_THAT(engine.active()->front()->next->text, testing::StartsWith("Start the host of infra3"))
       << "it follows the state of the cluster";
 
-  for (auto& member : scene.assessment.members) member.reach = model::Reach::kReachable;
+  for (auto& member : scene.assessment.members) model::set_reach(member, model::Reach::kReachable);
   scene.assessment.verdicts.clear();
   scene.advance(5s);
   (void)engine.step(scene.now, scene.input());
@@ -362,7 +363,7 @@ TEST(Engine, ABusyMemberBringsNothingNewAndEndsNothing) {
   EXPECT_THAT(event_names(engine.step(scene.now, scene.input())),
               testing::ElementsAre("pending ApplyLag infra2"))
       << "its minute begins now";
-  scene.assessment.members[1].reach = model::Reach::kBackendBusy;
+  model::set_reach(scene.assessment.members[1], model::Reach::kBackendBusy);
   scene.advance(1min);
   EXPECT_THAT(event_names(engine.step(scene.now, scene.input())),
               testing::ElementsAre("firing ApplyLag infra2"))
@@ -417,7 +418,7 @@ TEST(Engine, AFullDatabaseIsOneCriticalAlert) {
   // infra3 stops, the others are compacted and defragmented, and the alarm is disarmed.
   scene.seen.members[2].status->db_size = static_cast<std::uint64_t>(kGiB);
   scene.members[2].values = {};
-  scene.assessment.members[2].reach = model::Reach::kUnreachable;
+  model::set_reach(scene.assessment.members[2], model::Reach::kUnreachable);
   for (const std::size_t i : {0U, 1U})
     scene.set(Metric::kDbSize, 0.2 * kGiB, i).set(Metric::kDbSizeIn4h, 0.2 * kGiB, i);
   scene.assessment.verdicts.clear();

@@ -3,6 +3,7 @@
 
 #include "alert/testing/scene.hpp"
 #include "alert/user_rule.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -82,14 +83,14 @@ TEST(BlindRules, AreNotFoundWhileMembersDoNotAnswer) {
   };
   EXPECT_THAT(steps(), IsEmpty());
   for (auto& member : scene.assessment.members) member.lag.reset();
-  scene.assessment.members[1].reach = model::Reach::kUnreachable;
+  model::set_reach(scene.assessment.members[1], model::Reach::kUnreachable);
   EXPECT_THAT(steps(), IsEmpty()) << "a member is down";
-  scene.assessment.members[1].reach = model::Reach::kReachable;
+  model::set_reach(scene.assessment.members[1], model::Reach::kReachable);
   scene.assessment.quorum.has_quorum = false;
   EXPECT_THAT(steps(), IsEmpty()) << "there is no quorum";
   scene.assessment.quorum.has_quorum = true;
   EXPECT_THAT(steps(), ElementsAre("pending DeadRule"));
-  scene.assessment.members[1].reach = model::Reach::kUnreachable;
+  model::set_reach(scene.assessment.members[1], model::Reach::kUnreachable);
   scene.advance(10min);
   EXPECT_THAT(steps(), ElementsAre("firing DeadRule")) << "what was found before continues";
 }

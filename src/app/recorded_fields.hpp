@@ -65,7 +65,7 @@ ETCDMON_FIELDS(model::MetricsFacts, at, process_start_time, has_leader, is_leade
                long_syncs, peers, link_heartbeat_bytes);
 ETCDMON_FIELDS(model::MetricsFacts::Peer, id, active, known, disconnected_total,
                sent_failures_total, received_failures_total, received_bytes_total, rtt_count,
-               rtt_sum_seconds);
+               rtt_sum_seconds, receives_snapshot);
 ETCDMON_FIELDS(model::HashSample, at, revision, compact_revision, hash, version);
 ETCDMON_FIELDS(model::CertificateFacts, where, subject, issuer, not_before, not_after);
 ETCDMON_FIELDS(model::PathFacts, round_trip, tried_at, silent_at);

@@ -45,7 +45,7 @@ bool is_corrupt(const model::Observation& seen, MemberId member) {
 // Why the member cannot send a snapshot; empty: it can.
 std::string obstacle(const model::Observation& seen, const Candidate& candidate) {
   if (is_corrupt(seen, candidate.assessment->id)) return "has a CORRUPT alarm";
-  if (!model::is_alive(candidate.assessment->reach) || !candidate.facts->status) {
+  if (!candidate.assessment->state.responds() || !candidate.facts->status) {
     return candidate.assessment->reason.empty() ? "is not responding"
                                                 : candidate.assessment->reason;
   }

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "model/testing/states.hpp"
+
 namespace etcdmon::backup {
 namespace {
 
@@ -30,7 +32,7 @@ model::ClusterView view_of(const std::vector<Member>& members) {
     model::MemberFacts facts;
     facts.entry.id = id;
     facts.endpoint = "http://" + member.name + ":2379";
-    if (model::is_alive(member.reach)) {
+    if (model::usual_state(member.reach).responds()) {
       facts.status.emplace();
       if (member.has_leader) facts.status->leader = MemberId{1};
       facts.status->version = "3.5.16";
@@ -38,14 +40,16 @@ model::ClusterView view_of(const std::vector<Member>& members) {
     }
     view.observation.members.push_back(std::move(facts));
     if (member.corrupt) view.observation.alarms->push_back({id, model::AlarmType::kCorrupt});
-    view.assessment.members.push_back({.id = id,
-                                       .name = member.name,
-                                       .reach = member.reach,
-                                       .reason = model::is_alive(member.reach) ? "" : "refused",
-                                       .voter = member.voter,
-                                       .leader = member.leader,
-                                       .healthy = member.healthy,
-                                       .lag = member.lag});
+    view.assessment.members.push_back(
+        {.id = id,
+         .name = member.name,
+         .reach = member.reach,
+         .state = model::usual_state(member.reach),
+         .reason = model::usual_state(member.reach).responds() ? "" : "refused",
+         .voter = member.voter,
+         .leader = member.leader,
+         .healthy = member.healthy,
+         .lag = member.lag});
   }
   return view;
 }

@@ -56,15 +56,14 @@ constexpr std::chrono::seconds kShutdownTakes{10};
 
 bool is_member_in_doubt(const model::ClusterView& view) {
   return std::ranges::any_of(view.assessment.members, [&view](const auto& member) {
-    if (model::is_alive(member.reach)) return false;
+    if (member.state.responds()) return false;
     // Its first request has not ended yet. A member that cannot be asked has a reason.
     if (member.reach == model::Reach::kUnknown && member.reason.empty()) return member.voter;
     const auto lost_for = view.assessment.at.steady - member.since;
-    if (member.cause == Cause::kRefused)
-      return member.presence == model::Presence::kWorks && lost_for < kShutdownTakes;
+    if (member.cause == Cause::kRefused) return member.state.is_up() && lost_for < kShutdownTakes;
     const bool is_undecided = member.cause == Cause::kTimeout && !member.healthy;
     const bool is_unproven = member.voter && member.reach == model::Reach::kUnreachable &&
-                             member.presence == model::Presence::kUnknown &&
+                             member.state == model::State::kUnknown &&
                              view.assessment.quorum.has_quorum == true;
     return (is_undecided || is_unproven) && lost_for < kPeersDecideWithin;
   });
@@ -78,7 +77,7 @@ std::optional<Duration> longest_stall(const model::Assessment& assessment) {
       continue;
     const auto member =
         std::ranges::find(assessment.members, verdict.member, &model::MemberAssessment::id);
-    if (member != assessment.members.end() && member->presence != model::Presence::kDown)
+    if (member != assessment.members.end() && member->state != model::State::kDown)
       longest = std::max(longest, std::optional(assessment.at.steady - verdict.since));
   }
   return longest;
@@ -156,7 +155,7 @@ std::vector<std::string> members_without_connection(const model::ClusterView& vi
   const auto& observed = view.observation.members;
   std::vector<std::string> names;
   for (std::size_t i = 0; i < std::min(judged.size(), observed.size()); ++i) {
-    if (judged[i].reach == model::Reach::kHung && judged[i].presence != model::Presence::kDown &&
+    if (judged[i].reach == model::Reach::kHung && judged[i].state != model::State::kDown &&
         !observed[i].connection.last_up)
       names.push_back(judged[i].name);
   }

@@ -37,8 +37,7 @@ bool is_cut(const PeerMatrix& peers, MemberId a, MemberId b) {
 // Members that only their peers reach are up too: the matrix has an entry for them.
 bool is_up(const model::Assessment& assessment, const model::MemberAssessment& member) {
   const auto row = row_of(assessment.peers, member.id);
-  return model::is_alive(member.reach) ||
-         (row && assessment.peers.at(*row, *row) == LinkState::kUp);
+  return member.state.responds() || (row && assessment.peers.at(*row, *row) == LinkState::kUp);
 }
 
 std::vector<Candidate> members_of(const model::ClusterView& view) {

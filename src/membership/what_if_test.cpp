@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "membership/testing/cluster.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::membership {
 namespace {
@@ -21,7 +22,7 @@ using Names = std::vector<std::string>;
 // As the judgement marks them: without links.
 void take_down(model::ClusterView& view, std::size_t i) {
   auto& judged = view.assessment;
-  judged.members[i].reach = Reach::kUnreachable;
+  model::set_reach(judged.members[i], Reach::kUnreachable);
   const auto size = judged.members.size();
   for (std::size_t other = 0; other < size; ++other) {
     judged.peers.cells[i * size + other] = LinkState::kUnknown;
@@ -149,7 +150,7 @@ INSTANTIATE_TEST_SUITE_P(
         WhatIfCase{"OnlyPeersReachIt",
                    3,
                    [](model::ClusterView& view) {
-                     view.assessment.members[2].reach = Reach::kUnreachable;
+                     model::set_reach(view.assessment.members[2], Reach::kUnreachable);
                    },
                    {"m2"},
                    2,

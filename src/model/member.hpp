@@ -111,6 +111,7 @@ struct MetricsFacts {
     double received_bytes_total = 0;
     std::optional<double> rtt_count;  ///< etcd_network_peer_round_trip_time_seconds_count
     std::optional<double> rtt_sum_seconds;
+    bool receives_snapshot = false;  ///< etcd_network_snapshot_send_inflights_total
   };
   SharedList<Peer> peers;
   /// etcd_network_peer_received_bytes_total{From="0"}: the heartbeats on the streams of all peers,

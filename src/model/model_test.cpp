@@ -39,6 +39,7 @@ TEST(Names, AreDistinctAndInOneStyle) {
   constexpr auto* kSnake = "[a-z0-9_]+";
   expect_distinct_names(Severity::kCritical, kSnake);
   expect_distinct_names(Reach::kUnstarted, kSnake);
+  expect_distinct_names(State::kDown, kSnake);
   expect_distinct_names(LinkState::kCut, kSnake);
   expect_distinct_names(PartitionKind::kSplit, kSnake);
   expect_distinct_names(EventKind::kMaintenanceEnded, kSnake);
@@ -122,17 +123,6 @@ TEST(Verdict, CountsAgainstHealthByCheckAndSeverity) {
   EXPECT_FALSE(counts_against_health({.check = Check::kQuorumLost, .severity = Severity::kInfo}));
   EXPECT_FALSE(
       counts_against_health({.check = Check::kMonitorStalled, .severity = Severity::kCritical}));
-}
-
-TEST(Reach, AliveWhereTheProcessTakesPart) {
-  for (const auto reach : {Reach::kReachable, Reach::kSuspect, Reach::kBackendBusy,
-                           Reach::kDefragmenting, Reach::kNotAuthorised}) {
-    EXPECT_TRUE(is_alive(reach)) << name_of(reach);
-  }
-  for (const auto reach : {Reach::kUnknown, Reach::kUnreachable, Reach::kHung, Reach::kMisAddressed,
-                           Reach::kUnstarted}) {
-    EXPECT_FALSE(is_alive(reach)) << name_of(reach);
-  }
 }
 
 TEST(Metric, NamesRoundTripAndAreDocumented) {

@@ -85,19 +85,6 @@ bool is_cut(const PartitionAssessment& partition) {
          partition.kind != PartitionKind::kUnreachableFromUs;
 }
 
-bool is_alive(Reach reach) {
-  switch (reach) {
-    case Reach::kReachable:
-    case Reach::kSuspect:
-    case Reach::kBackendBusy:
-    case Reach::kDefragmenting:
-    case Reach::kNotAuthorised:
-      return true;
-    default:
-      return false;
-  }
-}
-
 std::string_view name_of(Presence presence) {
   constexpr auto kNames = std::to_array<std::string_view>({"unknown", "works", "down"});
   return kNames.at(static_cast<std::size_t>(presence));
@@ -110,9 +97,15 @@ Presence parse_presence(std::string_view name, Presence otherwise) {
   return otherwise;
 }
 
-bool Assessment::is_presence_unknown(std::string_view member) const {
-  const auto found = std::ranges::find(members, member, &MemberAssessment::name);
-  return found != members.end() && !is_alive(found->reach) && found->presence == Presence::kUnknown;
+const MemberAssessment* Assessment::find_member(std::string_view name) const {
+  const auto found = std::ranges::find(members, name, &MemberAssessment::name);
+  return found == members.end() ? nullptr : &*found;
+}
+
+bool Assessment::has_verdict(Check check, MemberId member) const {
+  return std::ranges::any_of(verdicts, [&](const Verdict& verdict) {
+    return verdict.check == check && (member.none() || verdict.member == member);
+  });
 }
 
 }  // namespace etcdmon::model

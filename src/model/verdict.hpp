@@ -12,6 +12,7 @@
 #include "base/error.hpp"
 #include "base/ids.hpp"
 #include "model/check.hpp"
+#include "model/state.hpp"
 
 namespace etcdmon::model {
 
@@ -35,7 +36,8 @@ struct Verdict {
 /// True if the verdict makes the cluster, and the member it names, unhealthy.
 bool counts_against_health(const Verdict& verdict);
 
-/// How a member answers now. How long that must last before an alert fires is up to the rules.
+/// How a member answers the monitor. Outside the judge it only words details: State says whether
+/// the member works.
 enum class Reach : std::uint8_t {
   kUnknown,        ///< not asked yet
   kReachable,      ///< answers Status
@@ -49,13 +51,11 @@ enum class Reach : std::uint8_t {
   kUnstarted,      ///< in the member list, but its etcd was never started
 };
 std::string_view name_of(Reach reach);  ///< "reachable", "backend_busy", …
-/// True if the member's process runs and takes part in the cluster, also while it is busy.
-bool is_alive(Reach reach);
 
-/// Whether a member works, whatever the monitor's own path to it does.
+/// What a stored alert remembers of the State of a member that the monitor could not reach.
 enum class Presence : std::uint8_t {
-  kUnknown,  ///< it does not answer the monitor, and no peer can report about it
-  kWorks,    ///< it answers the monitor or its peers
+  kUnknown,  ///< no peer could report about it
+  kWorks,    ///< its peers heard it
   kDown,
 };
 std::string_view name_of(Presence presence);  ///< "works"
@@ -68,6 +68,7 @@ struct MemberAssessment {
   MemberId id;
   std::string name;
   Reach reach = Reach::kUnknown;
+  MemberState state{};
   Cause cause = Cause::kNone;
   std::string reason;  ///< "connection refused by 10.0.0.1:2379"
   SteadyTime since;    ///< of `reach`
@@ -76,8 +77,10 @@ struct MemberAssessment {
   std::optional<bool> healthy;  ///< nullopt: not known yet
   std::uint64_t restarts_15m = 0;
   std::optional<std::uint64_t> lag;  ///< leader's applied index − this one's, entries
-  Presence presence = Presence::kUnknown;
-  bool is_often_slow = false;  ///< several of its recent pulses took kSlowAnswer or longer
+  /// The network's round trip from the monitor, which is part of each probe. 0: too short to
+  /// matter.
+  Duration distance{0};
+  bool receives_snapshot = false;  ///< a peer reports that it is sending one
 };
 
 struct QuorumAssessment {
@@ -174,9 +177,12 @@ struct Assessment {
   PartitionAssessment partition;
   /// When the current outage began. It is known a few seconds before QuorumLost or NoLeader.
   std::optional<WallTime> outage_since;
+  Service service{};
 
-  /// Whether the member with this name does not answer, and nothing shows whether it works.
-  bool is_presence_unknown(std::string_view member) const;
+  /// nullptr: no member has this name.
+  const MemberAssessment* find_member(std::string_view name) const;
+  /// `member`: none() for a verdict about any subject.
+  bool has_verdict(Check check, MemberId member = {}) const;
 };
 
 }  // namespace etcdmon::model

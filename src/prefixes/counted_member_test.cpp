@@ -8,6 +8,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "model/testing/states.hpp"
+
 namespace etcdmon::prefixes {
 namespace {
 
@@ -33,6 +35,7 @@ ClusterView idle_cluster() {
     judged.members.push_back({.id = MemberId{id},
                               .name = name,
                               .reach = model::Reach::kReachable,
+                              .state = model::usual_state(model::Reach::kReachable),
                               .leader = id == 1,
                               .healthy = true,
                               .lag = 10 * (3 - id)});
@@ -66,7 +69,9 @@ TEST(CountedMember, IsAFollowerOfAClusterWithNothingElseToDo) {
        },
        "has just changed"},
       {"Defragmented",
-       [](ClusterView& v) { v.assessment.members[1].reach = model::Reach::kDefragmenting; },
+       [](ClusterView& v) {
+         model::set_reach(v.assessment.members[1], model::Reach::kDefragmenting);
+       },
        "m2 is defragmenting"},
       {"NoReserve", [](ClusterView& v) { v.assessment.quorum.failures_tolerated = 0; },
        "one more member"},

@@ -47,7 +47,7 @@ bool is_about_busy_leader(const model::ClusterView& view, const model::Verdict& 
 }
 
 bool is_down(const model::MemberAssessment& member) {
-  return member.presence == model::Presence::kDown;
+  return member.state == model::State::kDown;
 }
 
 // Verdicts that say no more than that a member is not available.

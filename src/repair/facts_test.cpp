@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "model/testing/states.hpp"
 #include "repair/testing/clusters.hpp"
 #include "repair/testing/views.hpp"
 
@@ -66,7 +67,8 @@ TEST(Facts, FindWhateverIsWrongOrUnknown) {
          v.assessment.leader.history = {{.to = MemberId{1}, .at_steady = kCheckedAt - 15s}};
        },
        ""},
-      {"ALateAnswer", [](View& v) { v.assessment.members[1].reach = model::Reach::kSuspect; },
+      {"ALateAnswer",
+       [](View& v) { model::set_reach(v.assessment.members[1], model::Reach::kSuspect); },
        "m2 is suspect"},
       {"AMemberIsNotJudged", [](View& v) { v.assessment.members[2].healthy.reset(); },
        "whether m3 is healthy"},
@@ -92,7 +94,7 @@ TEST(Facts, TellABusyLeaderFromABusyFollower) {
     for (const std::size_t busy : {0U, 1U}) {
       auto view = healthy_view();
       auto& member = view.assessment.members[busy];
-      member.reach = reach;
+      model::set_reach(member, reach);
       member.healthy.reset();
       view.assessment.verdicts = {{.check = model::Check::kBackendBusy,
                                    .severity = model::Severity::kWarning,
@@ -105,7 +107,7 @@ TEST(Facts, TellABusyLeaderFromABusyFollower) {
     }
   }
   auto hung = healthy_view();
-  hung.assessment.members[0].reach = model::Reach::kHung;
+  model::set_reach(hung.assessment.members[0], model::Reach::kHung);
   EXPECT_THAT(find_obstacle(hung, kCheckedAt), HasSubstr("m1 is hung"));
 }
 

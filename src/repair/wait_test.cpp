@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/engine.hpp"
+#include "model/testing/states.hpp"
 #include "repair/facts.hpp"
 #include "repair/testing/clusters.hpp"
 #include "repair/testing/simulated_monitor.hpp"
@@ -290,7 +291,8 @@ TEST(RepairWait, EndsWhenTheLoginWorksAgain) {
 void keep_a_replaced_address(Site& s) {
   s.cluster.adjust_view = [](ClusterView& view) {
     view.observation.members.emplace_back();
-    view.assessment.members.push_back({.reach = model::Reach::kUnreachable});
+    view.assessment.members.push_back({.reach = model::Reach::kUnreachable,
+                                       .state = model::usual_state(model::Reach::kUnreachable)});
     view.members.emplace_back();
   };
 }

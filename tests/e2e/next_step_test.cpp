@@ -18,6 +18,7 @@
 #include "kit/temp_dir.hpp"
 #include "kit/versions.hpp"
 #include "launcher/reserved_port.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon {
 namespace {
@@ -55,6 +56,7 @@ class NextStep : public testing::TestWithParam<kit::EtcdVersion> {
       known.metrics_url = member.client_url + "/metrics";
       known.peer_urls = {member.peer_url};
       known.reach = model::Reach::kReachable;
+      known.state = model::usual_state(known.reach);
       known.leader = i == leader;
       known.claims_leadership = known.leader;
       known.runs = true;
@@ -114,6 +116,7 @@ TEST_P(NextStep, ReplacesALostMember) {
   cluster.kill(lost);
   auto& member = facts.members[lost];
   member.reach = model::Reach::kUnreachable;
+  member.state = model::usual_state(member.reach);
   member.cause = Cause::kTimeout;
   member.runs = false;
   member.may_be_lost = true;

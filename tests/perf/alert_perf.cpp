@@ -14,6 +14,7 @@
 #include "alert/engine.hpp"
 #include "alert/live_source.hpp"
 #include "alert/rule_settings.hpp"
+#include "model/testing/states.hpp"
 
 namespace {
 
@@ -62,8 +63,10 @@ class Cluster {
       facts.entry.name = fmt::format("infra{}", i + 1);
       facts.status.emplace().version = "3.8.0";
       seen_.members.push_back(facts);
-      judged_.members.push_back(
-          {.id = facts.entry.id, .name = facts.entry.name, .reach = model::Reach::kReachable});
+      judged_.members.push_back({.id = facts.entry.id,
+                                 .name = facts.entry.name,
+                                 .reach = model::Reach::kReachable,
+                                 .state = model::usual_state(model::Reach::kReachable)});
       auto& view = views_.emplace_back();
       for (const auto& doc : model::metric_definitions()) view.values.set(doc.metric, 0);
       view.values.set(Metric::kHasLeader, 1);

@@ -24,8 +24,7 @@ std::string_view word_for(std::optional<bool> value, const char* yes, const char
 
 std::string member_text(const model::MemberAssessment& member) {
   std::string text(name_of(member.reach));
-  text.append(", ").append(name_of(member.presence));
-  if (member.is_often_slow) text += ", often slow";
+  text.append(", ").append(name_of(member.state.kind));
   if (!member.voter && !member.id.none()) text += ", learner";
   return text;
 }

@@ -132,7 +132,7 @@ std::vector<std::string> answering_urls(const AdviceFacts& facts) {
   for (const bool answering : {true, false}) {
     std::vector<std::string> urls;
     for (const auto& member : facts.members) {
-      if (member.voter && !member.url.empty() && model::is_alive(member.reach) >= answering)
+      if (member.voter && !member.url.empty() && member.state.responds() >= answering)
         urls.push_back(member.url);
     }
     if (!urls.empty()) return urls;

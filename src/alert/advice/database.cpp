@@ -18,7 +18,7 @@ std::vector<std::string> urls_leader_last(const AdviceFacts& facts) {
   std::vector<std::string> urls;
   for (const bool leader : {false, true}) {
     for (const auto& member : facts.members) {
-      if (member.voter && member.leader == leader && model::is_alive(member.reach))
+      if (member.voter && member.leader == leader && member.state.responds())
         urls.push_back(member.url);
     }
   }
@@ -217,7 +217,7 @@ Advice save_member_with_other_data(const AdviceCase& about) {
     return compare_hashes(about, std::move(text));
   }
   const auto good = std::ranges::find_if(members, [member](const AdvisedMember& other) {
-    return &other != member && other.voter && model::is_alive(other.reach);
+    return &other != member && other.voter && other.state.responds();
   });
   // The alert of a member that turned out to be right continues for some minutes.
   if (member == nullptr || !member->has_other_data || good == members.end()) {
@@ -259,7 +259,7 @@ Advice save_both_leaders(const AdviceCase& about) {
 Advice make_backup(const AdviceCase& about) {
   const auto& members = about.facts.members;
   const auto usable = [](const AdvisedMember& member) {
-    return member.voter && model::is_alive(member.reach);
+    return member.voter && member.state.responds();
   };
   auto source = std::ranges::find_if(
       members, [&usable](const AdvisedMember& member) { return usable(member) && !member.leader; });

@@ -55,10 +55,11 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
   member.metrics_url = facts.metrics_url;
   member.peer_urls = facts.entry.peer_urls;
   member.reach = judged.reach;
+  member.state = judged.state;
   member.cause = judged.cause;
   member.voter = judged.voter;
   member.leader = judged.leader;
-  member.runs = model::is_alive(judged.reach) || judged.presence == model::Presence::kWorks;
+  member.runs = judged.state.is_up();
   member.is_undecided =
       !member.runs && std::ranges::any_of(assessment.verdicts, [&member](const auto& verdict) {
         return verdict.monitor_only && verdict.member == member.id;
@@ -67,8 +68,7 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
     return verdict.member == member.id && (verdict.check == model::Check::kDataDivergence ||
                                            verdict.check == model::Check::kRevisionDivergence);
   });
-  member.claims_leadership =
-      model::is_alive(judged.reach) && facts.status && facts.status->is_leader();
+  member.claims_leadership = judged.state.responds() && facts.status && facts.status->is_leader();
   const bool host_silent = judged.reach == Reach::kUnreachable &&
                            (judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable);
   member.may_be_lost =

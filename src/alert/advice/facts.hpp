@@ -42,6 +42,7 @@ struct AdvisedMember {
   std::string metrics_url;
   std::vector<std::string> peer_urls;
   model::Reach reach = model::Reach::kUnknown;
+  model::MemberState state{};
   Cause cause = Cause::kNone;
   bool voter = true;
   bool leader = false;

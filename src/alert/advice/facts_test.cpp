@@ -4,6 +4,7 @@
 
 #include "alert/advice/steps.hpp"
 #include "alert/testing/scene.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -37,8 +38,8 @@ TEST(AdviceFacts, NameTheConfiguredEndpointsUntilAMemberIsKnown) {
 
 TEST(AdviceFacts, AMemberThatMayRunIsNotToBeStarted) {
   auto scene = Scene::of(3);
-  scene.assessment.members[0].reach = model::Reach::kUnreachable;
-  scene.assessment.members[0].presence = model::Presence::kUnknown;
+  model::set_reach(scene.assessment.members[0], model::Reach::kUnreachable);
+  scene.assessment.members[0].state.kind = model::State::kUnknown;
   scene.verdict(model::Check::kMemberUnreachable, model::Severity::kWarning);
   scene.assessment.verdicts[0].monitor_only = true;
   const auto alert = scene.fires("MemberUnreachable", 1h);
@@ -50,17 +51,17 @@ TEST(AdviceFacts, AMemberThatMayRunIsNotToBeStarted) {
 TEST(AdviceFacts, AMemberThatItsPeersReachRuns) {
   auto scene = Scene::of(2);
   auto& lost = scene.assessment.members[1];
-  lost.reach = model::Reach::kUnreachable;
-  lost.presence = model::Presence::kWorks;
+  model::set_reach(lost, model::Reach::kUnreachable);
+  lost.state.kind = model::State::kOutOfReach;
   EXPECT_TRUE(advice_facts(scene.seen, scene.assessment).members[1].runs);
-  lost.presence = model::Presence::kUnknown;
+  lost.state.kind = model::State::kUnknown;
   EXPECT_FALSE(advice_facts(scene.seen, scene.assessment).members[1].runs);
 }
 
 TEST(AdviceFacts, AHostThatIsSilentForAnHourMayBeLost) {
   auto scene = Scene::of(3);
   auto& lost = scene.assessment.members[2];
-  lost.reach = model::Reach::kUnreachable;
+  model::set_reach(lost, model::Reach::kUnreachable);
   lost.cause = Cause::kTimeout;
   lost.since = scene.now.steady;
   const auto gone_after = [&](Duration time) {

@@ -344,7 +344,7 @@ Advice find_why_connections_fail(const AdviceCase& about) {
   if (member == nullptr) return start_missing_voters(about);
   const auto leak =
       fmt::format("If a client leaks connections to {}, restart that client.", member->name);
-  const bool may_be_cut_off = !member->advertises_url && !model::is_alive(member->reach);
+  const bool may_be_cut_off = !member->advertises_url && !member->state.responds();
   return {.text = may_be_cut_off ? fmt::format("{} {}", check_published_port(*member), leak)
                                  : leak + " Otherwise check the certificate and the firewall.",
           .host = member->host,

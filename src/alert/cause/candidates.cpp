@@ -61,7 +61,7 @@ std::string Patient::compare(std::string_view what, const Highest& seconds) cons
 
 bool Patient::reads_slowly(std::size_t i) const {
   const auto& read = facts(i).linearizable_read;
-  if (!read || !model::is_alive(judged(i).reach)) return false;
+  if (!read || !judged(i).state.responds()) return false;
   const auto is_slow = [](const std::optional<model::ProbeOutcome>& request) {
     return request && request->rtt() >= kSlowRead;
   };
@@ -112,8 +112,7 @@ std::optional<double> Patient::fastest_link(std::size_t i) const {
   std::optional<double> fastest;
   for (std::size_t other = 0; other < size(); ++other) {
     const auto time = round_trip(i, other);
-    if (time && model::is_alive(judged(other).reach) && (!fastest || time < fastest))
-      fastest = time;
+    if (time && judged(other).state.responds() && (!fastest || time < fastest)) fastest = time;
   }
   return fastest;
 }

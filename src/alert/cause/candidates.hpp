@@ -58,7 +58,7 @@ class Patient {
     std::optional<Highest> found;
     for (std::size_t i = 0; i < size(); ++i) {
       const std::optional<double> value = value_of(i);
-      if (!value || !model::is_alive(judged(i).reach)) continue;
+      if (!value || !judged(i).state.responds()) continue;
       if (!found)
         found = Highest{i, *value, {}};
       else if (*value > found->value)

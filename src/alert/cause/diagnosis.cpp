@@ -78,7 +78,7 @@ std::optional<std::size_t> member_of(const Patient& patient, std::string_view su
   int count = 0;
   for (std::size_t i = 0; i < patient.size(); ++i) {
     if (subject_of(patient.facts(i)) == subject) return i;
-    if (!patient.judged(i).voter || model::is_alive(patient.judged(i).reach)) continue;
+    if (!patient.judged(i).voter || patient.judged(i).state.responds()) continue;
     missing = i;
     ++count;
   }

@@ -7,6 +7,7 @@
 
 #include "alert/cause/testing/timed_scene.hpp"
 #include "alert/headline/headline.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -21,9 +22,8 @@ void slow_links_of_third(Scene& scene) {
 }
 
 void lose_third(Scene& scene, Reach reach, Cause cause) {
-  scene.assessment.members[2].reach = reach;
+  model::set_reach(scene.assessment.members[2], reach);
   scene.assessment.members[2].cause = cause;
-  scene.assessment.members[2].presence = model::Presence::kDown;
 }
 
 void pause_disk_of_second(Scene& scene) {
@@ -393,7 +393,7 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
        "load likely infra1"},
       {"a defragmentation",
        {{}, {}, {.sync = 480}},
-       [](Scene& s) { s.assessment.members[0].reach = Reach::kDefragmenting; },
+       [](Scene& s) { model::set_reach(s.assessment.members[0], Reach::kDefragmenting); },
        "defragmentation certain infra1"},
       {"a compaction",
        {{.sync = 70}, {.sync = 60}, {}},
@@ -450,7 +450,7 @@ TEST(Diagnosis, ExplainsTheProblemOfAnAlert) {
       {"only the monitor is cut off", kWell,
        [&](Scene& s) {
          lost(Reach::kHung, Cause::kTimeout, silent)(s);
-         s.assessment.members[2].presence = model::Presence::kWorks;
+         s.assessment.members[2].state.kind = model::State::kOutOfReach;
        },
        "network likely infra3", "between this monitor and infra3", "MemberUnreachable", "infra3"},
       {"descriptors", kWell, has({{Metric::kOpenFds, 380}, {Metric::kMaxFds, 512}}),
@@ -509,8 +509,7 @@ TEST(VerySlowReads, AreInTheHeadlineBeforeAnyAlertFires) {
     view.observation = scene.seen;
     view.assessment = scene.assessment;
     view.assessment.healthy = true;
-    view.assessment.members[0].reach = row.reach;
-    if (!is_alive(row.reach)) view.assessment.members[0].presence = model::Presence::kDown;
+    model::set_reach(view.assessment.members[0], row.reach);
     view.members = scene.members;
     view.members[0].read_probe_median_1m_ms = row.median_ms;
     if (row.has_failed) view.observation.members[0].linearizable_read->error = Error{};
@@ -525,7 +524,7 @@ TEST(VerySlowReads, AreInTheHeadlineBeforeAnyAlertFires) {
 TEST(Diagnosis, NamesAStarvedMemberThatSendsNoMetrics) {
   const auto starve_third = [](Scene& s) {
     lose_third(s, Reach::kHung, Cause::kTimeout);
-    s.assessment.members[2].presence = model::Presence::kWorks;
+    s.assessment.members[2].state.kind = model::State::kOutOfReach;
     s.verdict(model::Check::kMemberHung, model::Severity::kWarning, "infra3", MemberId{3});
   };
   expect_causes({
@@ -559,7 +558,7 @@ TEST(Diagnosis, SaysThatTheLastMemberOfAMajorityStillRuns) {
       const auto now = scene.assessment.at.steady;
       scene.assessment.quorum.has_quorum = false;
       scene.assessment.quorum.available = 1;
-      scene.assessment.members[1].reach = Reach::kHung;
+      model::set_reach(scene.assessment.members[1], Reach::kHung);
       lose_third(scene, reach, cause);
       scene.assessment.members[2].since = now;
       if (!was_silent) scene.seen.members[2].path.round_trip = 1ms;

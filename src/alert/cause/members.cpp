@@ -27,7 +27,7 @@ bool has_verdict(const Patient& patient, std::size_t member, model::Check check)
 
 // Without its metrics, this is never more than possible.
 bool add_starved_member(const Patient& patient, std::size_t member, Candidates& candidates) {
-  if (patient.judged(member).presence != model::Presence::kWorks ||
+  if (!patient.judged(member).state.is_up() ||
       !has_verdict(patient, member, model::Check::kMemberHung))
     return false;
   const auto name = patient.name(member);
@@ -56,7 +56,7 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
   if (is_flapping) add_disk_pause(patient, member, candidates);
   if (judged.reach != model::Reach::kUnreachable && judged.reach != model::Reach::kHung) return;
   const bool is_silent = judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable;
-  if (judged.presence == model::Presence::kWorks) {
+  if (judged.state.is_up()) {
     if (add_starved_member(patient, member, candidates)) return;
     if (judged.cause == Cause::kUnreachable || (is_silent && was_silent))
       add(CauseKind::kNetwork, kLikely, "The network between this monitor and {} is cut.",
@@ -68,7 +68,7 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
     const std::string evidence = "Its host does not respond to a TCP handshake";
     add(CauseKind::kMemberDown, kSign, "The host of {} is down.", evidence);
     add(CauseKind::kNetwork, kSign, "The network of {} is down.", evidence);
-  } else if (is_silent && patient.handshake(member) && judged.presence == model::Presence::kDown) {
+  } else if (is_silent && patient.handshake(member) && judged.state == model::State::kDown) {
     const std::string evidence =
         "Its host responds to a TCP handshake, but etcd does not return its status or metrics";
     // The peers may lose a starved member too.
@@ -84,7 +84,7 @@ void add_last_of_majority(const Patient& patient, Candidates& candidates) {
   std::optional<std::size_t> last;
   for (std::size_t i = 0; i < patient.size(); ++i) {
     const auto& judged = patient.judged(i);
-    if (!judged.voter || model::is_alive(judged.reach)) continue;
+    if (!judged.voter || judged.state.responds()) continue;
     if (!last || judged.since > patient.judged(*last).since) last = i;
   }
   if (!last || patient.judged(*last).reach != model::Reach::kHung ||

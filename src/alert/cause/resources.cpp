@@ -318,7 +318,7 @@ void add_slow_disk(const Patient& patient, Candidates& candidates) {
   const bool stands_out = sync->stands_out(kDiskStandsOut);
   std::vector<std::string> slow;
   for (std::size_t i = 0; i < patient.size(); ++i) {
-    if (model::is_alive(patient.judged(i).reach) &&
+    if (patient.judged(i).state.responds() &&
         sync_time(patient, i) >= std::max(kSlowSync, sync->value / kDiskStandsOut))
       slow.push_back(patient.name(i));
   }

@@ -88,7 +88,8 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
         problem.kind = kMonitorCutOff;
       else if (is_at_risk(cluster))
         problem.kind = kOneMoreFailure;
-      problem.is_unproven = cluster.assessment.is_presence_unknown(subject);
+      if (const auto* const member = cluster.assessment.find_member(subject))
+        problem.is_unproven = member->state == model::State::kUnknown;
       return;
     case kMemberNotServing:
       problem.is_unproven = may_only_be_slow(cluster, subject);
@@ -138,8 +139,8 @@ bool has_unseen_voter(const ClusterView& cluster) {
   const auto& judged = cluster.assessment.members;
   const auto& observed = cluster.observation.members;
   for (std::size_t i = 0; i < std::min(judged.size(), observed.size()); ++i) {
-    if (judged[i].voter && !model::is_alive(judged[i].reach) &&
-        judged[i].presence == model::Presence::kUnknown && observed[i].answers == 0)
+    if (judged[i].voter && !judged[i].state.responds() &&
+        judged[i].state == model::State::kUnknown && observed[i].answers == 0)
       return true;
   }
   return false;
@@ -416,8 +417,8 @@ Headline not_known(const ClusterView& cluster) {
     out.impact = "A restored cluster is responding, but is not monitored yet.";
     return out;
   }
-  const bool responds = std::ranges::any_of(cluster.assessment.members, model::is_alive,
-                                            &model::MemberAssessment::reach);
+  const bool responds = std::ranges::any_of(
+      cluster.assessment.members, &model::MemberState::responds, &model::MemberAssessment::state);
   const bool has_tried = std::ranges::any_of(seen.endpoints, &model::EndpointFacts::tried);
   if (responds || !has_tried) {
     const bool has_members = cluster.assessment.quorum.voters > 0;

@@ -11,6 +11,7 @@
 #include "alert/engine.hpp"
 #include "alert/headline/names.hpp"
 #include "alert/testing/cluster_state.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -57,7 +58,8 @@ TEST_P(ClusterHeadline, IsTheFirstMatchOfTheTable) {
 void silence(ClusterState& cluster) {
   cluster.view.assessment.healthy.reset();
   cluster.view.assessment.quorum.has_quorum.reset();
-  for (auto& member : cluster.view.assessment.members) member.reach = model::Reach::kHung;
+  for (auto& member : cluster.view.assessment.members)
+    model::set_reach(member, model::Reach::kHung);
   for (auto& member : cluster.view.observation.members)
     member.status->received = cluster.scene.now.steady - 2min;
 }
@@ -69,7 +71,7 @@ void split(ClusterState& cluster) {
 }
 
 constexpr auto kNoWrites = "All writes have failed since {since}.";
-constexpr auto kWorks = "Applications work.";
+constexpr auto kOutOfReach = "Applications work.";
 constexpr auto kOneDown = "Applications work. infra3 has been down since {since}.";
 
 INSTANTIATE_TEST_SUITE_P(
@@ -376,25 +378,26 @@ TEST(AlertHeadline, DoesNotSayThatApplicationsWorkBeforeItKnowsEachMember) {
     ClusterState cluster;
     cluster.finds(Check::kMemberUnreachable, kWarning, "infra3");
     auto& silent = cluster.view.assessment.members[1];
-    silent.reach = model::Reach::kUnreachable;
-    silent.presence = model::Presence::kUnknown;
+    model::set_reach(silent, model::Reach::kUnreachable);
+    silent.state.kind = model::State::kUnknown;
     cluster.view.observation.members[1].answers = has_answered;
     const auto alert = cluster.alert_of("MemberUnreachable", kWarning, "infra3");
-    EXPECT_THAT(headline_of(alert, &cluster.view).impact,
-                testing::StartsWith(has_answered ? kWorks : "Applications may not be working."));
+    EXPECT_THAT(
+        headline_of(alert, &cluster.view).impact,
+        testing::StartsWith(has_answered ? kOutOfReach : "Applications may not be working."));
   }
 }
 
 TEST(AlertHeadline, SaysThatAMemberIsDownOnlyIfThatIsProven) {
-  using enum model::Presence;
-  for (const auto& [presence, spare, text, impact] :
+  using enum model::State;
+  for (const auto& [state, spare, text, impact] :
        {std::tuple(kDown, 1, "One member is down.", "has been down"),
         std::tuple(kUnknown, 1, "One member may be down.", "has not responded"),
         std::tuple(kUnknown, 0, "One more failure may stop the cluster.", "has not responded")}) {
     ClusterState cluster;
     auto& member = cluster.tolerates(spare).view.assessment.members[2];
-    member.reach = model::Reach::kUnreachable;
-    member.presence = presence;
+    model::set_reach(member, model::Reach::kUnreachable);
+    member.state.kind = state;
     cluster.finds(Check::kMemberUnreachable, kWarning, "infra3");
     const auto found = headline_of(cluster.view);
     EXPECT_EQ(found.text, text);

@@ -35,7 +35,8 @@ bool has_slow_answers(const model::ClusterView& cluster, std::size_t i) {
   // Requests from before its return may have waited for the network.
   const bool is_outdated = judged.reach == model::Reach::kReachable && read.sent < judged.since;
   const Time last_two = is_outdated ? Time(0) : faster;
-  const Time often = judged.is_often_slow ? std::max<Time>(faster, model::kSlowAnswer) : last_two;
+  const Time often =
+      judged.state == model::State::kSlow ? std::max<Time>(faster, model::kSlowAnswer) : last_two;
   const Time median(cluster.members[i].values.get(model::Metric::kProbeStatusP50).value_or(0));
   if (often < model::kSlowAnswer && std::min(median, slower) < Thresholds{}.max_latency)
     return false;
@@ -56,8 +57,9 @@ std::string_view describe_slow_members(const model::ClusterView& cluster) {
   for (std::size_t i = 0; i < count_members(cluster); ++i) {
     const auto& read = cluster.observation.members[i].linearizable_read;
     const auto& judged = cluster.assessment.members[i];
-    const bool answers = model::is_alive(judged.reach);
-    const bool may_be_late = judged.is_often_slow && judged.presence != model::Presence::kDown;
+    const bool answers = judged.state.responds();
+    const bool may_be_late =
+        judged.state == model::State::kSlow && judged.state != model::State::kDown;
     if (!read || !(answers || may_be_late)) continue;
     if (answers && has_very_slow_reads(*read, cluster.members[i]))
       return "Some reads take over a second.";
@@ -75,8 +77,8 @@ bool may_only_be_slow(const model::ClusterView& cluster, std::string_view member
         judged.reach == model::Reach::kHung &&
         cluster.assessment.at.steady - judged.since < model::kLongestStall;
     const bool has_served = facts.linearizable_read && facts.linearizable_read->ok();
-    return judged.presence != model::Presence::kDown &&
-           (has_served || has_just_stalled || judged.is_often_slow);
+    return judged.state != model::State::kDown &&
+           (has_served || has_just_stalled || judged.state == model::State::kSlow);
   }
   return false;
 }

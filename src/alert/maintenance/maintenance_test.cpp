@@ -14,6 +14,7 @@
 #include "alert/maintenance/steps.hpp"
 #include "alert/maintenance/texts.hpp"
 #include "alert/testing/scene.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -67,8 +68,7 @@ struct Work {
     update();
   }
   void stop(std::size_t number) {
-    member(number).reach = Reach::kUnreachable;
-    member(number).presence = model::Presence::kDown;
+    model::set_reach(member(number), Reach::kUnreachable);
     member(number).since = view.assessment.at.steady;
     auto& quorum = view.assessment.quorum;
     --quorum.available;
@@ -78,8 +78,7 @@ struct Work {
     update();
   }
   void start(std::size_t number, std::uint64_t lag = 0) {
-    member(number).reach = Reach::kReachable;
-    member(number).presence = model::Presence::kWorks;
+    model::set_reach(member(number), Reach::kReachable);
     member(number).lag = lag;
     auto& quorum = view.assessment.quorum;
     ++quorum.available;
@@ -147,7 +146,7 @@ std::function<void(Work&)> finds(Check check) {
   return [check](Work& work) { work.find(check); };
 }
 std::function<void(Work&)> has_reach(Reach reach) {
-  return [reach](Work& work) { work.member(3).reach = reach; };
+  return [reach](Work& work) { model::set_reach(work.member(3), reach); };
 }
 
 const ObstacleCase kObstacles[] = {
@@ -359,7 +358,7 @@ TEST(Maintenance, ReportsAMemberThatFailsOutOfTurn) {
 
 TEST(Maintenance, ExcusesAMemberThatWasDownBefore) {
   Work work;
-  work.member(3).reach = Reach::kUnreachable;
+  model::set_reach(work.member(3), Reach::kUnreachable);
   work.member(3).since = work.view.assessment.at.steady - 1h;
   work.after(5min);
   EXPECT_TRUE(is_expected(work.maintenance, "MemberUnreachable", "infra3", work.now()));

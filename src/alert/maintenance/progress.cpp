@@ -139,7 +139,7 @@ void follow_member(const ClusterView& view, std::size_t index, WallTime since, M
     return;
   }
   // A connection that has just ended is not judged yet.
-  if (!model::is_alive(judged.reach) || judged.reach == Reach::kSuspect) return;
+  if (!judged.state.responds() || judged.reach == Reach::kSuspect) return;
   if (is_down_out_of_turn(member)) member.state = State::kStopped;
   if (member.state == State::kWaits) {
     if (const auto restarted = unseen_restart(member, since, process_start))

@@ -17,7 +17,7 @@ bool all_members_answer(const RuleInput& input) {
   // A member that never started is a problem of its own, which may last.
   return input.assessment.quorum.has_quorum != false &&
          std::ranges::all_of(input.assessment.members, [](const auto& member) {
-           return model::is_alive(member.reach) || member.reach == model::Reach::kUnstarted;
+           return member.state.responds() || member.reach == model::Reach::kUnstarted;
          });
 }
 

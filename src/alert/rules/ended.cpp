@@ -73,7 +73,7 @@ bool do_all_reads_time_out(const RuleInput& input) {
   bool has_timeout = false;
   for (std::size_t i = 0; i < input.assessment.members.size(); ++i) {
     const auto& read = input.seen.members[i].linearizable_read;
-    if (!read || !model::is_alive(input.assessment.members[i].reach)) continue;
+    if (!read || !input.assessment.members[i].state.responds()) continue;
     if (read->ok() || read->error->code != ErrorCode::kDeadlineExceeded) return false;
     has_timeout = true;
   }

@@ -14,7 +14,7 @@ namespace {
 void knows_leader(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
   for (std::size_t i = 0; i < input.members.size(); ++i) {
     const auto value = input.members[i].values.get(model::Metric::kHasLeader);
-    if (value && model::is_alive(input.assessment.members[i].reach))
+    if (value && input.assessment.members[i].state.responds())
       readings.push_back({.member = i, .value = *value});
   }
 }

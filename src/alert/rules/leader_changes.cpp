@@ -31,8 +31,7 @@ bool has_stopped(const RuleInput& input, const LeaderChange& change) {
   const auto& judged = input.assessment.members[static_cast<std::size_t>(old - members.begin())];
   // A member that only answers too late at times must not change the count each time.
   const bool was_lost_then = judged.since <= change.at_steady + kClocksDiffer;
-  if (!model::is_alive(judged.reach) &&
-      (was_lost_then || judged.presence == model::Presence::kDown))
+  if (!judged.state.responds() && (was_lost_then || judged.state == model::State::kDown))
     return true;
   if (!old->metrics || !old->metrics->process_start_time) return false;
   const WallTime started{std::chrono::seconds(std::llround(*old->metrics->process_start_time))};

@@ -4,6 +4,7 @@
 
 #include "alert/incident/incident_book.hpp"
 #include "alert/testing/scene.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -79,7 +80,7 @@ TEST(LeaderChange, OfALeaderThatIsDownIsNotCounted) {
     scene.assessment.leader.history.push_back(
         {.from = MemberId{old}, .at_steady = scene.now.steady});
   EXPECT_TRUE(scene.fires("LeaderChanges", 1min));
-  scene.assessment.members[3].reach = model::Reach::kUnreachable;
+  model::set_reach(scene.assessment.members[3], model::Reach::kUnreachable);
   EXPECT_FALSE(scene.fires("LeaderChanges", 1min));
 }
 
@@ -111,7 +112,7 @@ TEST(LeaderChange, IsNoDetailOfASlowDisk) {
 }
 
 TEST(ChangeOfLeader, CountsWhileTheOldLeaderAnswersLate) {
-  for (const auto presence : {model::Presence::kWorks, model::Presence::kDown}) {
+  for (const auto state : {model::State::kFailing, model::State::kDown}) {
     auto scene = Scene::of(3);
     auto ago = 60s;
     for (const auto old : {3U, 1U, 2U, 1U}) {
@@ -120,10 +121,10 @@ TEST(ChangeOfLeader, CountsWhileTheOldLeaderAnswersLate) {
       ago -= 10s;
     }
     auto& third = scene.assessment.members[2];
-    third.reach = model::Reach::kHung;
+    model::set_reach(third, model::Reach::kHung);
     third.since = scene.now.steady;
-    third.presence = presence;
-    EXPECT_EQ(scene.fires("LeaderChanges", 30s).has_value(), presence == model::Presence::kWorks);
+    third.state.kind = state;
+    EXPECT_EQ(scene.fires("LeaderChanges", 30s).has_value(), state == model::State::kFailing);
   }
 }
 

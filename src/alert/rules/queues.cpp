@@ -28,7 +28,7 @@ void say_apply_lag(const RuleInput& input, const Reading& reading, double /*limi
 void follower_lag(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
   for (std::size_t i = 0; i < input.assessment.members.size(); ++i) {
     const auto& member = input.assessment.members[i];
-    if (member.lag && member.voter && model::is_alive(member.reach))
+    if (member.lag && member.voter && member.state.responds())
       readings.push_back({.member = i, .value = static_cast<double>(*member.lag)});
   }
 }

@@ -81,7 +81,7 @@ void say_slow_reads(const RuleInput& input, const Reading& reading, double limit
   for (std::size_t i = 0; i < input.members.size(); ++i) {
     const Seconds median(input.members[i].read_probe_median_1m_ms.value_or(0) / 1e3);
     if (i == reading.member || median.count() <= limit ||
-        input.assessment.members[i].presence == model::Presence::kDown)
+        input.assessment.members[i].state == model::State::kDown)
       continue;
     others.push_back(
         fmt::format("{} ({})", subject_of(input.seen.members[i]), human_duration(median)));
@@ -96,7 +96,7 @@ void slowest_round_trips(const RuleInput& input, RuleMemory& memory,
                          std::vector<Reading>& readings) {
   const auto& assessment = input.assessment;
   const auto has_just_failed = [&assessment](const model::MemberAssessment& member) {
-    return member.presence == model::Presence::kDown && assessment.at.steady - member.since < 1min;
+    return member.state == model::State::kDown && assessment.at.steady - member.since < 1min;
   };
   if (model::is_cut(assessment.partition) ||
       std::ranges::any_of(assessment.members, has_just_failed))

@@ -7,6 +7,7 @@
 #include "alert/rules/dead_rule.hpp"
 #include "alert/testing/scene.hpp"
 #include "base/testing/text_fault.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -51,16 +52,19 @@ TEST_P(Rules, Judge) {
 const std::vector<Case> kMixin = {
     {"OneMemberDown", "etcdMembersDown", [](Scene& s) { s.stop(1); }, kWarn},
     {"OnlyTheMonitorHasLostIt", "etcdMembersDown",
-     [](Scene& s) { s.assessment.members[1].reach = model::Reach::kUnreachable; }, kSilent},
+     [](Scene& s) { model::set_reach(s.assessment.members[1], model::Reach::kUnreachable); },
+     kSilent},
     {"NotForNineteenMinutes", "etcdMembersDown", [](Scene& s) { s.stop(1); }, kSilent, 19min},
     {"MembersThatAreBusyAreNotDown", "etcdMembersDown",
-     [](Scene& s) { s.assessment.members[1].reach = model::Reach::kBackendBusy; }, kSilent},
+     [](Scene& s) { model::set_reach(s.assessment.members[1], model::Reach::kBackendBusy); },
+     kSilent},
     {"MembersThatNeverStartedAreNotDown", "etcdMembersDown",
-     [](Scene& s) { s.assessment.members[1].reach = model::Reach::kUnstarted; }, kSilent, 25min},
+     [](Scene& s) { model::set_reach(s.assessment.members[1], model::Reach::kUnstarted); }, kSilent,
+     25min},
     {"DeadMembersAreNotSlow", "etcdHighFsyncDurations",
      [](Scene& s) {
        s.set(Metric::kWalFsyncP99, 2);
-       s.assessment.members[0].reach = model::Reach::kUnreachable;
+       model::set_reach(s.assessment.members[0], model::Reach::kUnreachable);
      },
      kSilent},
     {"LostByItsPeersOnly", "etcdMembersDown",
@@ -181,7 +185,7 @@ const std::vector<Case> kHealth = {
     {"ReadsOfABusyMemberAreSlow", "HighLatency",
      [](Scene& s) {
        s.members[0].read_probe_median_1m_ms = 900;
-       s.assessment.members[0].reach = model::Reach::kBackendBusy;
+       model::set_reach(s.assessment.members[0], model::Reach::kBackendBusy);
      },
      kSilent},
     {"ProposalsWait", "PendingProposals", with(Metric::kProposalsPending, 6), kWarn},

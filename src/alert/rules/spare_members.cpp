@@ -32,7 +32,7 @@ bool is_down(const RuleInput& input, std::size_t i) {
   if (member.id.none() || member.reach == model::Reach::kUnknown ||
       member.reach == model::Reach::kUnstarted)
     return false;
-  return member.presence == model::Presence::kDown || is_cut_off(input, member.id);
+  return member.state == model::State::kDown || is_cut_off(input, member.id);
 }
 
 void members_down(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
@@ -49,7 +49,7 @@ void say_members_down(const RuleInput& input, const Reading& /*reading*/, double
   for (std::size_t i = 0; i < input.assessment.members.size(); ++i) {
     if (!is_down(input, i)) continue;
     names.push_back(subject_of(input.seen.members[i]));
-    runs = runs || model::is_alive(input.assessment.members[i].reach);
+    runs = runs || input.assessment.members[i].state.responds();
   }
   out.summary = fmt::format("{} of {} {} down{}.", model::join_names(names), input.seen.cluster,
                             names.size() > 1 ? "are" : "is",

@@ -9,6 +9,7 @@
 #include "alert/rules/prefix_growth.hpp"
 #include "alert/testing/scene.hpp"
 #include "base/testing/text_fault.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -343,9 +344,11 @@ TEST(Texts, AProblemThatSomethingWorseHidesIsNotOver) {
       "The cluster prod now has a different problem: it is not accepting writes.";
   const Change two_down = [](Scene& s) {
     lose_member(s, 2);
-    s.assessment.members[2].reach = model::Reach::kReachable;
+    model::set_reach(s.assessment.members[2], model::Reach::kReachable);
   };
-  const Change hangs = [](Scene& s) { s.assessment.members[2].reach = model::Reach::kHung; };
+  const Change hangs = [](Scene& s) {
+    model::set_reach(s.assessment.members[2], model::Reach::kHung);
+  };
   const Change unknown = [](Scene& s) { s.assessment.quorum.has_quorum.reset(); };
   struct Row {
     const char* name;

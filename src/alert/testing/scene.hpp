@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "alert/engine.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 
@@ -46,13 +47,14 @@ struct Scene {
     facts.status.emplace();
     facts.status->version = "3.6.99";
     seen.members.push_back(facts);
-    assessment.members.push_back(
-        {.id = facts.entry.id, .name = facts.entry.name, .reach = model::Reach::kReachable});
+    assessment.members.push_back({.id = facts.entry.id,
+                                  .name = facts.entry.name,
+                                  .reach = model::Reach::kReachable,
+                                  .state = model::usual_state(model::Reach::kReachable)});
     members.emplace_back();
   }
   void stop(std::size_t member) {
-    assessment.members[member].reach = model::Reach::kUnreachable;
-    assessment.members[member].presence = model::Presence::kDown;
+    model::set_reach(assessment.members[member], model::Reach::kUnreachable);
   }
   Scene& set(model::Metric metric, double value, std::size_t member = 0) {
     members[member].values.set(metric, value);

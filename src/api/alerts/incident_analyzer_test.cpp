@@ -6,6 +6,7 @@
 #include "api/testing/answer.hpp"
 #include "api/testing/error_budget.hpp"
 #include "api/testing/views.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::api {
 namespace {
@@ -31,9 +32,8 @@ class IncidentAnalyzerTest : public testing::Test {
   void show_member(model::Reach reach, Cause cause) {
     auto view = test::example_view();
     view.observation.members[2].entry.name = "s3";
-    view.assessment.members[2].reach = reach;
+    model::set_reach(view.assessment.members[2], reach);
     view.assessment.members[2].cause = cause;
-    view.assessment.members[2].presence = model::Presence::kDown;
     views_.names.clear();
     views_.newest.clear();
     views_.set("prod", test::shared(std::move(view)));

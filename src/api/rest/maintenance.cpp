@@ -46,7 +46,7 @@ void write_present(JsonWriter& json, const ClusterView* view, MemberId id) {
       const auto& facts =
           view->observation.members[static_cast<std::size_t>(found - judged.begin())];
       role = role_of(facts, *found);
-      if (is_alive(found->reach)) lag = found->lag;
+      if (found->state.responds()) lag = found->lag;
       if (facts.status) version = facts.status->version;
     }
   }

@@ -4,6 +4,7 @@
 
 #include "api/rest/pages.hpp"
 #include "api/testing/views.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::api::rest {
 namespace {
@@ -61,7 +62,7 @@ TEST(MembersPage, Roles) {
   // etcd 3.6 lists running members without a name after an upgrade.
   view.observation.members[0].entry.name.clear();
   EXPECT_EQ(row(view, 0)["role"], "learner");
-  view.assessment.members[0].reach = model::Reach::kUnstarted;
+  model::set_reach(view.assessment.members[0], model::Reach::kUnstarted);
   EXPECT_EQ(row(view, 0)["role"], "unstarted");
   EXPECT_EQ(row(view, 0)["name"], "http://127.0.0.1:22379");
 }
@@ -76,7 +77,7 @@ TEST(MembersPage, ShowsWhyAMemberIsUnreachable) {
   facts.connection.state = model::ConnectionFacts::State::kDown;
   facts.connection.last_error = refused;
   auto& judged = view.assessment.members[0];
-  judged.reach = model::Reach::kUnreachable;
+  model::set_reach(judged, model::Reach::kUnreachable);
   judged.cause = Cause::kRefused;
   judged.reason = refused.message;
   judged.healthy = false;

@@ -6,6 +6,7 @@
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 #include "api/testing/views.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::api::rest {
 namespace {
@@ -280,7 +281,7 @@ TEST(ClustersPage, IncludesClustersWithoutAView) {
 
 TEST(StatusPage, NamesTheCauseOfSlowRequests) {
   auto view = example_view();
-  view.assessment.members[1].reach = model::Reach::kDefragmenting;
+  model::set_reach(view.assessment.members[1], model::Reach::kDefragmenting);
   EXPECT_EQ(json::parse(status_page(view))["cause"], json::parse(R"json({
     "kind": "defragmentation", "member": "infra3",
     "text": "infra3 is defragmenting its database and cannot serve requests until it finishes.",

@@ -7,6 +7,7 @@
 
 #include "api/view_source.hpp"
 #include "model/cluster_view.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::api::test {
 
@@ -84,7 +85,7 @@ inline model::ClusterView example_view() {
     model::MemberAssessment one;
     one.id = member.entry.id;
     one.name = member.entry.name;
-    one.reach = model::Reach::kReachable;
+    model::set_reach(one, model::Reach::kReachable);
     one.since = at.steady - 30min;
     one.leader = one.id == kLeader;
     one.healthy = true;

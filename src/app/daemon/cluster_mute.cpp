@@ -43,7 +43,7 @@ repair::Obstacles find_mutes(const model::ClusterView& view,
       const promql::Labels labels{
           {"cluster", view.cluster}, {"subject", member.name}, {"member_id", to_hex(member.id)}};
       // A repair does not touch a dead member or the address of a former one.
-      const bool is_touched = !member.id.none() && member.presence != model::Presence::kDown;
+      const bool is_touched = !member.id.none() && member.state != model::State::kDown;
       if (is_touched && promql::all_match(silence.matchers, labels))
         found.push_back(
             {Wait::kMemberSilenced, fmt::format("silence {} mutes {}", silence.id, member.name)});

@@ -21,7 +21,7 @@ std::optional<Wait> first_mute(const std::vector<alert::Silence>& silences,
   model::ClusterView view;
   view.cluster = "prod";
   view.assessment.members = {{.id = MemberId{1}, .name = "m1"},
-                             {.id = MemberId{2}, .name = "m2", .presence = model::Presence::kDown}};
+                             {.id = MemberId{2}, .name = "m2", .state = {model::State::kDown}}};
   const auto found = find_mutes(view, silences, routing, now);
   return found.empty() ? std::nullopt : std::optional(found.front().reason);
 }

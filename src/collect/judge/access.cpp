@@ -104,7 +104,7 @@ void report_reads(const CheckContext& context, std::size_t i, const MemberMemory
                   VerdictCollector& verdicts) {
   const auto& subject = context.input.subjects[i];
   const auto& facts = *subject.facts;
-  if (!subject.listed || !model::is_alive(member.reach.reach)) return;
+  if (!subject.listed || !is_alive(member.reach.reach)) return;
   // A read that was sent during an outage or an election may fail after it.
   const bool had_quorum = member.linearizable.sent > context.memory.quorum.unavailable_at;
   const bool local = keeps_failing(context.input, member.serializable, kFailingFor);
@@ -141,7 +141,7 @@ void report_new_connections(const CheckContext& context, std::size_t i, const Re
   // It may have failed because the member was down or busy, which other checks report.
   const bool answers = reach.reach == Reach::kReachable || reach.reach == Reach::kNotAuthorised;
   const bool continues =
-      model::is_alive(reach.reach) && was_reported(context, Check::kNewConnectionsFailing, subject);
+      is_alive(reach.reach) && was_reported(context, Check::kNewConnectionsFailing, subject);
   if (!continues && (!answers || attempt->sent < reach.since)) return;
   if (attempt->error->cause == Cause::kTls &&
       has_invalid_certificate(*subject.facts, context.input.observation.at.wall))

@@ -114,7 +114,7 @@ void add_reach_events(const Subject& subject, bool reachable_by_peers, MemberMem
                      describe_down(subject, reach, only_for_monitor));
     member.reported.down = true;
     member.reported.peers_see_it = only_for_monitor;
-  } else if (!down && member.reported.down && model::is_alive(reach.reach)) {
+  } else if (!down && member.reported.down && is_alive(reach.reach)) {
     recorder.add_for(EventKind::kMemberUp, Severity::kInfo, subject,
                      fmt::format("{} is responding again.", subject.label));
     member.reported.down = false;
@@ -151,7 +151,7 @@ void add_member_events(const Subject& subject, MemberMemory& member, EventRecord
   }
   const bool defrag = member.reach.reach == Reach::kDefragmenting ||
                       (facts.metrics && facts.metrics->defrag_inflight.value_or(false) &&
-                       model::is_alive(member.reach.reach));
+                       is_alive(member.reach.reach));
   if (defrag != member.reported.defragmenting) {
     recorder.add_for(defrag ? EventKind::kDefragStarted : EventKind::kDefragEnded, Severity::kInfo,
                      subject,

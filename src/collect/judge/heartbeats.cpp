@@ -179,9 +179,8 @@ int count_leader_peers(const Links& links, std::size_t leader) {
   for (std::size_t row = 0; row < links.size(); ++row) {
     if (row == leader || !links.alive[row]) continue;
     // The monitor has no present pages of a member that it cannot reach: one direction must do.
-    peers += model::is_alive(links.member(row).reach.reach)
-                 ? exchange_raft_messages(links, leader, row)
-                 : sends_raft_messages(links, row, leader);
+    peers += is_alive(links.member(row).reach.reach) ? exchange_raft_messages(links, leader, row)
+                                                     : sends_raft_messages(links, row, leader);
   }
   return peers;
 }

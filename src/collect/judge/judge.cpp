@@ -40,6 +40,24 @@ std::optional<bool> member_health(const Subject& subject, const MemberMemory& me
   }
 }
 
+model::MemberState member_state(const CheckContext& context, std::size_t i) {
+  using model::Contact;
+  using model::State;
+  const auto& reach = context.memory.members[i].reach;
+  if (is_alive(reach.reach)) {
+    return {reach.slow_pulses.are_frequent(context.input.now) ? State::kSlow : State::kServing,
+            reach.reach == Reach::kReachable ? Contact::kFull : Contact::kPartial,
+            reach.reach != Reach::kSuspect, reach.since};
+  }
+  const auto presence =
+      judge_presence(context.input, context.memory.members, i, context.reachable_by_peers[i]);
+  const auto kind = presence == model::Presence::kDown    ? State::kDown
+                    : presence == model::Presence::kWorks ? State::kOutOfReach
+                                                          : State::kUnknown;
+  const bool is_lost = is_down(reach.reach) || kind == State::kDown;
+  return {kind, is_lost ? Contact::kLost : Contact::kUntried, !reach.undecided, reach.since};
+}
+
 std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
                                                     const std::vector<model::Verdict>& verdicts) {
   const auto leader = context.input.index_of(context.leader.leader.value_or(MemberId{}));
@@ -62,9 +80,7 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
     member.leader = context.leader.leader && *context.leader.leader == member.id;
     member.healthy = member_health(subject, memory, context.reachable_by_peers[i],
                                    context.input.observation.at.wall, verdicts);
-    member.presence =
-        judge_presence(context.input, context.memory.members, i, context.reachable_by_peers[i]);
-    member.is_often_slow = memory.reach.slow_pulses.are_frequent(context.input.now);
+    member.state = member_state(context, i);
     member.restarts_15m = memory.starts.recent.size();
     const auto& status = subject.facts->status;
     if (lead && status) {

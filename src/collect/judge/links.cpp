@@ -134,7 +134,7 @@ bool settled_at(const ReachMemory& reach, SteadyTime at) {
 }
 
 bool reports_peers(const JudgeInput& input, const MemberMemory& member) {
-  return model::is_alive(member.reach.reach) && member.page.at != SteadyTime{} &&
+  return is_alive(member.reach.reach) && member.page.at != SteadyTime{} &&
          input.now - member.page.at <= input.max_page_age() &&
          settled_at(member.reach, member.page.at);
 }
@@ -287,7 +287,7 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
     };
     // The monitor has lost its peers too, or has only just reached them again.
     const auto is_back = [&](const MemberMemory& peer) {
-      return model::is_alive(peer.reach.reach) && input.now - peer.reach.since >= kMetricsNeededFor;
+      return is_alive(peer.reach.reach) && input.now - peer.reach.since >= kMetricsNeededFor;
     };
     const auto& isolated = monitor.silent_since;
     if (isolated && members.size() > 1 && *reach.down_since >= *isolated)
@@ -391,8 +391,7 @@ Links make_links(const JudgeInput& input, MemberMemories members,
   for (const MemberId id : peers.members) {
     const auto subject = *input.index_of(id);
     links.rows.push_back(subject);
-    links.alive.push_back(model::is_alive(members[subject].reach.reach) ||
-                          reachable_by_peers[subject]);
+    links.alive.push_back(is_alive(members[subject].reach.reach) || reachable_by_peers[subject]);
   }
   return links;
 }

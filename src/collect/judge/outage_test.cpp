@@ -114,7 +114,7 @@ TEST(Outage, AMemberThatShutsDownIsNoFaultOfTheNetwork) {
   for (int second = 0; second < 30; ++second) {
     cluster["b"].mode = second < 9 ? Mode::kRefusing : Mode::kDead;
     cluster.run(1);
-    EXPECT_NE(cluster.assessment.members[1].presence, model::Presence::kWorks) << second;
+    EXPECT_NE(cluster.assessment.members[1].state.kind, model::State::kOutOfReach) << second;
   }
 }
 
@@ -127,7 +127,7 @@ TEST(Outage, TheLastMessagesOfAMemberDoNotShowThatItStillRuns) {
     cluster["b"].mode = Mode::kDead;
     const auto& leader = cluster.observation.members[0];
     for (const auto before = leader.metrics->at; leader.metrics->at == before;) cluster.run(1);
-    EXPECT_EQ(cluster.assessment.members[1].presence, model::Presence::kDown) << shutdown;
+    EXPECT_EQ(cluster.assessment.members[1].state.kind, model::State::kDown) << shutdown;
   }
 }
 

@@ -91,7 +91,8 @@ TEST_F(Overload, IsRememberedBetweenSlowAnswers) {
       cluster_["b"].answer_time = pulse == 's' ? 400ms : 2ms;
       run_with(pulse == 'm' ? Mode::kStopped : Mode::kUp, 1);
     }
-    EXPECT_EQ(cluster_.assessment.members[1].is_often_slow, row.is_often_slow) << row.pulses;
+    EXPECT_EQ(cluster_.assessment.members[1].state == model::State::kSlow, row.is_often_slow)
+        << row.pulses;
   }
 }
 

@@ -76,8 +76,7 @@ model::Presence judge_presence(const JudgeInput& input, MemberMemories members, 
                                bool reachable_by_peers) {
   using model::Presence;
   const auto& reach = members[subject].reach;
-  if (model::is_alive(reach.reach) || reach.runs_by_peers || reachable_by_peers)
-    return Presence::kWorks;
+  if (is_alive(reach.reach) || reach.runs_by_peers || reachable_by_peers) return Presence::kWorks;
   if (reach.reach == model::Reach::kUnstarted) return Presence::kDown;
   if (!is_down(reach.reach) || reach.undecided) return Presence::kUnknown;
   const bool is_lost =

@@ -6,7 +6,7 @@
 namespace etcdmon::collect {
 namespace {
 
-using model::Presence;
+using model::State;
 
 // "c" has stopped and lost its name or its address, or only the monitor has that problem.
 TEST(Presence, PeersDecideAboutAMemberWithoutAnAddress) {
@@ -14,12 +14,12 @@ TEST(Presence, PeersDecideAboutAMemberWithoutAnAddress) {
     const char* name;
     bool has_stopped;
     bool is_reused;
-    Presence presence;
+    State state;
     const char* summary;
   } table[] = {
-      {"stopped, no name", true, false, Presence::kDown, "c of test is down."},
-      {"stopped, address reused", true, true, Presence::kDown, "c of test is down."},
-      {"runs, no name", false, false, Presence::kWorks, "c of test is up, but"},
+      {"stopped, no name", true, false, State::kDown, "c of test is down."},
+      {"stopped, address reused", true, true, State::kDown, "c of test is down."},
+      {"runs, no name", false, false, State::kOutOfReach, "c of test is up, but"},
   };
   for (const auto& each : table) {
     SCOPED_TRACE(each.name);
@@ -37,7 +37,7 @@ TEST(Presence, PeersDecideAboutAMemberWithoutAnAddress) {
     }
     cluster.judge_again();
     EXPECT_EQ(cluster.problems(), "MemberUnreachable(c)");
-    EXPECT_EQ(cluster.assessment.members[2].presence, each.presence);
+    EXPECT_EQ(cluster.assessment.members[2].state.kind, each.state);
     EXPECT_THAT(cluster.verdict(model::Check::kMemberUnreachable, "c").summary,
                 testing::StartsWith(each.summary));
   }
@@ -51,7 +51,7 @@ TEST(Presence, AStoppedContainerStaysDownWhileThereIsNoLeader) {
   cluster.run(20);
   cluster.follow({"a", "b"}, "", 5);
   cluster.run(30);
-  EXPECT_EQ(cluster.assessment.members[2].presence, Presence::kDown);
+  EXPECT_EQ(cluster.assessment.members[2].state.kind, State::kDown);
 }
 
 TEST(Presence, IsUnknownWhenNoPeerCanReport) {
@@ -61,8 +61,8 @@ TEST(Presence, IsUnknownWhenNoPeerCanReport) {
   cluster.run(30);
   cluster.kill("a");
   cluster.run(30);
-  EXPECT_EQ(cluster.assessment.members[0].presence, Presence::kDown);
-  EXPECT_EQ(cluster.assessment.members[1].presence, Presence::kUnknown);
+  EXPECT_EQ(cluster.assessment.members[0].state.kind, State::kDown);
+  EXPECT_EQ(cluster.assessment.members[1].state.kind, State::kUnknown);
   EXPECT_EQ(cluster.assessment.quorum.unknown, 2);
 }
 
@@ -85,14 +85,14 @@ TEST(Presence, AMemberThatHungDoesNotWorkAsSoonAsItsPeersReachIt) {
   cluster.run(40);
   cluster["c"].mode = test::Mode::kStopped;
   cluster.run(40);
-  ASSERT_EQ(cluster.assessment.members[2].presence, Presence::kDown);
+  ASSERT_EQ(cluster.assessment.members[2].state.kind, State::kDown);
   cluster["c"].mode = test::Mode::kBlackHoled;
   for (int second = 0; second < 8; ++second) {
     cluster.run(1);
-    EXPECT_NE(cluster.assessment.members[2].presence, Presence::kWorks) << second;
+    EXPECT_NE(cluster.assessment.members[2].state.kind, State::kOutOfReach) << second;
   }
   cluster.run(40);
-  EXPECT_EQ(cluster.assessment.members[2].presence, Presence::kWorks);
+  EXPECT_EQ(cluster.assessment.members[2].state.kind, State::kOutOfReach);
 }
 
 TEST(Presence, AMemberThatHangsStaysDownWhenTheMonitorLosesTheLeader) {
@@ -166,8 +166,8 @@ TEST(Presence, AnOpenConnectionToAPublishedPortProvesNothing) {
     for (const auto* name : {"a", "b", "c"}) cluster[name].mode = test::Mode::kStopped;
     cluster.run(60);
     EXPECT_EQ(cluster.has(model::Check::kQuorumLost), !is_forwarded);
-    EXPECT_EQ(cluster.assessment.members[0].presence,
-              is_forwarded ? Presence::kUnknown : Presence::kDown);
+    EXPECT_EQ(cluster.assessment.members[0].state.kind,
+              is_forwarded ? State::kUnknown : State::kDown);
     EXPECT_TRUE(cluster.has(model::Check::kMonitorIsolated));
   }
 }
@@ -211,7 +211,7 @@ TEST(Presence, ASilentMemberIsNotDeadBecauseItsOnlyWitnessHasDied) {
   cluster["a"].mode = test::Mode::kBlackHoled;
   cluster.run(9);
   ASSERT_EQ(cluster.reach("a"), model::Reach::kHung);
-  ASSERT_NE(cluster.assessment.members[0].presence, Presence::kDown);
+  ASSERT_NE(cluster.assessment.members[0].state.kind, State::kDown);
   cluster.kill("b");
   for (int second = 0; second < 20; ++second) {
     cluster["a"].silent_steps = 5;  // its connection stays open
@@ -234,7 +234,7 @@ TEST(Presence, AMemberWhoseHostIsSilentDoesNotHang) {
       if (second == witness_dies) cluster.kill("b");
       cluster.run(1);
       ASSERT_FALSE(cluster.has(model::Check::kMemberHung, "a")) << second;
-      ASSERT_NE(cluster.assessment.members[0].presence, Presence::kDown) << second;
+      ASSERT_NE(cluster.assessment.members[0].state.kind, State::kDown) << second;
       ASSERT_EQ(cluster.assessment.outage_since, std::nullopt) << second;
     }
   }
@@ -248,7 +248,7 @@ TEST(Presence, PeersShowThatAHostHasLostPower) {
   cluster["c"].loses_handshakes = true;
   cluster.run(10);
   EXPECT_EQ(cluster.problems(), "MemberUnreachable(c)");
-  EXPECT_EQ(cluster.assessment.members[2].presence, Presence::kDown);
+  EXPECT_EQ(cluster.assessment.members[2].state.kind, State::kDown);
 }
 
 // The host completes handshakes at once, while TCP waits before it repeats the monitor's requests.
@@ -337,7 +337,7 @@ TEST(Presence, AMemberMayReturnToItsPeersFirst) {
     const auto blames_path_after = [&](test::Mode mode, int seconds) {
       cluster["c"].mode = mode;
       cluster.run(seconds);
-      return cluster.assessment.members[2].presence == Presence::kWorks;
+      return cluster.assessment.members[2].state.kind == State::kOutOfReach;
     };
     cluster["c"].refusal = each.cause;
     cluster.run(each.answered_for);

@@ -82,10 +82,10 @@ TEST_F(PublishedPort, ThatClosesConnectionsDoesNotMakeAStartingMemberLookCutOff)
   cluster_["c"].mode = Mode::kRefusing;
   for (int second = 0; second < 15; ++second) {
     run(1);
-    ASSERT_NE(cluster_.assessment.members[2].presence, model::Presence::kWorks) << second;
+    ASSERT_NE(cluster_.assessment.members[2].state.kind, model::State::kOutOfReach) << second;
   }
   run(40);
-  EXPECT_EQ(cluster_.assessment.members[2].presence, model::Presence::kWorks);
+  EXPECT_EQ(cluster_.assessment.members[2].state.kind, model::State::kOutOfReach);
 }
 
 }  // namespace

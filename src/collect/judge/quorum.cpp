@@ -39,7 +39,7 @@ Count count_voters(const JudgeInput& input, MemberMemories members,
     const auto& reach = members[i].reach;
     count.not_serving += reach.is_own_silence ||
                          (is_proven_dead(reach) && !reach.undecided && !reachable_by_peers[i]);
-    if (model::is_alive(reach.reach) || reach.runs_by_peers || reachable_by_peers[i]) {
+    if (is_alive(reach.reach) || reach.runs_by_peers || reachable_by_peers[i]) {
       ++count.alive;
     } else if (reach.reach == Reach::kUnstarted) {
       ++count.unstarted;
@@ -82,7 +82,7 @@ Reads read_outcomes(const JudgeInput& input, MemberMemories members) {
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& subject = input.subjects[i];
     const auto& read = subject.facts->linearizable_read;
-    if (!subject.voter || !model::is_alive(members[i].reach.reach)) continue;
+    if (!subject.voter || !is_alive(members[i].reach.reach)) continue;
     if (members[i].reach.reach == Reach::kNotAuthorised && !read) ++reads.not_allowed;
     if (!read) continue;
     if (read->error && etcd::is_not_authorised(*read->error)) {
@@ -109,7 +109,7 @@ std::optional<bool> leader_by_metrics(const JudgeInput& input, MemberMemories me
   std::optional<bool> found;
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& page = input.subjects[i].facts->metrics;
-    if (!input.subjects[i].voter || !model::is_alive(members[i].reach.reach)) continue;
+    if (!input.subjects[i].voter || !is_alive(members[i].reach.reach)) continue;
     if (!page || !page->has_leader || page->at < since ||
         input.now - page->at > input.max_page_age())
       continue;
@@ -231,7 +231,7 @@ std::vector<std::string> missing_voters(const CheckContext& context) {
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
     const auto& subject = context.input.subjects[i];
     const auto& reach = context.memory.members[i].reach;
-    if (!subject.voter || model::is_alive(reach.reach) || reach.runs_by_peers ||
+    if (!subject.voter || is_alive(reach.reach) || reach.runs_by_peers ||
         context.reachable_by_peers[i])
       continue;
     missing.push_back(fmt::format("{} {}", subject.label, describe(reach)));

@@ -264,7 +264,7 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
   }
   // Reconnected without a pulse since; or the pulse is off, and the health check got an answer.
   const bool reconnected =
-      connection.state == ConnectionFacts::State::kUp && model::is_alive(memory.reach);
+      connection.state == ConnectionFacts::State::kUp && is_alive(memory.reach);
   const bool answered_check = !facts.pulse && facts.status;
   if (reconnected || answered_check) return {Reach::kReachable, Cause::kNone, {}, false};
   if (memory.reach == Reach::kUnstarted) return {};
@@ -399,7 +399,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
       memory.down_since = input.now;
       memory.not_well_since = not_well_since;
     }
-  } else if (model::is_alive(memory.reach) && memory.reach != Reach::kSuspect) {
+  } else if (is_alive(memory.reach) && memory.reach != Reach::kSuspect) {
     if (was_down) memory.disturbed_at = input.now + backoff;
     memory.down_since.reset();
     memory.refused_at.reset();
@@ -447,7 +447,7 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     if (found.silent && proves_nothing) continue;
     if (found.silent && monitor.held_back) found.reach = Reach::kSuspect;
     // A member that was down, or never answered, counts as alive only after an answer.
-    if ((found.reach == Reach::kSuspect && !model::is_alive(memory.reach)) ||
+    if ((found.reach == Reach::kSuspect && !is_alive(memory.reach)) ||
         is_starting(input, found.reach, memory) ||
         is_chance_answer(*input.subjects[i].facts, found.reach, memory)) {
       memory.silent = found.silent;

@@ -15,6 +15,13 @@ namespace etcdmon::collect {
 /// A probe or a peer may see that a member works this long before the monitor has reconnected.
 inline constexpr std::chrono::seconds kReconnectTakes{15};
 
+/// True if the member responds to the monitor, also while it is busy.
+inline bool is_alive(model::Reach reach) {
+  using enum model::Reach;
+  return reach == kReachable || reach == kSuspect || reach == kBackendBusy ||
+         reach == kDefragmenting || reach == kNotAuthorised;
+}
+
 /// How a member answers (reach.cpp).
 struct ReachMemory {
   model::Reach reach = model::Reach::kUnknown;

@@ -74,7 +74,7 @@ void count_recoveries(const model::MemberFacts& facts, SteadyTime now, ReachMemo
                       StartMemory& starts) {
   if (reach.reach == Reach::kUnreachable && reach.cause == Cause::kRefused)
     starts.was_refused = true;
-  if (!model::is_alive(reach.reach) || !starts.was_refused) return;
+  if (!is_alive(reach.reach) || !starts.was_refused) return;
   starts.was_refused = false;
   ++starts.recoveries;
   // After several recoveries between two pages, the next page shows only one start.

@@ -21,8 +21,7 @@ constexpr std::chrono::hours kUpgrade{1};
 // The last known version of a member that is down may have changed by the time it returns.
 bool has_version(const CheckContext& context, std::size_t i) {
   const auto& subject = context.input.subjects[i];
-  return subject.listed && subject.facts->status &&
-         model::is_alive(context.memory.members[i].reach.reach);
+  return subject.listed && subject.facts->status && is_alive(context.memory.members[i].reach.reach);
 }
 
 std::string list_versions(const CheckContext& context) {

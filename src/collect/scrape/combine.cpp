@@ -135,7 +135,7 @@ void apply_reach(const model::Assessment& judged, std::span<MemberView> members)
     const auto reach = judged.members[i].reach;
     // Another member answers at this address: nothing is known about this one.
     if (reach == model::Reach::kUnknown || reach == model::Reach::kMisAddressed) continue;
-    members[i].values.set(kUp, model::is_alive(reach) ? 1 : 0);
+    members[i].values.set(kUp, judged.members[i].state.responds() ? 1 : 0);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "collect/scrape/derive.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::collect {
 namespace {
@@ -74,7 +75,7 @@ TEST(ApplyReach, MembersThatAreJudgedAliveAreUp) {
   };
   model::Assessment judged;
   std::vector<model::MemberView> members(table.size());
-  for (const auto& [reach, up] : table) judged.members.emplace_back().reach = reach;
+  for (const auto& [reach, up] : table) model::set_reach(judged.members.emplace_back(), reach);
   apply_reach(judged, members);
   for (std::size_t i = 0; i < table.size(); ++i)
     EXPECT_EQ(members[i].values.get(kUp), table[i].second) << model::name_of(table[i].first);
@@ -90,7 +91,7 @@ TEST(Combine, RequestsThatFailHaveNoLatency) {
                                                   {Check::kAlarmNospace, true, false},
                                                   {Check::kVersionSkew, true, true}}) {
     model::Assessment judged;
-    judged.members.emplace_back().reach = model::Reach::kReachable;
+    model::set_reach(judged.members.emplace_back(), model::Reach::kReachable);
     judged.verdicts.emplace_back().check = check;
     judged.quorum.has_quorum = check != Check::kQuorumLost;
     std::vector members{member({{kServerReadP50, 0.001}})};

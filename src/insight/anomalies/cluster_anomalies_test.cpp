@@ -10,6 +10,7 @@
 
 #include "insight/anomalies/page.hpp"
 #include "insight/anomalies/testing/simulated_cluster.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::insight {
 namespace {
@@ -161,7 +162,9 @@ TEST(ClusterAnomalies, ContinueWithTheMembersThatAreLeft) {
   };
   const auto lost = values_of(1);
   const auto left = values_of(2);
-  cluster.run(10h, [&] { cluster.view.assessment.members[0].reach = model::Reach::kUnreachable; });
+  cluster.run(10h, [&] {
+    model::set_reach(cluster.view.assessment.members[0], model::Reach::kUnreachable);
+  });
   EXPECT_EQ(values_of(1), lost);
   EXPECT_GE(values_of(2), left + std::uint64_t{9} * 12);
 }

@@ -23,7 +23,7 @@ void Disturbances::add(const model::ClusterView& view, bool is_benchmarked) {
   for (std::size_t i = 0; i < std::min(judged.size(), view.members.size()); ++i) {
     if (judged[i].id.none() || judged[i].reach == model::Reach::kUnknown) continue;
     auto& member = members_[judged[i].id];
-    const bool is_up = model::is_alive(judged[i].reach);
+    const bool is_up = judged[i].state.responds();
     if (!is_up) member.until = now + kWindow;
     const auto start = view.members[i].values.get(model::Metric::kProcessStartTime);
     // A member that stays down disturbs the others only at first.

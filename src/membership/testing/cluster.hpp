@@ -5,6 +5,7 @@
 #include <string>
 
 #include "model/cluster_view.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::membership::test {
 
@@ -21,7 +22,7 @@ inline model::ClusterView cluster_of(std::size_t size) {
     model::MemberAssessment member;
     member.id = id;
     member.name = name;
-    member.reach = model::Reach::kReachable;
+    model::set_reach(member, model::Reach::kReachable);
     judged.members.push_back(member);
     judged.peers.members.push_back(id);
     judged.peers.names.push_back(name);

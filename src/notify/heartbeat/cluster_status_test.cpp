@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "model/testing/states.hpp"
+
 namespace etcdmon::notify {
 namespace {
 
@@ -23,7 +25,7 @@ std::shared_ptr<model::ClusterView> view_of(std::vector<Cause> causes,
   for (const auto cause : causes) {
     model::MemberAssessment member;
     member.cause = cause;
-    member.reach = cause == Cause::kNone ? Reach::kReachable : Reach::kUnreachable;
+    model::set_reach(member, cause == Cause::kNone ? Reach::kReachable : Reach::kUnreachable);
     view->assessment.members.push_back(member);
   }
   view->assessment.healthy = std::ranges::all_of(causes, [](Cause c) { return c == Cause::kNone; });

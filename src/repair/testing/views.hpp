@@ -6,6 +6,7 @@
 
 #include "etcd/cluster_state.hpp"
 #include "model/cluster_view.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::repair::test {
 
@@ -37,11 +38,11 @@ inline model::ClusterView view_of(const etcd::ClusterState& state, Now at) {
     judged.members.push_back({.id = member.id,
                               .name = member.name,
                               .reach = model::Reach::kReachable,
+                              .state = model::usual_state(model::Reach::kReachable),
                               .voter = !member.learner,
                               .healthy = true});
     if (member.up) continue;
-    judged.members.back().reach = model::Reach::kUnreachable;
-    judged.members.back().presence = model::Presence::kDown;
+    model::set_reach(judged.members.back(), model::Reach::kUnreachable);
     judged.verdicts.push_back({.check = model::Check::kMemberUnreachable,
                                .member = member.id,
                                .summary = member.name + " is down."});

@@ -9,6 +9,7 @@
 
 #include "alert/advice/advice.hpp"
 #include "alert/advice/command.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 
@@ -27,6 +28,7 @@ struct AdvisedCluster {
       member.metrics_url = member.url + "/metrics";
       member.peer_urls = {fmt::format("http://{}:2380", member.host)};
       member.reach = model::Reach::kReachable;
+      member.state = model::usual_state(member.reach);
       member.runs = true;
       member.leader = i == 1;
       facts.members.push_back(member);
@@ -43,6 +45,7 @@ struct AdvisedCluster {
   AdvisedCluster& down(std::string_view name, Cause cause = Cause::kRefused) {
     auto& member = (*this)[name];
     member.reach = model::Reach::kUnreachable;
+    member.state = model::usual_state(member.reach);
     member.cause = cause;
     member.runs = false;
     member.leader = false;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "insight/anomalies/cluster_anomalies.hpp"
+#include "model/testing/states.hpp"
 
 namespace etcdmon::insight::test {
 
@@ -25,8 +26,10 @@ class SimulatedCluster {
       facts.entry.id = MemberId{static_cast<std::uint64_t>(i)};
       facts.entry.name = "m" + std::to_string(i);
       view.observation.members.push_back(facts);
-      view.assessment.members.push_back(
-          {.id = facts.entry.id, .name = facts.entry.name, .reach = model::Reach::kReachable});
+      view.assessment.members.push_back({.id = facts.entry.id,
+                                         .name = facts.entry.name,
+                                         .reach = model::Reach::kReachable,
+                                         .state = model::usual_state(model::Reach::kReachable)});
       view.members.emplace_back().values.set(model::Metric::kProcessStartTime, 1e9);
     }
   }

@@ -1,0 +1,34 @@
+// model/testing/states.hpp: members as the judge publishes them, for tests that do not run it.
+#pragma once
+
+#include "model/verdict.hpp"
+
+namespace etcdmon::model {
+
+/// The state that a member with this reach usually has.
+inline MemberState usual_state(Reach reach) {
+  switch (reach) {
+    case Reach::kUnknown:
+      return {};
+    case Reach::kMisAddressed:
+      return {State::kUnknown, Contact::kUntried, true};
+    case Reach::kReachable:
+      return {State::kServing, Contact::kFull, true};
+    case Reach::kSuspect:
+      return {State::kServing, Contact::kPartial, false};
+    case Reach::kNotAuthorised:
+      return {State::kServing, Contact::kPartial, true};
+    case Reach::kBackendBusy:
+    case Reach::kDefragmenting:
+      return {State::kFailing, Contact::kPartial, true};
+    default:
+      return {State::kDown, Contact::kLost, true};
+  }
+}
+
+inline void set_reach(MemberAssessment& member, Reach reach) {
+  member.reach = reach;
+  member.state = usual_state(reach);
+}
+
+}  // namespace etcdmon::model
