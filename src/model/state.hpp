@@ -37,6 +37,7 @@ struct MemberState {
   bool settled = false;  ///< no evidence is pending
   SteadyTime since{};    ///< of `kind`
 
+  bool operator==(const MemberState&) const = default;
   bool operator==(State other) const { return kind == other; }
   bool serves() const { return kind == State::kServing || kind == State::kSlow; }
   /// It is known to take part in the cluster.
