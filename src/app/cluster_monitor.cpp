@@ -10,11 +10,11 @@
 #include "alert/user_rule.hpp"
 #include "app/cluster_step.hpp"
 #include "app/recording.hpp"
-#include "base/host_name.hpp"
 #include "base/shell_word.hpp"
 #include "collect/scrape/derive.hpp"
 #include "collect/scrape/wanted_series.hpp"
 #include "notify/sending/alert_notifier.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::app {
 
@@ -49,13 +49,14 @@ std::string command_to_enter_container() {
   std::error_code unknown;
   const bool is_in_docker = std::filesystem::exists("/.dockerenv", unknown) &&
                             !std::filesystem::exists("/bin/sh", unknown);
-  return is_in_docker ? fmt::format("docker exec -it {} ", shell_word(host_name())) : std::string();
+  return is_in_docker ? fmt::format("docker exec -it {} ", shell_word(os::host_name()))
+                      : std::string();
 }
 
 alert::EtcdAccess access_of(const collect::CollectOptions& options) {
   alert::EtcdAccess access{.user = options.credentials.user,
                            .root_user = options.privileged.user,
-                           .monitor_host = host_name(),
+                           .monitor_host = os::host_name(),
                            .data_dir = options.data_dir};
   access.metrics_url = options.metrics_url;
   access.cluster = options.cluster;

@@ -4,15 +4,15 @@
 #include <array>
 #include <cstdint>
 #include <filesystem>
-#include <sys/vfs.h>
 
 #include <fmt/format.h>
 
 #include "app/state_directory.hpp"
-#include "base/host_name.hpp"
 #include "base/stable_hash.hpp"
 #include "base/version.hpp"
 #include "config/describe.hpp"
+#include "os/machine.hpp"
+#include "os/paths.hpp"
 
 namespace etcdmon::app {
 
@@ -22,18 +22,6 @@ std::vector<std::string> names_of_clusters(const Settings& settings) {
   std::vector<std::string> names;
   for (const auto& cluster : settings.clusters) names.push_back(cluster.name);
   return names;
-}
-
-bool is_on_network_disk(std::filesystem::path directory) {
-  // NFS, SMB 2, CIFS, CephFS, FUSE (GlusterFS, buckets)
-  constexpr std::array<std::uint32_t, 5> kTypes{0x6969, 0xfe534d42, 0xff534d42, 0x00c36400,
-                                                0x65735546};
-  struct statfs disk{};
-  while (::statfs(directory.c_str(), &disk) != 0) {
-    if (!directory.has_relative_path()) return false;
-    directory = directory.parent_path();
-  }
-  return std::ranges::find(kTypes, static_cast<std::uint32_t>(disk.f_type)) != kTypes.end();
 }
 
 }  // namespace
@@ -48,7 +36,7 @@ store::MonitorFacts monitor_facts(const Settings& settings) {
   auto clusters = names_of_clusters(settings);
   std::ranges::sort(clusters);
   clusters.resize(std::min(clusters.size(), store::MonitorFacts::kMaxClusters));
-  return {.host = host_name(),
+  return {.host = os::host_name(),
           .version = std::string(version()),
           .format = store::state_format(),
           .configuration = stable_hash(config::to_yaml(config::dump(shared))),
@@ -85,7 +73,7 @@ Result<standby::Standby::Options> standby_options(const Settings& settings) {
 std::vector<std::string> fleet_warnings(const Settings& settings) {
   const auto& backup = settings.backup;
   if (!settings.fleet.enabled || backup.directory.empty() || !backup.s3.bucket.empty() ||
-      is_on_network_disk(backup.directory))
+      os::is_on_network_disk(backup.directory))
     return {};
   return {
       fmt::format("backup.directory: {} is on a local disk, so a standby that takes over will not "

@@ -6,7 +6,6 @@
 #include <iterator>
 #include <span>
 #include <string_view>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>

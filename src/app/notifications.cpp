@@ -9,10 +9,10 @@
 #include "alert/rules/about_monitor.hpp"
 #include "app/state_directory.hpp"
 #include "async/when_all.hpp"
-#include "base/host_name.hpp"
 #include "config/describe.hpp"
 #include "config/time_zones.hpp"
 #include "notify/sending/digest_time.hpp"
+#include "os/machine.hpp"
 #include "standby/fleet_alerts.hpp"
 #include "standby/orphaned_alerts.hpp"
 #include "store/json.hpp"
@@ -55,7 +55,7 @@ std::vector<alert::Finding> findings_about(const store::WriteFailure& failure, b
        .next = model::Advice{
            .text =
                "Free up space on the monitor's disk, and do not restart the monitor until then.",
-           .host = host_name(),
+           .host = os::host_name(),
            .command = fmt::format("df -h {}", path),
            .touches = "nothing"}}};
 }

@@ -6,10 +6,13 @@
 #include <fstream>
 #include <sstream>
 #include <string_view>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "os/paths.hpp"
+#include "os/permissions.hpp"
+#include "os/platform.hpp"
 
 namespace etcdmon::app {
 
@@ -17,32 +20,25 @@ namespace {
 
 constexpr std::size_t kLongestFirstLine = 255;  // the kernel reads no more of a script
 // systemd's. The monitor may have another PATH than the user who checks its configuration.
-constexpr std::string_view kServicePath =
-    "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+constexpr std::array kServicePath{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin",
+                                  "/usr/bin",        "/sbin",          "/bin"};
 
 Error not_found(std::string message) {
   return {ErrorCode::kNotFound, std::move(message), Cause::kLocal};
 }
 
-bool is_executable(const std::string& file) {
-  std::error_code failure;
-  return ::access(file.c_str(), X_OK) == 0 && !std::filesystem::is_directory(file, failure);
-}
-
 Result<std::string> locate(const std::string& program) {
-  if (program.find('/') != std::string::npos) {
-    if (is_executable(program)) return program;
+  if (os::has_directory(program)) {
+    if (auto file = os::as_program(program); !file.empty()) return file;
     std::error_code failure;
     const bool exists = std::filesystem::exists(program, failure);
     return not_found(
         fmt::format("{} {}", program, exists ? "cannot be executed" : "does not exist"));
   }
-  const char* const path = std::getenv("PATH");
-  std::istringstream directories(fmt::format("{}:{}", path == nullptr ? "" : path, kServicePath));
-  for (std::string directory; std::getline(directories, directory, ':');) {
-    auto candidate = (std::filesystem::path(directory) / program).string();
-    if (is_executable(candidate)) return candidate;
-  }
+  auto directories = os::program_directories();
+  if (os::kPlatform == os::Platform::kLinux)
+    directories.insert(directories.end(), kServicePath.begin(), kServicePath.end());
+  if (auto file = os::find_program(program, directories); !file.empty()) return file;
   return not_found(fmt::format("{} was not found in PATH", program));
 }
 
@@ -74,7 +70,7 @@ Result<void> check_program(const std::string& program) {
       ". This container image has no shell and cannot run scripts: use the image with the -debian "
       "tag";
   return not_found(fmt::format("{} is a script, and {}{}", program, found.error().message,
-                               is_executable("/bin/sh") ? "" : kNoShell));
+                               os::is_executable("/bin/sh") ? "" : kNoShell));
 }
 
 }  // namespace etcdmon::app

@@ -6,12 +6,12 @@
 #include <cstdlib>
 #include <fstream>
 #include <type_traits>
-#include <unistd.h>
 
 #include <fmt/format.h>
 
 #include "app/recorded_fields.hpp"
 #include "base/json_text.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::app {
 
@@ -88,8 +88,8 @@ void record_step(const model::ClusterView& view, const collect::MonitoringOption
   static const char* path = std::getenv("ETCDMON_RECORDING");
   if (path == nullptr) return;
   std::ofstream file(path, std::ios::app);
-  file << recorded_text(
-      {::getpid(), started, monitoring, known, view.observation, view.members, view.maintenance});
+  file << recorded_text({os::process_id(), started, monitoring, known, view.observation,
+                         view.members, view.maintenance});
   if (file.flush() && file.tellp() < kLargestFile) return;
   fmt::print(stderr, "ETCDMON_RECORDING: the recording ends, because {} {}\n", path,
              file ? "has reached 1 GiB" : "cannot be written");

@@ -12,6 +12,7 @@
 #include "distribution/distribution.hpp"
 #include "net/endpoint.hpp"
 #include "notify/sending/digest_time.hpp"
+#include "os/platform.hpp"
 
 namespace etcdmon::config {
 
@@ -426,6 +427,8 @@ const Schema& Settings::schema() {
 
 std::vector<ValidationError> Settings::check() const {
   std::vector<ValidationError> complaints;
+  if (fleet.enabled && !os::supports(os::kStandby))
+    complaints.push_back({"fleet.enabled", os::refusal(os::kStandby)});
   if (fleet.enabled && storage.type != store::StorageType::kPostgres)
     complaints.push_back(
         {"fleet.enabled",

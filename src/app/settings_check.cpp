@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -16,6 +15,7 @@
 #include "config/describe.hpp"
 #include "config/time_zones.hpp"
 #include "net/tls_server.hpp"
+#include "os/permissions.hpp"
 
 namespace etcdmon::app {
 
@@ -48,7 +48,7 @@ Result<void> check_directory(const std::string& directory, std::vector<std::stri
     return Error{ErrorCode::kInvalidArgument,
                  fmt::format("{} is not a directory", existing.string()), Cause::kLocal};
   }
-  if (::access(existing.c_str(), W_OK | X_OK) != 0) {
+  if (os::check_writable(existing)) {
     warnings.push_back(
         fmt::format("storage.directory: the current user cannot write to {}; the user that runs "
                     "the monitor needs write access",

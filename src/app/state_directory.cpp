@@ -1,15 +1,14 @@
 #include "app/state_directory.hpp"
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 #include <system_error>
-#include <unistd.h>
 
 #include <fmt/format.h>
 
 #include "notify/registry.hpp"
+#include "os/permissions.hpp"
 #include "store/known_clusters.hpp"
 
 namespace etcdmon::app {
@@ -26,7 +25,7 @@ bool needs_directory(const Settings& settings) {
 }
 
 bool is_read_only(const std::string& directory) {
-  return ::access(directory.c_str(), W_OK) != 0 && errno == EROFS;
+  return os::check_writable(directory) == std::errc::read_only_file_system;
 }
 
 }  // namespace
@@ -70,7 +69,7 @@ void recall_members(Settings& settings) {
   if (directory.empty()) directory = default_state_directory();
   if (directory.empty() && needs_directory(settings)) directory = kFallbackDirectory;
   if (directory.empty()) return;
-  auto saved = store::read_known_clusters(std::filesystem::path(directory) / "state.db");
+  auto saved = store::read_known_clusters((std::filesystem::path(directory) / "state.db").string());
   for (auto& cluster : settings.clusters) {
     auto& known = saved[cluster.name];
     if (known.is_of(cluster.endpoints)) cluster.known = std::move(known);

@@ -7,11 +7,11 @@
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
-#include <pthread.h>
 
 #include "async/event.hpp"
 #include "base/assert.hpp"
-#include "base/signals_blocked.hpp"
+#include "os/process.hpp"
+#include "os/signals.hpp"
 
 namespace etcdmon::async {
 
@@ -46,7 +46,7 @@ Error closed(std::string_view name) {
 }  // namespace
 
 void BlockingPool::serve(std::shared_ptr<Shared> shared) {
-  ::pthread_setname_np(::pthread_self(), shared->name.substr(0, 15).c_str());
+  os::name_this_thread(shared->name);
   std::unique_lock lock(shared->mutex);
   for (;;) {
     shared->changed.wait(lock, [&] { return shared->closing || !shared->waiting.empty(); });
@@ -69,7 +69,7 @@ void BlockingPool::serve(std::shared_ptr<Shared> shared) {
 BlockingPool::BlockingPool(Options options)
     : shared_(std::make_shared<Shared>(std::move(options.name), options.queue)) {
   ETCDMON_ASSERT(options.threads > 0);
-  const SignalsBlocked blocked;
+  const os::SignalsBlocked blocked;
   shared_->serving = options.threads;
   for (std::size_t i = 0; i < options.threads; ++i) threads_.emplace_back(serve, shared_);
 }

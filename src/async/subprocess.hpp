@@ -7,43 +7,19 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <sys/types.h>
 #include <utility>
 #include <vector>
 
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
+#include "os/child.hpp"
 
 namespace etcdmon::async {
 
-/// How a process ended.
-struct ExitStatus {
-  int code = 0;    ///< its exit code; 128 + signal where a signal ended it, as shells count
-  int signal = 0;  ///< 0: the process exited
-
-  bool ok() const { return code == 0; }
-  bool operator==(const ExitStatus&) const = default;
-};
-
-/// "exit code 2", "killed by SIGKILL".
-std::string to_string(ExitStatus status);
-
-/// The path of a program in PATH. A name with a slash is returned unchanged. Errors: kNotFound.
-Result<std::string> find_program(const std::string& name);
-
-/// The source or destination of one of the child's standard streams.
-struct Stdio {
-  enum class Kind { kNull, kInherit, kPipe, kFile };
-
-  Kind kind = Kind::kNull;
-  std::string path;  ///< of a kFile: read for input; for output created or appended to
-
-  static Stdio null() { return {}; }
-  static Stdio inherit() { return {Kind::kInherit, {}}; }
-  static Stdio pipe() { return {Kind::kPipe, {}}; }
-  static Stdio file(std::string path) { return {Kind::kFile, std::move(path)}; }
-};
+using os::ExitStatus;
+using os::Stdio;
+using os::to_string;
 
 /// A child process. It inherits only its standard streams: no other descriptor, no blocked signal,
 /// and SIGPIPE is not ignored.
@@ -83,7 +59,7 @@ class Subprocess {
   Subprocess& operator=(Subprocess&&) noexcept;
   ~Subprocess();
 
-  pid_t pid() const;
+  int pid() const;
   /// Does not wait; nullopt while the process runs.
   std::optional<ExitStatus> poll();
   Task<ExitStatus> wait();
@@ -91,6 +67,8 @@ class Subprocess {
   /// Errors: kNotFound if the process has ended. Another process that reuses its pid is not
   /// signalled.
   Result<void> signal(int number);
+  /// Like SIGSTOP, but it blocks until all threads have stopped; or like SIGCONT.
+  Result<void> set_suspended(bool suspended);
   /// Sends `first`, and SIGKILL after `grace`. Returns when the process has ended.
   Task<ExitStatus> stop(std::chrono::nanoseconds grace, int first);
   Task<ExitStatus> stop(std::chrono::nanoseconds grace);  ///< with SIGTERM
@@ -98,6 +76,8 @@ class Subprocess {
   /// The next line without its newline; nullopt at the end of the stream. Lines above 64 KiB are
   /// split. The stream must be a pipe, with one reader at a time.
   Task<Result<std::optional<std::string>>> read_line(Output from);
+  /// The next bytes; empty at the end of the stream.
+  Task<Result<std::string>> read_some(Output from);
   /// Everything up to the end of the stream. Errors: kResourceExhausted above `limit` bytes.
   Task<Result<std::string>> read_to_end(Output from, std::size_t limit);
   /// Makes reads end at `deadline`, even if a background process keeps the streams open.

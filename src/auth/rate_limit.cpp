@@ -1,9 +1,9 @@
 #include "auth/rate_limit.hpp"
 
 #include <algorithm>
-#include <arpa/inet.h>
 #include <array>
 
+#include <boost/asio/ip/address_v6.hpp>
 #include <fmt/format.h>
 
 namespace etcdmon::auth {
@@ -103,9 +103,10 @@ std::string address_of(std::string_view remote) {
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
   // A zone names a network interface of this machine and is not part of the address.
   std::string text(host.substr(0, host.find('%')));
-  std::array<unsigned char, 16> address{};
-  if (inet_pton(AF_INET6, text.c_str(), address.data()) == 1) return network_of(address);
-  return text;
+  boost::system::error_code invalid;
+  const auto address = boost::asio::ip::make_address_v6(text, invalid);
+  if (invalid) return text;
+  return network_of(address.to_bytes());
 }
 
 }  // namespace etcdmon::auth

@@ -1,9 +1,6 @@
 #include "backup/compression.hpp"
 
-#include <cerrno>
-#include <fcntl.h>
 #include <string_view>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,8 +8,9 @@
 #define ZLIB_CONST
 #include <zlib.h>
 
-#include "backup/detail/file.hpp"
+#include "base/file_error.hpp"
 #include "etcd/bolt_file.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::backup {
 
@@ -29,29 +27,28 @@ class UnfinishedFile {
   UnfinishedFile(const UnfinishedFile&) = delete;
   UnfinishedFile& operator=(const UnfinishedFile&) = delete;
   ~UnfinishedFile() {
-    if (descriptor_ < 0) return;
-    ::close(descriptor_);
-    ::unlink(path_.c_str());
+    if (!file_.is_open()) return;
+    auto ignored = file_.close();
+    std::filesystem::remove(path_, ignored);
   }
 
   Result<void> create() {
-    descriptor_ =
-        ::open(path_.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
-    return checked(descriptor_ >= 0);
+    auto file = os::File::create_private(path_, os::File::IfExists::kTruncate);
+    if (!file) return checked(file.error());
+    file_ = std::move(*file);
+    return {};
   }
-  Result<void> append(std::string_view bytes) {
-    return checked(detail::write_all(descriptor_, bytes));
-  }
-  Result<void> sync() { return checked(::fsync(descriptor_) == 0); }
-  void finish() { ::close(std::exchange(descriptor_, -1)); }
+  Result<void> append(std::string_view bytes) { return checked(file_.write(bytes)); }
+  Result<void> sync() { return checked(file_.sync()); }
+  void finish() { file_.close(); }
 
  private:
-  Result<void> checked(bool succeeded) const {
-    return succeeded ? Result<void>() : detail::file_error("writing", path_, errno);
+  Result<void> checked(std::error_code error) const {
+    return error ? file_error("writing", path_, error) : Result<void>();
   }
 
   std::string path_;
-  int descriptor_ = -1;
+  os::File file_;
 };
 
 // Passes a mapped file through zlib, one chunk of output at a time.

@@ -5,12 +5,12 @@
 #include <iterator>
 #include <random>
 #include <string>
-#include <unistd.h>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "async/run_on.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::backup {
 namespace {
@@ -38,8 +38,8 @@ class CompressedFile : public testing::Test {
     return run_on(loop_, decompress_file(record_, path("gz"), path("out")));
   }
 
-  std::filesystem::path root_ =
-      std::filesystem::path(testing::TempDir()) / ("compression-" + std::to_string(::getpid()));
+  std::filesystem::path root_ = std::filesystem::path(testing::TempDir()) /
+                                ("compression-" + std::to_string(os::process_id()));
   Loop loop_{1};
   BackupRecord record_;
 };

@@ -13,6 +13,7 @@
 #include "backup/bucket_address.hpp"
 #include "base/trim.hpp"
 #include "net/endpoint.hpp"
+#include "os/paths.hpp"
 
 namespace etcdmon::backup {
 
@@ -52,7 +53,7 @@ void read_profile(const std::string& text, std::string_view name, Profile& profi
 std::string path_of(const CredentialPlaces& places, const char* variable, const char* name) {
   auto path = places.variable(variable);
   if (!path.empty()) return path;
-  const auto home = places.variable("HOME");
+  const auto home = places.variable(os::kHomeVariable);
   return home.empty() ? std::string() : fmt::format("{}/.aws/{}", home, name);
 }
 

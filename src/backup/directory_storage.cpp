@@ -1,19 +1,17 @@
 #include "backup/directory_storage.hpp"
 
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
-#include <cstring>
-#include <fcntl.h>
 #include <fstream>
 #include <functional>
 #include <iterator>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "backup/work_directory.hpp"
+#include "os/file.hpp"
+#include "os/permissions.hpp"
 
 namespace etcdmon::backup {
 
@@ -32,13 +30,6 @@ Error storage_error(std::string_view action, const fs::path& path, const std::er
   const bool missing = failure == std::errc::no_such_file_or_directory;
   return {missing ? ErrorCode::kNotFound : ErrorCode::kPermissionDenied,
           fmt::format("{} {}: {}", action, path.string(), failure.message()), Cause::kLocal};
-}
-
-void sync_directory(const fs::path& path) {
-  const int descriptor = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (descriptor < 0) return;
-  ::fsync(descriptor);
-  ::close(descriptor);
 }
 
 // Another program may have changed or replaced the file since. Times from the future say nothing:
@@ -114,7 +105,7 @@ Result<std::vector<BackupRecord>> DirectoryStorage::read_records() const {
   }
   if (failure) return storage_error("reading", directory_, failure);
   // A monitor that can write here continues to make backups.
-  if (records.empty() && is_denied && ::access(directory_.c_str(), W_OK) != 0) {
+  if (records.empty() && is_denied && os::check_writable(directory_)) {
     return Error{ErrorCode::kPermissionDenied,
                  fmt::format("this user cannot read the backup records in {}: run the "
                              "command as their owner, or as root",
@@ -134,15 +125,13 @@ Task<Result<void>> DirectoryStorage::add(BackupRecord record, std::string file) 
   const auto written =
       write_atomically(record_path(record), to_json_text(record), work_directory());
   if (!written) co_return written.error();
-  std::error_code failure;
-  give_to_owner_of_parent(file);
-  fs::rename(file, snapshot_path(record), failure);
-  if (failure) {
+  os::give_to_owner_of_parent(file);
+  if (const auto failure = os::replace_file(file, snapshot_path(record))) {
     std::error_code ignored;
     fs::remove(record_path(record), ignored);
     co_return storage_error("moving the snapshot to", snapshot_path(record), failure);
   }
-  sync_directory(directory_);
+  os::sync_directory(directory_);
   co_return Result<void>{};
 }
 

@@ -2,11 +2,11 @@
 
 #include <fstream>
 #include <string>
-#include <unistd.h>
 
 #include <gtest/gtest.h>
 
 #include "backup/testing/records.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::backup {
 namespace {
@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 
 // For example if an operator has replaced it by one of equal size.
 TEST(DirectoryStorage, AFileThatChangedAfterItWasRestoredIsNotGood) {
-  const auto root = fs::path(testing::TempDir()) / ("backups-" + std::to_string(::getpid()));
+  const auto root = fs::path(testing::TempDir()) / ("backups-" + std::to_string(os::process_id()));
   fs::create_directories(root / "prod");
   const auto now = SystemClock{}.now().wall;
   auto record = test::record(1, State::kRestored);

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <fcntl.h>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,7 +11,9 @@
 #include "async/subprocess.hpp"
 #include "backup/restore_plan.hpp"
 #include "base/digest.hpp"
+#include "base/file_error.hpp"
 #include "etcd/bolt_file.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::backup {
 
@@ -51,16 +51,6 @@ Task<Result<void>> run_age(std::vector<std::string> recipients, std::vector<std:
                   Cause::kLocal};
 }
 
-Result<void> sync_file(const std::string& path) {
-  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  const bool synced = descriptor >= 0 && ::fsync(descriptor) == 0;
-  const int number = errno;
-  if (descriptor >= 0) ::close(descriptor);
-  if (synced) return {};
-  return Error{ErrorCode::kResourceExhausted,
-               fmt::format("writing {}: {}", path, std::strerror(number)), Cause::kLocal};
-}
-
 }  // namespace
 
 Task<Result<Encryption>> encrypt_file(std::vector<std::string> recipients, std::string from,
@@ -69,7 +59,7 @@ Task<Result<Encryption>> encrypt_file(std::vector<std::string> recipients, std::
   std::vector<std::string> files{"--output", to, std::move(from)};
   const auto written = co_await run_age(std::move(recipients), std::move(files));
   if (!written) co_return written.error();
-  if (const auto synced = sync_file(to); !synced) co_return synced.error();
+  if (const auto error = os::sync_file(to)) co_return file_error("writing", to, error);
   const auto file = etcd::MappedFile::open(to);
   if (!file) co_return file.error();
   encryption.bytes = file->bytes().size();

@@ -14,6 +14,7 @@
 #include "base/digest.hpp"
 #include "base/rfc3339.hpp"
 #include "etcd/bolt_file.hpp"
+#include "os/platform.hpp"
 
 namespace etcdmon::backup {
 
@@ -151,7 +152,8 @@ BackupRecord record_of(const json& value) {
 
 bool Verification::has_failed() const {
   if (state != State::kNotVerified) return state == State::kFailed;
-  return why != kVerificationIsOff && !why.starts_with(kNeedsEtcd);
+  return why != kVerificationIsOff && !why.starts_with(kNeedsEtcd) &&
+         !why.starts_with(os::kRestoreTest.name);
 }
 
 std::string BackupRecord::file_suffix() const {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/result.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::backup {
 
@@ -20,8 +21,7 @@ class WorkDirectory {
   /// process uses it. Errors: kPermissionDenied, kNotFound, kResourceExhausted.
   static Result<std::optional<WorkDirectory>> claim(const std::filesystem::path& path);
 
-  WorkDirectory(WorkDirectory&& other) noexcept
-      : path_(std::move(other.path_)), lock_(std::exchange(other.lock_, -1)) {}
+  WorkDirectory(WorkDirectory&&) noexcept = default;
   WorkDirectory& operator=(WorkDirectory&& other) noexcept {
     std::swap(path_, other.path_);
     std::swap(lock_, other.lock_);
@@ -35,19 +35,16 @@ class WorkDirectory {
   std::string encrypted_snapshot() const { return (path_ / "snapshot.db.age").string(); }
 
  private:
-  WorkDirectory(std::filesystem::path path, int lock) : path_(std::move(path)), lock_(lock) {}
+  WorkDirectory(std::filesystem::path path, os::File lock)
+      : path_(std::move(path)), lock_(std::move(lock)) {}
 
   std::filesystem::path path_;
-  int lock_ = -1;
+  os::File lock_;
 };
 
 /// Creates a directory, and missing parents, that only this user can read. Errors:
 /// kPermissionDenied, also if another user created it in a directory for all users.
 Result<void> make_private_directory(const std::filesystem::path& path);
-
-/// What root creates in a directory of another user, such as the monitor's service, must belong to
-/// that user, or the service could not read it. Does nothing for other users than root.
-void give_to_owner_of_parent(const std::filesystem::path& path);
 
 /// Replaces `path` at once, through a file in `work_directory`, and syncs it to the disk.
 Result<void> write_atomically(const std::filesystem::path& path, std::string_view text,

@@ -1,14 +1,16 @@
 #include "base/time_zone.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
-#include <ctime>
 #include <filesystem>
 #include <string_view>
 #include <utility>
 
 #include <absl/time/time.h>
 #include <fmt/format.h>
+
+#include "os/machine.hpp"
 
 namespace etcdmon {
 
@@ -38,7 +40,7 @@ Result<TimeZone> TimeZone::find(const std::string& name) {
   absl::TimeZone zone;
   if (absl::LoadTimeZone(name, &zone)) return TimeZone(std::make_shared<const Zone>(Zone{zone}));
   std::error_code failure;
-  if (!fs::is_directory(database(), failure)) {
+  if (os::built_in_time_zones().empty() && !fs::is_directory(database(), failure)) {
     return Error{ErrorCode::kNotFound,
                  fmt::format("the time zone \"{}\" is unknown, because {} does not exist: install "
                              "the package tzdata",
@@ -52,10 +54,7 @@ Result<TimeZone> TimeZone::find(const std::string& name) {
 seconds TimeZone::offset_at(std::chrono::sys_seconds time) const {
   const auto count = time.time_since_epoch().count();
   if (zone_) return seconds(zone_->zone.At(absl::FromUnixSeconds(count)).offset);
-  const auto value = static_cast<std::time_t>(count);
-  std::tm parts{};
-  ::localtime_r(&value, &parts);
-  return seconds(parts.tm_gmtoff);
+  return os::local_time_offset(time);
 }
 
 std::chrono::local_seconds TimeZone::to_local(WallTime time) const {
@@ -75,7 +74,8 @@ WallTime TimeZone::to_wall(std::chrono::local_seconds time) const {
 }
 
 std::vector<std::string> time_zone_names() {
-  std::vector<std::string> names;
+  auto names = os::built_in_time_zones();
+  if (!names.empty()) return names;
   std::error_code failure;
   const auto root = database();
   for (auto at = fs::recursive_directory_iterator(root, failure);
@@ -95,6 +95,7 @@ bool is_known_tz(const std::string& value) {
   const auto name = value.starts_with(':') ? value.substr(1) : value;
   std::error_code failure;
   if (name.empty() || name == "UTC" || fs::is_regular_file(database() / name, failure)) return true;
+  if (std::ranges::count(os::built_in_time_zones(), name) != 0) return true;
   // A rule begins with an abbreviation and the distance from UTC: "CET-1", "<+0330>-3:30".
   constexpr std::string_view kLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
   const auto end = name.starts_with('<') ? name.find('>') + 1 : name.find_first_not_of(kLetters);

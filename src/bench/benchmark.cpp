@@ -3,16 +3,16 @@
 #include <memory>
 #include <optional>
 #include <thread>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "base/host_name.hpp"
 #include "base/version.hpp"
 #include "bench/cluster/cluster_client.hpp"
 #include "bench/cluster/prefix_claim.hpp"
 #include "bench/cluster/preflight.hpp"
+#include "os/machine.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::bench {
 
@@ -41,8 +41,8 @@ Result<void> check_objections(const PreflightResult& preflight, bool force,
 }
 
 std::string claim_owner() {
-  return fmt::format("etcd-monitor {} on {}, process {}, since {}", version(), host_name(),
-                     ::getpid(), to_rfc3339(SystemClock{}.now().wall));
+  return fmt::format("etcd-monitor {} on {}, process {}, since {}", version(), os::host_name(),
+                     os::process_id(), to_rfc3339(SystemClock{}.now().wall));
 }
 
 // The endpoints after the run. Later calls use only those that respond, since each one that hangs
@@ -134,7 +134,7 @@ report::BenchmarkRecord make_record(BenchmarkPlan plan, RunResult result) {
   record.open_loop = plan.spec.load.rate > 0 || plan.spec.search.has_value();
   record.environment = environment_of(*plan.cluster);
   record.environment.tool = fmt::format("etcd-monitor {}", version());
-  record.environment.host = host_name();
+  record.environment.host = os::host_name();
   record.environment.cores = std::thread::hardware_concurrency();
   return record;
 }

@@ -4,7 +4,6 @@
 #include <charconv>
 #include <cstdio>
 #include <filesystem>
-#include <unistd.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -21,6 +20,8 @@
 #include "cli/detail/target.hpp"
 #include "cli/start_up.hpp"
 #include "launcher/scratch_dir.hpp"
+#include "os/paths.hpp"
+#include "os/permissions.hpp"
 
 namespace etcdmon::cli {
 
@@ -175,7 +176,7 @@ std::vector<config::Issue> check_backup_flags(const config::ParsedFlags& flags) 
 std::filesystem::path default_scratch_directory(const app::Settings& settings) {
   std::error_code missing;
   auto temporary = std::filesystem::temp_directory_path(missing);
-  if (!missing && ::access(temporary.c_str(), W_OK) == 0) return temporary;
+  if (!missing && !os::check_writable(temporary)) return temporary;
   auto state = state_directory(settings);
   return state && !state->empty() ? std::filesystem::path(*std::move(state)) : temporary;
 }
@@ -234,8 +235,7 @@ void remove_interrupted(const BackupRequest& request, const std::string& cluster
 std::string unpack_directory(const app::Settings& settings) {
   const auto& scratch = settings.backup.scratch_directory;
   // After a failure, that disk may be read-only.
-  if (!scratch.empty() && backup::make_private_directory(scratch) &&
-      ::access(scratch.c_str(), W_OK) == 0)
+  if (!scratch.empty() && backup::make_private_directory(scratch) && !os::check_writable(scratch))
     return scratch;
   std::error_code missing;
   const auto other = default_scratch_directory(settings);
@@ -298,7 +298,7 @@ int run_backup(const std::vector<std::string>& arguments) {
   }
   const bool needs_one =
       !request.backup.empty() || words[0] == "fetch" || flags.last("scripts") != nullptr;
-  const bool only_unpacks = words[0] == "fetch" && request.backup.find('/') != std::string::npos;
+  const bool only_unpacks = words[0] == "fetch" && os::has_directory(request.backup);
   if ((needs_one && !only_unpacks) || request.clusters.empty()) {
     if (const auto one = select_cluster(settings, name); !one) return report_failure(one.error());
   }

@@ -3,7 +3,6 @@
 #include <cstdio>
 #include <filesystem>
 #include <thread>
-#include <unistd.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -23,6 +22,7 @@
 #include "cli/interrupt.hpp"
 #include "ctl/terminal/transfer_progress.hpp"
 #include "etcd/cluster_connection.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::cli {
 
@@ -109,7 +109,7 @@ Result<backup::BackupRecord> receive_backup(Loop& loop, const app::ClusterSettin
   etcd::ClusterConnection connection(loop.get_executor(), resolver, connection_options, Logger{});
   async::BlockingPool pool({.name = "backup", .threads = 1});
   ctl::TransferProgress progress;
-  if (::isatty(STDERR_FILENO) == 1) options.on_progress = std::ref(progress);
+  if (os::is_terminal(os::kStderr)) options.on_progress = std::ref(progress);
   auto record = run_interruptible(
       loop, backup::take_backup(connection, pool, work, std::move(options)), stop, deadline);
   progress.clear();

@@ -19,6 +19,7 @@
 #include "cli/detail/style.hpp"
 #include "cli/interrupt.hpp"
 #include "model/texts.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::cli {
 
@@ -179,7 +180,7 @@ Result<void> write_scripts(const BackupRequest& request, const app::ClusterSetti
   backup::ScriptOptions options{
       .cluster = cluster.name,
       .summary = planned.summary,
-      .program_directory = fs::read_symlink("/proc/self/exe", failure).parent_path().string(),
+      .program_directory = os::program_path().parent_path().string(),
       .config_file = access_for_check(*request.start_up, cluster).config_file};
   if (const auto* const command = request.start_up->loaded.flags.last("run-with"))
     options.run_with = *command;

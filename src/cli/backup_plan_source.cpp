@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
-#include <unistd.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -25,6 +24,8 @@
 #include "etcd/kv.hpp"
 #include "etcd/snapshot.hpp"
 #include "launcher/scratch_dir.hpp"
+#include "os/paths.hpp"
+#include "os/terminal.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::cli {
@@ -119,7 +120,7 @@ class StoredBackups {
 
   Result<RestoreSource> fetch_and_inspect(const BackupRecord& record) {
     const auto directory = scratch_->path().string();
-    if (!request_.settings.backup.s3.bucket.empty() && ::isatty(STDERR_FILENO) == 1)
+    if (!request_.settings.backup.s3.bucket.empty() && os::is_terminal(os::kStderr))
       fmt::print(stderr, "Downloading {} to check it.\n", record.name);
     ETCDMON_TRY(const auto file, wait_for(storage_.fetch(record, directory)));
     RestoreSource source{.contents = {.record = record},
@@ -215,7 +216,7 @@ Result<RestoreSource> with_unpacked_copy(RestoreSource source, const std::string
 
 Result<RestoreSource> find_backup(const BackupRequest& request, const app::ClusterSettings& cluster,
                                   const std::string& directory, const std::atomic<bool>& stop) {
-  if (request.backup.find('/') != std::string::npos)
+  if (os::has_directory(request.backup))
     return use_file(request.backup, {unpack_directory(request.settings), &stop});
   auto stored = use_stored(request, cluster.name, directory, stop);
   if (stored || stop || !request.backup.empty() || cluster.backup_directory.empty()) return stored;
@@ -256,7 +257,7 @@ Result<RestoreSource> save_survivor(const BackupRequest& request, app::ClusterSe
   async::BlockingPool pool({.name = "survivor", .threads = 1});
   ctl::TransferProgress progress;
   etcd::SaveSnapshotOptions save{.path = path};
-  if (::isatty(STDERR_FILENO) == 1) save.on_progress = std::ref(progress);
+  if (os::is_terminal(os::kStderr)) save.on_progress = std::ref(progress);
   const auto saved =
       run_interruptible(loop, receive_from_survivor(connection, pool, std::move(save)), stop,
                         now.steady + request.settings.backup.timeout);
@@ -384,7 +385,7 @@ Result<RestoreSource> choose_restore_source(const BackupRequest& request,
 
 int fetch_backup(const BackupRequest& request) {
   const auto& cluster = request.clusters.front()->name;
-  if (::isatty(STDOUT_FILENO) == 1) {
+  if (os::is_terminal(os::kStdout)) {
     fmt::print(stderr,
                "etcd-monitor backup: `fetch` writes a snapshot to standard output. Redirect "
                "it to a file, and do not use -t with kubectl or docker.\n");
@@ -392,7 +393,7 @@ int fetch_backup(const BackupRequest& request) {
   }
   Interrupt interrupt;
   const auto& stop = interrupt.stop();
-  if (request.backup.find('/') != std::string::npos)
+  if (os::has_directory(request.backup))
     return write_fetched(
         "fetch", use_file(request.backup, {unpack_directory(request.settings), &stop}), stop);
   const auto storage = open_backup_storage(request, cluster);

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -23,6 +22,9 @@
 #include "launcher/scratch_dir.hpp"
 #include "model/etcd_release.hpp"
 #include "net/endpoint.hpp"
+#include "os/paths.hpp"
+#include "os/permissions.hpp"
+#include "os/platform.hpp"
 
 namespace etcdmon::cli {
 
@@ -60,18 +62,6 @@ bool is_local_trouble(std::string_view message) {
 std::string last_line_of(std::string_view text) {
   while (text.ends_with('\n')) text.remove_suffix(1);
   return std::string(text.substr(text.rfind('\n') + 1));
-}
-
-std::vector<std::string> path_directories() {
-  std::vector<std::string> directories;
-  const char* const path = std::getenv("PATH");
-  std::string_view rest = path == nullptr ? "" : path;
-  while (!rest.empty()) {
-    const auto end = std::min(rest.find(':'), rest.size());
-    if (end > 0) directories.emplace_back(rest.substr(0, end));
-    rest.remove_prefix(std::min(end + 1, rest.size()));
-  }
-  return directories;
 }
 
 Task<std::optional<Verification>> restore_files(const RestoreTools& tools, std::string file,
@@ -239,14 +229,14 @@ std::optional<Verification> check_scratch_space(const RestoreTest& test) {
 
 Task<std::optional<RestoreTools>> find_restore_tools(std::vector<std::string> directories,
                                                      std::string version, Deadline deadline) {
-  for (auto& directory : path_directories()) directories.push_back(std::move(directory));
+  for (auto& directory : os::program_directories()) directories.push_back(std::move(directory));
   const auto wanted = model::minor_release(version);
   for (const auto& directory : directories) {
     auto etcd = co_await launcher::query_etcd(directory, deadline);
     if (!etcd || model::minor_release(etcd->version) != wanted) continue;
     const auto folder = std::filesystem::path(etcd->etcd).parent_path();
     auto restore = etcd->at_least(3, 5) ? (folder / "etcdutl").string() : etcd->etcdctl;
-    if (::access(restore.c_str(), X_OK) != 0) continue;
+    if (!os::is_executable(restore)) continue;
     co_return RestoreTools{*std::move(etcd), std::move(restore)};
   }
   co_return std::nullopt;
@@ -254,6 +244,7 @@ Task<std::optional<RestoreTools>> find_restore_tools(std::vector<std::string> di
 
 Task<Verification> restore_and_compare(RestoreTest test, Deadline deadline) {
   if (auto fault = check_file(test)) co_return *std::move(fault);
+  if (!os::supports(os::kRestoreTest)) co_return not_verified(os::refusal(os::kRestoreTest));
   const auto version = model::minor_release(test.backup.etcd_version);
   if (version.empty()) co_return not_verified("its etcd version is unknown");
   const auto tools = co_await find_restore_tools(test.etcd_dirs, version, deadline);

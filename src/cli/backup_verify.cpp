@@ -23,6 +23,8 @@
 #include "cli/detail/interruptible.hpp"
 #include "cli/interrupt.hpp"
 #include "launcher/scratch_dir.hpp"
+#include "os/paths.hpp"
+#include "os/platform.hpp"
 
 namespace etcdmon::cli {
 
@@ -44,7 +46,7 @@ struct ChosenBackup {
 };
 
 bool is_path(const std::string& backup) {
-  return backup.find('/') != std::string::npos;
+  return os::has_directory(backup);
 }
 
 Result<ChosenBackup> open_backup_file(const std::string& path, const etcd::UnpackOptions& options) {
@@ -241,6 +243,8 @@ int list_backups(const BackupRequest& request) {
 }
 
 int verify_backups(const BackupRequest& request) {
+  if (!os::supports(os::kRestoreTest))
+    return report_failure({ErrorCode::kInvalidArgument, os::refusal(os::kRestoreTest)});
   Interrupt interrupt;
   int code = kOk;
   auto all = json::array();

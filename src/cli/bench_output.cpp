@@ -8,8 +8,6 @@
 #include <fstream>
 #include <iterator>
 #include <string_view>
-#include <sys/ioctl.h>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -17,6 +15,7 @@
 #include "bench/report/formats.hpp"
 #include "bench/report/progress.hpp"
 #include "cli/command.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::cli {
 
@@ -46,7 +45,7 @@ void parse_progress(const config::ParsedFlags& flags, OutputOptions& options,
   const auto* const wanted = flags.last("progress");
   const std::string format = wanted == nullptr ? "auto" : *wanted;
   if (format == "auto") {
-    options.progress = ::isatty(STDERR_FILENO) == 1 ? ProgressFormat::kBar : ProgressFormat::kNone;
+    options.progress = os::is_terminal(os::kStderr) ? ProgressFormat::kBar : ProgressFormat::kNone;
   } else if (format == "bar") {
     options.progress = ProgressFormat::kBar;
   } else if (format == "json") {
@@ -94,12 +93,6 @@ std::string render(const report::BenchmarkRecord& record, ReportFormat format) {
       return report::etcd_format(record);
   }
   return report::text(record);
-}
-
-std::size_t terminal_width() {
-  struct winsize size{};
-  const bool known = ::ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0;
-  return known ? size.ws_col : 80;
 }
 
 }  // namespace
@@ -216,12 +209,14 @@ Result<std::vector<report::ComparedRun>> read_runs(const std::string& files) {
 
 void ProgressWriter::show(const bench::Progress& progress) {
   if (format_ == ProgressFormat::kNone) return;
-  const auto line = format_ == ProgressFormat::kJson
-                        ? report::json_line(progress)
-                        : fmt::format("\r{}\x1b[K", report::bar(progress, terminal_width() - 1));
+  const auto line =
+      format_ == ProgressFormat::kJson
+          ? report::json_line(progress)
+          : fmt::format("\r{}\x1b[K",
+                        report::bar(progress, os::terminal_width(os::kStderr).value_or(80) - 1));
   shown_ = format_ == ProgressFormat::kBar;
-  const auto written = ::write(STDERR_FILENO, line.data(), line.size());
-  if (written < 0 && format_ == ProgressFormat::kJson) interrupt_.stop().store(true);
+  const auto error = os::write_output(os::kStderr, line);
+  if (error && format_ == ProgressFormat::kJson) interrupt_.stop().store(true);
 }
 
 void ProgressWriter::clear() {

@@ -1,18 +1,19 @@
 // A tar archive (POSIX ustar) of regular files, compressed with gzip.
 #include <cerrno>
 #include <cstring>
-#include <fcntl.h>
 #include <numeric>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
 // Another source of this folder needs const input pointers.
 // NOLINTNEXTLINE(readability-identifier-naming): zlib's name
 #define ZLIB_CONST
+#include <cstdio>
+
 #include <zlib.h>
 
 #include "cli/detail/bundle.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::cli {
 
@@ -55,13 +56,13 @@ TarArchive::TarArchive(std::string path, WallTime time) : path_(std::move(path))
 TarArchive::~TarArchive() {
   if (file_ == nullptr) return;
   ::gzclose(file_);
-  ::unlink(path_.c_str());
+  std::remove(path_.c_str());
 }
 
 Result<void> TarArchive::create() {
-  const int descriptor = ::open(path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  if (descriptor < 0) return archive_error(path_, errno);
-  file_ = ::gzdopen(descriptor, "wb");
+  auto file = os::File::create_private(path_, os::File::IfExists::kFail);
+  if (!file) return archive_error(path_, file.error().default_error_condition().value());
+  file_ = ::gzdopen(file->release(), "wb");
   if (file_ == nullptr) throw std::bad_alloc();
   return {};
 }
@@ -82,7 +83,7 @@ Result<void> TarArchive::finish() {
   if (::gzclose(std::exchange(file_, nullptr)) != Z_OK && error_ == 0)
     error_ = errno == 0 ? EIO : errno;
   if (error_ == 0) return {};
-  ::unlink(path_.c_str());
+  std::remove(path_.c_str());
   return archive_error(path_, error_);
 }
 

@@ -2,23 +2,19 @@
 
 #include <algorithm>
 #include <array>
-#include <csignal>
 #include <cstdio>
 #include <exception>
-#include <fcntl.h>
 #include <new>
 #include <system_error>
-#include <unistd.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/descriptor_limit.hpp"
-#include "base/terminal_colours.hpp"
 #include "cli/detail/help.hpp"
 #include "cli/detail/style.hpp"
 #include "cli/output.hpp"
 #include "config/suggest.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::cli {
 
@@ -150,18 +146,7 @@ int report_failure(const Error& error) {
   return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
 }
 
-// Otherwise the first socket or file takes the place of a standard stream that the caller closed.
-void open_standard_streams() {
-  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-    if (::fcntl(stream, F_GETFD) == -1) (void)::open("/dev/null", O_RDWR);
-  }
-}
-
 int run(int argc, char** argv) {
-  open_standard_streams();
-  // Writing to a closed connection must not end the monitor.
-  std::signal(SIGPIPE, SIG_IGN);
-  raise_descriptor_limit();
   std::vector<std::string> arguments(argv + 1, argv + argc);
   std::string name;
   if (!arguments.empty() && !arguments.front().starts_with('-')) {
@@ -170,7 +155,7 @@ int run(int argc, char** argv) {
     if (!arguments.empty()) resolve_subcommand_alias(name, arguments.front());
   }
   const auto* const command = std::ranges::find(kCommands, name, &Command::name);
-  enable_colours(shows_colours(STDOUT_FILENO));
+  enable_colours(os::shows_colours(os::kStdout));
   try {
     if (command == kCommands.end()) return finish_output(report_unknown_command(name));
     running_command = command->name;

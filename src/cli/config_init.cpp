@@ -3,11 +3,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cstdio>
-#include <cstring>
 #include <filesystem>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -20,6 +17,7 @@
 #include "cli/start_up.hpp"
 #include "config/describe.hpp"
 #include "config/secret_text.hpp"
+#include "os/temporary_file.hpp"
 
 namespace etcdmon::cli {
 
@@ -219,16 +217,10 @@ app::Loaded load_initial_configuration(const std::string& text) {
 
 // Replaces a file only with a complete one, which only its owner can read.
 Result<void> write_private_file(const std::string& path, const std::string& text) {
-  auto draft = path + ".XXXXXX";
-  const int file = ::mkstemp(draft.data());
-  const bool written = file >= 0 && ::write(file, text.data(), text.size()) == std::ssize(text) &&
-                       ::fsync(file) == 0 && std::rename(draft.c_str(), path.c_str()) == 0;
-  const int reason = errno;
-  if (file >= 0) ::close(file);
-  if (written) return {};
-  if (file >= 0) ::unlink(draft.c_str());
-  return Error{ErrorCode::kUnavailable,
-               fmt::format("cannot write {}: {}", path, std::strerror(reason)), Cause::kLocal};
+  const auto error = os::write_atomically(path, text);
+  if (!error) return {};
+  return Error{ErrorCode::kUnavailable, fmt::format("cannot write {}: {}", path, error.message()),
+               Cause::kLocal};
 }
 
 int config_init_failed(std::string_view reason) {

@@ -1,7 +1,6 @@
 #include "cli/detail/ctl_backups.hpp"
 
 #include <algorithm>
-#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -24,6 +23,7 @@
 #include "ctl/context/monitor_records.hpp"
 #include "ctl/files/database_file.hpp"
 #include "launcher/scratch_dir.hpp"
+#include "os/paths.hpp"
 
 namespace etcdmon::cli {
 
@@ -41,20 +41,11 @@ struct BackupLookup {
   }
 };
 
-// A running ctl command has its own signal handlers, and needs them back afterwards.
 template <class T>
 Result<T> run_for_ctl(Loop& loop, Task<Result<T>> task) {
-  struct sigaction on_interrupt{};
-  struct sigaction on_terminate{};
-  ::sigaction(SIGINT, nullptr, &on_interrupt);
-  ::sigaction(SIGTERM, nullptr, &on_terminate);
-  std::optional<Interrupt> interrupt(std::in_place);
-  auto result = run_interruptible(loop, std::move(task), interrupt->stop(), Deadline::max());
-  const bool was_interrupted = interrupt->stop();
-  interrupt.reset();
-  ::sigaction(SIGINT, &on_interrupt, nullptr);
-  ::sigaction(SIGTERM, &on_terminate, nullptr);
-  if (!result || was_interrupted) return Error{ErrorCode::kCancelled, "interrupted"};
+  Interrupt interrupt;
+  auto result = run_interruptible(loop, std::move(task), interrupt.stop(), Deadline::max());
+  if (!result || interrupt.stop()) return Error{ErrorCode::kCancelled, "interrupted"};
   return *std::move(result);
 }
 
@@ -162,7 +153,7 @@ Task<Result<etcd::MappedFile>> map_named_backup(Loop& loop, BackupLookup lookup,
 Result<etcd::MappedFile> map_for_ctl(const BackupLookup& lookup, const std::string& name) {
   std::error_code ignored;
   const bool exists = std::filesystem::exists(name, ignored);
-  const bool is_name = !exists && name.find('/') == std::string::npos;
+  const bool is_name = !exists && !os::has_directory(name);
   if (!is_name && (!exists || require_decrypted(name))) return map_file(name);
   Loop loop{1};
   return run_for_ctl(loop,

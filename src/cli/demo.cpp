@@ -25,6 +25,8 @@
 #include "cli/command.hpp"
 #include "cli/output.hpp"
 #include "cli/start_up.hpp"
+#include "os/platform.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::cli {
 
@@ -100,11 +102,6 @@ Result<int> demo_number(const config::ParsedFlags& flags, const char* name, int 
                fmt::format("--{} must be a number from 1 to {}, not \"{}\"", name, most, *text)};
 }
 
-std::filesystem::path this_program() {
-  std::error_code ignored;
-  return std::filesystem::read_symlink("/proc/self/exe", ignored);
-}
-
 // The address of the dashboard comes first: it shows the rest.
 void print_suggestions(launcher::LocalEtcd& etcd, const app::Daemon& daemon) {
   const auto last = etcd.size() - 1;
@@ -120,7 +117,7 @@ void print_suggestions(launcher::LocalEtcd& etcd, const app::Daemon& daemon) {
       "      etcd-monitor demo ctl deletions\n"
       "      etcd-monitor top              the dashboard in the terminal\n"
       "Members:\n",
-      daemon.api_url(), shell_word(this_program().string()), etcd.member(last).name,
+      daemon.api_url(), shell_word(os::program_path().string()), etcd.member(last).name,
       etcd.pid(last));
   for (std::size_t i = 0; i < etcd.size(); ++i) {
     text += fmt::format("      {}  {}  pid {}\n", etcd.member(i).name, etcd.member(i).client_url,
@@ -286,7 +283,7 @@ int print_demo_environment(const DemoReply& demo) {
   }
   fmt::print("export ETCD_MONITOR_CONFIG={}\nexport ETCD_MONITOR_SERVER={}\nexport PATH={}:$PATH\n",
              shell_word(fmt::format("{}/{}", demo.directory, kDemoConfigFile)),
-             shell_word(demo.monitor_url), shell_word(this_program().parent_path().string()));
+             shell_word(demo.monitor_url), shell_word(os::program_path().parent_path().string()));
   return kOk;
 }
 
@@ -328,8 +325,8 @@ int run_demo_action(const app::Loaded& loaded, std::vector<std::string> command)
     command.insert(command.begin(), fmt::format("--endpoints={}", fmt::join(demo->endpoints, ",")));
     // As after `demo env`, so that `ctl` finds the demo's backups and its monitor.
     for (const auto& [name, value] : config::process_environment())
-      if (name.starts_with(config::kEnvironmentPrefix)) ::unsetenv(name.c_str());
-    ::setenv("ETCD_MONITOR_SERVER", demo->monitor_url.c_str(), 1);
+      if (name.starts_with(config::kEnvironmentPrefix)) os::set_variable(name.c_str(), nullptr);
+    os::set_variable("ETCD_MONITOR_SERVER", demo->monitor_url.c_str());
     command.insert(command.begin(),
                    fmt::format("--config={}/{}", demo->directory, kDemoConfigFile));
     return run_ctl(command);
@@ -341,6 +338,8 @@ int run_demo_action(const app::Loaded& loaded, std::vector<std::string> command)
 }  // namespace
 
 int run_demo(const std::vector<std::string>& arguments) {
+  if (!os::supports(os::kDemo))
+    return report_failure({ErrorCode::kInvalidArgument, os::refusal(os::kDemo)});
   // ./config.yaml may contain other clusters and channels, which must not be notified of the demo.
   std::vector<std::string> words{"--config=/dev/null"};
   auto end = std::ranges::find(arguments, "ctl");

@@ -1,12 +1,9 @@
 // Both ends of the socket through which `demo kill` and the others reach a running demo.
 #include <algorithm>
 #include <deque>
-#include <fcntl.h>
 #include <filesystem>
 #include <fstream>
 #include <set>
-#include <sys/stat.h>
-#include <unistd.h>
 #include <utility>
 
 #include <boost/asio/local/stream_protocol.hpp>
@@ -21,6 +18,8 @@
 #include "async/timeout.hpp"
 #include "base/printable_text.hpp"
 #include "cli/detail/demo.hpp"
+#include "os/file.hpp"
+#include "os/permissions.hpp"
 
 namespace etcdmon::cli {
 
@@ -42,10 +41,9 @@ Deadline seconds_from_now(int seconds) {
 // The address of a socket has at most 107 bytes, and TMPDIR may be longer.
 template <class Use>
 void with_short_address(const std::filesystem::path& socket, const Use& use) {
-  const int folder = ::open(socket.parent_path().c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC);
-  use(ControlProtocol::endpoint(
-      fmt::format("/proc/self/fd/{}/{}", folder, socket.filename().string())));
-  if (folder >= 0) ::close(folder);
+  const auto folder = os::File::open(socket.parent_path());
+  const auto path = folder ? os::descriptor_path(*folder) : "";
+  use(ControlProtocol::endpoint((path.empty() ? socket : path / socket.filename()).string()));
 }
 
 // A message ends when its sender shuts down its side.
@@ -182,9 +180,8 @@ std::vector<FoundDemo> connect_to_demos(Executor executor) {
   std::vector<FoundDemo> found;
   std::error_code ignored;
   for (const auto& folder : fs::directory_iterator(fs::temp_directory_path(ignored), ignored)) {
-    struct stat facts{};
     if (!folder.path().filename().string().starts_with("etcdmon-") ||
-        ::lstat(folder.path().c_str(), &facts) != 0 || facts.st_uid != ::geteuid())
+        os::belongs_to_other_user(folder))
       continue;
     for (const auto& file : fs::directory_iterator(folder, ignored)) {
       const auto name = file.path().filename().string();

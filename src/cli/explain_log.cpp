@@ -3,8 +3,6 @@
 #include <charconv>
 #include <cstdio>
 #include <string>
-#include <sys/stat.h>
-#include <unistd.h>
 #include <vector>
 
 #include <fmt/format.h>
@@ -21,6 +19,9 @@
 #include "etcdlog/log_reader.hpp"
 #include "etcdlog/matcher.hpp"
 #include "etcdlog/origin.hpp"
+#include "os/file.hpp"
+#include "os/paths.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::cli {
 
@@ -109,16 +110,15 @@ ExplainLogOptions log_options_of(const config::ParsedFlags& flags,
 }
 
 bool exists(const std::string& argument) {
-  struct stat facts{};
-  return argument == "-" || (argument.size() < 4096 && ::stat(argument.c_str(), &facts) == 0);
+  return argument == "-" || (argument.size() < 4096 && os::file_status(argument));
 }
 
 // So that a misspelt file is not taken for a message.
 bool looks_like_path(const std::string& argument) {
   if (argument.find(' ') != std::string::npos) return false;
-  return argument.find('/') != std::string::npos || argument.ends_with(".log") ||
-         argument.ends_with(".gz") || argument.ends_with(".xz") || argument.ends_with(".zst") ||
-         argument.ends_with(".bz2") || argument.ends_with(".txt");
+  return os::has_directory(argument) || argument.ends_with(".log") || argument.ends_with(".gz") ||
+         argument.ends_with(".xz") || argument.ends_with(".zst") || argument.ends_with(".bz2") ||
+         argument.ends_with(".txt");
 }
 
 void print_result(const Explanation& explanation, const ExplainLogOptions& options) {
@@ -182,7 +182,7 @@ int explain_files(const std::vector<std::string>& files, const ExplainLogOptions
 
 int explain_arguments(std::vector<std::string> arguments, const ExplainLogOptions& options) {
   // `journalctl -u etcd | etcd-monitor explain-log` without "-".
-  if (arguments.empty() && ::isatty(STDIN_FILENO) == 0) arguments = {"-"};
+  if (arguments.empty() && !os::is_terminal(os::kStdin)) arguments = {"-"};
   if (arguments.empty()) {
     fmt::print(
         stderr,

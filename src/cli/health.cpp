@@ -10,6 +10,7 @@
 #include "cli/detail/monitor_client.hpp"
 #include "cli/detail/output_flag.hpp"
 #include "cli/start_up.hpp"
+#include "os/platform.hpp"
 
 namespace etcdmon::cli {
 
@@ -46,6 +47,8 @@ std::vector<config::FlagSpec> health_flags() {
 
 std::vector<config::Issue> check_health_flags(const config::ParsedFlags& flags) {
   const auto* const pid = flags.last("pid");
+  if (pid != nullptr && !os::supports(os::kFlagsOfProcess))
+    return {{{}, {}, os::refusal(os::kFlagsOfProcess)}};
   if (pid == nullptr || (!pid->empty() && pid->find_first_not_of("0123456789") == pid->npos))
     return check_output_flag(flags);
   return {{{"--pid", 0}, {}, fmt::format("\"{}\" is not a process id", *pid)}};

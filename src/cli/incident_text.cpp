@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <ctime>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -12,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "alert/headline/problem.hpp"
+#include "base/calendar.hpp"
 #include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
@@ -49,11 +49,7 @@ const json& object_in(const json& object, const char* name) {
 }
 
 std::string local_text(WallTime time, const TimeZone& zone, const char* format) {
-  const std::time_t seconds = zone.to_local(time).time_since_epoch().count();
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  std::array<char, 32> out{};
-  return {out.data(), std::strftime(out.data(), out.size(), format, &parts)};
+  return calendar_text(zone.to_local(time), format);
 }
 
 std::string text_of_number(double value, std::string_view unit) {

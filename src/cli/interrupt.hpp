@@ -3,6 +3,8 @@
 
 #include <atomic>
 
+#include "os/signals.hpp"
+
 namespace etcdmon::cli {
 
 /// Exit code after Ctrl-C.
@@ -13,12 +15,12 @@ inline constexpr int kInterrupted = 130;
 class Interrupt {
  public:
   Interrupt();
-  ~Interrupt();
-  Interrupt(const Interrupt&) = delete;
-  Interrupt& operator=(const Interrupt&) = delete;
 
   std::atomic<bool>& stop();
   std::atomic<bool>& skip_cleanup();
+
+ private:
+  os::StopRequests requests_;
 };
 
 }  // namespace etcdmon::cli

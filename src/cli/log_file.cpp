@@ -2,17 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <csignal>
-#include <cstring>
-#include <fcntl.h>
 #include <memory>
 #include <new>
-#include <poll.h>
-#include <spawn.h>
-#include <sys/stat.h>
-#include <sys/wait.h>
-#include <unistd.h>
 #include <utility>
 
 // Makes zlib's input pointers const. NOLINTNEXTLINE(readability-identifier-naming): zlib's name
@@ -20,7 +11,11 @@
 #include <fmt/format.h>
 #include <zlib.h>
 
+#include "async/subprocess.hpp"
 #include "base/shell_word.hpp"
+#include "cli/detail/interruptible.hpp"
+#include "os/file.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::cli {
 
@@ -31,26 +26,10 @@ using namespace std::string_view_literals;
 
 constexpr std::size_t kPiece = std::size_t{256} << 10U;
 
-Error unreadable(const std::string& path) {
-  return {ErrorCode::kUnavailable, fmt::format("cannot read {}: {}", path, std::strerror(errno)),
+Error unreadable(const std::string& path, std::error_code error) {
+  return {ErrorCode::kUnavailable, fmt::format("cannot read {}: {}", path, error.message()),
           Cause::kLocal};
 }
-
-class OpenFile {
- public:
-  explicit OpenFile(const std::string& path)
-      : descriptor_(path == "-" ? STDIN_FILENO : ::open(path.c_str(), O_RDONLY | O_CLOEXEC)) {}
-  ~OpenFile() {
-    if (descriptor_ > STDIN_FILENO) ::close(descriptor_);
-  }
-  OpenFile(const OpenFile&) = delete;
-  OpenFile& operator=(const OpenFile&) = delete;
-
-  int descriptor() const { return descriptor_; }
-
- private:
-  int descriptor_;
-};
 
 /// Decompresses gzip files, also several in one, as log rotation appends them.
 class Inflater {
@@ -146,65 +125,6 @@ std::string why_no_text(string_view begin, const std::string& path) {
   return {};
 }
 
-// Waits for data, so that a signal can end the wait.
-bool wait_readable(int descriptor, const std::atomic<bool>& stop) {
-  constexpr int kPollMs = 200;
-  pollfd input{descriptor, POLLIN, 0};
-  while (!stop) {
-    if (::poll(&input, 1, kPollMs) > 0) return true;
-  }
-  return false;
-}
-
-/// A program that decompresses a file.
-class Decompressor {
- public:
-  explicit Decompressor(const char* program) : program_(program) {}
-  ~Decompressor() {
-    if (pid_ > 0) ::kill(pid_, SIGTERM);
-    wait();
-  }
-  Decompressor(const Decompressor&) = delete;
-  Decompressor& operator=(const Decompressor&) = delete;
-
-  /// `input` is read from its present position. Returns an error number: ENOENT if the program is
-  /// not installed.
-  int start(int input) {
-    std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return errno;
-    output_ = ends[0];
-    posix_spawn_file_actions_t files{};
-    ::posix_spawn_file_actions_init(&files);
-    ::posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
-    ::posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO);
-    std::string name = program_;
-    std::string flags = "-dc";
-    const std::array<char*, 3> arguments{name.data(), flags.data(), nullptr};
-    const int error = ::posix_spawnp(&pid_, program_, &files, nullptr, arguments.data(), ::environ);
-    ::posix_spawn_file_actions_destroy(&files);
-    ::close(ends[1]);
-    if (error != 0) pid_ = 0;
-    return error;
-  }
-
-  int output() const { return output_; }
-
-  /// Waits for its end. False: it failed, and has printed the reason.
-  bool wait() {
-    if (output_ >= 0) ::close(std::exchange(output_, -1));
-    int status = 0;
-    while (pid_ > 0 && ::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
-    }
-    pid_ = 0;
-    return status == 0;
-  }
-
- private:
-  const char* program_;
-  pid_t pid_ = 0;  ///< 0: it does not run
-  int output_ = -1;
-};
-
 class LogFile {
  public:
   LogFile(const std::string& path, const OnBytes& on_bytes) : path_(path), on_bytes_(on_bytes) {}
@@ -245,29 +165,45 @@ class LogFile {
   bool begun_ = false;
 };
 
-// Calls `on_piece` until the end of the file, an error, or `stop`.
-template <class OnPiece>
-Result<void> read_pieces(int descriptor, const std::string& path, const std::atomic<bool>& stop,
-                         OnPiece on_piece) {
+Result<void> read_directly(const os::File& file, const std::string& path,
+                           const std::atomic<bool>& stop, LogFile& log) {
   std::string piece(kPiece, '\0');
-  while (wait_readable(descriptor, stop)) {
-    const auto size = ::read(descriptor, piece.data(), piece.size());
-    if (size < 0 && errno == EINTR) continue;
-    if (size < 0) return unreadable(path);
-    if (size == 0) return {};
-    if (auto done = on_piece(string_view(piece).substr(0, static_cast<std::size_t>(size))); !done)
-      return done;
+  while (!stop) {
+    if (!file.wait_readable(std::chrono::milliseconds(200))) continue;
+    const auto size = file.read(piece);
+    if (!size) return unreadable(path, size.error());
+    if (*size == 0) return log.finish();
+    if (auto added = log.add(string_view(piece).substr(0, *size)); !added) return added;
   }
   return {};
 }
 
-// The program that decompresses the file; nullptr: it is not needed, or `descriptor` is a pipe,
+Task<Result<void>> read_through(const char* program, std::string path, LogFile& log) {
+  using async::Stdio;
+  const auto executor = co_await asio::this_coro::executor;
+  auto child =
+      async::Subprocess::start(executor, {.argv = {program, "-dc"},
+                                          .in = path == "-" ? Stdio::inherit() : Stdio::file(path),
+                                          .out = Stdio::pipe()});
+  if (!child && child.error().code == ErrorCode::kNotFound)
+    co_return log.failure(fmt::format("it is compressed with {0}; install {0}", program));
+  if (!child) co_return log.failure(child.error().message);
+  for (;;) {
+    const auto piece = co_await child->read_some(async::Subprocess::Output::kOut);
+    if (!piece) co_return piece.error();
+    if (piece->empty()) break;
+    if (auto added = log.add(*piece); !added) co_return added;
+  }
+  const auto status = co_await child->wait();
+  if (status.ok()) co_return log.finish();
+  co_return log.failure(fmt::format("{} failed; the lines up to that point were read", program));
+}
+
+// The program that decompresses the file; nullptr: it is not needed, or `file` is a pipe,
 // whose first bytes are gone.
-const char* decompressor_for(int descriptor) {
+const char* decompressor_for(const os::File& file) {
   std::array<char, 8> begin{};
-  const auto size = ::pread(descriptor, begin.data(), begin.size(), 0);
-  const auto* const format =
-      size > 0 ? format_of({begin.data(), static_cast<std::size_t>(size)}) : nullptr;
+  const auto* const format = format_of({begin.data(), file.read_at(0, begin).value_or(0)});
   return format == nullptr ? nullptr : format->program;
 }
 
@@ -275,25 +211,15 @@ const char* decompressor_for(int descriptor) {
 
 Result<void> read_log_file(const std::string& path, const std::atomic<bool>& stop,
                            const OnBytes& on_bytes) {
-  const OpenFile file(path);
-  if (file.descriptor() < 0) return unreadable(path);
+  const auto file = path == "-" ? os::File::duplicate(os::kStdin) : os::File::open(path);
+  if (!file) return unreadable(path, file.error());
   LogFile log(path, on_bytes);
-  const auto add = [&log](string_view bytes) { return log.add(bytes); };
-  const char* const program = decompressor_for(file.descriptor());
-  if (program == nullptr) {
-    auto read = read_pieces(file.descriptor(), path, stop, add);
-    return read && !stop ? log.finish() : read;
-  }
-  Decompressor decompressor(program);
-  if (const int error = decompressor.start(file.descriptor()); error != 0) {
-    return log.failure(error == ENOENT
-                           ? fmt::format("it is compressed with {0}; install {0}", program)
-                           : fmt::format("cannot start {}: {}", program, std::strerror(error)));
-  }
-  if (auto read = read_pieces(decompressor.output(), path, stop, add); !read || stop) return read;
-  if (!decompressor.wait())
-    return log.failure(fmt::format("{} failed; the lines up to that point were read", program));
-  return log.finish();
+  const char* const program = decompressor_for(*file);
+  if (program == nullptr) return read_directly(*file, path, stop, log);
+  Loop loop(1);
+  const auto read =
+      run_interruptible(loop, read_through(program, path, log), stop, Deadline::max());
+  return read && !stop ? *read : Result<void>();
 }
 
 }  // namespace etcdmon::cli

@@ -3,7 +3,6 @@
 #include <array>
 #include <cstdio>
 #include <iostream>
-#include <unistd.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -25,6 +24,7 @@
 #include "etcd/kv.hpp"
 #include "etcd/member_connections.hpp"
 #include "membership/change.hpp"
+#include "os/terminal.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::cli {
@@ -276,7 +276,7 @@ void use_remaining_members(etcd::ClusterConnectionOptions& options, const etcd::
 }
 
 bool is_confirmed() {
-  if (::isatty(STDIN_FILENO) != 1) {
+  if (!os::is_terminal(os::kStdin)) {
     fmt::print(stderr,
                "etcd-monitor member: nothing was changed; pass --yes to confirm the plan\n");
     return false;

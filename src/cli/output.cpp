@@ -2,18 +2,17 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <csignal>
 #include <cstdio>
 #include <cstring>
 #include <optional>
-#include <poll.h>
 #include <string>
-#include <unistd.h>
 
 #include <fmt/format.h>
 
 #include "base/clock.hpp"
 #include "cli/command.hpp"
+#include "os/signals.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::cli {
 
@@ -33,16 +32,11 @@ std::string as_log_lines(std::string_view text, log::Format format) {
   return lines;
 }
 
-bool is_closed_by_reader(int descriptor) {
-  pollfd output{descriptor, POLLOUT, 0};
-  return ::poll(&output, 1, 0) > 0 && (output.revents & POLLERR) != 0;
-}
-
 }  // namespace
 
 int output_failed(std::string_view reason) {
   constexpr int kEndedBySignal = 128;
-  if (is_closed_by_reader(STDOUT_FILENO)) return kEndedBySignal + SIGPIPE;
+  if (os::is_closed_by_reader(os::kStdout)) return kEndedBySignal + os::kSigPipe;
   // fmt::print() would throw if standard error is closed too.
   const auto message = fmt::format("etcd-monitor: cannot write to standard output: {}\n", reason);
   std::fputs(message.c_str(), stderr);

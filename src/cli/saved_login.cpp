@@ -1,14 +1,14 @@
 #include "cli/detail/saved_login.hpp"
 
-#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
-#include <unistd.h>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
+
+#include "os/paths.hpp"
+#include "os/temporary_file.hpp"
 
 namespace etcdmon::cli {
 
@@ -18,10 +18,8 @@ std::string login_path(const config::Environment& environment) {
     return found == environment.end() ? std::string() : found->second;
   };
   if (auto file = variable("ETCD_MONITOR_LOGIN_FILE"); !file.empty()) return file;
-  if (const auto folder = variable("XDG_CONFIG_HOME"); folder.starts_with('/'))
-    return folder + "/etcd-monitor/login.json";
-  const auto home = variable("HOME");
-  return home.empty() ? home : home + "/.config/etcd-monitor/login.json";
+  const auto folder = os::config_directory(variable);
+  return folder.empty() ? "" : (folder / "etcd-monitor" / "login.json").generic_string();
 }
 
 Result<std::optional<MonitorAddress>> read_saved_login(const config::Environment& environment,
@@ -59,27 +57,15 @@ Result<void> save_login(const std::string& path, const MonitorAddress& monitor) 
       {"ca_file", tls.ca_file},   {"cert_file", tls.cert_file},
       {"key_file", tls.key_file}, {"insecure_skip_verify", tls.insecure_skip_verify}};
   const auto text = saved.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
-  const auto failure = [&path](int number) {
-    return Error{ErrorCode::kUnavailable,
-                 fmt::format("cannot write {}: {}; set ETCD_MONITOR_LOGIN_FILE to use another file",
-                             path, std::strerror(number)),
-                 Cause::kLocal};
-  };
+
   std::error_code reported_below;
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), reported_below);
-  // mkstemp() creates the file with the mode 0600.
-  auto temporary = path + ".XXXXXX";
-  const int file = ::mkstemp(temporary.data());
-  if (file < 0) return failure(errno);
-  errno = ENOSPC;  // a short write does not set it
-  const bool is_saved =
-      ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size()) &&
-      ::fsync(file) == 0 && std::rename(temporary.c_str(), path.c_str()) == 0;
-  const int number = errno;
-  ::close(file);
-  if (is_saved) return {};
-  ::unlink(temporary.c_str());
-  return failure(number);
+  const auto error = os::write_atomically(path, text);
+  if (!error) return {};
+  return Error{ErrorCode::kUnavailable,
+               fmt::format("cannot write {}: {}; set ETCD_MONITOR_LOGIN_FILE to use another file",
+                           path, error.message()),
+               Cause::kLocal};
 }
 
 }  // namespace etcdmon::cli

@@ -2,11 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <charconv>
 #include <cmath>
-#include <cstring>
-#include <fstream>
 #include <initializer_list>
 #include <limits>
 #include <optional>
@@ -18,6 +15,7 @@
 #include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
 #include "config/encoding.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::cli {
 
@@ -253,18 +251,13 @@ Result<std::string> read_series_file(const std::string& path) {
   const auto fail = [&path](ErrorCode code, std::string_view reason) {
     return Error{code, fmt::format("cannot read {}: {}", path, reason), Cause::kLocal};
   };
-  errno = 0;
-  std::ifstream file(path == "-" ? "/dev/stdin" : path, std::ios::binary);
-  if (!file) return fail(ErrorCode::kUnavailable, std::strerror(errno));
-  std::string text;
-  std::array<char, 65'536> piece{};
-  while (file.read(piece.data(), piece.size()), file.gcount() > 0) {
-    text.append(piece.data(), static_cast<std::size_t>(file.gcount()));
-    if (text.size() > kLargest)
-      return fail(ErrorCode::kResourceExhausted, "it is larger than 64 MiB");
-  }
-  if (file.bad() || !file.eof()) return fail(ErrorCode::kUnavailable, std::strerror(errno));
-  return text;
+  const auto file = os::File::open(path == "-" ? os::kStandardInputPath : path);
+  if (!file) return fail(ErrorCode::kUnavailable, file.error().message());
+  auto text = file->read_to_end(kLargest);
+  if (text) return std::move(*text);
+  if (text.error() == std::errc::file_too_large)
+    return fail(ErrorCode::kResourceExhausted, "it is larger than 64 MiB");
+  return fail(ErrorCode::kUnavailable, text.error().message());
 }
 
 SeriesTable parse_series(std::string_view text, const std::string& name) {

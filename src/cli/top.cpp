@@ -4,7 +4,6 @@
 #include <cstdlib>
 #include <memory>
 #include <thread>
-#include <unistd.h>
 
 #include <fmt/format.h>
 
@@ -14,6 +13,7 @@
 #include "cli/detail/target.hpp"
 #include "cli/output.hpp"
 #include "cli/start_up.hpp"
+#include "os/terminal.hpp"
 #include "top/frame.hpp"
 #include "top/live.hpp"
 #include "top/local_monitor.hpp"
@@ -99,7 +99,7 @@ std::size_t size_from(const char* variable, std::size_t otherwise) {
 
 int print_frame(const top::Answers& answers, const top::State& state) {
   const top::Size size{size_from("COLUMNS", 80), size_from("LINES", 24)};
-  const top::FrameOptions options{.ascii = !top::has_utf8_locale(), .interactive = false};
+  const top::FrameOptions options{.ascii = !os::use_terminal_locale(), .interactive = false};
   for (const auto& row :
        top::frame(top::scene_of(answers, SystemClock{}.now()), state, size, options))
     fmt::print("{}\n", row.text());
@@ -107,11 +107,11 @@ int print_frame(const top::Answers& answers, const top::State& state) {
 }
 
 int show_top(top::Poller& poller, const top::State& state) {
-  const bool interactive = ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1;
+  const bool interactive = os::is_terminal(os::kStdin) && os::is_terminal(os::kStdout);
   auto screen = interactive ? top::Screen::open() : nullptr;
   if (!screen) return print_frame(poller.latest(), state);
   poller.start();
-  const int signal = top::run_live(*screen, poller, state, !top::has_utf8_locale());
+  const int signal = top::run_live(*screen, poller, state, !os::use_terminal_locale());
   return signal == 0 ? kOk : 128 + signal;
 }
 

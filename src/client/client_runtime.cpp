@@ -1,6 +1,5 @@
 #include "client/client_runtime.hpp"
 
-#include <csignal>
 #include <limits>
 #include <utility>
 
@@ -10,6 +9,7 @@
 
 #include "client/errors.hpp"
 #include "net/tls.hpp"
+#include "os/signals.hpp"
 
 namespace etcdmon::client {
 
@@ -141,9 +141,7 @@ Task<> ClientRuntime::run_in_callback_thread(std::function<void()> callback) {
 
 void ClientRuntime::run() {
   // Signals are handled by the threads of the program.
-  sigset_t all;
-  ::sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, nullptr);
+  const os::SignalsBlocked blocked;
   const auto guard = asio::make_work_guard(loop_);
   loop_.run();
   // Runs the handlers that stop_all() left, including its own completion.

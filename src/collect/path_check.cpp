@@ -1,12 +1,10 @@
 #include "collect/path_check.hpp"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
 #include <utility>
 
 #include "net/endpoint.hpp"
 #include "net/stream.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::collect {
 
@@ -22,15 +20,6 @@ constexpr auto kBetweenHandshakesIfExplained = 10min;
 constexpr auto kHandshakeTimeout = 2500ms;
 // A page of metrics needs several round trips.
 constexpr int kRoundTripsOfAnswer = 4;
-
-// Directly after the handshake, the kernel's estimate is the time of that handshake.
-std::optional<Duration> round_trip_of(const net::Stream& stream) {
-  tcp_info info{};
-  socklen_t size = sizeof(info);
-  if (::getsockopt(stream.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0)
-    return std::nullopt;
-  return std::chrono::microseconds(info.tcpi_rtt);
-}
 
 }  // namespace
 
@@ -69,7 +58,8 @@ Task<> check_path(net::Resolver& resolver, model::MemberFacts& facts) {
   net::ConnectOptions options{.endpoint = *std::move(endpoint)};
   const auto stream =
       co_await net::Stream::connect(resolver, std::move(options), began + kHandshakeTimeout);
-  facts.path.round_trip = stream ? round_trip_of(**stream) : std::nullopt;
+  // Directly after the handshake, the kernel's estimate is the time of that handshake.
+  facts.path.round_trip = stream ? os::round_trip_time((*stream)->native_handle()) : std::nullopt;
   const auto cause = stream ? Cause::kNone : stream.error().cause;
   if (cause == Cause::kTimeout || cause == Cause::kUnreachable) facts.path.silent_at = began;
 }

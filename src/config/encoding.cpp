@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include <iconv.h>
+#include <boost/locale/encoding_utf.hpp>
 
 namespace etcdmon::config {
 
@@ -32,21 +32,28 @@ const char* unmarked_encoding(std::string_view bytes) {
   return nullptr;
 }
 
-std::optional<std::string> converted(std::string_view bytes, const char* encoding) {
-  const auto close = [](void* open) { ::iconv_close(open); };
-  const auto opened = ::iconv_open("UTF-8", encoding);
-  if (reinterpret_cast<std::intptr_t>(opened) == -1) return std::nullopt;
-  const std::unique_ptr<void, decltype(close)> conversion(opened, close);
-  std::string in(bytes);
-  std::string out(2 * bytes.size(), '\0');  // three bytes for two of UTF-16 at most
-  char* from = in.data();
-  char* to = out.data();
-  auto from_size = in.size();
-  auto to_size = out.size();
-  if (::iconv(conversion.get(), &from, &from_size, &to, &to_size) == static_cast<std::size_t>(-1))
+template <class Unit>
+std::optional<std::string> from_units(std::string_view bytes, bool is_big_endian) {
+  namespace conv = boost::locale::conv;
+  if (bytes.size() % sizeof(Unit) != 0) return std::nullopt;
+  std::basic_string<Unit> units(bytes.size() / sizeof(Unit), Unit{});
+  for (std::size_t i = 0; i < bytes.size(); ++i) {
+    const auto place = is_big_endian ? sizeof(Unit) - 1 - i % sizeof(Unit) : i % sizeof(Unit);
+    const unsigned byte = static_cast<unsigned char>(bytes[i]);
+    units[i / sizeof(Unit)] |= static_cast<Unit>(byte << (8 * place));
+  }
+  try {
+    return conv::utf_to_utf<char>(units, conv::stop);
+  } catch (const conv::conversion_error&) {
     return std::nullopt;
-  out.resize(out.size() - to_size);
-  return out;
+  }
+}
+
+std::optional<std::string> converted(std::string_view bytes, std::string_view encoding) {
+  const bool is_big_endian = encoding.ends_with("BE");
+  if (encoding.starts_with("UTF-32")) return from_units<char32_t>(bytes, is_big_endian);
+  if (encoding.starts_with("UTF-16")) return from_units<char16_t>(bytes, is_big_endian);
+  return from_units<char>(bytes, false);
 }
 
 std::string with_newlines(std::string_view text) {

@@ -1,19 +1,18 @@
 #include "config/loader.hpp"
 
 #include <algorithm>
-#include <cerrno>
-#include <fstream>
 #include <optional>
-#include <sys/stat.h>
 
 #include <fmt/format.h>
 
-#include "base/file_access.hpp"
 #include "config/list.hpp"
 #include "config/lookalikes.hpp"
 #include "config/secret_text.hpp"
 #include "config/suggest.hpp"
 #include "config/yaml.hpp"
+#include "os/file.hpp"
+#include "os/permissions.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::config {
 
@@ -46,33 +45,22 @@ std::vector<std::string> keys_of(const Schema& schema) {
 }  // namespace
 
 Result<std::string> read_file(const std::string& path) {
-  constexpr std::streamsize kLongest = 1 << 20;
-  struct stat status{};
-  if (::stat(path.c_str(), &status) != 0) {
-    const int reason = errno;
-    const auto code = reason == ENOENT ? ErrorCode::kNotFound : ErrorCode::kUnavailable;
-    return Error{code, fmt::format("cannot read {}: {}", path, read_failure(path, reason)),
-                 Cause::kLocal};
-  }
-  if (S_ISDIR(status.st_mode)) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("cannot read {}: it is a directory", path), Cause::kLocal};
-  }
-  std::ifstream file(path, std::ios::binary);
-  if (!file) {
-    const int reason = errno;
-    return Error{ErrorCode::kPermissionDenied,
-                 fmt::format("cannot read {}: {}", path, read_failure(path, reason)),
-                 Cause::kLocal};
-  }
-  std::string text(static_cast<std::size_t>(kLongest) + 1, '\0');
-  file.read(text.data(), kLongest + 1);
-  if (file.gcount() > kLongest) {
-    return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot read {}: it is larger than 1 MiB", path), Cause::kLocal};
-  }
-  text.resize(static_cast<std::size_t>(file.gcount()));
-  return text;
+  constexpr std::size_t kLongest = 1U << 20U;
+  const auto fail = [&path](ErrorCode code, std::string_view why) {
+    return Error{code, fmt::format("cannot read {}: {}", path, why), Cause::kLocal};
+  };
+  const auto file = os::File::open(path);
+  auto text = file ? file->read_to_end(kLongest) : tl::unexpected(file.error());
+  if (text) return std::move(*text);
+  const auto error = text.error();
+  if (error == std::errc::is_a_directory)
+    return fail(ErrorCode::kInvalidArgument, "it is a directory");
+  if (error == std::errc::file_too_large)
+    return fail(ErrorCode::kResourceExhausted, "it is larger than 1 MiB");
+  const auto code = error == std::errc::no_such_file_or_directory ? ErrorCode::kNotFound
+                    : os::file_status(path)                       ? ErrorCode::kPermissionDenied
+                                                                  : ErrorCode::kUnavailable;
+  return fail(code, os::read_failure(path, error));
 }
 
 /// The field that a key sets, and the form of its value.
@@ -392,8 +380,7 @@ void Loader::check_section(const Schema& schema, void* owner, const std::string&
 
 Environment process_environment() {
   Environment environment;
-  for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
-    const std::string_view text = *entry;
+  for (const std::string_view text : os::environment()) {
     const auto equals = text.find('=');
     if (equals != std::string_view::npos)
       environment.emplace(text.substr(0, equals), text.substr(equals + 1));

@@ -2,9 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <csignal>
 #include <cstdio>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -12,6 +10,8 @@
 #include "ctl/command.hpp"
 #include "ctl/files/database_file.hpp"
 #include "ctl/terminal/interruptible_write.hpp"
+#include "os/signals.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::ctl {
 
@@ -36,7 +36,7 @@ tl::expected<OutputOptions, Exit> read_output_flags(std::string_view command,
       .hex = flags.on("hex"),
       .value_only = flags.find("print-value-only") != nullptr && flags.on("print-value-only"),
       // Programs need the stored bytes: a Secret that is saved must be fit to be written back.
-      .show_secrets = flags.on("show-secrets") || isatty(STDOUT_FILENO) == 0};
+      .show_secrets = flags.on("show-secrets") || !os::is_terminal(os::kStdout)};
 }
 
 Result<void> open_file_flag(Request& request) {
@@ -78,14 +78,14 @@ int run_command_line(const std::vector<std::string>& words, Environment environm
   }
   const auto output = read_output_flags(line->command->path, line->flags);
   if (!output) return print_error(output.error());
-  Printer printer(*output, {[](std::string_view text) { return write_all(STDOUT_FILENO, text); },
-                            [](std::string_view text) { return write_all(STDERR_FILENO, text); }});
+  Printer printer(*output, {[](std::string_view text) { return write_all(os::kStdout, text); },
+                            [](std::string_view text) { return write_all(os::kStderr, text); }});
   std::fflush(stdout);
   Request request{std::move(line->flags), std::move(line->arguments), line->separator};
   const auto path = line->command->path;
   const auto local = std::ranges::find(local_commands(), path, &LocalCommand::path);
   if (const auto opened = open_file_flag(request); !opened) {
-    if (opened.error().code == ErrorCode::kCancelled) return kEndedBySignal + SIGINT;
+    if (opened.error().code == ErrorCode::kCancelled) return kEndedBySignal + os::kSigInt;
     // For `diff`, exit code 1 means a difference.
     return print_error(
         {path == "diff" ? ExitCode::kBadConnection : ExitCode::kError, opened.error().message});

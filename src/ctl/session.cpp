@@ -1,11 +1,10 @@
 #include "ctl/session.hpp"
 
-#include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <exception>
 #include <memory>
 #include <string_view>
-#include <unistd.h>
 #include <utility>
 
 #include <boost/asio/bind_cancellation_slot.hpp>
@@ -16,11 +15,11 @@
 
 #include "async/run_on.hpp"
 #include "base/connection_fix.hpp"
-#include "base/duplicate_signals.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/terminal/interruptible_write.hpp"
 #include "etcd/client.hpp"
+#include "os/signals.hpp"
 
 namespace etcdmon::ctl {
 
@@ -32,13 +31,18 @@ struct SharedParts {
   KeptConnection* kept;  ///< nullptr: there is no next one
 };
 
+// The first request cancels the command, the second one ends the process at once.
+void exit_at_second_request(int signal, int count) {
+  if (count > 1) std::_Exit(kEndedBySignal + signal);
+}
+
 struct Run {
   Run(Executor executor, const CtlCommand& c, Request r, Printer& p, SharedParts shared)
       : command(c),
         request(std::move(r)),
         printer(p),
         context(executor, shared.resolver, request.flags, terminal, shared.kept),
-        signals(executor, SIGINT, SIGTERM) {}
+        signals(executor, os::kSigInt, os::kSigTerm) {}
 
   Terminal terminal;
   const CtlCommand& command;
@@ -46,7 +50,8 @@ struct Run {
   Printer& printer;
   CommandContext context;
   asio::basic_signal_set<Executor> signals;
-  DuplicateSignals duplicates;
+  os::StopRequests stop_requests{
+      {.handler = &exit_at_second_request, .wakes_loop = true, .interrupts_output = true}};
   asio::cancellation_signal cancel;
   Exit exit{};
   std::exception_ptr failure;
@@ -69,16 +74,11 @@ Task<Exit> run_command(Run& run) {
   co_return co_await run.command.run(run.context, run.request, run.printer);
 }
 
-// The first signal cancels the command, the second one ends the process at once.
 void wait_for_signal(Run& run) {
   run.signals.async_wait([&run](boost::system::error_code error, int number) {
     if (error) return;
-    if (!run.duplicates.is_duplicate(number)) {
-      if (run.context.signal() != 0) _exit(kEndedBySignal + number);
-      run.context.set_signal(number);
-      run.cancel.emit(asio::cancellation_type::terminal);
-    }
-    wait_for_signal(run);
+    run.context.set_signal(number);
+    run.cancel.emit(asio::cancellation_type::terminal);
   });
 }
 
@@ -169,7 +169,7 @@ int Session::run(const CtlCommand& command, Request request, Printer& printer) {
   Run run(loop_.get_executor(), command, std::move(request), printer,
           {resolver_, in_script ? &kept_ : nullptr});
   wait_for_signal(run);
-  interrupt_writes_on_signals();
+  forget_ended_output();
   auto done = [this, &run](std::exception_ptr failure, Exit exit) {
     run.failure = std::move(failure);
     run.exit = std::move(exit);
@@ -184,7 +184,7 @@ int Session::run(const CtlCommand& command, Request request, Printer& printer) {
     printer.flush();
     std::fflush(nullptr);
     // Even if this is the command's normal end, the rest of the script did not run.
-    _exit(in_script ? kEndedBySignal + run.context.signal() : code);
+    std::_Exit(in_script ? kEndedBySignal + run.context.signal() : code);
   }
   return code;
 }

@@ -1,20 +1,17 @@
 #include "etcd/bolt_file.hpp"
 
 #include <bit>
-#include <cerrno>
 #include <cstring>
-#include <fcntl.h>
 #include <optional>
-#include <sys/mman.h>
-#include <sys/stat.h>
 #include <system_error>
-#include <unistd.h>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
 #include "base/stable_hash.hpp"
+#include "os/file.hpp"
+#include "os/memory.hpp"
 
 namespace etcdmon::etcd {
 
@@ -219,40 +216,22 @@ class TreeWalk {
   bool has_last_ = false;
 };
 
-Error system_error(const std::string& path) {
-  return Error{errno == ENOENT ? ErrorCode::kNotFound : ErrorCode::kUnavailable,
-               fmt::format("{}: {}", path, std::generic_category().message(errno))};
+Error system_error(const std::string& path, std::error_code error) {
+  return Error{error == std::errc::no_such_file_or_directory ? ErrorCode::kNotFound
+                                                             : ErrorCode::kUnavailable,
+               fmt::format("{}: {}", path, error.message())};
 }
 
 }  // namespace
 
 Result<MappedFile> MappedFile::open(const std::string& path) {
-  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (descriptor < 0) return system_error(path);
-  struct stat stat{};
-  void* data = MAP_FAILED;
-  if (::fstat(descriptor, &stat) == 0 && stat.st_size > 0) {
-    data = ::mmap(nullptr, static_cast<std::size_t>(stat.st_size), PROT_READ, MAP_PRIVATE,
-                  descriptor, 0);
-  }
-  auto error = system_error(path);
-  ::close(descriptor);
-  if (stat.st_size == 0) return Error{ErrorCode::kInvalidArgument, path + ": the file is empty"};
-  if (data == MAP_FAILED) return error;
-  return MappedFile(static_cast<const char*>(data), static_cast<std::size_t>(stat.st_size));
-}
-
-MappedFile::MappedFile(MappedFile&& other) noexcept
-    : data_(std::exchange(other.data_, nullptr)), size_(std::exchange(other.size_, 0)) {}
-
-MappedFile& MappedFile::operator=(MappedFile&& other) noexcept {
-  std::swap(data_, other.data_);
-  std::swap(size_, other.size_);
-  return *this;
-}
-
-MappedFile::~MappedFile() {
-  if (data_ != nullptr) ::munmap(const_cast<char*>(data_), size_);
+  const auto file = os::File::open(path);
+  const auto status = file ? file->status() : tl::unexpected(file.error());
+  if (!status) return system_error(path, status.error());
+  if (status->size == 0) return Error{ErrorCode::kInvalidArgument, path + ": the file is empty"};
+  auto data = os::map_file(*file, status->size);
+  if (!data) return system_error(path, data.error());
+  return MappedFile(std::move(*data), status->size);
 }
 
 Result<BoltFile> BoltFile::read(std::string_view bytes) {

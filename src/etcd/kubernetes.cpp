@@ -16,6 +16,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/base64.hpp"
+#include "base/calendar.hpp"
 #include "base/json_text.hpp"
 #include "etcd/detail/kubernetes_json.hpp"
 
@@ -359,8 +360,7 @@ class JsonRenderer {
       out_ += "null";
       return;
     }
-    fmt::format_to(std::back_inserter(out_), "\"{:%Y-%m-%dT%H:%M:%S}",
-                   fmt::gmtime(static_cast<std::time_t>(seconds)));
+    fmt::format_to(std::back_inserter(out_), "\"{:%Y-%m-%dT%H:%M:%S}", calendar_time(seconds));
     if (type == Type::kMicroTime)
       fmt::format_to(std::back_inserter(out_), ".{:06}", nanoseconds / 1'000 % 1'000'000);
     out_ += "Z\"";

@@ -3,12 +3,13 @@
 #include <cstdlib>
 #include <filesystem>
 #include <string_view>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "async/subprocess.hpp"
+#include "os/paths.hpp"
+#include "os/permissions.hpp"
 
 namespace etcdmon::launcher {
 
@@ -17,11 +18,6 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr const char* kFetched = ".deps/etcd-3.5/usr/bin/etcd";
-
-bool is_program(const fs::path& path) {
-  std::error_code ignored;
-  return fs::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) == 0;
-}
 
 // "etcd Version: 3.4.23\nGit SHA: …"
 bool read_version(std::string_view text, EtcdBinary& binary) {
@@ -40,12 +36,12 @@ Task<Result<EtcdBinary>> query_etcd(std::string path, Deadline deadline) {
   std::error_code ignored;
   const fs::path program =
       fs::is_directory(path, ignored) ? fs::path(path) / "etcd" : fs::path(path);
-  if (!is_program(program)) {
+  if (!os::is_executable(program)) {
     co_return Error{ErrorCode::kNotFound, fmt::format("etcd not found at {}", program.string())};
   }
   binary.etcd = fs::absolute(program).lexically_normal().string();
   binary.etcdctl = (fs::path(binary.etcd).parent_path() / "etcdctl").string();
-  if (!is_program(binary.etcdctl)) {
+  if (!os::is_executable(binary.etcdctl)) {
     co_return Error{ErrorCode::kNotFound, fmt::format("etcdctl not found next to {}", binary.etcd)};
   }
   async::Subprocess::Options options;
@@ -64,9 +60,9 @@ Task<Result<EtcdBinary>> find_etcd(Deadline deadline) {
   // A version that was requested by name is used or refused, never replaced.
   if (const char* chosen = std::getenv("ETCD_BIN"); chosen != nullptr && *chosen != '\0')
     co_return co_await query_etcd(chosen, deadline);
-  if (auto found = async::find_program("etcd"))
-    co_return co_await query_etcd(*std::move(found), deadline);
-  if (is_program(kFetched)) co_return co_await query_etcd(kFetched, deadline);
+  if (auto found = os::find_program("etcd"); !found.empty())
+    co_return co_await query_etcd(std::move(found), deadline);
+  if (os::is_executable(kFetched)) co_return co_await query_etcd(kFetched, deadline);
   co_return Error{ErrorCode::kNotFound, "etcd not found in $ETCD_BIN, PATH or .deps/etcd-3.5"};
 }
 

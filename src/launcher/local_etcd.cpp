@@ -1,11 +1,8 @@
 #include "launcher/local_etcd.hpp"
 
 #include <algorithm>
-#include <csignal>
+#include <cstdio>
 #include <fstream>
-#include <sys/un.h>
-#include <sys/wait.h>
-#include <unistd.h>
 #include <utility>
 
 #include <boost/asio/experimental/awaitable_operators.hpp>
@@ -18,6 +15,8 @@
 #include "async/when_all.hpp"
 #include "launcher/reserved_port.hpp"
 #include "launcher/scratch_dir.hpp"
+#include "os/platform.hpp"
+#include "os/signals.hpp"
 
 namespace etcdmon::launcher {
 
@@ -27,6 +26,7 @@ using namespace std::chrono_literals;
 using Datagram = asio::local::datagram_protocol;
 using NotifySocket = asio::basic_datagram_socket<Datagram, Executor>;
 
+constexpr std::size_t kLongestSocketPath = os::kPlatform == os::Platform::kMacOs ? 103 : 107;
 constexpr std::string_view kAddressInUse = "address already in use";
 
 std::string url(bool tls, const std::string& host, std::uint16_t port) {
@@ -121,7 +121,7 @@ LocalEtcd::LocalEtcd(Executor executor, Options options) {
 LocalEtcd::~LocalEtcd() {
   // Signals all processes first, since destroying one waits for its end.
   for (auto& slot : state_->slots) {
-    if (slot->process) (void)slot->process->signal(SIGKILL);
+    if (slot->process) (void)slot->process->signal(os::kSigKill);
   }
 }
 
@@ -284,7 +284,7 @@ bool LocalEtcd::running(std::size_t i) {
   return pid(i) != 0;
 }
 
-pid_t LocalEtcd::pid(std::size_t i) {
+int LocalEtcd::pid(std::size_t i) {
   auto& process = state_->slot(i).process;
   return process && !process->poll() ? process->pid() : 0;
 }
@@ -292,14 +292,14 @@ pid_t LocalEtcd::pid(std::size_t i) {
 Task<> LocalEtcd::kill(std::size_t i) {
   auto& process = state_->slot(i).process;
   if (!process) co_return;
-  (void)process->signal(SIGKILL);
+  (void)process->signal(os::kSigKill);
   co_await process->wait();
 }
 
 Task<> LocalEtcd::terminate(std::size_t i, std::chrono::nanoseconds grace) {
   auto& process = state_->slot(i).process;
   if (!process) co_return;
-  (void)process->signal(SIGCONT);
+  (void)process->set_suspended(false);
   co_await process->stop(grace);
 }
 
@@ -309,20 +309,16 @@ Task<int> LocalEtcd::terminated(std::size_t i, std::chrono::nanoseconds grace) {
 }
 
 Result<void> LocalEtcd::stop(std::size_t i) {
-  if (auto sent = send(i, SIGSTOP); !sent) return sent;
-  // Waits until all threads have stopped, without reaping the process.
-  siginfo_t ignored{};
-  ::waitid(P_PID, static_cast<id_t>(pid(i)), &ignored, WSTOPPED | WEXITED | WNOWAIT);
-  return {};
+  return set_suspended(i, true);
 }
 Result<void> LocalEtcd::cont(std::size_t i) {
-  return send(i, SIGCONT);
+  return set_suspended(i, false);
 }
 
-Result<void> LocalEtcd::send(std::size_t i, int number) {
+Result<void> LocalEtcd::set_suspended(std::size_t i, bool suspended) {
   auto& slot = state_->slot(i);
-  slot.stopped = number == SIGSTOP;
-  if (slot.process) return slot.process->signal(number);
+  slot.stopped = suspended;
+  if (slot.process) return slot.process->set_suspended(suspended);
   return Error{ErrorCode::kNotFound, slot.member.name + " is not running"};
 }
 
@@ -334,9 +330,9 @@ Result<void> LocalEtcd::launch(std::size_t i) {
   slot.process.reset();
   slot.stopped = false;
   auto path = fmt::format("{}/{}.notify", directory(), i + 1);
-  ::unlink(path.c_str());
+  std::remove(path.c_str());
   // An abstract socket has no file, but only members in our network namespace reach it.
-  const bool is_abstract = path.size() >= sizeof(sockaddr_un::sun_path) - 1;
+  const bool is_abstract = path.size() >= kLongestSocketPath;
   if (is_abstract) path = "@etcd-monitor " + slot.member.client_url;
   slot.notify.emplace(state_->executor,
                       Datagram::endpoint(is_abstract ? '\0' + path.substr(1) : path));

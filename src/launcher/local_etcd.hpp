@@ -10,7 +10,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <sys/types.h>
 #include <vector>
 
 #include "async/task.hpp"
@@ -107,7 +106,7 @@ class LocalEtcd {
   std::vector<std::string> endpoints() const;
   bool running(std::size_t i);
   /// Process id, or 0. A process stopped by SIGSTOP counts as running.
-  pid_t pid(std::size_t i);
+  int pid(std::size_t i);
 
   /// Sends SIGKILL and waits until the process and its connections are gone.
   Task<> kill(std::size_t i);
@@ -154,7 +153,7 @@ class LocalEtcd {
   std::vector<std::string> arguments(const Slot& slot) const;
   Task<Result<void>> start_once(Deadline deadline);
   Task<int> terminated(std::size_t i, std::chrono::nanoseconds grace);
-  Result<void> send(std::size_t i, int number);
+  Result<void> set_suspended(std::size_t i, bool suspended);
   std::vector<std::string> answering();
 
   std::unique_ptr<State> state_;

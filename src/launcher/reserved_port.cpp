@@ -1,14 +1,10 @@
 #include "launcher/reserved_port.hpp"
 
-#include <cerrno>
-#include <cstring>
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <boost/asio/ip/tcp.hpp>
 #include <fmt/format.h>
 
 #include "async/task.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::launcher {
 
@@ -18,24 +14,24 @@ Result<ReservedPort> ReservedPort::take(const std::string& address) {
   if (invalid) {
     return Error{ErrorCode::kInvalidArgument, fmt::format("{} is not an IP address", address)};
   }
-  asio::ip::tcp::endpoint endpoint(ip, 0);
-  const int fd = ::socket(endpoint.protocol().family(), SOCK_STREAM | SOCK_CLOEXEC, 0);
-  const int yes = 1;
-  auto size = static_cast<socklen_t>(endpoint.capacity());
-  if (fd < 0 || ::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
-      ::bind(fd, endpoint.data(), static_cast<socklen_t>(endpoint.size())) != 0 ||
-      ::getsockname(fd, endpoint.data(), &size) != 0) {
-    const int number = errno;
-    if (fd >= 0) ::close(fd);
+  const asio::ip::tcp::endpoint endpoint(ip, 0);
+  Loop loop(1);
+  asio::ip::tcp::socket socket(loop);
+  boost::system::error_code error;
+  socket.open(endpoint.protocol(), error);
+  if (!error) socket.set_option(asio::socket_base::reuse_address(true), error);
+  if (!error) socket.bind(endpoint, error);
+  if (error) {
     return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("cannot reserve a port on {}: {}", address, std::strerror(number)),
+                 fmt::format("cannot reserve a port on {}: {}", address, error.message()),
                  Cause::kLocal};
   }
-  return ReservedPort(fd, endpoint.port());
+  const auto port = socket.local_endpoint().port();
+  return ReservedPort(static_cast<os::SocketHandle>(socket.release()), port);
 }
 
 ReservedPort::~ReservedPort() {
-  if (socket_ >= 0) ::close(socket_);
+  if (socket_ >= 0) os::close_socket(socket_);
 }
 
 }  // namespace etcdmon::launcher

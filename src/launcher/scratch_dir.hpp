@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/result.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::launcher {
 
@@ -15,27 +16,25 @@ class ScratchDir {
   enum class Fate { kRemove, kKeep };
 
   /// `parent` empty: the system's temporary directory. A kept folder is named "etcdmon-kept-XXXXXX"
-  /// and never removed. Errors: kNotFound, kPermissionDenied, kResourceExhausted from mkdtemp.
+  /// and never removed. Errors: kNotFound, kPermissionDenied, kResourceExhausted.
   static Result<ScratchDir> make(std::filesystem::path parent, Fate fate);
   /// Removes the folders below `parent` whose owners were killed.
   static void remove_orphans(const std::filesystem::path& parent);
 
   ScratchDir(ScratchDir&& other) noexcept
-      : path_(std::exchange(other.path_, {})),
-        lock_(std::exchange(other.lock_, -1)),
-        fate_(other.fate_) {}
+      : path_(std::exchange(other.path_, {})), lock_(std::move(other.lock_)), fate_(other.fate_) {}
   ScratchDir& operator=(ScratchDir&& other) noexcept;
   ~ScratchDir() { remove(); }
 
   const std::filesystem::path& path() const { return path_; }
 
  private:
-  ScratchDir(std::filesystem::path path, int lock, Fate fate)
-      : path_(std::move(path)), lock_(lock), fate_(fate) {}
+  ScratchDir(std::filesystem::path path, os::File lock, Fate fate)
+      : path_(std::move(path)), lock_(std::move(lock)), fate_(fate) {}
   void remove();
 
   std::filesystem::path path_;
-  int lock_ = -1;
+  os::File lock_;
   Fate fate_ = Fate::kRemove;
 };
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <ctime>
 
+#include "base/calendar.hpp"
 #include "base/time_zone.hpp"
 
 namespace etcdmon::model {
@@ -23,12 +23,9 @@ std::string local_moment(WallTime time, WallTime now) {
   using std::chrono::days;
   const bool is_today = std::chrono::floor<days>(local) == std::chrono::floor<days>(today);
   const bool is_this_week = std::chrono::abs(local - today) < days(6);
-  const std::time_t seconds = local.time_since_epoch().count();
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  std::array<char, 32> out{};
+
   const auto* const format = is_today ? "%H:%M" : is_this_week ? "%a %H:%M" : "%a %-d %b, %H:%M";
-  return {out.data(), std::strftime(out.data(), out.size(), format, &parts)};
+  return calendar_text(local, format);
 }
 
 void replace(std::string& text, std::string_view name, const std::optional<WallTime>& time,

@@ -20,6 +20,7 @@
 #include "model/metric.hpp"
 #include "model/notification.hpp"
 #include "model/verdict.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::model {
 namespace {
@@ -53,8 +54,7 @@ TEST(Names, AreDistinctAndInOneStyle) {
 }
 
 TEST(Headline, ShowsItsTimesInTheLocalTimeZone) {
-  ::setenv("TZ", "CET-1", 1);
-  ::tzset();
+  os::set_variable("TZ", "CET-1");
   const WallTime now(std::chrono::sys_days(std::chrono::year(2026) / 12 / 22) +
                      std::chrono::hours(9));
   for (const auto& [ago, text] : std::vector<std::pair<std::chrono::hours, std::string>>{

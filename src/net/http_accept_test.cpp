@@ -1,8 +1,4 @@
 // How an HTTP server accepts connections.
-#include <arpa/inet.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include <gtest/gtest.h>
 
@@ -34,18 +30,13 @@ TEST(HttpAccept, ClientsThatConnectAtOnceNeedFewTurns) {
   const auto server = HttpServer::listen(loop.get_executor(), options, {}, {});
   ASSERT_TRUE(server);
   (*server)->start();
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons((*server)->port());
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  std::vector<int> sockets;
+  const asio::ip::tcp::endpoint address(asio::ip::address_v4::loopback(), (*server)->port());
+  std::vector<asio::ip::tcp::socket> sockets;
   for (int i = 0; i < kClients; ++i) {
-    sockets.push_back(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
     // The kernel completes the connection before the server accepts it.
-    ASSERT_EQ(::connect(sockets.back(), reinterpret_cast<sockaddr*>(&address), sizeof(address)), 0);
+    sockets.emplace_back(loop).connect(address);
   }
   EXPECT_LT(test::run(loop, turns_until_accepted(**server, kClients)), kClients / 2);
-  for (const int socket : sockets) ::close(socket);
 }
 
 }  // namespace

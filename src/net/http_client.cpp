@@ -64,7 +64,7 @@ void prepare(const HttpRequest& request, detail::Transfer& transfer, CURL* handl
   detail::set_option(handle, CURLOPT_HTTPHEADER, transfer.headers);
   detail::set_option(handle, CURLOPT_USERAGENT, "etcd-monitor");
   if (!request.tls.server_name.empty()) check_other_name(request, transfer, handle);
-  set_text(handle, CURLOPT_CAINFO, request.tls.ca_file);
+  detail::set_authorities(handle, request.tls.ca_file);
   set_text(handle, CURLOPT_SSLCERT, request.tls.cert_file);
   set_text(handle, CURLOPT_SSLKEY, request.tls.key_file);
   if (request.tls.insecure_skip_verify) {

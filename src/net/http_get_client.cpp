@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <sys/socket.h>
 
 #include <boost/asio/this_coro.hpp>
 #include <fmt/format.h>
@@ -10,6 +9,7 @@
 #include "net/detail/socket_error.hpp"
 #include "net/detail/watchdog.hpp"
 #include "net/http_response_parser.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::net {
 
@@ -75,8 +75,7 @@ std::string request_for(const Endpoint& endpoint, std::string_view target) {
 }
 
 void set_low_water(const Stream& stream, std::size_t bytes) {
-  const int value = static_cast<int>(bytes);
-  ::setsockopt(stream.native_handle(), SOL_SOCKET, SO_RCVLOWAT, &value, sizeof(value));
+  os::set_low_water(stream.native_handle(), bytes);
 }
 
 }  // namespace

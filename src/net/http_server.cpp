@@ -1,9 +1,6 @@
 #include "net/http_server.hpp"
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <netdb.h>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -17,6 +14,9 @@
 #include "net/detail/http_server_connection.hpp"
 #include "net/detail/socket_stream.hpp"
 #include "net/detail/tls_server_stream.hpp"
+#include "os/dns.hpp"
+#include "os/error.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::net {
 
@@ -36,32 +36,15 @@ constexpr std::chrono::milliseconds kShortestPause{5};
 constexpr std::chrono::milliseconds kLongestPause{1'000};
 
 Result<std::vector<tcp::endpoint>> look_up(const std::string& host, std::uint16_t port) {
-  addrinfo hints{};
-  hints.ai_family = AF_UNSPEC;
-  hints.ai_socktype = SOCK_STREAM;
-  hints.ai_flags = AI_PASSIVE;
-  addrinfo* found = nullptr;
-  if (const int failure = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); failure != 0) {
+  auto addresses = os::look_up_addresses(host);
+  if (!addresses) {
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("listen on {}: {}", host, ::gai_strerror(failure)), Cause::kLocal};
+                 fmt::format("listen on {}: {}", host, addresses.error()), Cause::kLocal};
   }
   // Clients may resolve "localhost" to IPv4 first.
+  std::ranges::stable_partition(*addresses, &asio::ip::address::is_v4);
   std::vector<tcp::endpoint> endpoints;
-  for (const int family : {AF_INET, AF_INET6}) {
-    for (const auto* entry = found; entry != nullptr; entry = entry->ai_next) {
-      if (entry->ai_family != family) continue;
-      tcp::endpoint endpoint;
-      endpoint.resize(entry->ai_addrlen);
-      std::memcpy(endpoint.data(), entry->ai_addr, entry->ai_addrlen);
-      endpoint.port(port);
-      endpoints.push_back(endpoint);
-    }
-  }
-  ::freeaddrinfo(found);
-  if (endpoints.empty()) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("listen on {}: the name has no address", host), Cause::kLocal};
-  }
+  for (const auto& address : *addresses) endpoints.emplace_back(address, port);
   return endpoints;
 }
 
@@ -83,12 +66,11 @@ Result<std::vector<tcp::endpoint>> candidates(const HttpServerOptions& options) 
 
 Error listen_error(const tcp::endpoint& endpoint, const boost::system::error_code& error) {
   ErrorCode code = ErrorCode::kUnavailable;
-  if (error.value() == EADDRINUSE) code = ErrorCode::kAlreadyExists;
-  if (error.value() == EACCES) code = ErrorCode::kPermissionDenied;
-  if (error.value() == EADDRNOTAVAIL) code = ErrorCode::kInvalidArgument;
-  return Error{code,
-               fmt::format("listen on {}: {}", detail::to_string(endpoint),
-                           std::generic_category().message(error.value())),
+  const auto reason = os::native_error(error.value());
+  if (reason == std::errc::address_in_use) code = ErrorCode::kAlreadyExists;
+  if (reason == std::errc::permission_denied) code = ErrorCode::kPermissionDenied;
+  if (reason == std::errc::address_not_available) code = ErrorCode::kInvalidArgument;
+  return Error{code, fmt::format("listen on {}: {}", detail::to_string(endpoint), reason.message()),
                Cause::kLocal};
 }
 
@@ -98,7 +80,7 @@ Result<Acceptor> bind(Executor executor, const tcp::endpoint& endpoint) {
   boost::system::error_code ignored;
   acceptor.open(endpoint.protocol(), error);
   if (error) return listen_error(endpoint, error);
-  acceptor.set_option(tcp::acceptor::reuse_address(true), ignored);
+  os::prepare_listener(static_cast<int>(acceptor.native_handle()));
   if (endpoint.address().is_v6()) {
     acceptor.set_option(asio::ip::v6_only(!endpoint.address().is_unspecified()), ignored);
   }

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/ascii_case.hpp"
+#include "base/calendar.hpp"
 #include "base/digits.hpp"
 #include "base/json_text.hpp"
 
@@ -271,8 +272,7 @@ std::string to_http_date(WallTime time) {
                                   "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
   const std::time_t seconds =
       std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count();
-  std::tm utc{};
-  gmtime_r(&seconds, &utc);
+  const auto utc = calendar_time(seconds);
   return fmt::format("{}, {:02} {} {:04} {:02}:{:02}:{:02} GMT",
                      kDays[static_cast<std::size_t>(utc.tm_wday)], utc.tm_mday,
                      kMonths[static_cast<std::size_t>(utc.tm_mon)], utc.tm_year + 1900, utc.tm_hour,

@@ -1,7 +1,6 @@
 #include "net/http_server.hpp"
 
 #include <array>
-#include <sys/socket.h>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

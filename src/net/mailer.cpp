@@ -25,8 +25,7 @@ void prepare(const Mail& mail, detail::Transfer& transfer, CURL* handle) {
   detail::set_option(handle, CURLOPT_PROTOCOLS_STR, "smtp,smtps");
   if (mail.security != SmtpSecurity::kNone)
     detail::set_option(handle, CURLOPT_USE_SSL, static_cast<long>(CURLUSESSL_ALL));
-  if (!mail.tls.ca_file.empty())
-    detail::set_option(handle, CURLOPT_CAINFO, mail.tls.ca_file.c_str());
+  detail::set_authorities(handle, mail.tls.ca_file);
   if (mail.tls.insecure_skip_verify) {
     detail::set_option(handle, CURLOPT_SSL_VERIFYPEER, 0L);
     detail::set_option(handle, CURLOPT_SSL_VERIFYHOST, 0L);

@@ -1,15 +1,12 @@
 #include "net/resolver.hpp"
 
 #include <algorithm>
-#include <arpa/nameser.h>
 #include <atomic>
 #include <condition_variable>
 #include <deque>
 #include <map>
 #include <mutex>
-#include <netdb.h>
 #include <optional>
-#include <resolv.h>
 #include <system_error>
 #include <thread>
 #include <variant>
@@ -19,8 +16,9 @@
 #include <boost/asio/this_coro.hpp>
 #include <fmt/format.h>
 
-#include "base/signals_blocked.hpp"
 #include "net/detail/srv_records.hpp"
+#include "os/dns.hpp"
+#include "os/signals.hpp"
 
 namespace etcdmon::net {
 
@@ -41,48 +39,15 @@ Error dns_error(std::string_view name, std::string_view why) {
 }
 
 Addresses look_up_addresses(const std::string& host) {
-  addrinfo hints{};
-  hints.ai_family = AF_UNSPEC;
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* list = nullptr;
-  const int failure = ::getaddrinfo(host.c_str(), nullptr, &hints, &list);
-  if (failure != 0) {
-    const int error_number = errno;
-    return dns_error(host, failure == EAI_SYSTEM ? std::generic_category().message(error_number)
-                                                 : std::string(::gai_strerror(failure)));
-  }
-  const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner(list, &::freeaddrinfo);
-  std::vector<asio::ip::address> addresses;
-  for (const addrinfo* entry = list; entry != nullptr; entry = entry->ai_next) {
-    tcp::endpoint endpoint;
-    if (entry->ai_addrlen > endpoint.capacity()) continue;
-    std::copy_n(reinterpret_cast<const std::byte*>(entry->ai_addr), entry->ai_addrlen,
-                reinterpret_cast<std::byte*>(endpoint.data()));
-    endpoint.resize(entry->ai_addrlen);
-    if (std::ranges::find(addresses, endpoint.address()) == addresses.end()) {
-      addresses.push_back(endpoint.address());
-    }
-  }
-  if (addresses.empty()) return dns_error(host, "the name has no address");
-  return addresses;
+  auto addresses = os::look_up_addresses(host);
+  if (!addresses) return dns_error(host, addresses.error());
+  return std::move(*addresses);
 }
 
 Targets look_up_srv(const std::string& name) {
-  struct __res_state state{};
-  if (::res_ninit(&state) != 0) return dns_error(name, "the system's resolver cannot be set up");
-  std::vector<std::uint8_t> answer(NS_MAXMSG);
-  const int length = ::res_nquery(&state, name.c_str(), ns_c_in, ns_t_srv, answer.data(),
-                                  static_cast<int>(answer.size()));
-  const int failure = state.res_h_errno;
-  ::res_nclose(&state);
-  if (length < 0) {
-    if (failure == HOST_NOT_FOUND || failure == NO_DATA) {
-      return Error{ErrorCode::kNotFound, fmt::format("resolve SRV {}: no record", name)};
-    }
-    return dns_error("SRV " + name, ::hstrerror(failure));
-  }
-  return detail::parse_srv_records(
-      name, std::span(answer).first(std::min(static_cast<std::size_t>(length), answer.size())));
+  auto records = os::look_up_srv(name);
+  if (!records) return dns_error("SRV " + name, records.error());
+  return detail::usable_targets(name, std::move(*records));
 }
 
 // One lookup, shared by all coroutines that request the same name at the same time, so that a name
@@ -166,7 +131,7 @@ bool Resolver::State::enqueue(const std::shared_ptr<State>& state, std::shared_p
     state->wake.notify_one();
     return true;
   }
-  const SignalsBlocked blocked;
+  const os::SignalsBlocked blocked;
   try {
     std::thread(&State::work, state).detach();
     ++state->threads;

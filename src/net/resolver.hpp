@@ -11,15 +11,11 @@
 
 #include "async/task.hpp"
 #include "base/clock.hpp"
+#include "os/dns.hpp"
 
 namespace etcdmon::net {
 
-struct SrvRecord {
-  std::string host;
-  std::uint16_t port = 0;
-  std::uint16_t priority = 0;
-  std::uint16_t weight = 0;
-};
+using os::SrvRecord;
 
 /// Up to four threads run getaddrinfo and res_query. Literal addresses need no thread.
 ///

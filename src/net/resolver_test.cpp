@@ -86,55 +86,10 @@ TEST(Resolver, CanBeDestroyedWhileAsking) {
   }
 }
 
-// Builds a DNS answer.
-class Answer {
- public:
-  explicit Answer(std::uint8_t records) {
-    bytes_ = {0x12, 0x34, 0x81, 0x80, 0, 1, 0, records, 0, 0, 0, 0};
-    name({"_etcd-client", "_tcp", "a"});
-    add({0, 33, 0, 1});
-  }
-
-  Answer& srv(std::uint16_t priority, std::uint16_t weight, std::uint16_t port,
-              std::initializer_list<std::string_view> target) {
-    add({0xc0, 12, 0, 33, 0, 1, 0, 0, 0, 60});
-    std::size_t length = 7;
-    for (const auto label : target) length += label.size() + 1;
-    add16(static_cast<std::uint16_t>(length));
-    add16(priority);
-    add16(weight);
-    add16(port);
-    name(target);
-    return *this;
-  }
-
-  const std::vector<std::uint8_t>& bytes() const { return bytes_; }
-
- private:
-  void name(std::initializer_list<std::string_view> labels) {
-    for (const auto label : labels) {
-      bytes_.push_back(static_cast<std::uint8_t>(label.size()));
-      bytes_.insert(bytes_.end(), label.begin(), label.end());
-    }
-    bytes_.push_back(0);
-  }
-  void add(std::initializer_list<std::uint8_t> bytes) {
-    bytes_.insert(bytes_.end(), bytes.begin(), bytes.end());
-  }
-  void add16(std::uint16_t value) {
-    add({static_cast<std::uint8_t>(value >> 8U), static_cast<std::uint8_t>(value & 0xffU)});
-  }
-
-  std::vector<std::uint8_t> bytes_;
-};
-
 TEST(SrvAnswer, SortsByPriorityThenWeight) {
-  Answer answer(4);
-  answer.srv(1, 1, 2379, {"third", "a"})
-      .srv(0, 1, 2380, {"second", "a"})
-      .srv(0, 9, 2381, {"first", "a"})
-      .srv(0, 0, 2379, {});  // the service does not exist
-  const auto targets = detail::parse_srv_records("x", answer.bytes());
+  const auto targets = detail::usable_targets(
+      "x",
+      {{"third.a", 2379, 1, 1}, {"second.a", 2380, 0, 1}, {"first.a", 2381, 0, 9}, {".", 2379}});
   ASSERT_TRUE(targets) << targets.error().message;
   ASSERT_EQ(targets->size(), 3U);
   EXPECT_EQ((*targets)[0].host, "first.a");
@@ -145,20 +100,9 @@ TEST(SrvAnswer, SortsByPriorityThenWeight) {
 }
 
 TEST(SrvAnswer, NoRecordIsNotFound) {
-  const auto targets = detail::parse_srv_records("x", Answer(0).bytes());
+  const auto targets = detail::usable_targets("x", {});
   ASSERT_FALSE(targets);
   EXPECT_EQ(targets.error().code, ErrorCode::kNotFound);
-}
-
-TEST(SrvAnswer, EveryTruncationIsRefused) {
-  Answer answer(1);
-  answer.srv(0, 0, 2379, {"etcd-1", "example"});
-  ASSERT_TRUE(detail::parse_srv_records("x", answer.bytes()));
-  for (std::size_t size = 0; size < answer.bytes().size(); ++size) {
-    const auto targets = detail::parse_srv_records("x", std::span(answer.bytes()).first(size));
-    ASSERT_FALSE(targets) << size;
-    EXPECT_EQ(targets.error().cause, Cause::kDns) << size;
-  }
 }
 
 }  // namespace

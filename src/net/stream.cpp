@@ -1,8 +1,6 @@
 #include "net/stream.hpp"
 
 #include <algorithm>
-#include <cerrno>
-#include <unistd.h>
 
 #include <boost/asio/cancellation_state.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -13,6 +11,8 @@
 #include "net/detail/socket_stream.hpp"
 #include "net/detail/tls_client_stream.hpp"
 #include "net/detail/watchdog.hpp"
+#include "os/platform.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::net {
 
@@ -61,13 +61,14 @@ std::string describe(const Endpoint& endpoint, const tcp::endpoint& address) {
 // again avoids half of all wake-ups.
 Result<Socket> registered_again(Socket socket, const tcp::endpoint& peer,
                                 const std::string& doing) {
+  if (os::kPlatform != os::Platform::kLinux) return socket;
   boost::system::error_code failure;
-  const int descriptor = socket.release(failure);
+  const auto descriptor = socket.release(failure);
   if (failure) return detail::socket_error(doing, failure.value());
   Socket fresh(socket.get_executor());
   fresh.assign(peer.protocol(), descriptor, failure);
   if (failure) {
-    ::close(descriptor);
+    os::close_socket(static_cast<int>(descriptor));
     return detail::socket_error(doing, failure.value());
   }
   boost::system::error_code ignored;
@@ -160,7 +161,7 @@ Task<Result<void>> Stream::write_all(std::span<const std::byte> from) {
         from = from.subspan(result.bytes);
         continue;
       case IoResult::Status::kEnd:
-        co_return detail::socket_error("write to " + peer_address(), EPIPE);
+        co_return detail::socket_error("write to " + peer_address(), asio::error::broken_pipe);
       case IoResult::Status::kError:
         co_return std::move(result.error);
       case IoResult::Status::kWouldBlock:

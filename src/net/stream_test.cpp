@@ -1,7 +1,6 @@
 #include "net/stream.hpp"
 
-#include <netinet/in.h>
-#include <sys/socket.h>
+#include <list>
 
 #include <boost/asio/ip/tcp.hpp>
 #include <gmock/gmock.h>
@@ -136,21 +135,16 @@ class BlackHole {
     acceptor_.bind(any_port(kLocal));
     acceptor_.listen(0);
     for (int i = 0; i < 3; ++i) {
-      fillers_.emplace_back(loop);
-      fillers_.back().open(tcp::v4());
-      fillers_.back().non_blocking(true);
-      // Asio's connect() would wait for an answer that never comes.
-      const auto target = acceptor_.local_endpoint();
-      const int begun = ::connect(fillers_.back().native_handle(), target.data(),
-                                  static_cast<socklen_t>(target.size()));
-      EXPECT_TRUE(begun == 0 || errno == EINPROGRESS);
+      fillers_.emplace_back(never_run_)
+          .async_connect(acceptor_.local_endpoint(), [](boost::system::error_code) {});
     }
   }
   std::uint16_t port() const { return acceptor_.local_endpoint().port(); }
 
  private:
   Acceptor acceptor_;
-  std::vector<Socket> fillers_;
+  Loop never_run_;
+  std::list<Socket> fillers_;
 };
 
 TEST(Stream, ABlackHoleEndsAtTheDeadline) {

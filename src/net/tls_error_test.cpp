@@ -2,6 +2,7 @@
 
 #include <cerrno>
 
+#include <boost/asio/error.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <openssl/ssl.h>
@@ -79,9 +80,12 @@ INSTANTIATE_TEST_SUITE_P(
         Case{"Http2Settings",
              {.first_bytes = std::string_view("\0\0\x12\x04\0", 5)},
              "does not speak TLS (is it plain http?)"},
-        Case{"ResetAtOnce", {.socket_error = ECONNRESET}, "(does it speak TLS?)", Cause::kReset},
+        Case{"ResetAtOnce",
+             {.socket_error = boost::asio::error::connection_reset},
+             "(does it speak TLS?)",
+             Cause::kReset},
         Case{"Reset",
-             {.first_bytes = "\x16\x03\x03", .socket_error = ECONNRESET},
+             {.first_bytes = "\x16\x03\x03", .socket_error = boost::asio::error::connection_reset},
              "connection reset by peer",
              Cause::kReset},
         Case{"EndInTheMiddle",

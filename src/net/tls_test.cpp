@@ -1,8 +1,5 @@
 #include "net/tls.hpp"
 
-#include <csignal>
-#include <sys/socket.h>
-
 #include <boost/asio/ip/tcp.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -12,6 +9,7 @@
 #include "net/stream.hpp"
 #include "net/testing/loop.hpp"
 #include "net/testing/tls_peer.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::net {
 namespace {
@@ -180,14 +178,14 @@ TEST_F(Tls, ContextsShareTheAuthoritiesUntilTheFileChanges) {
 
 TEST_F(Tls, NewAuthoritiesOfTheSystemAreTrusted) {
   const auto* const variable = X509_get_default_cert_file_env();
-  ::setenv(variable, trusting(authority_).ca_file.c_str(), 1);
+  os::set_variable(variable, trusting(authority_).ca_file.c_str());
   const TlsPeer old_peer({.identity = authority_.issue()});
   EXPECT_EQ(hello(context({}), old_peer.port()).text, "hello");
   const Authority next("next CA");
   trusting(next);
   const TlsPeer peer({.identity = next.issue()});
   EXPECT_EQ(hello(context({}), peer.port()).text, "hello");
-  ::unsetenv(variable);
+  os::set_variable(variable, nullptr);
 }
 
 TEST_F(Tls, AnotherServerNameCanBeAskedFor) {

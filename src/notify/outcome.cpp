@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <ctime>
 
 #include <fmt/format.h>
 
+#include "base/calendar.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::notify {
@@ -48,13 +48,10 @@ std::optional<seconds> parse_retry_after(std::string_view value, WallTime now) {
     if (count < 0) return std::nullopt;
     return seconds(count);
   }
-  std::tm date{};
-  const std::string text(value);
-  const char* rest = ::strptime(text.c_str(), "%a, %d %b %Y %H:%M:%S GMT", &date);
-  if (rest == nullptr || *rest != '\0') return std::nullopt;
-  const WallTime when = std::chrono::sys_seconds(seconds(::timegm(&date)));
-  if (when <= now) return std::nullopt;
-  return std::chrono::ceil<seconds>(when - now);
+  const auto when = parse_calendar_text(std::string(value), "%a, %d %b %Y %H:%M:%S GMT");
+  const auto from = std::chrono::floor<seconds>(now);
+  if (!when || *when <= from) return std::nullopt;
+  return *when - from;
 }
 
 Outcome outcome_of_reply(const net::HttpReply& reply, WallTime now, bool quote_body) {

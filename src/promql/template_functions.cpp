@@ -15,6 +15,7 @@
 #include <re2/re2.h>
 
 #include "base/ascii_case.hpp"
+#include "base/calendar.hpp"
 #include "base/json_text.hpp"
 #include "promql/replacement.hpp"
 #include "promql/template.hpp"
@@ -109,7 +110,7 @@ TemplateItem humanize_timestamp(const TemplateItems& items) {
   if (!std::isfinite(value) || std::abs(value) > kMost) return four_digits(value, "");
   const auto millis = static_cast<std::int64_t>(std::floor(value * 1e3));
   const auto seconds = millis >= 0 ? millis / 1'000 : (millis - 999) / 1'000;
-  auto text = fmt::format("{:%Y-%m-%d %H:%M:%S}", fmt::gmtime(static_cast<std::time_t>(seconds)));
+  auto text = fmt::format("{:%Y-%m-%d %H:%M:%S}", calendar_time(seconds));
   if (const auto rest = millis - seconds * 1'000; rest != 0) {
     auto fraction = fmt::format(".{:03}", rest);
     fraction.erase(fraction.find_last_not_of('0') + 1);

@@ -8,8 +8,8 @@
 #include <fmt/ranges.h>
 
 #include "alert/rules/about_monitor.hpp"
-#include "base/host_name.hpp"
 #include "base/units.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::standby {
 
@@ -68,9 +68,9 @@ alert::FindingsByRule fleet_findings(std::span<const FleetMember> members,
     if (!problem.empty()) findings.push_back({.subject = "fleet", .summary = std::move(problem)});
   };
   add(alert::kPostgresUnavailable,
-      failure.empty()
-          ? ""
-          : fmt::format("The monitor on {} cannot use its database: {}.", host_name(), failure));
+      failure.empty() ? ""
+                      : fmt::format("The monitor on {} cannot use its database: {}.",
+                                    os::host_name(), failure));
   if (members.empty()) return all;
   add(alert::kStandbyMissing, no_standby(members));
   add(alert::kFleetConfigDiffers, other_configuration(members));

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <charconv>
 #include <iterator>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "base/host_name.hpp"
+#include "os/machine.hpp"
+#include "os/process.hpp"
 #include "store/detail/redis_client.hpp"
 #include "store/detail/redis_scripts.hpp"
 #include "store/json.hpp"
@@ -21,7 +21,7 @@ using detail::RedisReply;
 using model::Notification;
 
 std::string default_consumer() {
-  return fmt::format("{}-{}", host_name(), ::getpid());
+  return fmt::format("{}-{}", os::host_name(), os::process_id());
 }
 
 std::int64_t since_epoch(WallTime time) {

@@ -1,14 +1,13 @@
 #include "store/state_file.hpp"
 
 #include <deque>
-#include <fcntl.h>
 #include <filesystem>
 #include <system_error>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "os/permissions.hpp"
 #include "store/detail/file_lock.hpp"
 #include "store/detail/set_aside.hpp"
 #include "store/detail/sqlite.hpp"
@@ -150,13 +149,10 @@ Result<void> copy_file_and_log(const std::string& from, const std::string& to) {
   for (const auto* suffix : {"", "-wal"}) {
     if (!std::filesystem::exists(from + suffix, failure)) continue;
     // The copy belongs to the monitor's user, also if root runs the command.
-    if (const int made = detail::open_private(to + suffix, O_EXCL); made >= 0) ::close(made);
+    detail::create_private(to + suffix);
     std::filesystem::copy_file(from + suffix, to + suffix, copy_options::overwrite_existing,
                                failure);
-    if (!failure) {
-      using std::filesystem::perms;
-      std::filesystem::permissions(to + suffix, perms::owner_read | perms::owner_write, failure);
-    }
+    if (!failure) failure = os::make_private(to + suffix);
     if (!failure) continue;
     return Error{ErrorCode::kPermissionDenied,
                  fmt::format("copying {} to {}: {}", from + suffix, to + suffix, failure.message()),

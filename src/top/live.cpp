@@ -1,7 +1,6 @@
 #include "top/live.hpp"
 
-#include <csignal>
-
+#include "os/signals.hpp"
 #include "top/frame.hpp"
 #include "top/selection.hpp"
 #include "top/source.hpp"
@@ -34,14 +33,14 @@ int run_live(Screen& screen, Poller& poller, State state, bool ascii) {
   const SystemClock clock;
   auto answers = poller.latest();
   auto scene = scene_of(answers, clock.now());
-  while (!state.quit && Screen::end_signal() == 0) {
+  while (!state.quit && os::StopRequests::last_signal() == 0) {
     const auto newest = poller.latest();
     if (newest.pages != answers.pages) scene = scene_of(newest, clock.now());
     answers = newest;
     set_age(scene, answers, clock.now());
     screen.draw(frame(scene, state, screen.size(), {.ascii = ascii}));
     const auto input = screen.read(kRedrawInterval);
-    if (input.closed) return SIGHUP;
+    if (input.closed) return os::kSigHup;
     for (const auto& key : input.keys) {
       const auto before = state.page;
       const auto rows = row_ids(scene, state);
@@ -52,7 +51,7 @@ int run_live(Screen& screen, Poller& poller, State state, bool ascii) {
     }
     poller.choose(state.cluster, kChartRanges[state.range].length);
   }
-  return Screen::end_signal();
+  return os::StopRequests::last_signal();
 }
 
 }  // namespace etcdmon::top

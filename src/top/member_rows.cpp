@@ -1,7 +1,6 @@
 // The members of a cluster, each with its state in one or two words.
 #include <algorithm>
 #include <array>
-#include <cstring>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -182,7 +181,7 @@ std::vector<MemberRow> member_rows(const Pages& pages) {
     out.push_back(std::move(row));
   }
   std::ranges::stable_sort(out, [](const MemberRow& a, const MemberRow& b) {
-    return ::strverscmp(a.name.c_str(), b.name.c_str()) < 0;
+    return is_before_by_name(a.name, b.name);
   });
   return out;
 }

@@ -6,17 +6,16 @@
 #include <string_view>
 #include <vector>
 
+#include "os/signals.hpp"
 #include "top/row.hpp"
 #include "top/size.hpp"
 #include "top/state.hpp"
 
 namespace etcdmon::top {
 
-/// Whether the locale of the environment uses UTF-8.
-bool has_utf8_locale();
-
 /// Only one may exist at a time. The mouse stays the terminal's, so that text can be selected. The
 /// terminal is also restored if the process crashes or is ended by a signal other than SIGKILL.
+/// Requests to stop are left for os::StopRequests::last_signal().
 /// Threads: the main thread only.
 class Screen {
  public:
@@ -39,12 +38,11 @@ class Screen {
   /// Waits for keys, at most for `timeout`.
   Input read(std::chrono::milliseconds timeout);
 
-  /// The signal that asked this process to end; 0 if none did.
-  static int end_signal();
-
  private:
-  Screen() = default;
-  bool colours_ = false;
+  struct Terminal;
+  explicit Screen(std::unique_ptr<Terminal> terminal);
+
+  std::unique_ptr<Terminal> terminal_;
 };
 
 }  // namespace etcdmon::top

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
 #include <limits>
 #include <map>
 #include <set>
@@ -187,7 +186,7 @@ std::vector<PeerRow> peer_rows(const Pages& pages) {
   std::vector<const json*> order;
   for (const auto& row : list_in(pages.peers, "matrix")) order.push_back(&row);
   std::ranges::stable_sort(order, [](const json* a, const json* b) {
-    return ::strverscmp(text_in(*a, "name").c_str(), text_in(*b, "name").c_str()) < 0;
+    return is_before_by_name(text_in(*a, "name"), text_in(*b, "name"));
   });
   std::vector<PeerRow> out;
   for (const auto* row : order) {
@@ -459,7 +458,7 @@ std::vector<ClusterRow> cluster_rows(const json& clusters) {
   }
   std::ranges::stable_sort(rows, [](const Ranked& one, const Ranked& other) {
     if (one.urgency != other.urgency) return one.urgency < other.urgency;
-    return ::strverscmp(one.row.name.c_str(), other.row.name.c_str()) < 0;
+    return is_before_by_name(one.row.name, other.row.name);
   });
   std::vector<ClusterRow> out;
   for (auto& one : rows) out.push_back(std::move(one.row));

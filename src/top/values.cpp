@@ -4,9 +4,11 @@
 #include <array>
 #include <chrono>
 #include <cmath>
-#include <ctime>
 
 #include <fmt/format.h>
+
+#include "base/calendar.hpp"
+#include "base/time_zone.hpp"
 
 namespace etcdmon::top {
 
@@ -16,24 +18,12 @@ constexpr double kMinute = 60;
 constexpr double kHour = 60 * kMinute;
 constexpr double kDay = 24 * kHour;
 
-std::tm local_time(WallTime time) {
-  const std::time_t seconds =
-      std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count();
-  std::tm out{};
-  ::localtime_r(&seconds, &out);
-  return out;
-}
-
 std::string format_time(WallTime time, const char* format) {
-  const auto local = local_time(time);
-  std::array<char, 32> out{};
-  return {out.data(), std::strftime(out.data(), out.size(), format, &local)};
+  return calendar_text(TimeZone::local().to_local(time), format);
 }
 
 bool is_same_day(WallTime a, WallTime b) {
-  const auto first = local_time(a);
-  const auto second = local_time(b);
-  return first.tm_yday == second.tm_yday && first.tm_year == second.tm_year;
+  return format_time(a, "%Y %j") == format_time(b, "%Y %j");
 }
 
 bool is_same_week(WallTime time, WallTime now) {
@@ -89,6 +79,20 @@ std::string size_text(std::optional<double> bytes) {
   if (!bytes) return std::string(kUnknownValue);
   const auto unit = unit_of_size(*bytes);
   return fmt::format("{} {}", digits(*bytes / unit.bytes), unit.name);
+}
+
+bool is_before_by_name(std::string_view one, std::string_view other) {
+  const auto padded = [](std::string_view name) {
+    constexpr std::size_t kWidth = 20;
+    std::string key;
+    while (!name.empty()) {
+      const auto number = name.substr(0, name.find_first_not_of("0123456789"));
+      key += number.empty() ? std::string(1, name.front()) : fmt::format("{:0>{}}", number, kWidth);
+      name.remove_prefix(std::max<std::size_t>(number.size(), 1));
+    }
+    return key;
+  };
+  return padded(one) < padded(other);
 }
 
 std::string clock_text(WallTime time) {

@@ -46,4 +46,7 @@ std::string moment_text(WallTime time, WallTime now);
 /// "14:32", "Mon 09:41" or "14 Dec".
 std::string since_text(WallTime time, WallTime now);
 
+/// Numbers in names are compared by value: etcd-2 is before etcd-10.
+bool is_before_by_name(std::string_view one, std::string_view other);
+
 }  // namespace etcdmon::top

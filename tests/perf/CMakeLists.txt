@@ -23,7 +23,7 @@ etcdmon_perf_program(alert_perf SOURCES alert_perf.cpp LIBS etcdmon_alert)
 etcdmon_perf_program(anomaly_perf SOURCES anomaly_perf.cpp LIBS etcdmon_insight)
 etcdmon_perf_program(bench_perf SOURCES bench_perf.cpp LIBS etcdmon_bench)
 etcdmon_perf_program(history_perf SOURCES history_perf.cpp LIBS etcdmon_store)
-etcdmon_perf_program(parse_perf SOURCES parse_perf.cpp LIBS etcdmon_collect)
+etcdmon_perf_program(parse_perf SOURCES parse_perf.cpp LIBS etcdmon_collect ZLIB::ZLIB)
 etcdmon_perf_program(rpc_perf SOURCES rpc_perf.cpp LIBS etcdmon_rpc)
 etcdmon_perf_program(sim_members
   SOURCES sim_cluster.cpp sim_connection.cpp sim_grpc.cpp sim_members.cpp sim_page.cpp

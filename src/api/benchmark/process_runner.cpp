@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
-#include <csignal>
 #include <ranges>
 #include <span>
 #include <utility>
@@ -14,6 +13,7 @@
 #include "api/benchmark/records.hpp"
 #include "async/event.hpp"
 #include "async/when_all.hpp"
+#include "os/signals.hpp"
 
 namespace etcdmon::api {
 
@@ -149,10 +149,10 @@ Task<> BenchmarkProcessRunner::stop() {
 
 Task<> BenchmarkProcessRunner::terminate(std::shared_ptr<Child> child) {
   // An error means that the process has already ended.
-  (void)child->process.signal(SIGTERM);
+  (void)child->process.signal(os::kSigTerm);
   const bool ended =
       co_await child->ended.wait_until(std::chrono::steady_clock::now() + kCleanUpTimeout);
-  if (!ended) (void)child->process.signal(SIGKILL);
+  if (!ended) (void)child->process.signal(os::kSigKill);
 }
 
 namespace {

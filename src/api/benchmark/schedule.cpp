@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "api/benchmark/records.hpp"
-#include "base/host_name.hpp"
 #include "base/units.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::api {
 
@@ -105,7 +105,7 @@ void BenchmarkSchedule::start_benchmark(const std::string& cluster, WallTime now
                 {"key-space", kKeySpace},
                 {"rate", fmt::format("{}", settings.rate)},
                 // A prefix of its own, so that the keys of a killed run can be deleted.
-                {"prefix", fmt::format("/etcd-monitor/scheduled-bench/{}/", host_name())},
+                {"prefix", fmt::format("/etcd-monitor/scheduled-bench/{}/", os::host_name())},
                 {"clear-prefix", "true"}},
       .scheduled = true};
   const auto started = parts_.runner.start(std::move(parameters));

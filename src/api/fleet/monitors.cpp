@@ -6,7 +6,7 @@
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
-#include "base/host_name.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::api {
 
@@ -23,7 +23,7 @@ std::string monitors_page(const net::Request& request, const ViewSource& views,
   if (is_alone)
     members.push_back(
         {.report = {.holder = own,
-                    .facts = {.host = host_name(), .version = views.monitor().version},
+                    .facts = {.host = os::host_name(), .version = views.monitor().version},
                     .is_ready = true},
          .is_owner = true});
   JsonWriter out;

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "base/descriptor_limit.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::api {
 
@@ -19,7 +19,7 @@ Result<net::HttpServerOptions> server_options(const ApiSettings& api) {
   options.max_bodies = api.limits.max_bodies.value;
   // Clients must not use up the descriptors that health checks need.
   options.max_connections =
-      std::min<std::size_t>(api.limits.max_connections, descriptor_limit() / 2);
+      std::min<std::size_t>(api.limits.max_connections, os::descriptor_limit() / 2);
   options.header_timeout = api.limits.header_timeout;
   options.request_timeout = api.limits.request_timeout;
   options.idle_timeout = api.limits.idle_timeout;

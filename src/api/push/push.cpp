@@ -4,8 +4,8 @@
 #include <random>
 #include <utility>
 
-#include "base/host_name.hpp"
 #include "notify/common_options.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::api {
 
@@ -55,7 +55,7 @@ Push::Push(PushOptions options, PushFormat format, Parts parts)
                                        "Push requests dropped because too many were queued.",
                                        {{"target", format_.name}})),
       random_(std::random_device{}()) {
-  if (options_.instance.empty()) options_.instance = host_name();
+  if (options_.instance.empty()) options_.instance = os::host_name();
   parts_.registry.gauge(
       "etcdmon_push_waiting_bytes", "Size of the metrics that the receiver has not accepted yet.",
       {{"target", format_.name}}, [this] { return static_cast<double>(waiting_bytes_); });

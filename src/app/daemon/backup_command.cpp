@@ -1,7 +1,6 @@
 #include "app/daemon/backup_command.hpp"
 
 #include <chrono>
-#include <csignal>
 #include <cstddef>
 #include <sstream>
 #include <utility>
@@ -10,6 +9,8 @@
 
 #include "async/timeout.hpp"
 #include "async/when_all.hpp"
+#include "os/process.hpp"
+#include "os/signals.hpp"
 
 namespace etcdmon::app {
 
@@ -39,7 +40,7 @@ Task<std::string> read_output(async::Subprocess& child, async::Subprocess::Outpu
 
 Result<std::shared_ptr<async::Subprocess>> start_backup_command(
     Executor executor, std::vector<std::string> arguments) {
-  arguments.insert(arguments.begin(), {"/proc/self/exe", "backup"});
+  arguments.insert(arguments.begin(), {os::running_program(), "backup"});
   arguments.insert(arguments.end(), {"--config=/dev/stdin", "-w=json"});
   async::Subprocess::Options options{
       .argv = std::move(arguments),
@@ -63,7 +64,7 @@ Task<Result<BackupOutput>> finish_backup_command(std::shared_ptr<async::Subproce
   readers.push_back(read_output(*child, async::Subprocess::Output::kErr));
   auto all = async::when_all(std::move(readers));
   auto texts = co_await async::with_deadline(std::move(all), deadline);
-  if (!texts) (void)child->signal(SIGTERM);
+  if (!texts) (void)child->signal(os::kSigTerm);
   const auto status = co_await child->stop(kEndGrace, 0);
   if (!texts) co_return Error{ErrorCode::kDeadlineExceeded, "the backup timed out"};
   auto messages = messages_in((*texts)[1], input.cluster);

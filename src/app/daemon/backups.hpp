@@ -2,7 +2,6 @@
 // last backup of each.
 #pragma once
 
-#include <csignal>
 #include <map>
 #include <memory>
 #include <optional>
@@ -23,6 +22,7 @@
 #include "backup/schedule.hpp"
 #include "base/log.hpp"
 #include "deletions/recovery.hpp"
+#include "os/signals.hpp"
 
 namespace etcdmon::app {
 
@@ -71,7 +71,8 @@ class Backups final : public api::BackupService {
   /// Ends a backup or a verification that runs.
   void interrupt(const std::string& cluster) const {
     const auto found = clusters_.find(cluster);
-    if (found != clusters_.end() && found->second.child) (void)found->second.child->signal(SIGTERM);
+    if (found != clusters_.end() && found->second.child)
+      (void)found->second.child->signal(os::kSigTerm);
   }
   /// The newest first. Empty: there are none, or they could not be read.
   std::span<const backup::BackupRecord> records(const std::string& cluster) const;

@@ -1,7 +1,6 @@
 #include "app/daemon/daemon.hpp"
 
 #include <cstdio>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -20,10 +19,11 @@
 #include "app/fleet_settings.hpp"
 #include "app/notifications.hpp"
 #include "app/state_directory.hpp"
-#include "base/terminal_colours.hpp"
 #include "config/describe.hpp"
 #include "maintenance/maintenances.hpp"
 #include "notify/console.hpp"
+#include "os/process.hpp"
+#include "os/terminal.hpp"
 #include "standby/isolation.hpp"
 #include "store/history/history_recorder.hpp"
 #include "store/leader_changes.hpp"
@@ -34,9 +34,6 @@ using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
 namespace {
-
-// Works even if the file was replaced by a newer version.
-constexpr const char* kThisProgram = "/proc/self/exe";
 
 // How Lifecycle stops a part whose stop() takes a deadline, or none.
 template <class Part, class... Limit>
@@ -69,7 +66,7 @@ void Daemon::configure_console() {
   } else if (!console_) {
     console_ = std::make_unique<notify::Console>(
         notify::Console::Options{.out = stdout,
-                                 .colours = shows_colours(STDOUT_FILENO),
+                                 .colours = os::shows_colours(os::kStdout),
                                  .structured = settings_.logging.format == log::Format::kJson},
         logger_);
   }
@@ -253,7 +250,7 @@ void Daemon::publish(const model::Event& event) {
 void Daemon::start_benchmarks() {
   workers_.benchmarks =
       std::make_unique<Benchmarks>(Benchmarks::Parts{.executor = loop_.get_executor(),
-                                                     .program = kThisProgram,
+                                                     .program = os::running_program(),
                                                      .settings = settings_,
                                                      .clusters = *clusters_,
                                                      .notifications = *notifications_,

@@ -3,6 +3,8 @@
 #include <chrono>
 #include <utility>
 
+#include "os/huge_pages.hpp"
+
 namespace etcdmon::app {
 
 namespace {
@@ -15,7 +17,7 @@ constexpr std::chrono::milliseconds kUntilHeapGrows{10'000};
 
 Task<> LargeHeap::run() {
   while (true) {
-    const auto heap = heap_range();
+    const auto heap = os::heap_range();
     bool has_moved = false;
     if (heap.end - heap.begin >= kLarge) {
       if (!pool_) pool_.emplace(async::BlockingPool::Options{.name = "huge pages", .threads = 1});

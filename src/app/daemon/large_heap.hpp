@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "async/blocking_pool.hpp"
-#include "base/huge_pages.hpp"
+#include "os/huge_pages.hpp"
 
 namespace etcdmon::app {
 
@@ -20,7 +20,7 @@ class LargeHeap {
   Task<> run();
 
  private:
-  std::shared_ptr<HugePages> pages_ = std::make_shared<HugePages>();
+  std::shared_ptr<os::HugePages> pages_ = std::make_shared<os::HugePages>();
   std::optional<async::BlockingPool> pool_;
 };
 

@@ -2,25 +2,22 @@
 
 #include <algorithm>
 #include <atomic>
-#include <csignal>
 #include <cstdlib>
-#include <cstring>
-#include <poll.h>
 #include <string_view>
-#include <unistd.h>
 #include <utility>
 
 #include <boost/asio/signal_set.hpp>
 #include <fmt/format.h>
 
-#include "app/daemon/restart.hpp"
 #include "app/fleet_settings.hpp"
 #include "app/settings_check.hpp"
 #include "app/state_directory.hpp"
 #include "async/blocking_pool.hpp"
 #include "async/timeout.hpp"
-#include "base/duplicate_signals.hpp"
 #include "base/units.hpp"
+#include "os/platform.hpp"
+#include "os/process.hpp"
+#include "os/signals.hpp"
 #include "standby/standby.hpp"
 
 namespace etcdmon::app {
@@ -31,55 +28,23 @@ using SignalSet = asio::basic_signal_set<Executor>;
 using std::chrono::milliseconds;
 
 // The documented limit is five seconds.
-constexpr unsigned kLeaveAfterSeconds = 4;
+constexpr std::chrono::seconds kLeaveAfter{4};
 constexpr milliseconds kStepBound{1'000};
 // The files may be on a disk that hangs.
 constexpr std::chrono::seconds kReadWithin{10};
 
 // A signal handler may only access lock-free global variables.
 std::atomic<bool> stop_asked{false};
-DuplicateSignals duplicate_signals;
-std::atomic<void (*)(int)> tell_loop{nullptr};
-static_assert(std::atomic<void (*)(int)>::is_always_lock_free);
 
-[[noreturn]] void leave_now(std::string_view why) {
-  // Writing blocks forever if the reader of the log has stopped reading.
-  pollfd room{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
-  if (::poll(&room, 1, 0) == 1) {
-    [[maybe_unused]] const auto written = ::write(STDERR_FILENO, why.data(), why.size());
-  }
-  ::_exit(EXIT_FAILURE);
-}
-
-extern "C" void on_late_stop(int /*signal*/) {
-  leave_now("etcd-monitor: shutdown timed out; exiting\n");
+void limit_shutdown() {
+  os::exit_after(kLeaveAfter, "etcd-monitor: shutdown timed out; exiting\n");
 }
 
 // The loop itself may hang, so the last message and the second signal do not depend on it.
-extern "C" void on_stop_signal(int signal) {
-  if (duplicate_signals.is_duplicate(signal)) return;
+void on_stop_request(int /*signal*/, int /*count*/) {
   if (stop_asked.exchange(true))
-    leave_now("etcd-monitor: received a second signal; exiting immediately\n");
-  ::alarm(kLeaveAfterSeconds);
-  tell_loop.load()(signal);
-}
-
-// SIGHUP is ignored if the program was started by nohup.
-bool outlives_terminal() {
-  struct sigaction action{};
-  ::sigaction(SIGHUP, nullptr, &action);
-  return action.sa_handler == SIG_IGN;
-}
-
-// Installed after Asio's handlers, which this one calls.
-void guard_stop_signals() {
-  for (const int signal : {SIGTERM, SIGINT}) {
-    struct sigaction action{};
-    ::sigaction(signal, nullptr, &action);
-    tell_loop = action.sa_handler;
-    action.sa_handler = on_stop_signal;
-    ::sigaction(signal, &action, nullptr);
-  }
+    os::exit_now("etcd-monitor: received a second signal; exiting immediately\n");
+  limit_shutdown();
 }
 
 // Empty: none was read.
@@ -97,6 +62,7 @@ std::string config_file(const Loaded& loaded) {
 struct Process {
   Loop& loop;
   SignalSet signals;  ///< installed before the start, since a signal may arrive at any time
+  os::StopRequests stop_requests{{.handler = &on_stop_request, .wakes_loop = true}};
   ProcessOptions options;
   const Logger& logger;
   Daemon daemon;
@@ -114,7 +80,7 @@ struct Process {
 
   Process(Loop& l, ProcessOptions o, const Logger& log)
       : loop(l),
-        signals(l.get_executor(), SIGTERM, SIGINT),
+        signals(l.get_executor(), os::kSigTerm, os::kSigInt),
         options(std::move(o)),
         logger(log),
         daemon(l, options.loaded.settings, log, config_file(options.loaded)),
@@ -122,15 +88,15 @@ struct Process {
         scope(l.get_executor(), log, [](std::string_view) { std::abort(); }),
         standing_by(l.get_executor(), log, [](std::string_view) { std::abort(); }),
         reloads(l.get_executor(), log, [](std::string_view) { std::abort(); }) {
-    if (options.request || !outlives_terminal()) signals.add(SIGHUP);
-    guard_stop_signals();
+    if (os::supports(os::kReloadBySignal) && (options.request || !os::ignores_hang_up()))
+      signals.add(os::kSigHup);
     lifecycle.started("reload", [this] { return reloads.close(); });
   }
 };
 
 [[noreturn]] void restart(const Process& process) {
   if (const auto& sink = process.logger.sink()) sink->flush();
-  restart_program();
+  os::restart_program();
 }
 
 Task<> stop(Process& process) {
@@ -179,7 +145,7 @@ Task<> reload(Process& process) {
   if (!loaded->issues.empty()) co_return refuse(process, config::to_string(loaded->issues));
   if (process.stands_by) {
     process.logger.info("reloaded: restarting the standby with the new configuration");
-    restart_program();
+    os::restart_program();
   }
   const auto done = co_await process.daemon.reload(loaded->settings);
   if (!done) co_return refuse(process, done.error().message);
@@ -195,21 +161,21 @@ Task<> reload_as_asked(Process& process) {
 
 Task<> watch_signals(Process& process) {
   int number = co_await process.signals.async_wait(use_task);
-  while (number == SIGHUP && process.options.request) {
+  while (number == os::kSigHup && process.options.request) {
     process.reload_asked = true;
     if (!std::exchange(process.reloading, true))
       process.reloads.spawn("reload", reload_as_asked(process));
     number = co_await process.signals.async_wait(use_task);
   }
-  if (number == SIGHUP && !stop_asked.exchange(true)) ::alarm(kLeaveAfterSeconds);
-  process.logger.info("stopping", {{"signal", fmt::format("SIG{}", ::sigabbrev_np(number))}});
+  if (number == os::kSigHup && !stop_asked.exchange(true)) limit_shutdown();
+  process.logger.info("stopping", {{"signal", os::signal_name(number)}});
   process.scope.spawn("stop", stop(process));
 }
 
 void fail_to_start(Process& process, const Error& error) {
   process.logger.error("cannot start", {{"why", error.message}});
   process.exit_code = EXIT_FAILURE;
-  ::alarm(kLeaveAfterSeconds);
+  limit_shutdown();
   process.scope.spawn("stop", stop(process));
 }
 
@@ -273,7 +239,6 @@ void start_standby(Process& process) {
 }  // namespace
 
 int run_process(Loop& loop, ProcessOptions options, const Logger& logger) {
-  std::signal(SIGALRM, on_late_stop);
   const bool in_fleet = options.loaded.settings.fleet.enabled;
   // Not destroyed when the loop stops with suspended coroutines, since the process ends right
   // after.
@@ -287,7 +252,7 @@ int run_process(Loop& loop, ProcessOptions options, const Logger& logger) {
   const int code = process->exit_code;
   if (const auto& sink = logger.sink()) sink->flush();
   std::fflush(nullptr);
-  ::_exit(code);
+  std::_Exit(code);
 }
 
 }  // namespace etcdmon::app

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/host_name.hpp"
 #include "base/shell_word.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::app {
 
@@ -34,7 +34,7 @@ const repair::Plan* find_failure(const repair::Memory& memory) {
 model::Advice look_at_repairs(std::string text, std::string_view subcommand,
                               const std::string& cluster) {
   return {.text = std::move(text),
-          .host = host_name(),
+          .host = os::host_name(),
           .command =
               fmt::format("etcd-monitor repair {} --cluster={}", subcommand, shell_word(cluster)),
           .touches = "nothing"};
@@ -42,7 +42,7 @@ model::Advice look_at_repairs(std::string text, std::string_view subcommand,
 
 model::Advice approve_repair(std::string text, const repair::Plan& plan) {
   return {.text = std::move(text),
-          .host = host_name(),
+          .host = os::host_name(),
           .command = fmt::format("etcd-monitor repair approve {}", plan.id),
           .touches = "one member at a time"};
 }

@@ -13,12 +13,12 @@
 #include "app/daemon/objectives.hpp"
 #include "app/notifications.hpp"
 #include "async/event.hpp"
-#include "base/host_name.hpp"
 #include "base/rfc3339.hpp"
 #include "base/version.hpp"
 #include "insight/report/formats.hpp"
 #include "notify/email/mail_document.hpp"
 #include "notify/email/mail_sender.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::app {
 
@@ -96,7 +96,7 @@ Task<Result<insight::Report>> Reports::make(std::vector<std::string> clusters, W
   ReportFacts facts{.from = from,
                     .to = to,
                     .now = clock_.now().wall,
-                    .monitor = fmt::format("etcd-monitor {} on {}", version(), host_name())};
+                    .monitor = fmt::format("etcd-monitor {} on {}", version(), os::host_name())};
   for (const auto* incident : parts_.notifications.notification_router().incidents().all())
     facts.incidents.push_back(*incident);
   for (const auto& name : clusters) {

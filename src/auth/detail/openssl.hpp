@@ -6,6 +6,7 @@
 
 #include "base/openssl_pointers.hpp"
 #include "base/secret.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::auth {
 
@@ -28,7 +29,6 @@ inline unsigned char* bytes_of(std::string& text) {
 
 /// The duration does not depend on where the texts differ, only on whether their lengths differ.
 bool equal_in_constant_time(std::string_view one, std::string_view other);
-/// From the operating system, for keys and salts. At most 256 bytes.
-std::string random_bytes(std::size_t count);
+using os::random_bytes;
 
 }  // namespace etcdmon::auth::detail

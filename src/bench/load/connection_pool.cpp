@@ -1,10 +1,11 @@
 #include "bench/load/connection_pool.hpp"
 
 #include <algorithm>
-#include <sys/epoll.h>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "os/poller.hpp"
 
 namespace etcdmon::bench {
 
@@ -83,7 +84,7 @@ void ConnectionPool::close() {
     if (connection.transport) {
       connection.transport->close(Error{ErrorCode::kCancelled, "the run has ended", Cause::kLocal});
     }
-    connection.stream.reset();
+    close_stream(connection);
     connection.transport.reset();
     connection.state = ConnectionState::kDown;
   }
@@ -149,21 +150,24 @@ Duration ConnectionPool::poll(SteadyTime until) {
   const auto waited = now_ - wait_start;
   for (std::size_t i = 0; i < events.size(); ++i) {
     if (i + 1 < events.size()) prefetch(connections_[events[i + 1].data.u32]);
-    on_events(events[i].data.u32, events[i].events);
+    on_events(events[i]);
   }
   if (dialer_.is_dialing()) dialer_.poll();
   return waited;
 }
 
-void ConnectionPool::on_events(std::uint32_t index, std::uint32_t events) {
-  auto& connection = connections_[index];
+void ConnectionPool::on_events(const os::Poller::Event& event) {
+  auto& connection = connections_[event.tag];
   if (!connection.stream) return;
-  const bool is_ending = (events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0;
-  const bool is_tls = connection.stream->is_tls();
-  if ((events & EPOLLIN) != 0 || is_ending || is_tls) {
-    if (!read(index, is_ending)) return;
+  if (event.may_read || event.may_end || connection.stream->is_tls()) {
+    if (!read(event.tag, event.may_end)) return;
   }
   write(connection);
+}
+
+void ConnectionPool::close_stream(Connection& connection) {
+  if (connection.stream) poller_.forget(connection.stream->native_handle());
+  connection.stream.reset();
 }
 
 bool ConnectionPool::read(std::uint32_t index, bool until_blocked) {
@@ -201,7 +205,8 @@ void ConnectionPool::write(PooledConnection& connection) {
   auto& output = connection.transport->output();
   while (!output.empty()) {
     const auto sent = connection.stream->try_write(output.view());
-    if (sent.status == net::IoResult::Status::kWouldBlock) return;  // an event follows
+    if (sent.status == net::IoResult::Status::kWouldBlock)
+      return poller_.wait_for_room(connection.stream->native_handle());
     if (sent.status != net::IoResult::Status::kOk) {
       on_lost(connection, sent.status == net::IoResult::Status::kError
                               ? sent.error
@@ -249,7 +254,7 @@ void ConnectionPool::on_lost(PooledConnection& connection, const Error& why) {
   add(stats_.transport, connection.transport->counts());
   connection.transport->close(why);
   // The transport may be a caller of this function: the next one replaces it.
-  connection.stream.reset();
+  close_stream(connection);
   next_tick_ = std::min(next_tick_, connection.deadline);
 }
 

@@ -13,11 +13,11 @@
 #include "base/error.hpp"
 #include "bench/http2/transport.hpp"
 #include "bench/load/dialer.hpp"
-#include "bench/load/poller.hpp"
 #include "bench/load/shared_token.hpp"
 #include "bench/spec.hpp"
 #include "bench/workload/random.hpp"
 #include "net/stream.hpp"
+#include "os/poller.hpp"
 
 namespace etcdmon::bench {
 
@@ -117,7 +117,8 @@ class ConnectionPool {
   void dial(std::uint32_t index);
   void on_dialled(std::uint32_t index, Result<std::unique_ptr<net::Stream>> stream);
   void start_handshake(std::uint32_t index, std::unique_ptr<net::Stream> stream);
-  void on_events(std::uint32_t index, std::uint32_t events);
+  void on_events(const os::Poller::Event& event);
+  void close_stream(Connection& connection);
   /// `until_blocked`: continue after a short read. False: the connection has ended.
   bool read(std::uint32_t index, bool until_blocked);
   void write(PooledConnection& connection);
@@ -131,7 +132,7 @@ class ConnectionPool {
   CallEvents& calls_;
   ConnectionEvents& events_;
   Dialer dialer_;
-  Poller poller_;
+  os::Poller poller_;
   std::vector<PooledConnection> connections_;
   std::vector<std::uint32_t> unflushed_;
   std::unique_ptr<std::byte[]> read_buffer_;

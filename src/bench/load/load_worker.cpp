@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
-#include <ctime>
-#include <fstream>
-#include <sys/prctl.h>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "os/process.hpp"
 
 namespace etcdmon::bench {
 
@@ -18,21 +17,6 @@ using namespace std::chrono_literals;
 // For the responses to open calls after a stop.
 constexpr Duration kStopGrace = 1s;
 constexpr Duration kDisconnectedAfter = 10s;
-
-double thread_cpu_seconds() {
-  timespec time{};
-  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-  return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_nsec) / 1e9;
-}
-
-// How long this thread was ready to run but had no CPU; 0 if the kernel does not provide it.
-double thread_queued_seconds() {
-  std::ifstream file("/proc/thread-self/schedstat");
-  double ran = 0;
-  double queued = 0;
-  file >> ran >> queued;
-  return file ? queued / 1e9 : 0;
-}
 
 double to_seconds(Duration duration) {
   return std::chrono::duration<double>(duration).count();
@@ -125,8 +109,8 @@ void LoadWorker::close() {
 PassResult LoadWorker::run(const WorkerPass& pass) {
   begin_pass(pass);
   wait_for_watchers();
-  const double cpu_before = thread_cpu_seconds();
-  const double queued_before = thread_queued_seconds();
+  const double cpu_before = os::thread_cpu_seconds();
+  const double queued_before = os::thread_queued_seconds();
   connections_.update_now();
   const auto began = connections_.now();
   pass_.waited = Duration(0);
@@ -154,9 +138,9 @@ PassResult LoadWorker::run(const WorkerPass& pass) {
   pass.totals->finish_worker(pass_.second);
   PassResult result;
   result.measured = std::max(pass_.last_end - pass_.measure_from, Duration(0));
-  result.cpu_seconds = thread_cpu_seconds() - cpu_before;
+  result.cpu_seconds = os::thread_cpu_seconds() - cpu_before;
   const auto length = to_seconds(connections_.now() - began);
-  const double needed = result.cpu_seconds + thread_queued_seconds() - queued_before;
+  const double needed = result.cpu_seconds + os::thread_queued_seconds() - queued_before;
   if (length > 0)
     result.busy = std::min(std::max(length - to_seconds(pass_.waited), needed) / length, 1.0);
   return result;
@@ -164,7 +148,7 @@ PassResult LoadWorker::run(const WorkerPass& pass) {
 
 // All clients are free and have no state of an earlier pass.
 void LoadWorker::begin_pass(const WorkerPass& pass) {
-  ::prctl(PR_SET_TIMERSLACK, 1'000UL);  // ns: an open loop needs precise waits
+  os::use_precise_timers();  // an open loop needs precise waits
   shared_.halted = false;
   shared_.ended_operations = 0;
   pass_ = PassState();

@@ -3,10 +3,11 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdio>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+
+#include <zlib.h>
 
 #include "base/testing/folders.hpp"
 
@@ -17,13 +18,13 @@ namespace etcdmon::collect::test_pages {
 inline std::string load(std::string_view version) {
   const std::string file =
       testing_folders::source() + "/tests/data/etcd-metrics/" + std::string(version) + ".txt.gz";
-  std::FILE* pipe = ::popen(("gzip -dc '" + file + "'").c_str(), "r");
-  if (pipe == nullptr) throw std::runtime_error("cannot run gzip");
+  gzFile packed = gzopen(file.c_str(), "rb");
   std::string page;
   char buffer[8192];
-  std::size_t n = 0;
-  while ((n = std::fread(buffer, 1, sizeof buffer, pipe)) != 0) page.append(buffer, n);
-  if (::pclose(pipe) != 0 || page.empty()) throw std::runtime_error("cannot read " + file);
+  int n = 0;
+  while ((n = gzread(packed, buffer, sizeof buffer)) > 0)
+    page.append(buffer, static_cast<std::size_t>(n));
+  if (gzclose(packed) != Z_OK || page.empty()) throw std::runtime_error("cannot read " + file);
   return page;
 }
 

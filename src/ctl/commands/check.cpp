@@ -5,7 +5,6 @@
 #include <atomic>
 #include <memory>
 #include <optional>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -21,6 +20,7 @@
 #include "ctl/text/go_text.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/maintenance.hpp"
+#include "os/terminal.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -96,7 +96,7 @@ Task<Result<bench::RunResult>> run_load(CommandContext& context, bench::RunSpec 
   const StopOnCancel guard;
   auto job = [spec = std::move(spec), stop = guard.stop]() {
     bench::RunHooks hooks{.stop = stop.get()};
-    const bool watched = ::isatty(STDERR_FILENO) == 1;
+    const bool watched = os::is_terminal(os::kStderr);
     if (watched) hooks.on_progress = &show_progress;
     auto result = bench::run(spec, hooks);
     if (watched) fmt::print(stderr, "\r\x1b[K");

@@ -1,6 +1,5 @@
 // `ctl du`: reads all keys and reports their number and size by prefix.
 #include <algorithm>
-#include <unistd.h>
 #include <utility>
 
 #include "ctl/analysis/prefix_usage.hpp"
@@ -12,6 +11,7 @@
 #include "ctl/terminal/transfer_progress.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/range_pages.hpp"
+#include "os/terminal.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -52,7 +52,7 @@ Task<Exit> run_du(CommandContext& context, const Request& request, Printer& prin
   etcd::RangePages pages(*member.connection, keys, kSmallPageBytes);
   ReadRateLimit limit(request.flags.number("rate"));
   TransferProgress progress;
-  const bool is_terminal = isatty(STDERR_FILENO) == 1;
+  const bool is_terminal = os::is_terminal(os::kStderr);
   while (!pages.done()) {
     auto page = co_await pages.next(context.deadline());
     if (!page) {

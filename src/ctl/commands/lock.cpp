@@ -1,5 +1,4 @@
 // `ctl lock` and `ctl elect`.
-#include <csignal>
 #include <exception>
 #include <optional>
 #include <utility>
@@ -13,6 +12,8 @@
 #include "ctl/context/command_context.hpp"
 #include "ctl/input/put_input.hpp"
 #include "etcd/concurrency.hpp"
+#include "os/signals.hpp"
+#include "os/terminal.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -53,8 +54,8 @@ Task<std::optional<async::ExitStatus>> wait_for_command(CommandContext& context,
     }
     co_await asio::this_coro::reset_cancellation_state();
     const bool received_signal =
-        shares_terminal && context.signal() == SIGINT && Terminal::in_foreground();
-    if (!received_signal) (void)child.signal(SIGTERM);
+        shares_terminal && context.signal() == os::kSigInt && os::is_in_foreground();
+    if (!received_signal) (void)child.signal(os::kSigTerm);
   }
 }
 
@@ -65,7 +66,7 @@ Task<Exit> run_locked(CommandContext& context, const etcd::HeldLock& lock,
   options.in = async::Stdio::inherit();
   // With a process group of its own, the command's child processes are stopped too. Otherwise they
   // could continue after another client got the lock.
-  const bool shares_terminal = Terminal::in_foreground();
+  const bool shares_terminal = os::is_in_foreground();
   options.own_group = !shares_terminal;
   options.environment = {{"ETCD_LOCK_KEY", lock.key},
                          {"ETCD_LOCK_REV", std::to_string(lock.revision)}};
@@ -73,7 +74,7 @@ Task<Exit> run_locked(CommandContext& context, const etcd::HeldLock& lock,
   if (!child) co_return Exit{ExitCode::kError, child.error().message};
   const auto status = co_await wait_for_command(context, *child, shares_terminal);
   if (!status) {
-    const auto stopped = co_await child->stop(kGrace, SIGTERM);
+    const auto stopped = co_await child->stop(kGrace, os::kSigTerm);
     co_return Exit{
         ExitCode::kError,
         fmt::format("the lock was lost while the command was running; the command was stopped ({})",

@@ -1,17 +1,17 @@
 // `ctl snapshot save`.
 #include <cstdio>
 #include <functional>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <malloc.h>
 
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/terminal/transfer_progress.hpp"
 #include "etcd/snapshot.hpp"
+#include "os/memory.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::ctl {
 
@@ -29,11 +29,11 @@ Task<Exit> run_snapshot_save(CommandContext& context, const Request& request, Pr
                                fmt::join(endpoints, " "))};
   // Keeps freed memory at the end of the heap: returning it to the system after every piece takes a
   // fifth of the time.
-  ::mallopt(M_TRIM_THRESHOLD, 8 << 20);
+  os::keep_freed_memory(8 << 20);
   TransferProgress progress;
   etcd::SaveSnapshotOptions options{.path = request.arguments[0]};
   if (context.timeout_was_given()) options.deadline = context.deadline();
-  if (isatty(STDERR_FILENO) == 1) options.on_progress = std::ref(progress);
+  if (os::is_terminal(os::kStderr)) options.on_progress = std::ref(progress);
   const auto saved =
       co_await etcd::save_snapshot(context.cluster(), context.files(), std::move(options));
   progress.clear();

@@ -2,19 +2,15 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cstdio>
-#include <cstring>
-#include <fcntl.h>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
-#include <termios.h>
 
 #include "base/units.hpp"
 #include "config/encoding.hpp"
 #include "config/secret_text.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::ctl {
 
@@ -23,27 +19,6 @@ namespace {
 constexpr std::size_t kBlock = 65'536;
 // 1 after disable_read_ahead().
 std::size_t read_size = kBlock;
-
-// Turns the echo off during its lifetime, which Ctrl-C also ends.
-class EchoOff {
- public:
-  EchoOff() : is_terminal_(tcgetattr(STDIN_FILENO, &before_) == 0) {
-    if (!is_terminal_) return;
-    termios hidden = before_;
-    hidden.c_lflag &= ~static_cast<tcflag_t>(ECHO);
-    hidden.c_lflag |= ECHONL;
-    tcsetattr(STDIN_FILENO, TCSAFLUSH, &hidden);
-  }
-  ~EchoOff() {
-    if (is_terminal_) tcsetattr(STDIN_FILENO, TCSANOW, &before_);
-  }
-  EchoOff(const EchoOff&) = delete;
-  EchoOff& operator=(const EchoOff&) = delete;
-
- private:
-  termios before_{};
-  bool is_terminal_;
-};
 
 }  // namespace
 
@@ -54,21 +29,15 @@ void Terminal::disable_read_ahead() {
 // Used by one job at a time.
 struct Terminal::Input {
   std::string buffer;
-  bool ended = false;
+  std::error_code failure;
 
-  // False: the input ended, or errno has the error.
+  // False: the input ended, or `failure` has the error.
   bool fill() {
     std::array<char, kBlock> block;
-    ssize_t got = 0;
-    do {
-      got = ::read(STDIN_FILENO, block.data(), std::min(read_size, block.size()));
-    } while (got < 0 && errno == EINTR);
-    if (got > 0) {
-      buffer.append(block.data(), static_cast<std::size_t>(got));
-      return true;
-    }
-    ended = got == 0;
-    return false;
+    const auto got = os::read_input(std::span(block).first(read_size));
+    failure = got ? std::error_code() : got.error();
+    buffer.append(block.data(), got.value_or(0));
+    return got.value_or(0) > 0;
   }
 
   Result<std::optional<std::string>> line() {
@@ -83,7 +52,7 @@ struct Terminal::Input {
       searched = buffer.size();
       if (searched > kMaxInput) return too_much_input("a line of standard input");
       if (fill()) continue;
-      if (!ended) return read_error();
+      if (failure) return read_error();
       if (buffer.empty()) return std::optional<std::string>{};
       return std::optional<std::string>(std::exchange(buffer, {}));
     }
@@ -93,7 +62,7 @@ struct Terminal::Input {
     while (buffer.size() <= limit && fill()) {
     }
     if (buffer.size() > limit) return too_much_input("standard input", limit);
-    if (!ended) return read_error();
+    if (failure) return read_error();
     return std::exchange(buffer, {});
   }
 
@@ -110,7 +79,7 @@ struct Terminal::Input {
   }
 
   Result<std::optional<Secret>> secret() {
-    if (isatty(STDIN_FILENO) == 0) {
+    if (!os::is_terminal(os::kStdin)) {
       if (auto converted = convert_wide_text(); !converted) return std::move(converted).error();
     }
     ETCDMON_TRY(const auto text, line());
@@ -121,9 +90,9 @@ struct Terminal::Input {
                  Cause::kLocal};
   }
 
-  static Error read_error() {
-    return Error{ErrorCode::kInternal,
-                 fmt::format("reading standard input: {}", std::strerror(errno)), Cause::kLocal};
+  Error read_error() const {
+    return Error{ErrorCode::kInternal, fmt::format("reading standard input: {}", failure.message()),
+                 Cause::kLocal};
   }
 };
 
@@ -131,15 +100,7 @@ Terminal::Terminal() : input_(std::make_shared<Input>()) {}
 Terminal::~Terminal() = default;
 
 bool Terminal::is_interactive() const {
-  return isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1;
-}
-
-bool Terminal::in_foreground() {
-  const int terminal = ::open("/dev/tty", O_RDONLY | O_NOCTTY | O_CLOEXEC);
-  if (terminal < 0) return false;
-  const bool foreground = ::tcgetpgrp(terminal) == ::getpgrp();
-  ::close(terminal);
-  return foreground;
+  return os::is_terminal(os::kStdin) && os::is_terminal(os::kStderr);
 }
 
 Task<Result<std::optional<std::string>>> Terminal::read_line() {
@@ -168,7 +129,7 @@ Task<Result<Secret>> Terminal::read_password(std::string prompt) {
         Cause::kLocal};
   }
   fmt::print(stderr, "{}", prompt);
-  const EchoOff echo_off;
+  const auto hidden = os::hide_input();
   auto line = co_await read_secret();
   if (!line) co_return std::move(line).error();
   if (!*line) {

@@ -24,10 +24,6 @@ class Terminal {
   /// Whether the user can be asked: standard input and standard error are a terminal.
   bool is_interactive() const;
 
-  /// Whether this process and its children receive the Ctrl-C of a terminal: their process group is
-  /// in the foreground, wherever the standard streams are redirected to.
-  static bool in_foreground();
-
   /// From now on, reads no more than each call needs, so that other processes can read the rest of
   /// the input.
   static void disable_read_ahead();

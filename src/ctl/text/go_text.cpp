@@ -3,15 +3,14 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <clocale>
 #include <cmath>
-#include <cwctype>
 #include <iterator>
 #include <limits>
 
 #include <fmt/format.h>
 
 #include "base/base64.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::ctl {
 
@@ -37,9 +36,7 @@ bool is_printable(char32_t rune) {
                     {0xE0000, 0xE00FF}, {0xF0000, 0x10FFFF}})) {
     return false;
   }
-  // The C library knows which code points are assigned.
-  static const locale_t kUnicode = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  return kUnicode == nullptr || iswprint_l(static_cast<wint_t>(rune), kUnicode) != 0;
+  return os::is_printable(rune);
 }
 
 char short_escape(char32_t rune) {

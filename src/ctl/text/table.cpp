@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <clocale>
-#include <cwchar>
 #include <limits>
 
 #include "ctl/text/go_text.hpp"
 #include "ctl/text/words.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::ctl {
 
@@ -129,17 +128,13 @@ void append_row(std::string& out, const std::vector<std::size_t>& widths, const 
 }  // namespace
 
 std::size_t display_width(std::string_view text) {
-  static const locale_t kUnicode = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  const locale_t before = kUnicode == nullptr ? nullptr : uselocale(kUnicode);
   std::size_t width = 0;
   while (!text.empty()) {
     char32_t rune = 0;
     const auto length = decode_rune(text, rune);
-    const int cells = length == 0 ? 1 : wcwidth(static_cast<wchar_t>(rune));
-    width += cells > 0 ? static_cast<std::size_t>(cells) : 0;
+    width += length == 0 ? 1 : os::character_width(rune);
     text.remove_prefix(std::max<std::size_t>(length, 1));
   }
-  if (before != nullptr) uselocale(before);
   return width;
 }
 

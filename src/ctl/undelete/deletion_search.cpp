@@ -1,7 +1,6 @@
 #include "ctl/undelete/deletion_search.hpp"
 
 #include <algorithm>
-#include <csignal>
 #include <utility>
 
 #include <fmt/format.h>
@@ -9,6 +8,7 @@
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/monitor_records.hpp"
 #include "ctl/undelete/history_snapshots.hpp"
+#include "os/signals.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -51,7 +51,7 @@ class DeletionSearcher {
     } else {
       const auto done = co_await search_cluster();
       if (!done && done.error().code == ErrorCode::kCancelled && context_.signal() == 0)
-        context_.set_signal(SIGINT);
+        context_.set_signal(os::kSigInt);
       if (!done) wrong_ = failed(done.error());
     }
     if (wrong_) co_return tl::unexpected(*std::move(wrong_));

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <sys/stat.h>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -12,6 +10,8 @@
 #include "ctl/context/state_folder.hpp"
 #include "ctl/terminal/transfer_progress.hpp"
 #include "etcd/snapshot.hpp"
+#include "os/permissions.hpp"
+#include "os/terminal.hpp"
 
 namespace etcdmon::ctl {
 
@@ -44,8 +44,7 @@ std::uint64_t total_size_of(const std::vector<std::string>& paths) {
 
 // In a shared directory, another user must not decide what is written to the cluster.
 Result<SharedDatabase> open_own_snapshot(const std::string& path) {
-  struct stat status{};
-  if (::lstat(path.c_str(), &status) == 0 && status.st_uid != ::geteuid())
+  if (os::belongs_to_other_user(path))
     return Error{ErrorCode::kPermissionDenied, path + " belongs to another user"};
   return open_database(path);
 }
@@ -140,8 +139,7 @@ Task<Result<KeyHistory>> HistorySnapshots::save(CommandContext& context,
                     "there is no directory for the snapshot: set --snapshot-dir"};
   }
   std::error_code error;
-  if (std::filesystem::create_directories(directory_, error))
-    std::filesystem::permissions(directory_, std::filesystem::perms::owner_all, error);
+  if (std::filesystem::create_directories(directory_, error)) error = os::make_private(directory_);
   if (error) {
     co_return snapshot_failure({ErrorCode::kPermissionDenied,
                                 fmt::format("{}: {}", directory_.string(), error.message())});
@@ -151,7 +149,7 @@ Task<Result<KeyHistory>> HistorySnapshots::save(CommandContext& context,
   const auto path = (directory_ / fmt::format("{}{:016x}.db", name_prefix_, id)).string();
   TransferProgress progress;
   etcd::SaveSnapshotOptions options{.path = path};
-  if (isatty(STDERR_FILENO) == 1) options.on_progress = std::ref(progress);
+  if (os::is_terminal(os::kStderr)) options.on_progress = std::ref(progress);
   const auto saved =
       co_await etcd::save_snapshot(context.cluster(), context.files(), std::move(options));
   progress.clear();

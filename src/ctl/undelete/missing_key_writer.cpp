@@ -1,10 +1,10 @@
 #include "ctl/undelete/missing_key_writer.hpp"
 
 #include <deque>
-#include <unistd.h>
 #include <utility>
 
 #include "ctl/terminal/transfer_progress.hpp"
+#include "os/terminal.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -96,7 +96,7 @@ Task<Result<void>> write_missing_keys(CommandContext& context, std::span<const P
       pending.pop_front();
       max_keys = kUndeleteOperations;
     }
-    if (isatty(STDERR_FILENO) == 1)
+    if (os::is_terminal(os::kStderr))
       progress.show_keys(std::ssize(writes) - std::ssize(pending), std::ssize(writes));
   }
   progress.clear();

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
+#include "os/temporary_file.hpp"
 
 namespace etcdmon::etcd {
 
@@ -47,9 +48,6 @@ class ChecksummedFile {
   static constexpr std::size_t kPage = 4096;
 
   static Result<std::shared_ptr<ChecksummedFile>> create(std::string path);
-  ~ChecksummedFile();
-  ChecksummedFile(const ChecksummedFile&) = delete;
-  ChecksummedFile& operator=(const ChecksummedFile&) = delete;
 
   Result<void> write(std::string_view bytes);
   /// Verifies the checksum, syncs, and renames.
@@ -57,15 +55,11 @@ class ChecksummedFile {
   std::uint64_t size() const { return size_; }
 
  private:
-  explicit ChecksummedFile(std::string path);
-
-  Error system_error(std::string_view action) const;
-  void set_direct_io(bool on);
+  ChecksummedFile(std::string path, os::TemporaryFile draft)
+      : path_(std::move(path)), draft_(std::move(draft)) {}
 
   std::string path_;
-  std::string temporary_path_;  ///< empty: there is no temporary file any more
-  int descriptor_ = -1;
-  bool direct_ = false;
+  os::TemporaryFile draft_;
   std::uint64_t size_ = 0;
   TrailingChecksum checksum_;
 };

@@ -17,8 +17,9 @@ enum class DatabaseKind : std::uint8_t {
   kMember,    ///< member/snap/db, or a snapshot without its last 32 bytes: they look the same
 };
 
-/// The path of a temporary file that is in no directory, so that its Secrets do not outlast the
-/// process, however it ends. Child processes can open the path while a copy of this pointer exists.
+/// The path of a temporary file. On Linux it is in no directory, so that its Secrets do not outlast
+/// the process, however it ends. Child processes can open the path while a copy of this pointer
+/// exists.
 using UnpackedPath = std::shared_ptr<const std::string>;
 
 struct MappedDatabase {

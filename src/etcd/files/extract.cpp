@@ -3,11 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <fcntl.h>
 #include <memory>
 #include <optional>
 #include <system_error>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -16,6 +14,7 @@
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "etcd/files/libarchive.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::etcd {
 
@@ -79,8 +78,8 @@ Error no_database(std::string_view name, std::string_view bytes) {
           bytes.empty() ? "the file is empty" : "not a bbolt file, so not an etcd database"};
 }
 
-Error read_failure() {
-  return {ErrorCode::kUnavailable, std::generic_category().message(errno)};
+Error read_failure(std::error_code error = {errno, std::generic_category()}) {
+  return {ErrorCode::kUnavailable, error.message()};
 }
 
 Error unpack_failure(const char* why) {
@@ -142,20 +141,21 @@ ReadBytes limited(ReadBytes read, const UnpackOptions& options) {
   };
 }
 
-ReadBytes file_reader(int descriptor) {
-  return
-      [descriptor, offset = off_t{0}](char* into, std::size_t size) mutable -> Result<std::size_t> {
-        const auto got = ::pread(descriptor, into, size, offset);
-        if (got < 0) return read_failure();
-        offset += got;
-        return static_cast<std::size_t>(got);
-      };
+ReadBytes file_reader(const os::File& source) {
+  return [&source, offset = std::uint64_t{0}](char* into,
+                                              std::size_t size) mutable -> Result<std::size_t> {
+    const auto got = source.read_at(offset, {into, size});
+    if (!got) return read_failure(got.error());
+    offset += *got;
+    return *got;
+  };
 }
 
 // libarchive does not verify gzip's CRC, which is the only checksum of a member's database.
 Result<ReadBytes> gzip_reader(int descriptor) {
-  const std::shared_ptr<gzFile_s> file(gzdopen(::fcntl(descriptor, F_DUPFD_CLOEXEC, 0), "rb"),
-                                       &gzclose_r);
+  auto copy = os::File::duplicate(descriptor);
+  if (!copy) return read_failure(copy.error());
+  const std::shared_ptr<gzFile_s> file(gzdopen(copy->release(), "rb"), &gzclose_r);
   if (!file) return read_failure();
   return ReadBytes([file](char* into, std::size_t size) -> Result<std::size_t> {
     const int got = gzread(file.get(), into, static_cast<unsigned>(size));
@@ -293,10 +293,11 @@ bool begins_like_database(std::string_view bytes) {
   return has_at(bytes, kPageHeader, kMagic);
 }
 
-Result<void> extract_database(int descriptor, std::string_view name, const UnpackOptions& options,
-                              const DatabaseSink& sink) {
-  if (::lseek(descriptor, 0, SEEK_SET) < 0) return read_failure();
-  Pieces file(file_reader(descriptor));
+Result<void> extract_database(const os::File& source, std::string_view name,
+                              const UnpackOptions& options, const DatabaseSink& sink) {
+  if (const auto error = source.rewind()) return read_failure(error);
+  const int descriptor = source.descriptor();
+  Pieces file(file_reader(source));
   ETCDMON_TRY(const auto begin, file.peek());
   const auto* const format = format_of(begin);
   const auto is = [format](Packing packing) {

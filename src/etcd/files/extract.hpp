@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::etcd {
 
@@ -31,7 +32,7 @@ using DatabaseSink = std::function<Result<void>(std::string_view piece)>;
 /// Errors: kInvalidArgument: another kind of file; kDataLoss: damaged, or named like a backup that
 ///         it is not; kUnimplemented: another format, encrypted, or several databases;
 ///         kResourceExhausted: above the limit; kCancelled, kUnavailable; those of `sink`.
-Result<void> extract_database(int descriptor, std::string_view name, const UnpackOptions& options,
-                              const DatabaseSink& sink);
+Result<void> extract_database(const os::File& source, std::string_view name,
+                              const UnpackOptions& options, const DatabaseSink& sink);
 
 }  // namespace etcdmon::etcd

@@ -2,7 +2,7 @@
 
 #include <stdexcept>
 
-#include "base/shared_library.hpp"
+#include "os/shared_library.hpp"
 
 namespace etcdmon::etcd {
 
@@ -10,7 +10,7 @@ namespace {
 
 Result<Libarchive> load_libarchive() {
   try {
-    const SharedLibrary library(ETCDMON_LIBRARY, "libarchive13");
+    const os::SharedLibrary library(ETCDMON_LIBRARY, "libarchive13");
     Libarchive api;
     library.bind(api.create, "archive_read_new");
     library.bind(api.destroy, "archive_read_free");

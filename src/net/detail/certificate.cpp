@@ -6,6 +6,8 @@
 
 #include <boost/asio/ip/address.hpp>
 
+#include "base/calendar.hpp"
+
 namespace etcdmon::net::detail {
 
 namespace {
@@ -24,7 +26,7 @@ std::string to_text(X509_NAME* name) {
 WallTime to_time(const ASN1_TIME* time) {
   std::tm parts{};
   if (ASN1_TIME_to_tm(time, &parts) != 1) return WallTime{};
-  return WallTime{std::chrono::seconds(::timegm(&parts))};
+  return from_calendar(parts);
 }
 
 std::string to_text(const ASN1_STRING* text) {

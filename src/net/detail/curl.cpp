@@ -1,14 +1,15 @@
 #include "net/detail/curl.hpp"
 
 #include "base/assert.hpp"
-#include "base/shared_library.hpp"
+#include "os/machine.hpp"
+#include "os/shared_library.hpp"
 
 namespace etcdmon::net::detail {
 
 namespace {
 
 Curl load() {
-  const SharedLibrary library(ETCDMON_LIBRARY, "libcurl4");
+  const os::SharedLibrary library(ETCDMON_LIBRARY, "libcurl4");
   Curl curl;
   library.bind(curl.global_init, "curl_global_init");
   library.bind(curl.easy_init, "curl_easy_init");
@@ -36,6 +37,15 @@ Curl load() {
 const Curl& curl() {
   static const Curl kLoaded = load();
   return kLoaded;
+}
+
+void set_authorities(CURL* handle, const std::string& ca_file) {
+  if (!ca_file.empty()) {
+    curl().easy_setopt(handle, CURLOPT_CAINFO, ca_file.c_str());
+  } else if (const auto& pem = os::system_authorities()) {
+    curl_blob all{const_cast<char*>(pem->data()), pem->size(), CURL_BLOB_NOCOPY};
+    curl().easy_setopt(handle, CURLOPT_CAINFO_BLOB, &all);
+  }
 }
 
 }  // namespace etcdmon::net::detail

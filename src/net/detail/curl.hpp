@@ -1,6 +1,7 @@
 // net/detail/curl.hpp: libcurl, loaded on demand.
 #pragma once
 
+#include <string>
 #include <type_traits>
 
 #include <curl/curl.h>
@@ -39,5 +40,8 @@ void set_option(CURL* handle, CURLoption option, Value value) {
                 std::is_same_v<Value, curl_off_t>);
   curl().easy_setopt(handle, option, value);
 }
+
+/// Trusts only the authorities in `ca_file`, or those of the system if it is empty.
+void set_authorities(CURL* handle, const std::string& ca_file);
 
 }  // namespace etcdmon::net::detail

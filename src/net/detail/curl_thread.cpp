@@ -3,17 +3,18 @@
 #include <algorithm>
 #include <atomic>
 #include <cctype>
-#include <cerrno>
+#include <limits>
 #include <string_view>
 #include <utility>
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
-#include <pthread.h>
 
 #include "base/ascii_case.hpp"
 #include "base/assert.hpp"
-#include "base/signals_blocked.hpp"
+#include "os/error.hpp"
+#include "os/process.hpp"
+#include "os/signals.hpp"
 
 namespace etcdmon::net::detail {
 
@@ -86,7 +87,8 @@ void set_common(Transfer& transfer, CURL* handle) {
   set_option(handle, CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2));
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(transfer.deadline -
                                                                  std::chrono::steady_clock::now());
-  const long milliseconds = std::max<long>(left.count(), 1);
+  const auto milliseconds =
+      static_cast<long>(std::clamp<std::int64_t>(left.count(), 1, std::numeric_limits<int>::max()));
   set_option(handle, CURLOPT_TIMEOUT_MS, milliseconds);
   set_option(handle, CURLOPT_CONNECTTIMEOUT_MS, milliseconds);
 }
@@ -152,7 +154,7 @@ struct CurlThread::Call {
 CurlThread::CurlThread(Executor executor) : executor_(executor) {
   multi_ = curl().multi_init();
   ETCDMON_ASSERT(multi_ != nullptr);
-  const SignalsBlocked blocked;
+  const os::SignalsBlocked blocked;
   thread_ = std::thread([this] { serve(); });
 }
 
@@ -222,7 +224,7 @@ void CurlThread::end(CURL* handle, CURLcode code) {
 }
 
 void CurlThread::serve() {
-  ::pthread_setname_np(::pthread_self(), "outbound");
+  os::name_this_thread("outbound");
   while (true) {
     {
       const std::lock_guard lock(mutex_);
@@ -259,7 +261,7 @@ Error curl_error(const Transfer& transfer, const std::string& doing) {
     case CURLE_COULDNT_RESOLVE_PROXY:
       return make(ErrorCode::kUnavailable, Cause::kDns, "its name does not resolve");
     case CURLE_COULDNT_CONNECT:
-      if (transfer.os_error == ECONNREFUSED)
+      if (os::native_error(static_cast<int>(transfer.os_error)) == std::errc::connection_refused)
         return make(ErrorCode::kUnavailable, Cause::kRefused, "connection refused");
       return make(ErrorCode::kUnavailable, Cause::kUnreachable, "cannot connect");
     case CURLE_OPERATION_TIMEDOUT:

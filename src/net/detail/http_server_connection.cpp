@@ -5,7 +5,6 @@
 #include <chrono>
 #include <ctime>
 #include <exception>
-#include <sys/socket.h>
 #include <utility>
 #include <vector>
 
@@ -16,6 +15,7 @@
 #include "net/body_stream.hpp"
 #include "net/detail/response_memory.hpp"
 #include "net/detail/tls_server_stream.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::net::detail {
 
@@ -396,7 +396,7 @@ Task<> HttpServerConnection::close_gracefully() {
     if (!sent) co_return;
   }
   if (closed_) co_return;
-  if (!stream_->is_tls()) ::shutdown(stream_->native_handle(), SHUT_WR);
+  if (!stream_->is_tls()) os::shut_down_sending(stream_->native_handle());
   start(Phase::kClosing, steady_clock::now(), kCloseTimeout);
   std::array<std::byte, 4096> discarded;
   std::size_t left = kMaxDiscarded;

@@ -1,4 +1,4 @@
-// net/detail/socket_error.hpp: converts errno to Error.
+// net/detail/socket_error.hpp: converts the numbers of asio::error to Error.
 #pragma once
 
 #include <string_view>

@@ -1,15 +1,12 @@
 #include "net/detail/socket_stream.hpp"
 
-#include <cerrno>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
-
 #include <boost/asio/cancellation_state.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <fmt/format.h>
 
 #include "base/assert.hpp"
 #include "net/detail/socket_error.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::net::detail {
 
@@ -18,10 +15,6 @@ namespace {
 // Closes the connection if sent data is not acknowledged for this long, because a dead host sends
 // nothing.
 constexpr std::chrono::milliseconds kUserTimeout{20'000};
-
-bool would_block(int error_number) {
-  return error_number == EAGAIN || error_number == EWOULDBLOCK;
-}
 
 }  // namespace
 
@@ -35,8 +28,7 @@ void prepare(Socket& socket) {
   boost::system::error_code ignored;
   socket.non_blocking(true, ignored);
   socket.set_option(asio::ip::tcp::no_delay(true), ignored);
-  const auto timeout = static_cast<unsigned>(kUserTimeout.count());
-  ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout, sizeof(timeout));
+  os::set_acknowledgement_timeout(static_cast<int>(socket.native_handle()), kUserTimeout);
 }
 
 Task<> SocketStream::wait(Socket::wait_type type) {
@@ -59,33 +51,23 @@ void SocketStream::close() {
 IoResult TcpStream::try_read(std::span<std::byte> into) {
   ETCDMON_ASSERT(!into.empty());
   if (!is_open()) return {IoResult::Status::kEnd, 0, {}};
-  for (;;) {
-    const auto count = ::recv(native_handle(), into.data(), into.size(), 0);
-    if (count > 0) {
-      const auto size = static_cast<std::size_t>(count);
-      return {IoResult::Status::kOk, size, {}, size < into.size()};
-    }
-    if (count == 0) return {IoResult::Status::kEnd, 0, {}};
-    if (errno == EINTR) continue;
-    const int why = errno;  // asking for the peer's address changes errno
-    if (would_block(why)) return {IoResult::Status::kWouldBlock, 0, {}};
-    return {IoResult::Status::kError, 0, socket_error("read from " + peer_address(), why)};
-  }
+  const auto got = os::receive(native_handle(), into.data(), into.size());
+  if (got.bytes > 0) return {IoResult::Status::kOk, got.bytes, {}, got.bytes < into.size()};
+  if (got.would_block) return {IoResult::Status::kWouldBlock, 0, {}};
+  if (got.error == 0) return {IoResult::Status::kEnd, 0, {}};
+  return {IoResult::Status::kError, 0, socket_error("read from " + peer_address(), got.error)};
 }
 
 IoResult TcpStream::try_write(std::span<const std::byte> from) {
   ETCDMON_ASSERT(!from.empty());
   if (!is_open()) {
-    return {IoResult::Status::kError, 0, socket_error("write to " + peer_address(), EPIPE)};
+    return {IoResult::Status::kError, 0,
+            socket_error("write to " + peer_address(), asio::error::broken_pipe)};
   }
-  for (;;) {
-    const auto count = ::send(native_handle(), from.data(), from.size(), MSG_NOSIGNAL);
-    if (count >= 0) return {IoResult::Status::kOk, static_cast<std::size_t>(count), {}};
-    if (errno == EINTR) continue;
-    const int why = errno;
-    if (would_block(why)) return {IoResult::Status::kWouldBlock, 0, {}};
-    return {IoResult::Status::kError, 0, socket_error("write to " + peer_address(), why)};
-  }
+  const auto sent = os::send(native_handle(), from.data(), from.size());
+  if (sent.would_block) return {IoResult::Status::kWouldBlock, 0, {}};
+  if (sent.error == 0) return {IoResult::Status::kOk, sent.bytes, {}};
+  return {IoResult::Status::kError, 0, socket_error("write to " + peer_address(), sent.error)};
 }
 
 const std::vector<Certificate>& TcpStream::peer_certificates() const {

@@ -24,7 +24,9 @@ void prepare(Socket& socket);
 class SocketStream : public Stream {
  public:
   SocketStream(Socket socket, const asio::ip::tcp::endpoint& peer)
-      : socket_(std::move(socket)), descriptor_(socket_.native_handle()), peer_(peer) {}
+      : socket_(std::move(socket)),
+        descriptor_(static_cast<int>(socket_.native_handle())),
+        peer_(peer) {}
 
   Task<> wait_readable() override { return wait(Socket::wait_read); }
   Task<> wait_writable() override { return wait(Socket::wait_write); }

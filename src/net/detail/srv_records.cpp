@@ -1,8 +1,6 @@
 #include "net/detail/srv_records.hpp"
 
 #include <algorithm>
-#include <arpa/nameser.h>
-#include <resolv.h>
 #include <string>
 #include <tuple>
 
@@ -10,50 +8,12 @@
 
 namespace etcdmon::net::detail {
 
-namespace {
-
-constexpr std::size_t kFixedPart = 6;  // priority, weight, port
-
-Error bad_answer(std::string_view name) {
-  return Error{ErrorCode::kUnavailable,
-               fmt::format("resolve SRV {}: the response is not a valid DNS message", name),
-               Cause::kDns};
-}
-
-bool read_target(const ns_msg& message, const ns_rr& record, SrvRecord& target) {
-  if (ns_rr_rdlen(record) <= kFixedPart) return false;
-  const std::uint8_t* data = ns_rr_rdata(record);
-  target.priority = static_cast<std::uint16_t>(ns_get16(data));
-  target.weight = static_cast<std::uint16_t>(ns_get16(data + 2));
-  target.port = static_cast<std::uint16_t>(ns_get16(data + 4));
-  char host[NS_MAXDNAME];
-  if (dn_expand(ns_msg_base(message), ns_msg_end(message), data + kFixedPart, host, sizeof(host)) <
-      0) {
-    return false;
-  }
-  target.host = host;
-  return true;
-}
-
-}  // namespace
-
-Result<std::vector<SrvRecord>> parse_srv_records(std::string_view name,
-                                                 std::span<const std::uint8_t> answer) {
-  ns_msg message;
-  if (ns_initparse(answer.data(), static_cast<int>(answer.size()), &message) < 0) {
-    return bad_answer(name);
-  }
-  std::vector<SrvRecord> targets;
-  for (int index = 0; index < ns_msg_count(message, ns_s_an); ++index) {
-    ns_rr record;
-    if (ns_parserr(&message, ns_s_an, index, &record) < 0) return bad_answer(name);
-    if (ns_rr_type(record) != ns_t_srv) continue;
-    SrvRecord target;
-    if (!read_target(message, record, target)) return bad_answer(name);
-    // RFC 2782: the target "." means that the service does not exist.
-    if (target.host.empty() || target.host == "." || target.port == 0) continue;
-    targets.push_back(std::move(target));
-  }
+Result<std::vector<SrvRecord>> usable_targets(std::string_view name,
+                                              std::vector<SrvRecord> targets) {
+  // RFC 2782: the target "." means that the service does not exist.
+  std::erase_if(targets, [](const SrvRecord& target) {
+    return target.host.empty() || target.host == "." || target.port == 0;
+  });
   if (targets.empty()) {
     return Error{ErrorCode::kNotFound, fmt::format("resolve SRV {}: no record", name)};
   }

@@ -1,8 +1,6 @@
-// net/detail/srv_records.hpp: parses the SRV records of a DNS answer.
+// net/detail/srv_records.hpp: chooses among the SRV records of a DNS answer.
 #pragma once
 
-#include <cstdint>
-#include <span>
 #include <string_view>
 #include <vector>
 
@@ -12,9 +10,8 @@
 namespace etcdmon::net::detail {
 
 /// Sorted by priority, decreasing weight and name, so that the same answer gives the same order.
-/// Errors: kNotFound without a usable record; kUnavailable with Cause::kDns if it is not a DNS
-/// answer.
-Result<std::vector<SrvRecord>> parse_srv_records(std::string_view name,
-                                                 std::span<const std::uint8_t> answer);
+/// Errors: kNotFound without a usable record.
+Result<std::vector<SrvRecord>> usable_targets(std::string_view name,
+                                              std::vector<SrvRecord> targets);
 
 }  // namespace etcdmon::net::detail

@@ -1,8 +1,6 @@
 #include "net/detail/tls_client_stream.hpp"
 
 #include <algorithm>
-#include <cerrno>
-#include <sys/socket.h>
 
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/this_coro.hpp>

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cerrno>
 
 #include <boost/asio/ip/address.hpp>
 #include <fmt/format.h>
@@ -10,6 +9,7 @@
 
 #include "base/openssl.hpp"
 #include "net/detail/socket_error.hpp"
+#include "os/error.hpp"
 
 namespace etcdmon::net::detail {
 
@@ -153,7 +153,7 @@ Error explain(std::string_view doing, const TlsFailure& failure, WallTime now) {
   const bool unanswered = failure.in_handshake && failure.first_bytes.empty();
   const auto* const hung_up =
       "the peer closed the connection without responding (does it speak TLS?)";
-  if (failure.socket_error == ECONNRESET && unanswered) {
+  if (os::native_error(failure.socket_error) == std::errc::connection_reset && unanswered) {
     auto error = tls(doing, hung_up);
     error.cause = Cause::kReset;
     return error;

@@ -28,7 +28,7 @@ struct TlsFailure {
   int alert = -1;                  ///< the TLS alert that the server sent; -1: none
   std::string_view reason{};       ///< OpenSSL's message
   std::string_view first_bytes{};  ///< the first bytes that the server ever sent, at most five
-  int socket_error = 0;            ///< errno of the socket, if it failed
+  int socket_error = 0;            ///< error number of the socket, if it failed
   bool ended = false;              ///< the server closed the connection
   bool in_handshake = true;
 };

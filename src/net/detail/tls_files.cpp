@@ -1,22 +1,20 @@
 #include "net/detail/tls_files.hpp"
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
-#include <fcntl.h>
 #include <map>
 #include <span>
-#include <sys/stat.h>
 #include <system_error>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "base/file_access.hpp"
 #include "net/detail/certificate.hpp"
 #include "net/tls_server.hpp"
+#include "os/file.hpp"
+#include "os/machine.hpp"
+#include "os/permissions.hpp"
 
 namespace etcdmon::net {
 
@@ -30,7 +28,7 @@ namespace detail {
 namespace {
 
 constexpr std::chrono::seconds kLookAgain{1};
-constexpr off_t kMaxFile = 16 << 20;
+constexpr std::uint64_t kMaxFile = 16U << 20U;
 
 Error file_error(std::string_view what, const std::string& path, std::string_view why) {
   return Error{ErrorCode::kInvalidArgument, fmt::format("{} {}: {}", what, path, why)};
@@ -56,27 +54,18 @@ class FileText {
 };
 
 Result<FileText> read_file(std::string_view what, const std::string& path) {
-  struct Descriptor {
-    int number;
-    ~Descriptor() {
-      if (number >= 0) ::close(number);
-    }
-  };
   // Non-blocking, in case the path is a pipe without a writer.
-  const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
-  struct stat status{};
-  if (file.number < 0 || ::fstat(file.number, &status) != 0) {
-    return file_error(what, path, read_failure(path, errno));
-  }
-  if (!S_ISREG(status.st_mode)) return file_error(what, path, "it is not a file");
-  if (status.st_size > kMaxFile) return file_error(what, path, "it is too large");
-  FileText content(static_cast<std::size_t>(status.st_size));
+  const auto file = os::File::open_without_waiting(path);
+  const auto status = file ? file->status() : tl::unexpected(file.error());
+  if (!status) return file_error(what, path, os::read_failure(path, status.error()));
+  if (!status->is_regular) return file_error(what, path, "it is not a file");
+  if (status->size > kMaxFile) return file_error(what, path, "it is too large");
+  FileText content(static_cast<std::size_t>(status->size));
   while (!content.space().empty()) {
-    const auto count = ::read(file.number, content.space().data(), content.space().size());
-    if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return file_error(what, path, std::generic_category().message(errno));
-    if (count == 0) break;
-    content.add(static_cast<std::size_t>(count));
+    const auto count = file->read(content.space());
+    if (!count) return file_error(what, path, count.error().message());
+    if (*count == 0) break;
+    content.add(*count);
   }
   return content;
 }
@@ -91,10 +80,17 @@ std::string system_authorities() {
   return configured == nullptr ? X509_get_default_cert_file() : configured;
 }
 
+void add_system_authorities(X509_STORE* store) {
+  const auto& pem = os::system_authorities();
+  if (!pem || std::getenv(X509_get_default_cert_file_env()) != nullptr) {
+    X509_STORE_set_default_paths(store);
+  } else if (const auto authorities = parse_certificates(*pem)) {
+    for (const auto& authority : *authorities) X509_STORE_add_cert(store, authority.get());
+  }
+}
+
 FileStamp stamp_of(const std::string& path) {
-  struct stat status{};
-  if (path.empty() || ::stat(path.c_str(), &status) != 0) return {};
-  return {.modified = status.st_mtim, .size = status.st_size, .inode = status.st_ino};
+  return os::file_status(path).value_or(FileStamp{});
 }
 
 }  // namespace
@@ -147,7 +143,7 @@ Result<X509StorePtr> shared_authorities(const std::string& path) {
   if (!loaded.store || loaded.stamp != stamp) {
     X509StorePtr store(X509_STORE_new());
     if (path.empty()) {
-      X509_STORE_set_default_paths(store.get());
+      add_system_authorities(store.get());
     } else {
       ETCDMON_TRY(const auto authorities, read_certificates("certificate authorities", path));
       for (const auto& authority : authorities) X509_STORE_add_cert(store.get(), authority.get());

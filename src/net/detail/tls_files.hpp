@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <ctime>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -13,19 +12,12 @@
 #include "base/openssl_pointers.hpp"
 #include "base/result.hpp"
 #include "net/tls.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::net::detail {
 
-/// stat() values that identify an unchanged file.
-struct FileStamp {
-  std::timespec modified{};
-  std::int64_t size = -1;
-  std::uint64_t inode = 0;
-  bool operator==(const FileStamp& other) const {
-    return modified.tv_sec == other.modified.tv_sec && modified.tv_nsec == other.modified.tv_nsec &&
-           size == other.size && inode == other.inode;
-  }
-};
+/// Identifies an unchanged file.
+using FileStamp = os::FileStatus;
 
 /// Loads something from files, and again when they change.
 ///

@@ -1,14 +1,13 @@
 #include "net/detail/tls_server_stream.hpp"
 
 #include <algorithm>
-#include <cerrno>
-#include <sys/socket.h>
 #include <utility>
 
 #include <fmt/format.h>
 #include <openssl/err.h>
 
 #include "net/detail/socket_error.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::net {
 
@@ -162,8 +161,7 @@ Error TlsServerStream::explain_failure(std::string_view doing, int ssl_error) {
         "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 30\r\n"
         "Connection: close\r\n\r\nThis port speaks https only.\r\n";
     static_assert(kSay.size() - kSay.find("This") == 30);
-    [[maybe_unused]] const auto sent =
-        ::send(native_handle(), kSay.data(), kSay.size(), MSG_NOSIGNAL);
+    os::send(native_handle(), kSay.data(), kSay.size());
   }
   const char* words = ERR_reason_error_string(code);
   return {ErrorCode::kUnavailable,

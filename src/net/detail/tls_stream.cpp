@@ -1,11 +1,10 @@
 #include "net/detail/tls_stream.hpp"
 
-#include <cerrno>
-#include <sys/socket.h>
 #include <utility>
 
 #include "base/assert.hpp"
 #include "net/detail/socket_error.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::net::detail {
 
@@ -24,48 +23,34 @@ struct TlsStream::Bio {
   static int write(BIO* bio, const char* data, std::size_t size, std::size_t* written) {
     BIO_clear_retry_flags(bio);
     TlsStream& stream = stream_of(bio);
-    for (;;) {
-      const auto count = ::send(stream.native_handle(), data, size, MSG_NOSIGNAL);
-      if (count >= 0) {
-        *written = static_cast<std::size_t>(count);
-        return 1;
-      }
-      if (errno == EINTR) continue;
-      if (errno == EAGAIN) {
-        BIO_set_retry_write(bio);
-      } else {
-        stream.wire_.error = errno;
-      }
-      return 0;
-    }
+    const auto sent = os::send(stream.native_handle(), data, size);
+    if (sent.would_block) BIO_set_retry_write(bio);
+    if (sent.error != 0) stream.wire_.error = sent.error;
+    *written = sent.bytes;
+    return sent.would_block || sent.error != 0 ? 0 : 1;
   }
 
   static int read(BIO* bio, char* data, std::size_t size, std::size_t* read) {
     BIO_clear_retry_flags(bio);
     TlsStream& stream = stream_of(bio);
-    for (;;) {
-      const auto count = ::recv(stream.native_handle(), data, size, 0);
-      if (count > 0) {
-        *read = static_cast<std::size_t>(count);
-        Wire& wire = stream.wire_;
-        wire.is_drained = *read < size;
-        for (std::size_t i = 0; i < *read && wire.count < wire.first_bytes.size(); ++i) {
-          wire.first_bytes[wire.count++] = data[i];
-        }
-        return 1;
+    Wire& wire = stream.wire_;
+    const auto got = os::receive(stream.native_handle(), data, size);
+    if (got.bytes > 0) {
+      *read = got.bytes;
+      wire.is_drained = *read < size;
+      for (std::size_t i = 0; i < *read && wire.count < wire.first_bytes.size(); ++i) {
+        wire.first_bytes[wire.count++] = data[i];
       }
-      if (count == 0) {
-        stream.wire_.ended = true;
-        return 0;
-      }
-      if (errno == EINTR) continue;
-      if (errno == EAGAIN) {
-        BIO_set_retry_read(bio);
-      } else {
-        stream.wire_.error = errno;
-      }
-      return 0;
+      return 1;
     }
+    if (got.would_block) {
+      BIO_set_retry_read(bio);
+    } else if (got.error != 0) {
+      wire.error = got.error;
+    } else {
+      wire.ended = true;
+    }
+    return 0;
   }
 
   static long control(BIO* bio, int command, long, void*) {
@@ -143,7 +128,8 @@ IoResult TlsStream::try_write(std::span<const std::byte> from) {
   ETCDMON_ASSERT(!from.empty());
   if (error_) return {IoResult::Status::kError, 0, *error_};
   if (!is_open()) {
-    return {IoResult::Status::kError, 0, socket_error("write to " + peer_address(), EPIPE)};
+    return {IoResult::Status::kError, 0,
+            socket_error("write to " + peer_address(), asio::error::broken_pipe)};
   }
   std::size_t total = 0;
   while (total < from.size()) {

@@ -29,7 +29,7 @@ class TlsStream : public SocketStream {
  protected:
   // The result of the last socket operation.
   struct Wire {
-    int error = 0;  // errno
+    int error = 0;  // for socket_error()
     bool ended = false;
     bool is_drained = false;  // the last read got less than it asked for
     std::uint8_t count = 0;

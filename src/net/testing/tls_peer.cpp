@@ -2,15 +2,12 @@
 
 #include <algorithm>
 #include <atomic>
-#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <netinet/tcp.h>
+#include <mutex>
 #include <stdexcept>
-#include <sys/socket.h>
 #include <thread>
-#include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -18,6 +15,8 @@
 #include <openssl/pem.h>
 
 #include "base/openssl_pointers.hpp"
+#include "os/signals.hpp"
+#include "os/temporary_file.hpp"
 
 namespace etcdmon::net::test {
 
@@ -112,9 +111,10 @@ Identity Authority::issue(const IdentityOptions& options) const {
 }
 
 TempFolder::TempFolder() {
-  auto pattern = (std::filesystem::temp_directory_path() / "net_test.XXXXXX").string();
-  require(::mkdtemp(pattern.data()) != nullptr, "no temporary folder");
-  path_ = pattern;
+  path_ =
+      os::create_unique_directory((std::filesystem::temp_directory_path() / "net_test.").string())
+          .value()
+          .string();
 }
 
 TempFolder::~TempFolder() {
@@ -144,7 +144,8 @@ struct TlsPeer::Server {
   boost::asio::ip::tcp::acceptor acceptor{loop, {boost::asio::ip::make_address("127.0.0.1"), 0}};
   std::atomic<int> handshakes{0};
   std::atomic<int> resumed{0};
-  std::atomic<int> client{-1};
+  std::mutex mutex;  // for closing `client`
+  boost::asio::ip::tcp::socket client{loop};
   std::atomic<bool> stopping{false};
   std::thread thread;
 };
@@ -189,21 +190,18 @@ int TlsPeer::Server::choose(SSL*, const unsigned char** out, unsigned char* size
 }
 
 void TlsPeer::Server::run() {
-  // OpenSSL's socket BIO uses write(2): the signal of a closed connection must stay with this
-  // thread.
-  sigset_t pipe;
-  sigemptyset(&pipe);
-  sigaddset(&pipe, SIGPIPE);
-  ::pthread_sigmask(SIG_BLOCK, &pipe, nullptr);
   while (!stopping) {
-    const int descriptor = ::accept4(acceptor.native_handle(), nullptr, nullptr, SOCK_CLOEXEC);
-    if (descriptor < 0) return;
-    const int yes = 1;
-    ::setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof(yes));
-    client = descriptor;
+    boost::system::error_code error;
+    boost::asio::ip::tcp::socket accepted = acceptor.accept(error);
+    if (error) return;
+    accepted.set_option(boost::asio::ip::tcp::no_delay(true), error);
+    const auto descriptor = static_cast<int>(accepted.native_handle());
+    std::unique_lock lock(mutex);
+    client = std::move(accepted);
+    lock.unlock();
     if (!stopping) serve(descriptor);
-    client = -1;
-    ::close(descriptor);
+    lock.lock();
+    client.close(error);
   }
 }
 
@@ -250,13 +248,22 @@ void TlsPeer::Server::reply(SSL* ssl) {
 }
 
 TlsPeer::TlsPeer(Options options) : server_(std::make_unique<Server>(std::move(options))) {
+  // OpenSSL's socket BIO uses write(2), which raises SIGPIPE on a closed connection.
+  const os::SignalsBlocked blocked;
   server_->thread = std::thread(&Server::run, server_.get());
 }
 
 TlsPeer::~TlsPeer() {
   server_->stopping = true;
-  ::shutdown(server_->acceptor.native_handle(), SHUT_RDWR);
-  if (const int client = server_->client; client >= 0) ::shutdown(client, SHUT_RDWR);
+  boost::system::error_code ignored;
+  // Ends accept().
+  boost::asio::ip::tcp::socket last(server_->loop);
+  last.connect(server_->acceptor.local_endpoint(), ignored);
+  {
+    const std::lock_guard lock(server_->mutex);
+    server_->client.shutdown(boost::asio::socket_base::shutdown_both, ignored);
+    server_->client.cancel(ignored);
+  }
   server_->thread.join();
 }
 

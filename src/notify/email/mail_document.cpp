@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/base64.hpp"
+#include "base/calendar.hpp"
 #include "notify/email/mailbox.hpp"
 #include "notify/text.hpp"
 
@@ -33,8 +34,7 @@ std::string date_text(WallTime now) {
                                   "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
   const std::time_t seconds =
       std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
-  std::tm utc{};
-  gmtime_r(&seconds, &utc);
+  const auto utc = calendar_time(seconds);
   return fmt::format("{}, {:02} {} {} {:02}:{:02}:{:02} +0000",
                      kDays.at(static_cast<std::size_t>(utc.tm_wday)), utc.tm_mday,
                      kMonths.at(static_cast<std::size_t>(utc.tm_mon)), utc.tm_year + 1900,

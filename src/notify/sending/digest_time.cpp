@@ -1,20 +1,18 @@
 #include "notify/sending/digest_time.hpp"
 
-#include <ctime>
-
 #include <fmt/format.h>
+
+#include "base/calendar.hpp"
 
 namespace etcdmon::notify {
 
 Result<std::optional<std::chrono::minutes>> parse_digest_time(std::string_view text) {
   if (text == "off") return std::optional<std::chrono::minutes>();
-  const std::string copy(text);
-  std::tm time{};
-  const char* const rest = ::strptime(copy.c_str(), "%H:%M", &time);
-  if (rest == nullptr || *rest != '\0')
+  const auto time = parse_calendar_text(std::string(text), "%H:%M");
+  if (!time)
     return Error{ErrorCode::kInvalidArgument,
                  fmt::format("\"{}\" is not a valid time of day: use 09:00, or off", text)};
-  return std::optional(std::chrono::minutes(time.tm_hour * 60 + time.tm_min));
+  return std::optional(std::chrono::floor<std::chrono::minutes>(time->time_since_epoch()));
 }
 
 config::ValueError digest_time_error(const std::string& text) {

@@ -7,8 +7,8 @@
 
 #include "alert/routing/monitor_routes.hpp"
 #include "alert/rules/about_monitor.hpp"
-#include "base/host_name.hpp"
 #include "base/units.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::notify {
 
@@ -41,7 +41,7 @@ alert::Finding finding_about(const ChannelHealth& health, const alert::ChannelFi
           .since = now.steady - lasted,
           .next = model::Advice{
               .text = "Test the channel to see which step fails.",
-              .host = host_name(),
+              .host = os::host_name(),
               .command = fmt::format(
                   "etcd-monitor alerts test {} --config=/etc/etcd-monitor/config.yaml", name),
               .touches = "nothing: it sends a test message"}};
@@ -54,7 +54,7 @@ MonitorAlerts::MonitorAlerts(AlertNotifier& notifier, const Clock& clock, OnStep
       clock_(clock),
       on_step_(std::move(on_step)),
       engine_(std::string(alert::kThisMonitor), active_rules_about_monitor(),
-              {.monitor_host = host_name()}) {}
+              {.monitor_host = os::host_name()}) {}
 
 std::vector<ChannelHealth> MonitorAlerts::restore(const AlertNotifier::Saved& saved) {
   engine_.restore(notifier_.load_alerts(saved, AlertNotifier::kNoCluster),

@@ -8,7 +8,8 @@
 #include <cstring>
 #include <limits>
 #include <new>
-#include <sys/mman.h>
+
+#include "os/memory.hpp"
 
 namespace etcdmon::rpc {
 
@@ -20,16 +21,6 @@ constexpr std::size_t kLarge = kClasses;
 constexpr std::size_t kPages = kClasses + 1;  // whole pages of memory
 constexpr std::size_t kLeastForPages = 16'384;
 constexpr std::size_t kMaxFreeBlocks = 256;  // of each size
-
-// Each session has a buffer for the longest frame, but most frames have less than 200 bytes. The
-// system provides the pages of the others only if they are used, which malloc() would prevent: it
-// reuses memory, and the monitor moves the heap into huge pages.
-void* map_pages(std::size_t size) {
-  void* memory = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-  if (memory == MAP_FAILED) return nullptr;
-  ::madvise(memory, size, MADV_NOHUGEPAGE);  // without effect on a system without huge pages
-  return memory;
-}
 
 // Precedes each block, with the size of malloc's alignment.
 struct alignas(std::max_align_t) Header {
@@ -71,7 +62,7 @@ class BlockCache {
     if (pointer == nullptr) return;
     auto* header = header_of(pointer);
     if (header->size_class == kPages) {
-      ::munmap(header, sizeof(Header) + header->size);
+      os::unmap_pages(header, sizeof(Header) + header->size);
       return;
     }
     if (header->size_class == kLarge || lists_[header->size_class].count == kMaxFreeBlocks) {
@@ -105,7 +96,10 @@ class BlockCache {
   static void* fresh(std::size_t size_class, std::size_t size) {
     if (size > std::numeric_limits<std::size_t>::max() - sizeof(Header)) return nullptr;
     if (size >= kLeastForPages) size_class = kPages;
-    void* memory = size_class == kPages ? map_pages(sizeof(Header) + size)
+    // Each session has a buffer for the longest frame, but most frames have less than 200 bytes.
+    // The system provides the pages of the others only if they are used, which malloc() would
+    // prevent: it reuses memory, and the monitor moves the heap into huge pages.
+    void* memory = size_class == kPages ? os::map_pages(sizeof(Header) + size)
                                         : std::malloc(sizeof(Header) + size);
     if (memory == nullptr) return nullptr;
     return new (memory) Header{size_class, size} + 1;

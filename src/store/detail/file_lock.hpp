@@ -2,33 +2,25 @@
 #pragma once
 
 #include <string>
-#include <utility>
 
 #include "base/result.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::store::detail {
 
-/// open(2) for a file that only its owner can read, created if it is missing. If root creates it,
-/// the owner of the directory becomes its owner, because the monitor runs as that user.
-int open_private(const std::string& path, int flags);
+/// Creates an empty file that only the monitor's user can read, even if root runs this command. An
+/// existing file is not opened, because closing it would release SQLite's locks.
+void create_private(const std::string& path);
 
 /// Held until it is destroyed or the process ends.
 class FileLock {
  public:
-  FileLock() = default;
-  ~FileLock();
-  FileLock(FileLock&& other) noexcept : descriptor_(std::exchange(other.descriptor_, -1)) {}
-  FileLock& operator=(FileLock&& other) noexcept {
-    std::swap(descriptor_, other.descriptor_);
-    return *this;
-  }
-
   /// Creates the file if it is missing. False: another process has the lock.
   /// Errors: kNotFound, kPermissionDenied, kUnavailable.
   Result<bool> take(const std::string& path);
 
  private:
-  int descriptor_ = -1;
+  os::File file_;
 };
 
 }  // namespace etcdmon::store::detail

@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <array>
 #include <optional>
-#include <poll.h>
-#include <sys/eventfd.h>
 #include <utility>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include "base/json_text.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::store::detail {
 
@@ -207,15 +206,14 @@ Error Postgres::close_after_error(const std::string& why) {
   return {ErrorCode::kUnavailable, fmt::format("PostgreSQL: {}", to_one_line(why))};
 }
 
-bool Postgres::wait(short events, Until until) const {
+bool Postgres::wait(os::SocketWait socket, Until until) const {
   using std::chrono::milliseconds;
   constexpr milliseconds kCheckInterval{50};  // of stopped_waiting_
-  pollfd socket{.fd = pq().socket(handle_.get()), .events = events, .revents = 0};
+  socket.socket = pq().socket(handle_.get());
   while (!stopped_waiting_) {
     const auto left = std::chrono::ceil<milliseconds>(until - std::chrono::steady_clock::now());
     if (left.count() <= 0) return false;
-    if (::poll(&socket, 1, static_cast<int>(std::min(left, kCheckInterval).count())) != 0)
-      return true;
+    if (os::wait_for_sockets({&socket, 1}, std::min(left, kCheckInterval))) return true;
   }
   return false;
 }
@@ -225,7 +223,7 @@ Result<void> Postgres::flush_and_wait(Until until) {
     const int unsent = pq().flush(handle_.get());
     if (unsent < 0) return close_after_error(pq().error_message(handle_.get()));
     if (unsent == 0 && pq().is_busy(handle_.get()) == 0) return {};
-    if (!wait(static_cast<short>(unsent == 0 ? POLLIN : POLLIN | POLLOUT), until))
+    if (!wait({.writes = unsent != 0}, until))
       return close_after_error(fmt::format("no response within {}", options_.timeout));
     if (pq().consume_input(handle_.get()) == 0)
       return close_after_error(pq().error_message(handle_.get()));
@@ -286,7 +284,8 @@ Result<void> Postgres::script(const std::string& sql) {
   return {};
 }
 
-Result<bool> Postgres::wait_for_notification(int wake, std::chrono::milliseconds limit) {
+Result<bool> Postgres::wait_for_notification(const os::Waker& wake,
+                                             std::chrono::milliseconds limit) {
   if (!handle_) return Error{ErrorCode::kUnavailable, "PostgreSQL: not connected"};
   const auto take_all = [this] {
     bool any = false;
@@ -298,13 +297,12 @@ Result<bool> Postgres::wait_for_notification(int wake, std::chrono::milliseconds
   };
   // They also arrive with the results of statements.
   if (take_all()) return true;
-  std::array files = {pollfd{.fd = pq().socket(handle_.get()), .events = POLLIN, .revents = 0},
-                      pollfd{.fd = wake, .events = POLLIN, .revents = 0}};
-  if (::poll(files.data(), files.size(), static_cast<int>(limit.count())) == 0) return true;
-  if (files[0].revents != 0 && pq().consume_input(handle_.get()) == 0)
+  std::array sockets{os::SocketWait{pq().socket(handle_.get())}, os::SocketWait{wake.handle()}};
+  if (!os::wait_for_sockets(sockets, limit)) return true;
+  if (sockets[0].is_ready && pq().consume_input(handle_.get()) == 0)
     return close_after_error(pq().error_message(handle_.get()));
-  eventfd_t signals = 0;
-  const bool is_woken = files[1].revents != 0 && ::eventfd_read(wake, &signals) == 0;
+  const bool is_woken = sockets[1].is_ready;
+  if (is_woken) wake.reset();
   return take_all() || !is_woken;
 }
 
@@ -320,7 +318,7 @@ Result<void> Postgres::copy(const std::string& sql, std::string_view rows) {
       const int taken = put();
       if (taken > 0) return {};
       if (taken < 0) return close_after_error(pq().error_message(handle_.get()));
-      if (!wait(POLLOUT, until))
+      if (!wait({.reads = false, .writes = true}, until))
         return close_after_error(fmt::format("no response within {}", options_.timeout));
     }
   };

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "os/socket.hpp"
 #include "store/detail/pq.hpp"
 #include "store/history/postgres_history.hpp"
 
@@ -112,8 +113,8 @@ class Postgres {
   Result<void> copy(const std::string& sql, std::string_view rows);
 
   /// Waits for a notification of a channel that LISTEN has named, at most for `limit`. False:
-  /// `wake`, an eventfd, was signalled before.
-  Result<bool> wait_for_notification(int wake, std::chrono::milliseconds limit);
+  /// `wake` was signalled before.
+  Result<bool> wait_for_notification(const os::Waker& wake, std::chrono::milliseconds limit);
 
   /// BEGIN, `body`, COMMIT; ROLLBACK if one of them fails.
   template <class Body>
@@ -134,7 +135,7 @@ class Postgres {
 
   Until time_limit() const { return std::chrono::steady_clock::now() + options_.timeout; }
   /// False: timeout, or stop_waiting() was called.
-  bool wait(short events, Until until) const;
+  bool wait(os::SocketWait socket, Until until) const;
   /// Sends the rest of the statement, and waits for a complete result.
   Result<void> flush_and_wait(Until until);
   /// The last result of a statement. `sent` is what libpq returned for sending it.

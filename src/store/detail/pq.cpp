@@ -1,13 +1,13 @@
 #include "store/detail/pq.hpp"
 
-#include "base/shared_library.hpp"
+#include "os/shared_library.hpp"
 
 namespace etcdmon::store::detail {
 
 namespace {
 
 Pq load_pq() {
-  const SharedLibrary library(ETCDMON_LIBRARY, "libpq5");
+  const os::SharedLibrary library(ETCDMON_LIBRARY, "libpq5");
   Pq pq;
   library.bind(pq.connect, "PQconnectdbParams");
   library.bind(pq.status, "PQstatus");

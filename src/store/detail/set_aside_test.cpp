@@ -3,9 +3,10 @@
 #include <cstdio>
 #include <fstream>
 #include <iterator>
-#include <unistd.h>
 
 #include <gtest/gtest.h>
+
+#include "os/process.hpp"
 
 namespace etcdmon::store::detail {
 namespace {
@@ -16,7 +17,7 @@ std::string text_in(const std::string& path) {
 }
 
 TEST(SetAsideTest, AFileThatCannotBeReplacedKeepsItsLog) {
-  const auto path = testing::TempDir() + "set_aside_" + std::to_string(::getpid());
+  const auto path = testing::TempDir() + "set_aside_" + std::to_string(os::process_id());
   std::ofstream(path) << "old";
   std::ofstream(path + "-wal") << "its newest changes";
   EXPECT_FALSE(replace_file(path, path + ".missing", "replaced", {}));

@@ -1,7 +1,5 @@
 #include "store/detail/sqlite.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -14,13 +12,6 @@ namespace {
 
 // Time to wait for another process that uses the file, for example a backup.
 constexpr int kBusyTimeoutMs = 2'000;
-
-// SQLite would create a file that all users can read. O_EXCL, because closing an existing file
-// would release the locks that this process has on it.
-void create_private(const std::string& path) {
-  const int created = open_private(path, O_EXCL);
-  if (created >= 0) ::close(created);
-}
 
 }  // namespace
 

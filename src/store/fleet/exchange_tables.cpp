@@ -1,12 +1,11 @@
 #include "store/fleet/exchange_tables.hpp"
 
 #include <atomic>
-#include <sys/eventfd.h>
 #include <tuple>
-#include <unistd.h>
 #include <utility>
 
 #include "async/blocking_pool.hpp"
+#include "os/socket.hpp"
 #include "store/detail/fleet_database.hpp"
 
 namespace etcdmon::store {
@@ -54,11 +53,7 @@ std::int64_t milliseconds_of(steady_clock::time_point time) {
 
 /// Threads: that of the pool, except wake().
 struct ExchangeTables::Connection {
-  explicit Connection(PostgresOptions options)
-      : database(std::move(options)), wake_file(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {}
-  ~Connection() { ::close(wake_file); }
-  Connection(const Connection&) = delete;
-  Connection& operator=(const Connection&) = delete;
+  explicit Connection(PostgresOptions options) : database(std::move(options)) {}
 
   /// `channel`: for notifications about messages to this monitor.
   Result<void> connect(const char* channel, const Secret& password);
@@ -69,10 +64,10 @@ struct ExchangeTables::Connection {
   Result<std::vector<FleetReply>> take_replies(const std::string& receiver);
   Result<std::vector<FleetRequest>> take_requests(const std::string& holder);
   Result<void> remove_expired();
-  void wake() const { static_cast<void>(::eventfd_write(wake_file, 1)); }
+  void wake() const { waker.wake(); }
 
   FleetDatabase database;
-  int wake_file;
+  os::Waker waker;
   bool is_ready = false;
   std::int64_t clock_ahead_ms = 0;  ///< of PostgreSQL, before the steady clock
   steady_clock::time_point removed_at{};
@@ -217,7 +212,7 @@ Task<Result<ExchangeTables::ToStandby>> ExchangeTables::exchange(std::string rec
     if (auto done = connection->send(sent.requests); !done) return std::move(done).error();
     ETCDMON_TRY(received.withdrawn, connection->withdraw(sent.withdrawn));
     if (received.withdrawn.empty()) {
-      const auto waited = connection->database.wait_for_notification(connection->wake_file, wait);
+      const auto waited = connection->database.wait_for_notification(connection->waker, wait);
       if (!waited) return waited.error();
     }
     ETCDMON_TRY(received.replies, connection->take_replies(receiver));
@@ -234,7 +229,7 @@ Task<Result<std::vector<FleetRequest>>> ExchangeTables::exchange(std::string hol
     if (auto ready = connection->connect("etcd_monitor_request", password); !ready)
       return std::move(ready).error();
     if (auto done = connection->send(sent); !done) return std::move(done).error();
-    const auto waited = connection->database.wait_for_notification(connection->wake_file, wait);
+    const auto waited = connection->database.wait_for_notification(connection->waker, wait);
     if (!waited) return waited.error();
     if (auto removed = connection->remove_expired(); !removed) return std::move(removed).error();
     return connection->take_requests(holder);

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "async/blocking_pool.hpp"
-#include "base/signals_blocked.hpp"
+#include "os/signals.hpp"
 #include "store/detail/fleet_database.hpp"
 #include "store/json.hpp"
 
@@ -398,7 +398,7 @@ Task<Result<void>> OwnerTable::remove_orphans(std::vector<std::int64_t> ids) {
 }
 
 void OwnerTable::renew_while_busy() {
-  const SignalsBlocked blocked;
+  const os::SignalsBlocked blocked;
   state_->renewal = std::jthread([connection = state_->connection](const std::stop_token& stop) {
     std::mutex unused;
     std::condition_variable_any stopped;

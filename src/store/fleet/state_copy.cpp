@@ -1,18 +1,18 @@
 #include "store/fleet/state_copy.hpp"
 
-#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <optional>
 #include <sstream>
 #include <system_error>
-#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "base/clock.hpp"
+#include "os/error.hpp"
+#include "os/temporary_file.hpp"
 #include "store/detail/file_lock.hpp"
 #include "store/detail/set_aside.hpp"
 #include "store/detail/sqlite.hpp"
@@ -29,10 +29,9 @@ std::string origin_path(const std::string& state_path) {
   return state_path + ".fleet";
 }
 
-Error cannot_write(const std::string& path, int error_number) {
-  const auto why = std::generic_category().message(error_number);
-  return {error_number == ENOSPC ? ErrorCode::kResourceExhausted : ErrorCode::kPermissionDenied,
-          fmt::format("cannot write {}: {}", path, why), Cause::kLocal};
+Error cannot_write(const std::string& path, std::error_code error) {
+  return {os::is_out_of_space(error) ? ErrorCode::kResourceExhausted : ErrorCode::kPermissionDenied,
+          fmt::format("cannot write {}: {}", path, error.message()), Cause::kLocal};
 }
 
 void remove_with_logs(const std::string& path) {
@@ -97,7 +96,6 @@ Result<StateOrigin> read_origin(const std::string& state_path) {
 
 Result<void> save_origin(const std::string& state_path, const StateOrigin& origin) {
   const auto path = origin_path(state_path);
-  const auto next = path + ".new";
   const auto text = json{{"holders", origin.holders},
                          {"copied_from", origin.copied_from},
                          {"beat", origin.beat},
@@ -106,16 +104,8 @@ Result<void> save_origin(const std::string& state_path, const StateOrigin& origi
                          {"short_runs", origin.short_runs},
                          {"hands_over", origin.hands_over}}
                         .dump();
-  const int file = detail::open_private(next, O_TRUNC);
-  if (file < 0) return cannot_write(next, errno);
-  const bool written =
-      ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size()) &&
-      ::fsync(file) == 0;
-  const int failure = errno;
-  ::close(file);
-  if (!written) return cannot_write(next, failure);
-  if (::rename(next.c_str(), path.c_str()) != 0) return cannot_write(path, errno);
-  return {};
+  const auto error = os::write_atomically(path, text, {.for_owner_of_parent = true});
+  return error ? cannot_write(path, error) : Result<void>();
 }
 
 std::int64_t state_format() {

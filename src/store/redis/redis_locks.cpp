@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "base/host_name.hpp"
+#include "os/machine.hpp"
 #include "store/detail/redis_client.hpp"
 #include "store/detail/redis_scripts.hpp"
 
@@ -19,7 +19,8 @@ constexpr char kAfterName = '#';
 // as if it had seen the end of it.
 std::string holder_name(const std::string& monitor) {
   std::random_device random;
-  return fmt::format("{}{}{:08x}", monitor.empty() ? host_name() : monitor, kAfterName, random());
+  return fmt::format("{}{}{:08x}", monitor.empty() ? os::host_name() : monitor, kAfterName,
+                     random());
 }
 
 }  // namespace

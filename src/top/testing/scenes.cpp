@@ -4,6 +4,7 @@
 #include <ctime>
 
 #include "base/rfc3339.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::top::testing_scenes {
 
@@ -68,8 +69,7 @@ PeerRow peers(std::string name, std::vector<std::string> texts) {
 }  // namespace
 
 void use_utc() {
-  ::setenv("TZ", "UTC0", 1);
-  ::tzset();
+  os::set_variable("TZ", "UTC0");
 }
 
 Scene healthy() {

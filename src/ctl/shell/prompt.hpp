@@ -1,0 +1,19 @@
+// ctl/shell/prompt.hpp: the interactive part of `ctl shell`.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace etcdmon::ctl {
+
+using Words = std::vector<std::string>;
+using RunCommand = std::function<int(const Words&)>;
+
+/// Runs one line with the shell's global `flags`. Returns false if the shell is to end.
+bool run_line(const std::string& text, const Words& flags, const RunCommand& run, int& code);
+
+/// Defined only where os::kShellPrompt is supported.
+void run_prompt(const Words& flags);
+
+}  // namespace etcdmon::ctl

@@ -1,0 +1,31 @@
+// The network functions that differ between POSIX systems.
+#include <chrono>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <optional>
+#include <string>
+#include <sys/socket.h>
+
+#include "os/machine.hpp"
+#include "os/socket.hpp"
+
+namespace etcdmon::os {
+
+void set_acknowledgement_timeout(SocketHandle socket, std::chrono::milliseconds timeout) {
+  const auto value = static_cast<unsigned>(timeout.count());
+  ::setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &value, sizeof value);
+}
+
+std::optional<std::chrono::microseconds> round_trip_time(SocketHandle socket) {
+  tcp_info info{};
+  socklen_t size = sizeof(info);
+  if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return std::nullopt;
+  return std::chrono::microseconds(info.tcpi_rtt);
+}
+
+const std::optional<std::string>& system_authorities() {
+  static const std::optional<std::string> kInFiles;
+  return kInFiles;
+}
+
+}  // namespace etcdmon::os

@@ -1,0 +1,37 @@
+#include "os/machine.hpp"
+
+#include <array>
+#include <chrono>
+#include <cstdlib>
+#include <ctime>
+#include <string>
+#include <sys/random.h>
+#include <unistd.h>
+#include <vector>
+
+namespace etcdmon::os {
+
+std::string host_name() {
+  std::array<char, 256> name{};
+  if (::gethostname(name.data(), name.size() - 1) != 0) return {};
+  return name.data();
+}
+
+std::string random_bytes(std::size_t count) {
+  std::string bytes(count, '\0');
+  if (::getentropy(bytes.data(), count) != 0) std::abort();
+  return bytes;
+}
+
+std::chrono::seconds local_time_offset(std::chrono::sys_seconds time) {
+  const auto value = static_cast<std::time_t>(time.time_since_epoch().count());
+  std::tm parts{};
+  ::localtime_r(&value, &parts);
+  return std::chrono::seconds(parts.tm_gmtoff);
+}
+
+std::vector<std::string> built_in_time_zones() {
+  return {};
+}
+
+}  // namespace etcdmon::os
