@@ -1,7 +1,6 @@
 #include "alert/rule_settings.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <map>
 #include <utility>
@@ -10,6 +9,7 @@
 
 #include "base/units.hpp"
 #include "config/suggest.hpp"
+#include "os/from_chars.hpp"
 
 namespace etcdmon::config {
 
@@ -21,7 +21,7 @@ using alert::WrittenLimit;
 std::optional<double> whole_number(std::string_view text) {
   double value = 0;
   const char* const end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, value);
+  const auto [stop, error] = os::from_chars(text.data(), end, value);
   const bool fine = error == std::errc{} && stop == end && std::isfinite(value) && value >= 0;
   return fine ? std::optional(value) : std::nullopt;
 }

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "os/from_chars.hpp"
 
 namespace etcdmon {
 
@@ -70,7 +71,7 @@ bool take_number(std::string_view& text, double& value) {
   const auto digits = text.find_first_not_of("0123456789.");
   const auto length = digits == std::string_view::npos ? text.size() : digits;
   const auto [end, error] =
-      std::from_chars(text.data(), text.data() + length, value, std::chars_format::fixed);
+      os::from_chars(text.data(), text.data() + length, value, std::chars_format::fixed);
   if (error != std::errc{} || end != text.data() + length) return false;
   text.remove_prefix(length);
   return true;

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <cstdio>
 #include <utility>
@@ -15,6 +14,7 @@
 #include "cli/command.hpp"
 #include "cli/series_file.hpp"
 #include "cli/start_up.hpp"
+#include "os/from_chars.hpp"
 #include "series/anomaly/detector.hpp"
 
 namespace etcdmon::cli {
@@ -82,7 +82,7 @@ TestOptions options_of(const config::ParsedFlags& flags, std::vector<config::Iss
     const auto* text = flags.last(name);
     if (text == nullptr) return;
     const auto* const end = text->data() + text->size();
-    const auto [last, error] = std::from_chars(text->data(), end, out);
+    const auto [last, error] = os::from_chars(text->data(), end, out);
     if (error != std::errc{} || last != end || !std::isfinite(out) || out < 0)
       issues.push_back({{fmt::format("--{}", name), 0},
                         {},

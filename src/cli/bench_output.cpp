@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
@@ -15,6 +14,7 @@
 #include "bench/report/formats.hpp"
 #include "bench/report/progress.hpp"
 #include "cli/command.hpp"
+#include "os/from_chars.hpp"
 #include "os/terminal.hpp"
 
 namespace etcdmon::cli {
@@ -117,7 +117,7 @@ void parse_margin(const config::ParsedFlags& flags, double& margin,
   const auto* const text = flags.last("margin");
   if (text == nullptr) return;
   const auto* const end = text->data() + text->size();
-  const auto [stop, error] = std::from_chars(text->data(), end, margin);
+  const auto [stop, error] = os::from_chars(text->data(), end, margin);
   if (error != std::errc{} || stop != end || !(margin >= 0 && margin <= 1))
     issues.push_back(
         issue("--margin", quoted(*text) + " is not a number from 0 to 1; 0.05 is 5 %"));

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <initializer_list>
 #include <limits>
@@ -16,6 +15,7 @@
 #include "base/rfc3339.hpp"
 #include "config/encoding.hpp"
 #include "os/file.hpp"
+#include "os/from_chars.hpp"
 
 namespace etcdmon::cli {
 
@@ -47,7 +47,7 @@ Fields fields_of(std::string_view line, char separator) {
 std::optional<WallTime> unix_time(std::string_view text) {
   double number = 0;
   const auto* const end = text.data() + text.size();
-  const auto [last, error] = std::from_chars(text.data(), end, number);
+  const auto [last, error] = os::from_chars(text.data(), end, number);
   // Smaller numbers are no times of monitoring, but the days of a spreadsheet.
   constexpr double kFirst = 1e8;
   if (error != std::errc{} || last != end || !(number >= kFirst && number < 9e18))
@@ -224,7 +224,7 @@ std::optional<double> Reader::number_in(const std::string& text) {
   if (digits.starts_with('+')) digits.erase(0, 1);
   double number = 0;
   const auto* const end = digits.data() + digits.size();
-  const auto [last, error] = std::from_chars(digits.data(), end, number);
+  const auto [last, error] = os::from_chars(digits.data(), end, number);
   if (error != std::errc{} || last != end)
     return refuse("; use the format 1234.5, or leave a missing value empty");
   if (!std::isfinite(number)) return refuse(": it is not finite; omit it");

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 
 #include "config/suggest.hpp"
+#include "os/from_chars.hpp"
 
 namespace etcdmon::config {
 
@@ -43,7 +43,7 @@ Result<T> parse_number(const Node& node, std::string_view expected) {
   if (!text) return text.error();
   T value{};
   const auto* end = text->data() + text->size();
-  const auto [stop, error] = std::from_chars(text->data(), end, value);
+  const auto [stop, error] = os::from_chars(text->data(), end, value);
   if (error == std::errc::result_out_of_range)
     return Error{ErrorCode::kOutOfRange, fmt::format("{} is out of range", *text), {}};
   if (error != std::errc{} || stop != end) {

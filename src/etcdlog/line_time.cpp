@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 
 #include "base/digits.hpp"
+#include "os/from_chars.hpp"
 
 namespace etcdmon::etcdlog {
 
@@ -104,7 +104,7 @@ std::optional<LineTime> parse_epoch(std::string_view line, std::size_t position)
   constexpr double kFirst = 1e9;  // 2001
   double number = 0;
   const auto* const begin = line.data() + position;
-  const auto [end, error] = std::from_chars(begin, line.data() + line.size(), number);
+  const auto [end, error] = os::from_chars(begin, line.data() + line.size(), number);
   if (error != std::errc{} || !(number >= kFirst && number < 1e17)) return std::nullopt;
   while (number >= kFirst * 10) number /= 1000;
   constexpr double kLast = 7e9;  // 2191

@@ -1,8 +1,9 @@
 #include "membership/contact.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
+
+#include "os/from_chars.hpp"
 
 namespace etcdmon::membership {
 
@@ -48,7 +49,7 @@ std::optional<Sample> parse_sample(std::string_view line) {
     rest.remove_prefix(end + 1);
   }
   rest.remove_prefix(std::min(rest.find_first_not_of(' '), rest.size()));
-  const auto parsed = std::from_chars(rest.data(), rest.data() + rest.size(), sample.value);
+  const auto parsed = os::from_chars(rest.data(), rest.data() + rest.size(), sample.value);
   if (parsed.ec != std::errc()) return std::nullopt;
   return sample;
 }

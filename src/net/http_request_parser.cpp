@@ -9,6 +9,7 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
+#include <boost/beast/version.hpp>
 #include <fmt/format.h>
 
 namespace etcdmon::net {
@@ -70,6 +71,11 @@ class Callbacks : public http::basic_parser<true> {
       refuse(400, "the request target is not a path, or has an invalid % escape", error);
     }
   }
+
+#if BOOST_BEAST_VERSION >= 359  // earlier versions pass trailers to on_field_impl
+  void on_trailer_field_impl(http::field /*field*/, beast::string_view /*name*/,
+                             beast::string_view /*value*/, beast::error_code& /*error*/) override {}
+#endif
 
   void on_field_impl(http::field field, beast::string_view name, beast::string_view value,
                      beast::error_code& error) override {

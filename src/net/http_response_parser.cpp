@@ -6,6 +6,7 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
+#include <boost/beast/version.hpp>
 #include <fmt/format.h>
 
 namespace etcdmon::net {
@@ -53,6 +54,11 @@ class HttpResponseParser::Message final : public http::basic_parser<false> {
     if (code < 100) error = http::error::bad_status;
     if (code == 101) refuse("it switches to another protocol", error);
   }
+
+#if BOOST_BEAST_VERSION >= 359  // earlier versions pass trailers to on_field_impl
+  void on_trailer_field_impl(http::field /*field*/, beast::string_view /*name*/,
+                             beast::string_view /*value*/, beast::error_code& /*error*/) override {}
+#endif
 
   void on_field_impl(http::field field, beast::string_view /*name*/, beast::string_view value,
                      beast::error_code& error) override {

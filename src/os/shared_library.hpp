@@ -31,3 +31,12 @@ class SharedLibrary {
 };
 
 }  // namespace etcdmon::os
+
+// etcdmon_loads() in CMake defines ETCDMON_LIBRARY, unless the library is linked into the program.
+#ifdef ETCDMON_LIBRARY
+#define ETCDMON_LOAD(package) ::etcdmon::os::SharedLibrary(ETCDMON_LIBRARY, package)
+#define ETCDMON_BIND(library, into, function) (library).bind(into, #function)
+#else
+#define ETCDMON_LOAD(package) nullptr
+#define ETCDMON_BIND(library, into, function) ((void)(library), (into) = &(function))
+#endif

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <limits>
 #include <map>
@@ -12,6 +11,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "os/from_chars.hpp"
 #include "promql/evaluate.hpp"
 #include "promql/replacement.hpp"
 #include "series/windows.hpp"
@@ -208,7 +208,7 @@ std::optional<double> bound_of(const Labels& labels) {
   if (le->second == "+Inf") return kInfinity;
   double bound = 0;
   const char* const end = le->second.data() + le->second.size();
-  const auto read = std::from_chars(le->second.data(), end, bound);
+  const auto read = os::from_chars(le->second.data(), end, bound);
   if (read.ec != std::errc{} || read.ptr != end) return std::nullopt;
   return bound;
 }

@@ -11,6 +11,7 @@
 #include "base/digits.hpp"
 #include "base/json_text.hpp"
 #include "config/lookalikes.hpp"
+#include "os/from_chars.hpp"
 
 namespace etcdmon::promql {
 
@@ -150,7 +151,7 @@ class Lexer {
       error = read.ec;
       token.number = static_cast<double>(whole);
     } else {
-      const auto read = std::from_chars(written.data(), stop, token.number);
+      const auto read = os::from_chars(written.data(), stop, token.number);
       last = read.ptr;
       error = read.ec;
     }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "config/lookalikes.hpp"
+#include "os/from_chars.hpp"
 #include "promql/parser.hpp"
 
 namespace etcdmon::promql {
@@ -25,7 +26,7 @@ std::optional<double> take_number(std::string_view& text) {
   const bool minus = rest.starts_with('-');
   if (minus || rest.starts_with('+')) rest.remove_prefix(1);
   double value = 0;
-  const auto read = std::from_chars(rest.data(), rest.data() + rest.size(), value);
+  const auto read = os::from_chars(rest.data(), rest.data() + rest.size(), value);
   if (read.ec != std::errc{}) return std::nullopt;
   text = rest.substr(static_cast<std::size_t>(read.ptr - rest.data()));
   return minus ? -value : value;

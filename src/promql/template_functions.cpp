@@ -17,6 +17,7 @@
 #include "base/ascii_case.hpp"
 #include "base/calendar.hpp"
 #include "base/json_text.hpp"
+#include "os/from_chars.hpp"
 #include "promql/replacement.hpp"
 #include "promql/template.hpp"
 
@@ -28,7 +29,7 @@ double number_of(const TemplateItem& item) {
   if (const auto* number = std::get_if<double>(&item)) return *number;
   const auto text = template_text(item);
   double value = std::nan("");
-  std::from_chars(text.data(), text.data() + text.size(), value);
+  os::from_chars(text.data(), text.data() + text.size(), value);
   return value;
 }
 
@@ -395,7 +396,7 @@ std::string go_number(double value) {
   std::array<char, 64> text{};
   const auto written =
       std::to_chars(text.data(), text.data() + text.size(), value,
-                    plain ? std::chars_format::fixed : std::chars_format::scientific);
+                    plain ? os::chars_format::fixed : os::chars_format::scientific);
   return {text.data(), written.ptr};
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 #include <utility>
 
@@ -14,6 +13,7 @@
 #include "base/trim.hpp"
 #include "base/units.hpp"
 #include "config/suggest.hpp"
+#include "os/from_chars.hpp"
 
 namespace etcdmon::api {
 
@@ -51,7 +51,7 @@ Error bad_parameter(std::string message) {
 template <class T>
 bool read_whole(std::string_view text, T& number) {
   const auto* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, number);
+  const auto [stopped, error] = os::from_chars(text.data(), end, number);
   return error == std::errc() && stopped == end;
 }
 

@@ -1,13 +1,13 @@
 #include "bench/cluster/cluster_client.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "async/run_on.hpp"
 #include "etcd/cluster_connection.hpp"
 #include "etcd/lease.hpp"
 #include "net/http_get_client.hpp"
+#include "os/from_chars.hpp"
 #include "wire/lease.pb.h"
 #include "wire/rpc.pb.h"
 
@@ -68,7 +68,7 @@ Task<std::optional<std::uint64_t>> scrape_resident_memory(net::HttpGetClient& cl
   const auto at = text.find(kName);
   if (at == std::string_view::npos) co_return std::nullopt;
   double value = 0;
-  std::from_chars(text.data() + at + kName.size(), text.data() + text.size(), value);
+  os::from_chars(text.data() + at + kName.size(), text.data() + text.size(), value);
   co_return static_cast<std::uint64_t>(value);
 }
 

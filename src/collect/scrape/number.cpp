@@ -1,12 +1,12 @@
 #include "collect/scrape/number.hpp"
 
 #include <array>
-#include <charconv>
 #include <limits>
 #include <string_view>
 #include <system_error>
 
 #include "base/digits.hpp"
+#include "os/from_chars.hpp"
 
 namespace etcdmon::collect {
 
@@ -101,7 +101,7 @@ const char* parse_number(const char* at, const char* end, double& out) {
     out = decimal.exponent < 0 ? digits / kPowersOfTen[static_cast<std::size_t>(-decimal.exponent)]
                                : digits * kPowersOfTen[static_cast<std::size_t>(decimal.exponent)];
   } else {
-    const auto [stop, error] = std::from_chars(first, after, out);
+    const auto [stop, error] = os::from_chars(first, after, out);
     if (error != std::errc{} || stop != after) return nullptr;
   }
   if (negative) out = -out;

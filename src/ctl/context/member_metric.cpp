@@ -1,11 +1,11 @@
 #include "ctl/context/member_metric.hpp"
 
-#include <charconv>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "net/http_get_client.hpp"
+#include "os/from_chars.hpp"
 
 namespace etcdmon::ctl {
 
@@ -23,7 +23,7 @@ Task<std::optional<double>> read_member_metric(CommandContext& context, std::str
   if (at == std::string_view::npos) co_return std::nullopt;
   double value = 0;
   const char* const end = page->body.data() + page->body.size();
-  const auto [stop, failed] = std::from_chars(page->body.data() + at + line.size(), end, value);
+  const auto [stop, failed] = os::from_chars(page->body.data() + at + line.size(), end, value);
   if (failed != std::errc{}) co_return std::nullopt;
   co_return value;
 }

@@ -9,24 +9,24 @@ namespace etcdmon::net::detail {
 namespace {
 
 Curl load() {
-  const os::SharedLibrary library(ETCDMON_LIBRARY, "libcurl4");
+  const auto library = ETCDMON_LOAD("libcurl4");
   Curl curl;
-  library.bind(curl.global_init, "curl_global_init");
-  library.bind(curl.easy_init, "curl_easy_init");
-  library.bind(curl.easy_cleanup, "curl_easy_cleanup");
-  library.bind(curl.easy_setopt, "curl_easy_setopt");
-  library.bind(curl.easy_getinfo, "curl_easy_getinfo");
-  library.bind(curl.easy_strerror, "curl_easy_strerror");
-  library.bind(curl.slist_append, "curl_slist_append");
-  library.bind(curl.slist_free_all, "curl_slist_free_all");
-  library.bind(curl.multi_init, "curl_multi_init");
-  library.bind(curl.multi_cleanup, "curl_multi_cleanup");
-  library.bind(curl.multi_add_handle, "curl_multi_add_handle");
-  library.bind(curl.multi_remove_handle, "curl_multi_remove_handle");
-  library.bind(curl.multi_perform, "curl_multi_perform");
-  library.bind(curl.multi_poll, "curl_multi_poll");
-  library.bind(curl.multi_wakeup, "curl_multi_wakeup");
-  library.bind(curl.multi_info_read, "curl_multi_info_read");
+  ETCDMON_BIND(library, curl.global_init, curl_global_init);
+  ETCDMON_BIND(library, curl.easy_init, curl_easy_init);
+  ETCDMON_BIND(library, curl.easy_cleanup, curl_easy_cleanup);
+  ETCDMON_BIND(library, curl.easy_setopt, curl_easy_setopt);
+  ETCDMON_BIND(library, curl.easy_getinfo, curl_easy_getinfo);
+  ETCDMON_BIND(library, curl.easy_strerror, curl_easy_strerror);
+  ETCDMON_BIND(library, curl.slist_append, curl_slist_append);
+  ETCDMON_BIND(library, curl.slist_free_all, curl_slist_free_all);
+  ETCDMON_BIND(library, curl.multi_init, curl_multi_init);
+  ETCDMON_BIND(library, curl.multi_cleanup, curl_multi_cleanup);
+  ETCDMON_BIND(library, curl.multi_add_handle, curl_multi_add_handle);
+  ETCDMON_BIND(library, curl.multi_remove_handle, curl_multi_remove_handle);
+  ETCDMON_BIND(library, curl.multi_perform, curl_multi_perform);
+  ETCDMON_BIND(library, curl.multi_poll, curl_multi_poll);
+  ETCDMON_BIND(library, curl.multi_wakeup, curl_multi_wakeup);
+  ETCDMON_BIND(library, curl.multi_info_read, curl_multi_info_read);
   const auto initialised = curl.global_init(CURL_GLOBAL_DEFAULT);
   ETCDMON_ASSERT(initialised == CURLE_OK);
   return curl;
