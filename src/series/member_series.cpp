@@ -26,14 +26,12 @@ SteadyTime after_us(SteadyTime start, double us) {
 }  // namespace
 
 std::span<const std::uint8_t> Block::chunk(SeriesId series) const {
-  const auto at = std::ranges::lower_bound(index_, series, {}, &Entry::series);
-  if (at == index_.end() || at->series != series) return {};
-  const std::size_t stop = std::next(at) == index_.end() ? bytes_.size() : std::next(at)->offset;
-  return std::span(bytes_).subspan(at->offset, stop - at->offset);
+  if (series + std::size_t{1} >= offsets_.size()) return {};
+  return std::span(bytes_).subspan(offsets_[series], offsets_[series + 1U] - offsets_[series]);
 }
 
 std::size_t Block::memory_bytes() const {
-  return sizeof(Block) + index_.capacity() * sizeof(Entry) + bytes_.capacity();
+  return sizeof(Block) + offsets_.capacity() * sizeof(std::uint32_t) + bytes_.capacity();
 }
 
 MemberSeries::MemberSeries(Options options) : options_(options) {
@@ -98,20 +96,19 @@ void MemberSeries::spill() {
   take_old(old ? old->times() : std::span<const std::uint8_t>{});
   for (const auto at : tail_.times()) values.push_back(since_in_us(next.first_at_, at));
   encode_chunk(values, bytes);
-  next.times_length_ = bytes.size();
 
-  std::vector<Block::Entry> index;
+  next.offsets_.reserve(columns_ + 1);
   for (std::size_t column = 0; column < columns_; ++column) {
     const auto series = static_cast<SeriesId>(column);
+    next.offsets_.push_back(static_cast<std::uint32_t>(bytes.size()));
     take_old(old ? old->chunk(series) : std::span<const std::uint8_t>{});
     tail_.for_each_run(column, 0, tail_.rows(), [&](std::size_t, std::size_t rows, double value) {
       values.insert(values.end(), rows, value);
     });
     if (std::ranges::all_of(values, [](double x) { return std::isnan(x); })) continue;
-    index.push_back({series, static_cast<std::uint32_t>(bytes.size())});
     encode_chunk(values, bytes);
   }
-  next.index_.assign(index.begin(), index.end());
+  next.offsets_.push_back(static_cast<std::uint32_t>(bytes.size()));
   next.bytes_.assign(bytes.begin(), bytes.end());
   if (extend)
     blocks_.back() = std::move(next);

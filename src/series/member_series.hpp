@@ -25,23 +25,18 @@ class Block {
   SteadyTime last_at() const { return last_at_; }
 
   /// A chunk with the steady times since first_at() in microseconds.
-  std::span<const std::uint8_t> times() const { return {bytes_.data(), times_length_}; }
+  std::span<const std::uint8_t> times() const { return {bytes_.data(), offsets_.front()}; }
   /// Empty if the series has no value in this block.
   std::span<const std::uint8_t> chunk(SeriesId series) const;
   std::size_t memory_bytes() const;
 
  private:
   friend class MemberSeries;
-  struct Entry {
-    SeriesId series;
-    std::uint32_t offset;
-  };
 
   std::size_t rows_ = 0;
   SteadyTime first_at_;
   SteadyTime last_at_;
-  std::size_t times_length_ = 0;
-  std::vector<Entry> index_;  ///< by series
+  std::vector<std::uint32_t> offsets_;  ///< of the chunk of each series, then of the end
   std::vector<std::uint8_t> bytes_;
 };
 

@@ -1,14 +1,14 @@
 #include "series/newest_rows.hpp"
 
 #include <algorithm>
+#include <limits>
 
 #include "base/assert.hpp"
 
 namespace etcdmon::series {
 
 void NewestRows::append(SteadyTime at, std::span<const double> row) {
-  const bool is_first = times_.empty();
-  if (is_first) last_.assign(row.begin(), row.end());
+  if (times_.empty()) last_.assign(row.begin(), row.end());
   ETCDMON_ASSERT(row.size() == columns());
   std::size_t values = values_.size();
   for (std::size_t begin = 0; begin < row.size(); begin += kBits) {
@@ -17,7 +17,7 @@ void NewestRows::append(SteadyTime at, std::span<const double> row) {
       // Compared bit by bit, since NaN differs from itself.
       const bool differs = std::bit_cast<std::uint64_t>(row[begin + i]) !=
                            std::bit_cast<std::uint64_t>(last_[begin + i]);
-      group.changed |= std::uint64_t{is_first || differs} << i;
+      group.changed |= std::uint64_t{differs} << i;
     }
     values += static_cast<std::size_t>(std::popcount(group.changed));
     groups_.push_back(group);
@@ -26,7 +26,7 @@ void NewestRows::append(SteadyTime at, std::span<const double> row) {
   if (values_.capacity() < values) values_.reserve(values);
   const Group* group = groups_.data() + times_.size() * groups();
   for (std::size_t column = 0; column < row.size(); ++column) {
-    if (group[column / kBits].has_changed(column % kBits)) values_.push_back(row[column]);
+    if (group[column / kBits].has_changed(column % kBits)) values_.push_back(last_[column]);
   }
   last_.assign(row.begin(), row.end());
   times_.push_back(at);

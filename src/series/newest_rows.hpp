@@ -1,10 +1,10 @@
 // series/newest_rows.hpp: the last few rows of a member's series, before they are compressed.
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <span>
 #include <vector>
 
@@ -12,7 +12,8 @@
 
 namespace etcdmon::series {
 
-/// Each row stores only the values that differ from the row before: most counters stand still.
+/// Most counters stand still, so only the last row is complete. For the others, the next row keeps
+/// the values that it has replaced.
 ///
 /// Threads: one owner.
 class NewestRows {
@@ -33,19 +34,13 @@ class NewestRows {
   /// same value together. NaN: none.
   template <class F>
   void for_each_run(std::size_t column, std::size_t first, std::size_t end, const F& f) const {
-    double value = std::numeric_limits<double>::quiet_NaN();
-    if (column < columns()) {
-      const Group* group = groups_.data() + column / kBits;
-      for (std::size_t row = 0; row < end; ++row, group += groups()) {
-        if (!group->has_changed(column % kBits)) continue;
-        if (row > first) {
-          f(first, row - first, value);
-          first = row;
-        }
-        value = values_[group->index_of(column % kBits)];
-      }
+    for (std::size_t row = first + 1; column < columns() && row < rows() && first < end; ++row) {
+      const Group& group = groups_[row * groups() + column / kBits];
+      if (!group.has_changed(column % kBits)) continue;
+      f(first, std::min(row, end) - first, values_[group.index_of(column % kBits)]);
+      first = row;
     }
-    if (first < end) f(first, end - first, value);
+    if (first < end) f(first, end - first, last(column));
   }
 
   std::size_t memory_bytes() const;
@@ -59,7 +54,7 @@ class NewestRows {
     std::size_t first = 0;      ///< their first value in values_
 
     bool has_changed(std::size_t column) const { return (changed >> column & 1U) != 0; }
-    /// Of the value of a column that has changed.
+    /// Of the previous value of a column that has changed.
     std::size_t index_of(std::size_t column) const {
       const std::uint64_t before = changed & ((std::uint64_t{1} << column) - 1);
       return first + static_cast<std::size_t>(std::popcount(before));
@@ -69,7 +64,7 @@ class NewestRows {
 
   std::vector<SteadyTime> times_;
   std::vector<Group> groups_;   ///< groups() for each row
-  std::vector<double> values_;  ///< that have changed, by row and column
+  std::vector<double> values_;  ///< that were replaced, by row and column
   std::vector<double> last_;    ///< the whole last row
 };
 
