@@ -46,9 +46,11 @@ std::optional<double> count_long_syncs(const Digest& digest, std::span<const dou
 
 void Digest::bind(const PageReader& reader, series::MemberSeries& series, SteadyTime now) {
   std::map<Meaning, SeriesId> known;
+  std::vector<Meaning> meanings(columns_.size());
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const auto series = static_cast<SeriesId>(i);
-    if (is_in_use(series)) known.emplace(columns_[i], series);
+    meanings[i] = columns_[i];
+    if (is_in_use(series)) known.emplace(meanings[i], series);
   }
   std::vector<bool> present(columns_.size());
   slots_.assign(reader.slots(), kNone);
@@ -62,22 +64,22 @@ void Digest::bind(const PageReader& reader, series::MemberSeries& series, Steady
     if (found == known.end()) {
       const auto fresh = series.add_column();
       if (!fresh) return;
-      if (*fresh >= columns_.size()) columns_.resize(*fresh + std::size_t{1});
-      present.resize(columns_.size());
-      columns_[*fresh] = meaning;
+      if (*fresh >= meanings.size()) meanings.resize(*fresh + std::size_t{1});
+      present.resize(meanings.size());
+      meanings[*fresh] = meaning;
       found = known.emplace(meaning, *fresh).first;
     }
     present[found->second] = true;
     slots_[slot] = found->second;
   });
   slots_.shrink_to_fit();
-  columns_.shrink_to_fit();
-  release_columns(present, series, now);
+  release_columns(meanings, present, series, now);
+  columns_ = ColumnMeanings(meanings);
   group_columns();
 }
 
-void Digest::release_columns(const std::vector<bool>& present, series::MemberSeries& series,
-                             SteadyTime now) {
+void Digest::release_columns(std::span<Meaning> meanings, const std::vector<bool>& present,
+                             series::MemberSeries& series, SteadyTime now) {
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const auto column = static_cast<SeriesId>(i);
     if (present[i]) absent_.erase(column);
@@ -85,7 +87,7 @@ void Digest::release_columns(const std::vector<bool>& present, series::MemberSer
     const auto since = absent_.try_emplace(column, now).first;
     if (now - since->second <= kKeepAbsent) continue;
     absent_.erase(since);
-    columns_[i] = Meaning{};
+    meanings[i] = Meaning{};
     series.drop_column(column);
   }
 }
@@ -102,12 +104,13 @@ void Digest::group_columns() {
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const auto series = static_cast<SeriesId>(i);
     if (!is_in_use(series) || absent_.contains(series)) continue;
-    const auto& meaning = columns_[i];
-    by_meaning_.push_back(series);
+    const auto meaning = columns_[i];
     if (meaning.peer != 0) peers_.push_back(meaning.peer);
     if (meaning.part == Part::kValue) {
       if (meaning.peer == 0 && meaning.group == Group::kAll) {
         plain_[static_cast<std::size_t>(meaning.family)] = series;
+      } else {
+        by_meaning_.push_back(series);
       }
       continue;
     }
@@ -123,6 +126,7 @@ void Digest::group_columns() {
   std::ranges::sort(by_meaning_, {}, [this](SeriesId series) { return columns_[series]; });
   std::ranges::sort(peers_);
   peers_.erase(std::ranges::unique(peers_).begin(), peers_.end());
+  peers_.shrink_to_fit();
 
   histograms_.clear();
   histograms_.reserve(groups.size());
@@ -212,7 +216,7 @@ model::MetricsFacts Digest::facts(SteadyTime at, std::span<const double> row) co
 }
 
 std::size_t Digest::memory_bytes() const {
-  std::size_t bytes = sizeof(Digest) + columns_.capacity() * sizeof(Meaning) +
+  std::size_t bytes = sizeof(Digest) + columns_.memory_bytes() +
                       (slots_.capacity() + by_meaning_.capacity()) * sizeof(SeriesId) +
                       histograms_.capacity() * sizeof(HistogramColumns);
   for (const auto& histogram : histograms_) {

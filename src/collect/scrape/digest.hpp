@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "collect/scrape/column_meanings.hpp"
 #include "collect/scrape/dictionary.hpp"
 #include "collect/scrape/page_reader.hpp"
 #include "model/member.hpp"
@@ -62,15 +63,15 @@ class Digest {
   bool is_in_use(series::SeriesId series) const {
     return columns_[series].family != Family::kCount;
   }
-  void release_columns(const std::vector<bool>& present, series::MemberSeries& series,
-                       SteadyTime now);
+  void release_columns(std::span<Meaning> meanings, const std::vector<bool>& present,
+                       series::MemberSeries& series, SteadyTime now);
   void group_columns();
 
-  std::vector<Meaning> columns_;                   ///< by SeriesId; family kCount: not in use
+  ColumnMeanings columns_;                         ///< by SeriesId; family kCount: not in use
   std::map<series::SeriesId, SteadyTime> absent_;  ///< columns in use without a line, since when
   std::vector<series::SeriesId> slots_;  ///< column of each slot; kNone: not kept as a series
   std::array<series::SeriesId, kFamilyCount> plain_{};  ///< column of a family's only value
-  std::vector<series::SeriesId> by_meaning_;  ///< columns of the last page, sorted by meaning
+  std::vector<series::SeriesId> by_meaning_;  ///< the page's other values, sorted by meaning
   std::vector<HistogramColumns> histograms_;
   std::vector<std::uint64_t> peers_;
   std::uint64_t server_id_ = 0;
