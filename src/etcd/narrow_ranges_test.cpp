@@ -113,12 +113,16 @@ TEST(PageBound, AMemberWalksOverEachKeyOnlyAFewTimes) {
     FakeMember member(std::move(keys));
     std::vector<std::string> read;
     PageBound bound;
-    for (auto next = "\0"s; !next.empty();) {
-      const auto page = member.read({next, bound.end().empty() ? "\0"s : bound.end()}, kPage);
+    for (std::optional range = KeyRange::all(); range;) {
+      const auto page = member.read(*range, kPage);
       for (const auto& kv : page.kvs()) read.push_back(kv.key());
-      next = page.more() ? read.back() + '\0' : bound.end();
-      if (page.more()) bound.narrow(page.kvs(0).key(), read.back(), kPage, page.count() - kPage);
-      if (!page.more() && !next.empty()) bound.advance(page.kvs_size(), kPage);
+      range = bound.after({.first = page.more() ? page.kvs(0).key() : "",
+                           .last = read.back(),
+                           .keys = page.kvs_size(),
+                           .limit = kPage,
+                           .count = page.count(),
+                           .more = page.more()},
+                          KeyRange::all().end);
     }
     EXPECT_TRUE(read == member.keys());
     EXPECT_LE(member.requests, std::int64_t{5} * c.count / kPage);

@@ -13,6 +13,18 @@ constexpr int kStrideToSibling = 2;
 
 }  // namespace
 
+std::optional<KeyRange> PageBound::after(const Page& page, const std::string& whole_end) {
+  auto next = page.more ? std::string(page.last) + '\0' : end_;
+  if (next.empty()) return std::nullopt;
+  if (page.more) {
+    narrow(page.first, page.last, page.keys, page.count - page.keys);
+  } else {
+    advance(page.keys, page.limit);
+  }
+  if (whole_end != KeyRange::all().end && end_ >= whole_end) *this = {};
+  return KeyRange{std::move(next), end_.empty() ? whole_end : end_};
+}
+
 void PageBound::narrow(std::string_view first, std::string_view last, std::int64_t keys,
                        std::int64_t remaining) {
   was_full_ = true;

@@ -2,8 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "etcd/kv.hpp"
 
 namespace etcdmon::etcd {
 
@@ -20,13 +23,23 @@ class PageBound {
   /// The end of the next request; empty: that of the whole range.
   const std::string& end() const { return end_; }
 
+  /// What a member has answered.
+  struct Page {
+    std::string_view first{}, last{};  ///< keys; needed only if there are `more`
+    std::int64_t keys = 0;
+    std::int64_t limit = 0;  ///< of the request
+    std::int64_t count = 0;  ///< keys in the requested range
+    bool more = false;
+  };
+  /// The range to request after `page`; nullopt: all keys before `whole_end` were read.
+  std::optional<KeyRange> after(const Page& page, const std::string& whole_end);
+
+ private:
   /// A page had `keys` from `first` to `last`, and `remaining` more are before end().
   void narrow(std::string_view first, std::string_view last, std::int64_t keys,
               std::int64_t remaining);
   /// The last `keys` before end() were read, in a page with room for `page_keys`.
   void advance(std::int64_t keys, std::int64_t page_keys);
-
- private:
   void step_from(std::string key);
 
   std::string end_;

@@ -189,16 +189,17 @@ void RangePages::continue_after(const wire::RangeResponse& part, int first_new) 
 
 void RangePages::bound_next_page() {
   auto& range = options_.range;
-  if (page_.more) {
-    const std::string_view last(range.key.data(), range.key.size() - 1);
-    bound_.narrow(page_.first_key, last, page_.keys, page_.count - page_.keys);
-  } else {
-    range.key = range.end;
-    bound_.advance(page_.keys, page_keys_);
-  }
-  const bool is_beyond = end_ != KeyRange::all().end && bound_.end() >= end_;
-  if (is_beyond || count_ - returned_keys_ <= PageBound::kFewKeys) bound_ = {};
-  range.end = bound_.end().empty() ? end_ : bound_.end();
+  auto next = bound_.after({.first = page_.first_key,
+                            .last = std::string_view(range.key).substr(0, range.key.size() - 1),
+                            .keys = page_.keys,
+                            .limit = page_keys_,
+                            .count = page_.count,
+                            .more = page_.more},
+                           end_);
+  if (next) range = *std::move(next);
+  if (count_ - returned_keys_ > PageBound::kFewKeys) return;
+  bound_ = {};
+  range.end = end_;
 }
 
 void RangePages::finish_page(wire::RangeResponse& last) {

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "etcd/page_bound.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::api {
@@ -18,7 +19,7 @@ using std::chrono::steady_clock;
 
 constexpr std::int64_t kFirstPage = 100;
 constexpr std::int64_t kMostKeysAtOnce = 20'000;
-// For each page, a member walks over all remaining keys; larger pages delay its other readers.
+// Larger pages delay the member's other readers.
 constexpr std::int64_t kPageBytes = 4 << 20;
 constexpr std::int64_t kKeysPerSecond = 20'000;
 constexpr std::size_t kMaxPrefixes = 1'000;
@@ -73,6 +74,16 @@ class LargestPrefixes {
   std::vector<PrefixSize> largest_;
 };
 
+etcd::PageBound::Page outline_of_page(const wire::RangeResponse& page, std::int64_t limit) {
+  if (page.kvs().empty()) return {.limit = limit};
+  return {.first = page.kvs(0).key(),
+          .last = page.kvs(page.kvs_size() - 1).key(),
+          .keys = page.kvs_size(),
+          .limit = limit,
+          .count = page.count(),
+          .more = page.more()};
+}
+
 Error out_of_time(std::int64_t read, std::int64_t count) {
   return {ErrorCode::kDeadlineExceeded,
           fmt::format("timed out after reading {} of {} keys: choose a longer prefix, or use "
@@ -89,6 +100,8 @@ Task<Result<PrefixSizes>> read_prefix_sizes(KeySource& keys, std::string cluster
   etcd::GetOptions options{.range = etcd::KeyRange::prefix(std::move(query.under)),
                            .limit = kFirstPage,
                            .consistency = etcd::Consistency::kSerializable};
+  const auto end = options.range.end;
+  etcd::PageBound bound;
   const auto begun = steady_clock::now();
   std::int64_t count = 0;
   for (;;) {
@@ -110,8 +123,9 @@ Task<Result<PrefixSizes>> read_prefix_sizes(KeySource& keys, std::string cluster
       count_key(sizes.total, kv);
       prefixes.add(kv);
     }
-    if (!page->more() || page->kvs().empty()) break;
-    options.range.key = page->kvs(page->kvs_size() - 1).key() + '\0';
+    auto range = bound.after(outline_of_page(*page, options.limit), end);
+    if (!range) break;
+    options.range = *std::move(range);
     const auto key_size = std::max<std::int64_t>(1, sizes.total.bytes / sizes.total.keys);
     options.limit = std::clamp<std::int64_t>(kPageBytes / key_size, 1,
                                              std::min(kMostKeysAtOnce, 8 * options.limit));

@@ -32,6 +32,7 @@ struct Store final : KeySource {
   std::size_t largest = 16U << 20U;
   std::vector<std::int64_t> limits{};
   std::optional<Error> failure{};
+  std::int64_t walked = 0;
 
   bool is_on() const override { return on; }
   Task<Result<wire::RangeResponse>> read(std::string /*cluster*/, etcd::GetOptions options,
@@ -46,6 +47,7 @@ struct Store final : KeySource {
                                                     : options.range.end == std::string(1, '\0') ||
                                                           at->first < options.range.end;
       if (!inside) break;
+      ++walked;
       out.set_count(out.count() + 1);
       if (out.kvs_size() == options.limit) {
         out.set_more(true);
@@ -150,6 +152,15 @@ TEST_F(KeysTest, SumsUpPrefixes) {
     EXPECT_EQ(ask(std::string("/prefixes?depth=") + depth).status, 400) << depth;
   store_.on = false;
   EXPECT_EQ(ask("/prefixes").status, 403);
+}
+
+TEST_F(KeysTest, PrefixesDoNotMakeTheMemberWalkOverAllKeysForEachPage) {
+  constexpr int kKeys = 4'000;
+  for (int i = 0; i < kKeys; ++i) store_.stored["/a/" + std::to_string(1'000 + i)] = "v";
+  store_.stored["/b"] = "v";
+  store_.largest = 2'000;
+  EXPECT_EQ(page("/prefixes?under=/a/")["keys"], kKeys);
+  EXPECT_LE(store_.walked, 15 * kKeys) << "with a fixed end: 40 times";
 }
 
 TEST_F(KeysTest, PrefixesNameTheMemberWithItsIdIfOthersHaveTheSameName) {

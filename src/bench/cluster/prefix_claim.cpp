@@ -1,10 +1,12 @@
 #include "bench/cluster/prefix_claim.hpp"
 
 #include <algorithm>
+#include <optional>
 
 #include <fmt/format.h>
 
 #include "etcd/kv.hpp"
+#include "etcd/page_bound.hpp"
 
 namespace etcdmon::bench {
 
@@ -70,17 +72,23 @@ Result<void> claim_prefix(ClusterClient& cluster, const std::string& prefix,
 
 Result<std::uint64_t> delete_keys(ClusterClient& cluster, const std::string& prefix,
                                   const std::atomic<bool>* stop) {
-  const auto first = claim_key(prefix) + '\0';
+  const etcd::KeyRange whole{claim_key(prefix) + '\0', etcd::KeyRange::prefix(prefix).end};
+  etcd::PageBound bound;
   std::uint64_t deleted = 0;
-  while (stop == nullptr || !*stop) {
-    const auto page = cluster.range({.key = first,
-                                     .range_end = etcd::KeyRange::prefix(prefix).end,
-                                     .limit = kKeysPerRequest,
-                                     .keys_only = true});
-    if (!page) return page.error();
-    if (page->kvs.empty()) break;
-    ETCDMON_TRY(const auto count, cluster.delete_range(first, page->kvs.back().key + '\0'));
-    deleted += static_cast<std::uint64_t>(count);
+  for (std::optional range = whole; range && (stop == nullptr || !*stop);) {
+    const auto reply = cluster.range(
+        {.key = range->key, .range_end = range->end, .limit = kKeysPerRequest, .keys_only = true});
+    if (!reply) return reply.error();
+    etcd::PageBound::Page page{
+        .keys = std::ssize(reply->kvs), .limit = kKeysPerRequest, .count = reply->count};
+    if (page.keys > 0) {
+      page.first = reply->kvs.front().key;
+      page.last = reply->kvs.back().key;
+      page.more = reply->more;
+      ETCDMON_TRY(const auto count, cluster.delete_range(range->key, reply->kvs.back().key + '\0'));
+      deleted += static_cast<std::uint64_t>(count);
+    }
+    range = bound.after(page, whole.end);
   }
   return deleted;
 }
