@@ -4,7 +4,7 @@
 #   --build  compilers and libraries     --demo  etcd, for `make demo` and `make benchmark`
 #   --unit   for `make test`     --test  also the servers and tools of `make test-all`     --lint  for `make lint` and `make tidy`
 #   --all    all of them (the default)
-#   --matrix  for `make matrix`     --package  for `make package`     --cross  for `make build-all`     --image  to try the container image; none of these is part of --all
+#   --matrix  for `make matrix`     --package  for `make package`     --cross  for `make build-all`     --wine  to test for Windows     --image  to try the container image; none of these is part of --all
 #   --check  installs nothing; exit 1 and a list if something is missing
 #   --list   prints every package and what it is for
 # Servers among the packages are neither started nor enabled: the tests start their own.
@@ -105,6 +105,17 @@ package  mmdebstrap                                   the fresh system that they
 cross  binutils-aarch64-linux-gnu                     static libraries for arm64
 cross  mmdebstrap                                     headers and libraries of an arm64 system
 cross  qemu-user                                      runs the program for arm64 in `make nightly`
+cross  lld-19                                         links for Windows and macOS
+cross  llvm-19                                        their archives and resources
+cross  dpkg-dev                                       unpacks the source packages of their libraries
+cross  debian-archive-keyring                         verifies those packages
+cross  bison                                          needed to configure libpq
+cross  flex                                           needed to configure libpq
+cross  tcl                                            generates the source of SQLite
+cross  unicode-data                                   the tables of RE2
+cross  zip                                            the archive for Windows
+wine   wine                                           runs the program for Windows in `make nightly`
+wine   wine64                                         its 64-bit part
 image  buildah                                        builds the container image in `make nightly`
 image  podman                                         runs it
 image  runc                                           starts its processes
@@ -138,7 +149,7 @@ first_available() {
 groups='' check=no
 for argument; do
   case $argument in
-    --build | --demo | --lint | --package | --cross | --image | --matrix) groups+=" ${argument#--}" ;;
+    --build | --demo | --lint | --package | --cross | --wine | --image | --matrix) groups+=" ${argument#--}" ;;
     --unit) groups+=" demo unit" ;;
     --test) groups+=" demo unit test" ;;
     --all) groups=" build demo unit test lint" ;;

@@ -2,6 +2,7 @@
 # suite-apt.sh FOLDER ARGUMENT...: apt-get for packages of another Debian suite, with its signature checks, from the mirror that
 # apt uses here. It keeps to FOLDER, and neither sees nor changes what the system knows about packages.
 #   ETCDMON_SUITE names another suite than trixie. ETCDMON_DEBIAN_MIRROR names the mirror on other distributions.
+#   ETCDMON_SECURITY_MIRROR names the mirror of security updates for `source`, if it is not MIRROR-security.
 set -euo pipefail
 mkdir -p "$1"
 folder=$(cd "$1" && pwd)
@@ -24,6 +25,11 @@ mirror=${ETCDMON_DEBIAN_MIRROR:-$(apt-get indextargets --format '$(ORIGIN) $(REP
 mkdir -p "$folder"/{lists/partial,archives/partial}
 : > "$folder/status"
 printf 'deb [signed-by=%s] %s %s main\n' "$keyring" "$mirror" "$suite" > "$folder/sources.list"
+if [ "$1" = source ]; then
+  # What is built from these sources is shipped, so it needs the security updates too.
+  printf 'deb-src [signed-by=%s] %s %s main\n' "$keyring" "$mirror" "$suite" \
+    "$keyring" "${ETCDMON_SECURITY_MIRROR:-${mirror%/}-security}" "$suite-security" > "$folder/sources.list"
+fi
 cat > "$folder/apt.conf" <<CONF
 Dir::Etc::sourcelist "$folder/sources.list";
 Dir::Etc::sourceparts "-";
