@@ -91,7 +91,7 @@ endfunction()
 # etcdmon_contains(TARGET NAME ...): in release builds TARGET contains the archives libNAME.a, fmt and the C++ runtime
 # (docs/adr/0013-libraries-on-demand.md). If an archive is not installed, all of them are shared libraries.
 function(etcdmon_contains target)
-  if(NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR ETCDMON_SANITIZE)
+  if(NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR ETCDMON_SANITIZE OR NOT CMAKE_SYSTEM_NAME STREQUAL Linux)
     return()
   endif()
   set(archives)
@@ -111,9 +111,14 @@ function(etcdmon_contains target)
   target_link_options(${target} PRIVATE -static-libstdc++ -static-libgcc -Wl,--as-needed)
 endfunction()
 
-# etcdmon_loads(SOURCE LIBRARY): SOURCE loads LIBRARY on demand, as ETCDMON_LIBRARY. The target `runtime_packages` lists its package with
-# those of the linked libraries.
-function(etcdmon_loads source library)
+# etcdmon_loads(SOURCE LIBRARY IMPORTED): SOURCE loads LIBRARY on demand, as ETCDMON_LIBRARY. The target `runtime_packages` lists its package with
+# those of the linked libraries. On other systems than Linux, the module links the target IMPORTED instead.
+function(etcdmon_loads source library imported)
+  if(NOT CMAKE_SYSTEM_NAME STREQUAL Linux)
+    get_filename_component(module ${CMAKE_CURRENT_SOURCE_DIR} NAME)
+    target_link_libraries(etcdmon_${module} PRIVATE ${imported})
+    return()
+  endif()
   set_source_files_properties(${source} PROPERTIES COMPILE_DEFINITIONS ETCDMON_LIBRARY="${library}")
   set_property(GLOBAL APPEND PROPERTY ETCDMON_LOADED_LIBRARIES ${library})
 endfunction()

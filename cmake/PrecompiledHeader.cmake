@@ -1,8 +1,8 @@
 # etcdmon_compile_header(TARGET): compiles the inline functions of TARGET's precompiled header once, into a library that TARGET links,
 # instead of in every source that calls them. A build without optimisation takes a quarter less time; an optimised one takes longer,
-# since it needs them for inlining. Only clang can do it.
+# since it needs them for inlining. Only clang can do it, and only the linkers of Linux ignore what unused functions refer to.
 function(etcdmon_compile_header target)
-  if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang" OR NOT CMAKE_SYSTEM_NAME STREQUAL Linux)
     return()
   endif()
   target_compile_options(${target} PRIVATE -Xclang=-fmodules-codegen -Xclang=-fmodules-debuginfo)

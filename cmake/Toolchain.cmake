@@ -1,8 +1,6 @@
 # Compiler flags, sanitizers, linker and compiler cache: everything that is about tools and not about the project.
-# The same code goes into programs and into libetcdmon.so; one flag for both keeps one precompiled header.
-add_compile_options(-fPIC)
 # -Werror is for changes to this project, not for programs that include it and have another compiler.
-add_compile_options(-Wall -Wextra -Wconversion -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual $<$<BOOL:${PROJECT_IS_TOP_LEVEL}>:-Werror>)
+add_compile_options(-Wall -Wextra -Wconversion -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual $<$<BOOL:${ETCDMON_WERROR}>:-Werror>)
 # Fields that an initializer leaves out have their defaults in the struct: that is the idiom here.
 add_compile_options(-Wno-missing-field-initializers)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -22,7 +20,7 @@ else()
 endif()
 # The linker drops functions without callers.
 add_compile_options($<$<CONFIG:Release>:-ffunction-sections>)
-add_link_options($<$<CONFIG:Release>:-Wl,--gc-sections>)
+add_link_options($<$<CONFIG:Release>:${ETCDMON_DROP_UNUSED}>)
 
 add_compile_definitions(BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_COROUTINE)
 
@@ -43,7 +41,7 @@ if(ETCDMON_COVERAGE)
 endif()
 
 find_program(ETCDMON_MOLD mold)
-if(ETCDMON_MOLD)
+if(ETCDMON_MOLD AND CMAKE_SYSTEM_NAME STREQUAL Linux)
   # Code for errors lies apart, as other linkers do by themselves: pages that are never touched.
   add_link_options(-fuse-ld=mold -Wl,-z,keep-text-section-prefix)
 endif()
