@@ -37,6 +37,7 @@ def main() -> int:
         return header, done.stderr if done.returncode else ""
 
     headers = [path for path in cpp_source.cpp_files(cpp_source.REPOSITORY, "src") if path.suffix == ".hpp"]
+    headers = [path for path in headers if not compile_commands.OTHER_PLATFORM.match(str(path.relative_to(src.parent)))]
     headers.remove(src / "pch.hpp")
     headers.remove(src / "pch_test.hpp")
     failed = 0

@@ -3,6 +3,7 @@
   --all      on every unit. A unit is what the compiler reads at once: one source, or the sources of a folder.
   --changed  on the C++ files that differ from the base, each through one unit that includes it. The base is TIDY_BASE; on a branch,
              the merge base with origin/main; otherwise the newest release. If .clang-tidy differs, on every unit.
+  FILE...    on these files. The sources of other platforms are read only in this way, with the TIDY_BUILD of their preset.
 
 A unit that passed is not read again until its content, its headers, its flags, .clang-tidy or clang-tidy change.
 Those results are in ~/.cache/etcd-monitor/tidy, so they outlive a build.
@@ -76,6 +77,7 @@ def git(*arguments: str) -> str:
 
 def cpp_files() -> set[str]:
     names = git("ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")
+    names = [name for name in names if not compile_commands.OTHER_PLATFORM.match(name)]
     return {name for name in names if CPP_FILE.search(name) and not name.startswith(tuple(NOT_READ)) and (REPOSITORY / name).exists()}
 
 
@@ -133,7 +135,8 @@ def units_of(build: Path) -> list[Unit]:
     if not units:
         raise Failure(f"{build} does not compile any source of {REPOSITORY}")
     library = units.get(str(REPOSITORY / "src/pch.cpp")) or next(iter(units.values()))
-    for name in sorted(cpp_files()):
+    is_other_platform = any(word.startswith("--config=") for word in library.arguments)
+    for name in [] if is_other_platform else sorted(cpp_files()):
         path = REPOSITORY / name
         if name.startswith(STANDALONE) and path.suffix == ".cpp" and path not in compiled:
             folders = [f"-I{REPOSITORY / folder}" for folder in ("include", "src", "tests")]

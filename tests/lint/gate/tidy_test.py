@@ -20,6 +20,7 @@ FILES = {
     "src/a/rows.def": "",
     "src/a/a.hpp": "#pragma once\n",  # the source beside it does not include it
     "src/a/second.cpp": "",
+    "src/os/windows/file.cpp": "#include <windows.h>\n",  # no unit reads it
     "tests/b_test.cpp": '#include "a/a.hpp"\n#include "fixture.hpp"\n#ifdef ETCDMON_BAD\n' + FINDING + "#endif\n",
     "tests/fixture.hpp": "#pragma once\n",
     "tests/fuzz/c_fuzz.cpp": "",
