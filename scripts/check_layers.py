@@ -5,6 +5,8 @@ Rules: layer           a module includes only what its line in layers.txt names;
        detail          x/detail/ is included from x only
        heavy-header    a public header includes no protocol, TLS or format library
        relative        includes of our own are "module/file.hpp" from src/, never "../x" or "x"
+       system-header   only src/os includes system headers; so may tests in a platform's folder, such as x/linux/
+       platform        only src/os has platform conditionals, and only a platform's folder includes os/posix/ or os/windows/
        layers-file     layers.txt names each folder of src/, its modules have no cycle, and each permission is used
 """
 
@@ -21,6 +23,14 @@ HEAVY = re.compile(
     r"^(nghttp2|google/protobuf|openssl|boost/(beast|json|url)|nlohmann|yaml-cpp|curl|hiredis)/"
     r"|^(sqlite3|libpq-fe|argon2)\.h$|\.pb\.h$"
 )
+PLATFORMS = {"posix", "linux", "macos", "windows", "portable"}
+# Every other header that ends in .h belongs to the system.
+LIBRARY = re.compile(
+    r"^(absl|curl|editline|fmt|gmock|google|gtest|hiredis|nghttp2|openssl|postgresql|re2|wire|yaml-cpp)/"
+    r"|^(archive|archive_entry|curses|libpq-fe|rapidcheck|snappy|sqlite3|zlib)\.h$"
+)
+SYSTEM = re.compile(r"\.h$|^csignal$|^boost/(winapi|asio/(posix|windows))/")
+PLATFORM_CONDITION = re.compile(r"^\s*#\s*(el)?if.*\b(_*(WIN\d|MINGW|MSC_|APPLE|MACH_|linux|unix|GLIBC|LIBCPP)|BOOST_\w*(WINDOWS|OS_))")
 
 
 class LayerLine(NamedTuple):
@@ -89,6 +99,25 @@ def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Fin
     return findings
 
 
+def check_portability(root: Path, path: Path) -> List[Finding]:
+    parts = path.relative_to(root).parts
+    in_os, in_platform = parts[1] == "os", not PLATFORMS.isdisjoint(parts)
+    may_call_system = (in_os and (in_platform or "detail" in parts or path.suffix == ".cpp")) or (in_platform and path.name.endswith("_test.cpp"))
+    findings = []
+    for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
+        if PLATFORM_CONDITION.match(line) and not in_os:
+            findings.append(Finding(path, number, "platform", "move what differs between platforms to src/os"))
+        match = INCLUDE.match(line)
+        if not match:
+            continue
+        target = match.group(2)
+        if SYSTEM.search(target) and not LIBRARY.search(target) and not may_call_system:
+            findings.append(Finding(path, number, "system-header", f"use an interface of src/os instead of <{target}>"))
+        if target.startswith("os/") and target.split("/")[1] in PLATFORMS and not in_platform:
+            findings.append(Finding(path, number, "platform", f"{target} is not available on every platform"))
+    return findings
+
+
 def main() -> int:
     root = cpp_source.root_from_arguments()
     findings: List[Finding] = []
@@ -99,6 +128,8 @@ def main() -> int:
             findings.append(Finding(layers_file, 1, "layers-file", f"src/{folder.name} has no line"))
     for path in cpp_source.cpp_files(root, "src", "tests", "examples"):
         findings += check_file(root, path, layers)
+    for path in cpp_source.cpp_files(root, "src"):
+        findings += check_portability(root, path)
     findings += check_unused(root, layers_file, layers)
     return cpp_source.report("layers", root, findings)
 

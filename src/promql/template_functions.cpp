@@ -396,7 +396,7 @@ std::string go_number(double value) {
   std::array<char, 64> text{};
   const auto written =
       std::to_chars(text.data(), text.data() + text.size(), value,
-                    plain ? os::chars_format::fixed : os::chars_format::scientific);
+                    plain ? std::chars_format::fixed : std::chars_format::scientific);
   return {text.data(), written.ptr};
 }
 

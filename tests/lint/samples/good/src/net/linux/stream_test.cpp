@@ -1,0 +1,3 @@
+#include <sys/socket.h>
+
+#include <gtest/gtest.h>

@@ -1,0 +1,4 @@
+#include <unistd.h>
+
+#ifdef __APPLE__
+#endif
