@@ -149,7 +149,7 @@ Duration ConnectionPool::poll(SteadyTime until) {
   now_ = std::chrono::steady_clock::now();
   const auto waited = now_ - wait_start;
   for (std::size_t i = 0; i < events.size(); ++i) {
-    if (i + 1 < events.size()) prefetch(connections_[events[i + 1].data.u32]);
+    if (i + 1 < events.size()) prefetch(connections_[events[i + 1].tag]);
     on_events(events[i]);
   }
   if (dialer_.is_dialing()) dialer_.poll();
@@ -165,7 +165,7 @@ void ConnectionPool::on_events(const os::Poller::Event& event) {
   write(connection);
 }
 
-void ConnectionPool::close_stream(Connection& connection) {
+void ConnectionPool::close_stream(PooledConnection& connection) {
   if (connection.stream) poller_.forget(connection.stream->native_handle());
   connection.stream.reset();
 }

@@ -118,7 +118,7 @@ class ConnectionPool {
   void on_dialled(std::uint32_t index, Result<std::unique_ptr<net::Stream>> stream);
   void start_handshake(std::uint32_t index, std::unique_ptr<net::Stream> stream);
   void on_events(const os::Poller::Event& event);
-  void close_stream(Connection& connection);
+  void close_stream(PooledConnection& connection);
   /// `until_blocked`: continue after a short read. False: the connection has ended.
   bool read(std::uint32_t index, bool until_blocked);
   void write(PooledConnection& connection);

@@ -16,6 +16,7 @@
 #include "etcd/files/database.hpp"
 #include "etcd/files/snapshot_header.hpp"
 #include "etcd/snapshot_contents.hpp"
+#include "os/paths.hpp"
 
 namespace etcdmon::ctl {
 
@@ -40,9 +41,9 @@ bool can_restore(const std::string& program) {
 
 std::string find_restore_program() {
   if (std::getenv(kRestoreMarker) != nullptr) return {};
-  if (auto file = async::find_program("etcdutl")) return *std::move(file);
-  const auto file = async::find_program("etcdctl");
-  return file && can_restore(*file) ? *file : std::string();
+  if (auto file = os::find_program("etcdutl"); !file.empty()) return file;
+  const auto file = os::find_program("etcdctl");
+  return !file.empty() && can_restore(file) ? file : std::string();
 }
 
 std::vector<std::string> restore_command(const std::string& program, const std::string& file,
