@@ -7,6 +7,7 @@ if(WIN32)
 elseif(APPLE)
   set(ETCDMON_DROP_UNUSED -Wl,-dead_strip)
   add_compile_definitions(_DARWIN_C_SOURCE)
+  add_compile_options(-Wframe-larger-than=150000) # threads have stacks of only 512 KiB
 else()
   # The same code goes into programs and into libetcdmon.so; one flag for both keeps one precompiled header.
   add_compile_options(-fPIC)

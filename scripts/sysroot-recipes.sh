@@ -184,12 +184,13 @@ recipe_ncurses() {
 
 recipe_libedit() {
   ln -sf libncursesw.a "$root/lib/libncurses.a"
+  find . -exec touch --reference=configure {} + # after Debian's patches, make would call automake
   autoconf_configure --disable-{shared,examples,dependency-tracking}
   make -C src install
 }
 
 recipe_xz_utils() {
-  cmake_configure
+  cmake_configure -DCREATE_{XZ,LZMA}_SYMLINKS=OFF
   cmake --build out --target liblzma
   cmake --install out --component liblzma_Development
 }
@@ -202,6 +203,7 @@ recipe_libzstd() {
 
 recipe_libarchive() {
   sed -i '/^ *CHECK_C_SOURCE_RUNS(/d' CMakeLists.txt # it would run a program to learn the calling convention of zlib
+  sed -i '/define ARCHIVE_.*_USE_Apple_CommonCrypto/d' libarchive/*_private.h # for encrypted archives, which the program refuses
   cmake_configure -DENABLE_{ACL,BZip2,CAT,CNG,CPIO,EXPAT,ICONV,LIBB2,LIBXML2,LZ4,OPENSSL,PCREPOSIX,TAR,TEST,WERROR,XATTR}=OFF \
     -DPOSIX_REGEX_LIB=NONE -DWINDOWS_VERSION=WIN10
   cmake --build out --target archive_static

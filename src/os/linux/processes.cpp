@@ -14,7 +14,6 @@
 #include <string_view>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/syscall.h>
 #include <system_error>
 #include <unistd.h>
 
@@ -157,14 +156,6 @@ ssize_t posix::write_without_signal(int descriptor, std::string_view data) {
 
 bool posix::close_others_on_exec() {
   return ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0;
-}
-
-bool posix::die_with_parent() {
-  return ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0;
-}
-
-Expected<File> posix::open_exit_descriptor(pid_t child) {
-  return file_of(static_cast<int>(::syscall(SYS_pidfd_open, child, 0)));
 }
 
 const char* posix::signal_abbreviation(int number) {

@@ -1,4 +1,4 @@
-#include "os/posix/srv_records.hpp"
+#include "os/linux/srv_records.hpp"
 
 #include <cstdint>
 #include <span>

@@ -58,7 +58,7 @@ struct ChildSetup {
   int error_pipe;            // write end, for the errno of a failed exec
   pid_t parent;
   bool own_group;
-  bool kill_with_parent;
+  posix::ChildCall die_with_parent;  // may be null
 };
 
 void reset_signals() {
@@ -93,8 +93,8 @@ bool connect_streams(ChildSetup& setup) {
 }
 
 bool exec_child(ChildSetup& setup) {
-  if (setup.kill_with_parent) {
-    if (!posix::die_with_parent()) return false;
+  if (setup.die_with_parent != nullptr) {
+    if (!setup.die_with_parent()) return false;
     // The parent may have died before the call took effect.
     if (::getppid() != setup.parent) ::_exit(127);
   }
@@ -156,6 +156,16 @@ tl::expected<PipeEnds, Child::Failure> open_stream(const Stdio& stdio, bool inpu
   return ends;
 }
 
+// Replaces the parent-death signal: a shell that kills the child when its input ends, which happens
+// when this process dies. It has its own group, so that Ctrl-C does not end it first.
+Child::Options watchdog_of(pid_t child) {
+  return {.program = "/bin/sh",
+          .argv = {"sh", "-c", fmt::format("read line; kill -9 {}", child)},
+          .streams = {Stdio::pipe()},
+          .own_group = true,
+          .kill_with_parent = false};
+}
+
 class PosixChild final : public Child {
  public:
   PosixChild(Executor executor, pid_t pid, bool own_group)
@@ -182,6 +192,8 @@ class PosixChild final : public Child {
     }
   }
 
+  void set_watchdog(std::unique_ptr<Child> watchdog) { watchdog_ = std::move(watchdog); }
+
   int id() const override { return pid_; }
 
   std::optional<ExitStatus> poll() override {
@@ -191,6 +203,7 @@ class PosixChild final : public Child {
     if (ended.si_pid == 0 || ended.si_code == CLD_STOPPED) return std::nullopt;
     // The group id cannot be reused yet, because the leader is still a zombie.
     if (ends_group_ && own_group_) signal(SIGKILL);
+    watchdog_.reset();  // before the id can be reused
     wait_for_state(WEXITED | WNOHANG);
     status_ = ended.si_code == CLD_EXITED
                   ? ExitStatus{.code = ended.si_status}
@@ -267,6 +280,7 @@ class PosixChild final : public Child {
   bool own_group_;
   bool ends_group_ = false;
   std::optional<ExitStatus> status_;
+  std::unique_ptr<Child> watchdog_;
   Descriptor exit_;
   std::array<Descriptor, 3> pipes_;
 };
@@ -286,16 +300,17 @@ tl::expected<std::unique_ptr<Child>, Child::Failure> Child::start(Executor execu
 
   const auto argv = pointers(options.argv);
   const auto variables = pointers(options.environment);
-  ChildSetup setup{.program = options.program.c_str(),
-                   .argv = argv.data(),
-                   .environment = variables.data(),
-                   .directory = options.directory.empty() ? nullptr : options.directory.c_str(),
-                   .stdio = {streams[0].child.descriptor(), streams[1].child.descriptor(),
-                             streams[2].child.descriptor()},
-                   .error_pipe = errors->child.descriptor(),
-                   .parent = 0,
-                   .own_group = options.own_group,
-                   .kill_with_parent = options.kill_with_parent};
+  ChildSetup setup{
+      .program = options.program.c_str(),
+      .argv = argv.data(),
+      .environment = variables.data(),
+      .directory = options.directory.empty() ? nullptr : options.directory.c_str(),
+      .stdio = {streams[0].child.descriptor(), streams[1].child.descriptor(),
+                streams[2].child.descriptor()},
+      .error_pipe = errors->child.descriptor(),
+      .parent = 0,
+      .own_group = options.own_group,
+      .die_with_parent = options.kill_with_parent ? posix::parent_death_call() : nullptr};
   const pid_t pid = start_child(setup);
   if (pid < 0) return failed("creating a process", errno);
   errors->child.close();
@@ -307,6 +322,11 @@ tl::expected<std::unique_ptr<Child>, Child::Failure> Child::start(Executor execu
   auto exit = posix::open_exit_descriptor(pid);
   if (!exit) return failed("watching " + options.program, exit.error().value());
   child->attach(std::move(*exit), streams);
+  if (options.kill_with_parent && setup.die_with_parent == nullptr) {
+    auto watchdog = start(executor, watchdog_of(pid));
+    if (!watchdog) return watchdog;
+    child->set_watchdog(std::move(*watchdog));
+  }
   return std::unique_ptr<Child>(std::move(child));
 }
 

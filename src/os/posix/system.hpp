@@ -51,7 +51,9 @@ ssize_t write_without_signal(int descriptor, std::string_view data);
 /// Sets close-on-exec for all descriptors above 2. Async-signal-safe.
 bool close_others_on_exec();
 /// Called in a new child. Async-signal-safe.
-bool die_with_parent();
+using ChildCall = bool (*)();
+/// The call that makes the kernel kill a child when its parent dies. Null: there is none.
+ChildCall parent_death_call();
 /// Becomes readable when the child ends. If it is not open, the child is polled.
 Expected<File> open_exit_descriptor(pid_t child);
 /// "TERM"; null if it is unknown.

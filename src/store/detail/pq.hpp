@@ -1,7 +1,11 @@
 // store/detail/pq.hpp: the functions of libpq, which is loaded on first use.
 #pragma once
 
+#if __has_include(<postgresql/libpq-fe.h>)  // Debian
 #include <postgresql/libpq-fe.h>
+#else
+#include <libpq-fe.h>
+#endif
 
 namespace etcdmon::store::detail {
 

@@ -53,7 +53,7 @@ std::string encode_command(const std::vector<std::string>& command) {
     lengths.push_back(word.size());
   }
   char* bytes = nullptr;
-  const int length =
+  const auto length =
       redisFormatCommandArgv(&bytes, static_cast<int>(words.size()), words.data(), lengths.data());
   std::string text(bytes, static_cast<std::size_t>(length));
   redisFreeCommand(bytes);

@@ -1,4 +1,4 @@
-// os/posix/srv_records.hpp: parses the SRV records of a DNS answer.
+// os/linux/srv_records.hpp: parses the SRV records of a DNS answer.
 #pragma once
 
 #include <cstdint>
