@@ -1,13 +1,19 @@
 # The targets that people and CI use; CMake (CMakePresets.json) does the work.
 PREFIX  ?= /usr/local
 DESTDIR ?=
-JOBS    ?= $(shell nproc)
+JOBS    ?= $(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
 ARGS    ?=
 
-BINARY = build/release/bin/etcd-monitor
+# With apt, missing packages are installed. Elsewhere, such as on macOS, the preset `native` uses the compiler and libraries that it finds.
+APT := $(shell command -v apt-get)
+RELEASE = $(if $(APT),release,native)
+QUICK = $(if $(APT),quick,native)
+BINARY = build/$(RELEASE)/bin/etcd-monitor
+# Cheap where nothing is missing: one question to dpkg a package.
+need = $(if $(APT),scripts/install-deps.sh --check $(1) 2>/dev/null || scripts/install-deps.sh $(1))
 
 .DEFAULT_GOAL := help
-.PHONY: help deps build build-release build-all build-taskmaster test test-all coverage lint fmt tidy run demo benchmark perf fuzz matrix nightly install uninstall package dist clean
+.PHONY: help deps build build-release build-all build-windows build-taskmaster test test-all coverage lint fmt tidy run demo benchmark perf fuzz matrix nightly install uninstall package dist clean
 
 help:  ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*  ## /\1	/p' $(MAKEFILE_LIST) | awk -F '\t' '{printf "  make %-17s %s\n", $$1, $$2}'
@@ -15,34 +21,39 @@ help:  ## Show this list
 deps:  ## Install the packages that building and testing need (Debian)
 	scripts/install-deps.sh
 
-# Cheap where nothing is missing: one question to dpkg a package.
 .PHONY: have-build have-test
 have-build:
-	@scripts/install-deps.sh --check --build 2>/dev/null || scripts/install-deps.sh --build
+	@$(call need,--build)
 have-test:
-	@scripts/install-deps.sh --check --build --test 2>/dev/null || scripts/install-deps.sh --build --test
+	@$(call need,--build --test)
 
 build: build-release  ## Build bin/etcd-monitor
 
 build-release: have-build  ## The same: the release build
-	JOBS=$(JOBS) scripts/build.sh release etcd-monitor
+	JOBS=$(JOBS) scripts/build.sh $(RELEASE) etcd-monitor
 	@mkdir -p bin && ln -sfn ../$(BINARY) bin/etcd-monitor
 
 # The preset of each platform.
-PLATFORMS ?= amd64 arm64
+PLATFORMS ?= amd64 arm64 windows macos
 PRESETS = $(patsubst $(shell dpkg --print-architecture),release,$(PLATFORMS))
-build-all: have-build  ## Build the program for amd64 and arm64; PLATFORMS="arm64"
-	@$(if $(filter arm64,$(PRESETS)),scripts/install-deps.sh --check --cross 2>/dev/null || scripts/install-deps.sh --cross)
+build-all: have-build  ## Build the program for Linux, Windows and macOS; PLATFORMS="amd64 arm64 windows macos"
+	@$(if $(APT),,$(error Building for other platforms needs Debian's packages. Use "make build" for this system))
+	@$(if $(filter-out release,$(PRESETS)),$(call need,--cross))
 	$(if $(filter arm64,$(PRESETS)),scripts/arm64-sysroot.sh)
+	set -e; for preset in $(filter macos,$(PRESETS)) $(filter windows,$(PRESETS)); do JOBS=$(JOBS) scripts/sysroot.sh $$preset; done
 	set -e; for preset in $(PRESETS); do JOBS=$(JOBS) scripts/build.sh $$preset etcd-monitor; done
 
+build-windows:  ## Build bin/etcd-monitor.exe
+	$(MAKE) build-all PLATFORMS=windows
+	install -D build/windows/bin/etcd-monitor.exe bin/etcd-monitor.exe
+
 build-taskmaster:  ## Build bin/task-master, which turns a requirements document into a list of tasks
-	install -D -m 755 tools/taskmaster/task_master.py bin/task-master
+	mkdir -p bin && install -m 755 tools/taskmaster/task_master.py bin/task-master
 
 test:  ## Run the unit tests, and the main jobs on real etcd; with PRESET or TESTS, the same as test-all
 ifeq ($(PRESET)$(value TESTS),)
-	@scripts/install-deps.sh --check --build --unit 2>/dev/null || scripts/install-deps.sh --build --unit
-	JOBS=$(JOBS) scripts/quick-test.sh
+	@$(call need,--build --unit)
+	JOBS=$(JOBS) scripts/quick-test.sh $(QUICK)
 else
 test: test-all
 endif
@@ -66,7 +77,7 @@ run: build  ## Build and run, with ARGS="--endpoints=..."
 	bin/etcd-monitor $(ARGS)
 
 # Optimising is most of a build from nothing, and a first look does without.
-LOOK = $(if $(wildcard $(BINARY)),release,quick)
+LOOK = $(if $(wildcard $(BINARY)),$(RELEASE),$(QUICK))
 demo: have-build  ## Install what is missing, build, and start three local etcd members with the monitor on them
 	@command -v etcd >/dev/null || scripts/install-deps.sh --demo
 	JOBS=$(JOBS) scripts/build.sh $(LOOK) etcd-monitor
@@ -84,7 +95,7 @@ fuzz: have-test  ## Each fuzzer for SECONDS=60
 	scripts/fuzz.sh $(or $(SECONDS),60)
 
 matrix: have-test build  ## Every story on every deployment, as root, for hours; ARGS="--help"
-	@scripts/install-deps.sh --check --matrix 2>/dev/null || scripts/install-deps.sh --matrix
+	@$(call need,--matrix)
 	scripts/get-etcd-3.5.sh
 	tests/matrix/run.py $(ARGS)
 
@@ -92,21 +103,22 @@ nightly:  ## What is too slow for every change; PARTS="tsan coverage", see scrip
 	scripts/nightly.sh $(PARTS)
 
 # The C++ libraries for other programs.
-LIBRARIES = etcdmon etcdmon_client_library
+LIBRARIES = $(if $(filter Linux,$(shell uname)),etcdmon etcdmon_client_library)
 install: build  ## Install below PREFIX (default /usr/local), honours DESTDIR
-	JOBS=$(JOBS) scripts/build.sh release $(LIBRARIES)
-	DESTDIR=$(DESTDIR) cmake --install build/release --prefix $(PREFIX)
+	JOBS=$(JOBS) scripts/build.sh $(RELEASE) etcd-monitor $(LIBRARIES)
+	DESTDIR=$(DESTDIR) cmake --install build/$(RELEASE) --prefix $(PREFIX) $(if $(LIBRARIES),,--component program)
 
+MANIFEST = build/$(RELEASE)/install_manifest$(if $(LIBRARIES),,_program).txt
 uninstall:  ## Remove what install put there
-	@test -f build/release/install_manifest.txt || { echo "no build/release/install_manifest.txt: nothing is known to be installed"; exit 1; }
-	xargs -d '\n' -I{} rm -fv -- "$(DESTDIR){}" <build/release/install_manifest.txt
+	@test -f $(MANIFEST) || { echo "no $(MANIFEST): nothing is known to be installed"; exit 1; }
+	tr '\n' '\0' <$(MANIFEST) | xargs -0 -I{} rm -fv -- "$(DESTDIR){}"
 
 package: have-build  ## Build the Debian packages: build/etcd-monitor_VERSION_ARCHITECTURE.deb and those of the C++ library
-	@scripts/install-deps.sh --check --package 2>/dev/null || scripts/install-deps.sh --package
+	@$(call need,--package)
 	JOBS=$(JOBS) scripts/build.sh release runtime_packages $(LIBRARIES)
 	scripts/package.sh deb build/release
 
-dist: build-all  ## Build a tar archive for each of PLATFORMS, with checksums
+dist: build-all  ## Build an archive for each of PLATFORMS, with checksums
 	scripts/package.sh archive $(PRESETS:%=build/%)
 
 clean:  ## Remove what was built

@@ -7,6 +7,6 @@ preset=${1:?preset}
 shift
 mkdir -p build
 exec 9>"build/$preset.lock"
-flock 9
+if command -v flock >/dev/null; then flock 9; fi # macOS does not have it
 cmake --preset "$preset" --log-level=WARNING >/dev/null 9>&-
-scripts/with-large-heap.sh cmake --build --preset "$preset" --parallel "${JOBS:-$(nproc)}" --target "$@" 9>&-
+scripts/with-large-heap.sh cmake --build --preset "$preset" --parallel "${JOBS:-$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}" --target "$@" 9>&-

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # package.sh deb|archive BUILD...: packs what was built in BUILD (build/release) for other machines:
 #   deb      build/etcd-monitor_VERSION_ARCHITECTURE.deb, and libetcdmon-dev with the C++ libraries
-#   archive  build/etcd-monitor-VERSION.linux-ARCHITECTURE.tar.gz of each BUILD, and build/sha256sums.txt
+#   archive  build/etcd-monitor-VERSION.SYSTEM-ARCHITECTURE.tar.gz of each BUILD (.zip for Windows), and build/sha256sums.txt
 set -euo pipefail
 usage() {
   sed -n '2,4s/^# \{0,1\}//p' "$0" >&2
@@ -21,34 +21,43 @@ export SOURCE_DATE_EPOCH
 install_program() {
   local build=$1 tree=$2 share=$2/share runnable=$2/bin/etcd-monitor
   cmake --install "$build" --component program --strip --prefix "$PWD/$tree" >/dev/null
-  if ! "$runnable" --version >/dev/null 2>&1; then # it is for another processor
-    # The program for this one prints the same texts, and faster than an emulator.
+  scripts/third-party.sh "$build" "$share/doc/etcd-monitor"
+  [ ! -e "$runnable.exe" ] || return 0 # Windows has neither man nor these shells
+  if ! "$runnable" --version >/dev/null 2>&1; then # it is for another platform
+    # The program for this one prints the same texts.
     runnable=build/release/bin/etcd-monitor
-    if [ ! -x "$runnable" ]; then
-      runnable=$work/emulated
-      printf '#!/bin/sh\nexec qemu-aarch64 -L "%s" "%s" "$@"\n' "$PWD/.deps/arm64" "$PWD/$tree/bin/etcd-monitor" >"$runnable"
-      chmod 755 "$runnable"
-    fi
+    [ -x "$runnable" ] || scripts/build.sh release etcd-monitor
   fi
   scripts/man_pages.py "$runnable" "$share/man"
   mkdir -p "$share"/{bash-completion/completions,zsh/site-functions,fish/vendor_completions.d}
   "$runnable" completion bash >"$share/bash-completion/completions/etcd-monitor"
   "$runnable" completion zsh >"$share/zsh/site-functions/_etcd-monitor"
   "$runnable" completion fish >"$share/fish/vendor_completions.d/etcd-monitor.fish"
-  scripts/third-party.sh "$build" "$share/doc/etcd-monitor"
+}
+
+platform() {
+  case $(sed -n 's|^CMAKE_TOOLCHAIN_FILE:.*/||p' "$build/CMakeCache.txt") in
+    windows.cmake) echo windows-amd64 ;;
+    macos.cmake) echo darwin-arm64 ;;
+    arm64.cmake) echo linux-arm64 ;;
+    *) echo "linux-$(dpkg --print-architecture)" ;;
+  esac
 }
 
 pack_archive() {
-  local name
-  case $(readelf --file-header "$build/bin/etcd-monitor") in
-    *X86-64*) name=amd64 ;;
-    *AArch64*) name=arm64 ;;
-    *) name=$(dpkg --print-architecture) ;;
-  esac
-  name=etcd-monitor-$version.linux-$name
+  local name archive
+  name=etcd-monitor-$version.$(platform)
   install_program "$build" "$work/$name"
-  tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="$changed" -C "$work" -cf - "$name" | gzip --no-name -9 >"build/$name.tar.gz"
-  (cd build && sha256sum "$name.tar.gz" | tee -a sha256sums.txt)
+  if [[ $name == *.windows-* ]]; then
+    archive=$name.zip
+    rm -f "build/$archive"
+    find "$work/$name" -exec touch --date="$changed" {} +
+    (cd "$work" && find "$name" | LC_ALL=C sort | TZ=UTC zip -qX -9 -@ "../$archive")
+  else
+    archive=$name.tar.gz
+    tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="$changed" -C "$work" -cf - "$name" | gzip --no-name -9 >"build/$archive"
+  fi
+  (cd build && sha256sum "$archive" | tee -a sha256sums.txt)
 }
 
 pack_deb() {

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# quick-test.sh: `make test`. It shares its build with `make demo`, and needs neither root nor a network.
+# quick-test.sh [PRESET]: `make test`. It shares its build with `make demo`, and needs neither root nor a network.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-scripts/build.sh quick etcd-monitor unit_tests
+preset=${1:-quick}
+scripts/build.sh "$preset" etcd-monitor unit_tests
 status=0
 # A program of unit tests takes four shares, so one runs on each core.
-scripts/ctest.sh quick --parallel $((4 * ${JOBS:-$(nproc)})) -L '^(unit|main-jobs)$' || status=$?
+scripts/ctest.sh "$preset" --parallel $((4 * ${JOBS:-$(nproc)})) -L '^(unit|main-jobs)$' || status=$?
 cat <<'END'
 
 This ran the unit tests, and the main jobs on this system's etcd. Left out:

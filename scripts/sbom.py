@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""sbom.py VERSION CONTAINED INSTALLED: prints the bill of materials of etcd-monitor in SPDX 2.3 (JSON).
+"""sbom.py VERSION CONTAINED INSTALLED NOTICES: prints the bill of materials of etcd-monitor in SPDX 2.3 (JSON).
 
 CONTAINED has the names of the Debian packages whose code is inside the program, INSTALLED those that are installed with it.
+NOTICES is empty, or the folder in which sysroot.sh has recorded further contained packages.
 """
 import json
 import os
@@ -21,28 +22,37 @@ def distribution() -> "tuple[str, str]":
     return values["ID"], f"{values['ID']}-{values['VERSION_ID']}"
 
 
+def describe(vendor: str, name: str, version: str, qualifiers: str = "") -> "dict[str, object]":
+    return {"SPDXID": f"SPDXRef-{name.replace('+', '-')}", "name": name, "versionInfo": version, "downloadLocation": "NOASSERTION",
+            "filesAnalyzed": False,
+            "externalRefs": [{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl",
+                              "referenceLocator": f"pkg:deb/{vendor}/{quote(name)}@{quote(version)}{qualifiers}"}]}
+
+
 def packages(names: "list[str]") -> "list[dict[str, object]]":
     if not names:
         return []
     listed = subprocess.run(["dpkg-query", "--show", f"--showformat={FIELDS}", *names], check=True, capture_output=True, text=True).stdout
     vendor, release = distribution()
-    found = []
+    found: "list[dict[str, object]]" = []
     for line in listed.splitlines():
         name, version, architecture, source, source_version = line.split("\t")
-        found.append({
-            "SPDXID": f"SPDXRef-{name.replace('+', '-')}", "name": name, "versionInfo": version, "downloadLocation": "NOASSERTION",
-            "filesAnalyzed": False, "sourceInfo": f"built package from: {source} {source_version}",
-            "externalRefs": [{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl",
-                              "referenceLocator": f"pkg:deb/{vendor}/{quote(name)}@{quote(version)}?arch={architecture}&distro={release}"}]})
+        found.append({**describe(vendor, name, version, f"?arch={architecture}&distro={release}"),
+                      "sourceInfo": f"built package from: {source} {source_version}"})
     return found
 
 
+def recorded_packages(notices: str) -> "list[dict[str, object]]":
+    folders = sorted(Path(notices).iterdir()) if notices else []
+    return [describe("debian", folder.name, (folder / "version").read_text(encoding="utf-8").strip()) for folder in folders]
+
+
 def main() -> None:
-    version, contained, installed = sys.argv[1:]
+    version, contained, installed, notices = sys.argv[1:]
     program = {"SPDXID": "SPDXRef-etcd-monitor", "name": "etcd-monitor", "versionInfo": version, "downloadLocation": "NOASSERTION",
                "filesAnalyzed": False, "licenseDeclared": "Apache-2.0"}
     related = [("SPDXRef-DOCUMENT", "DESCRIBES", program)]
-    related += [("SPDXRef-etcd-monitor", "CONTAINS", package) for package in packages(contained.split())]
+    related += [("SPDXRef-etcd-monitor", "CONTAINS", package) for package in packages(contained.split()) + recorded_packages(notices)]
     related += [("SPDXRef-etcd-monitor", "DEPENDS_ON", package) for package in packages(installed.split())]
     known = {str(package["SPDXID"]): package for _, _, package in related}
     content = {

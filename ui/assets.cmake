@@ -1,4 +1,4 @@
-# Bundles the dashboard and writes it as a C++ source: ETCDMON_DASHBOARD_SOURCE. Uses Debian's packages only; npm is for checks.
+# Bundles the dashboard and writes it as a C++ source: ETCDMON_DASHBOARD_SOURCE.
 find_program(ETCDMON_ESBUILD esbuild REQUIRED)
 find_program(ETCDMON_PYTHON python3 REQUIRED)
 
