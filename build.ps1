@@ -1,11 +1,11 @@
 # build.ps1 -Command build [-Arguments "--endpoints=..."]: the targets of the Makefile, for PowerShell.
-# The program runs on Linux only. On Windows, this script runs make inside WSL, for the client commands (check, ctl, alerts, bench).
+# On Windows, make runs inside WSL. There, build produces bin\etcd-monitor.exe, which does not need WSL, and run and benchmark start it.
 # It is tested with PowerShell 7 on Linux and a stand-in for wsl. It has not been run on Windows.
 [CmdletBinding()] # rejects surplus arguments, which a plain script ignores
 param(
     [ValidateSet('help', 'deps', 'build', 'build-all', 'build-taskmaster', 'test', 'test-all', 'coverage', 'lint', 'fmt', 'run', 'demo', 'benchmark', 'package', 'dist', 'clean')]
     [string]$Command = 'help',
-    # For run, demo and benchmark: the flags of the program, quoted as in a Linux shell.
+    # For run, demo and benchmark: the flags of the program, with double quotes around values that contain spaces.
     [string]$Arguments = ''
 )
 $ErrorActionPreference = 'Stop'
@@ -47,6 +47,20 @@ if ($LASTEXITCODE -ne 0) {
 }
 if ($found -eq 'missing') {
     throw 'make is missing: run this script with "-Command deps" first.'
+}
+
+if ($onWindows -and $target -in 'build', 'run', 'benchmark') {
+    Invoke-Linux 'make', 'build-windows'
+    if ($LASTEXITCODE -ne 0 -or $target -eq 'build') { exit $LASTEXITCODE }
+    # The program splits its command line itself, so PowerShell must not interpret it.
+    $process = [Diagnostics.Process]::Start([Diagnostics.ProcessStartInfo]@{
+        FileName = Join-Path $PSScriptRoot 'bin/etcd-monitor.exe'
+        Arguments = if ($target -eq 'benchmark') { "bench $Arguments" } else { $Arguments }
+        WorkingDirectory = $PSScriptRoot
+        UseShellExecute = $false
+    })
+    $process.WaitForExit()
+    exit $process.ExitCode
 }
 
 $words = 'make', $target

@@ -38,6 +38,7 @@ class BuildScript(unittest.TestCase):
         self.write(self.clone / "build.ps1", (ROOT / "build.ps1").read_text())
         self.write(self.clone / "Makefile", MAKEFILE)
         self.write(self.clone / "program", f"#!{sys.executable} -S\nimport json, sys\nprint(json.dumps(sys.argv[1:]))\n")
+        self.write(self.clone / "bin/etcd-monitor.exe", '#!/bin/sh\n[ "$1" != --fail ] || exit 3\nexec ./program exe "$@"\n')
         self.write(self.clone / "scripts/install-deps.sh", "#!/bin/sh\necho '[\"install-deps.sh\"]'\n")
         self.write(self.folder / "windows/wsl", WSL)
         (self.folder / "linux").mkdir()
@@ -71,24 +72,34 @@ class BuildScript(unittest.TestCase):
         self.assertEqual(done.stdout, "")
 
     def test_every_command_is_a_target_of_the_makefile(self):
-        self.assertLessEqual(set(COMMANDS), set(re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(), re.MULTILINE)))
+        self.assertLessEqual({*COMMANDS, "build-windows"}, set(re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(), re.MULTILINE)))
 
     def test_commands_run_their_targets(self):
         targets = [command for command in COMMANDS if command not in ("deps", "fmt")]
-        for system in ("windows", "linux"):
+        on_windows = {"build": [["build-windows"]], "run": [["build-windows"], ["exe"]], "benchmark": [["build-windows"], ["exe", "bench"]]}
+        for system, special in (("windows", on_windows), ("linux", {})):
             self.assertEqual(self.started("", *(f"-Command {target}" for target in targets), system=system),
-                             [[target] for target in ["help", *targets]])
+                             [call for target in ["help", *targets] for call in special.get(target, [[target]])])
 
     def test_the_case_of_a_command_is_ignored(self):
-        self.assertEqual(self.started("-Command Build"), [["build"]])
+        self.assertEqual(self.started("-Command Clean"), [["clean"]])
 
     def test_arguments_reach_the_program(self):
-        call = """run -Arguments '--endpoints=a:1,b:2 --name="two words" --password=''pa$$word'''"""
-        wanted = [["run", "--endpoints=a:1,b:2", "--name=two words", "--password=pa$$word"]]
+        call = """demo -Arguments '--endpoints=a:1,b:2 --name="two words" --password=''pa$$word'''"""
+        wanted = [["demo", "--endpoints=a:1,b:2", "--name=two words", "--password=pa$$word"]]
         self.assertEqual(self.started(call), wanted)
         self.assertEqual(self.started(call, system="linux"), wanted)
         # Windows PowerShell 5 passes arguments in this way.
         self.assertEqual(self.started(call, prelude="$PSNativeCommandArgumentPassing = 'Legacy';"), wanted)
+
+    def test_arguments_reach_the_windows_program(self):
+        call = r"""benchmark -Arguments 'write --cacert="C:\my files\ca.pem" --password=pa$$;word'"""
+        self.assertEqual(self.started(call)[1], ["exe", "bench", "write", r"--cacert=C:\my files\ca.pem", "--password=pa$$;word"])
+
+    def test_an_old_program_does_not_run_after_a_failed_build(self):
+        self.write(self.clone / "Makefile", "build-windows:\n\t@exit 1\n")
+        done = self.build("run")
+        self.assertEqual((done.returncode, done.stdout), (2, ""))
 
     def test_arguments_are_not_dropped(self):
         self.assert_refused(self.build("run --first --second"), "--second")
@@ -96,6 +107,7 @@ class BuildScript(unittest.TestCase):
 
     def test_a_failure_is_the_exit_code(self):
         self.assertEqual(self.build("fmt").returncode, 2)
+        self.assertEqual(self.build("run -Arguments '--fail'").returncode, 3)
 
     def test_an_unknown_command_is_refused(self):
         self.assert_refused(self.build("deploy"), "deploy")
