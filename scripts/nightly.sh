@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # nightly.sh [PART...] | --list: runs what is too slow for every change; without a PART, all parts in turn.
-#   On a bare Debian 12 with two cores, a part installs and builds what it needs, and runs, in less than an hour. It needs root.
+#   On a bare Debian 12 with two cores, a part installs and builds what it needs, and runs, in less than an hour (`windows`: two). It needs root.
 #   A part stops at its first failed command. The other parts still run, and a table at the end shows the results.
 #   These variables shorten a run; the values are the defaults:
 #     ETCDMON_SEEDS=200  ETCDMON_SEQUENCES=30000  ETCDMON_FAULTS_MINUTES=30  FUZZ_SECONDS=600  CONTROL_MINUTES=45  PERF_FLAGS= (or --quick)
@@ -32,7 +32,10 @@ helm          the Helm chart for every distribution
 packages      the Debian packages in a fresh system
 clone         `make install` and FetchContent from a fresh clone
 image         the container images
-arm64         the archives, and the program for arm64 in an emulator
+arm64         the archives for Linux, and the program for arm64 in an emulator
+windows       the program for Windows and its unit tests under Wine
+macos         the program for macOS links, and needs only the system's libraries
+portable      the unit tests and main jobs with libc++, and without the system calls that macOS lacks
 headers       the lints, and each header compiled alone
 tidy          clang-tidy on all sources
 fuzz-1        the first half of the fuzzers
@@ -49,6 +52,13 @@ program=build/release/bin/etcd-monitor
 own_parts='NightlyDowngrade|^Repairs\.RandomFaults$'
 
 build_program() { scripts/build.sh release etcd-monitor; }
+
+# build_for PRESET [TARGET...]: the program of a preset that has its own libraries.
+build_for() {
+  scripts/install-deps.sh --cross
+  scripts/sysroot.sh "$1"
+  scripts/build.sh "$@" etcd-monitor
+}
 
 # As scripts/test.sh does for the tests that ctest runs.
 prepare_clusters() {
@@ -183,8 +193,25 @@ run_part() {
       scripts/check-image.sh build/release
       ;;
     arm64)
-      make dist
+      make dist PLATFORMS="amd64 arm64"
       tests/e2e/with_etcd.sh tests/e2e/main_job.sh qemu-aarch64 -L .deps/arm64 build/arm64/bin/etcd-monitor
+      ;;
+    windows)
+      scripts/install-deps.sh --wine
+      prepare_clusters
+      build_for windows unit_tests
+      tests/e2e/self_contained_test.py build/windows/bin/etcd-monitor.exe
+      tests/windows/run.sh build/windows
+      TIDY_BUILD=build/windows scripts/tidy.sh src/*/windows/*.?pp
+      ;;
+    macos)
+      build_for macos
+      tests/e2e/self_contained_test.py build/macos/bin/etcd-monitor
+      TIDY_BUILD=build/macos scripts/tidy.sh src/os/{macos,portable}/*.?pp
+      ;;
+    portable)
+      build_for portable
+      scripts/quick-test.sh portable
       ;;
     headers)
       scripts/lint.sh

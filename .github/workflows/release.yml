@@ -1,22 +1,68 @@
-# A tag such as v0.5.0 publishes the packages and archives of that version, if it passes the gate.
+# A tag such as v0.5.0 publishes the packages and archives of that version, if it passes the gate and each archive works on its own system.
 name: Release
 on:
   push: {tags: ["v*"]}
-permissions: {contents: read}
+  workflow_dispatch: # builds and tests, but does not publish
+permissions: {contents: read, actions: read}
 jobs:
   gate:
     uses: ./.github/workflows/ci.yml
 
-  release:
-    needs: gate
-    permissions: {contents: write}
+  build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0, persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@v3
+        with: {init-shell: none}
       - run: .github/in-debian sh -c 'scripts/install-deps.sh --build && make package dist'
-      - run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes "$NOTES" build/*.deb build/*.tar.gz build/sha256sums.txt
+      - uses: actions/upload-artifact@v7
+        with:
+          name: dist
+          path: |
+            build/*.deb
+            build/*.tar.gz
+            build/*.zip
+            build/sha256sums.txt
+
+  archive:
+    name: ${{ matrix.platform }}
+    needs: build
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {platform: linux-amd64, runner: ubuntu-24.04}
+          - {platform: linux-arm64, runner: ubuntu-24.04-arm}
+          - {platform: windows-amd64, runner: windows-2025}
+          - {platform: darwin-arm64, runner: macos-15}
+    defaults: {run: {shell: bash}}
+    env:
+      PLATFORM: ${{ matrix.platform }}
+    steps:
+      - uses: actions/checkout@v7
+        with: {persist-credentials: false, sparse-checkout: tests/e2e}
+      - run: |
+          gh run download "$GITHUB_RUN_ID" --name dist --dir dist
+          gh release download v3.6.14 --repo etcd-io/etcd --pattern "etcd-*-$PLATFORM.*" --dir etcd
         env:
           GH_TOKEN: ${{ github.token }}
+      - run: python tests/e2e/archive_test.py dist/*."$PLATFORM".* etcd/*
+
+  release:
+    if: github.ref_type == 'tag' && github.event_name == 'push'
+    needs: [gate, archive]
+    permissions: {contents: write, actions: read}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - run: |
+          gh run download "$GITHUB_RUN_ID" --name dist --dir dist
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "$NOTES" dist/*
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
           NOTES: "[Changes](https://github.com/${{ github.repository }}/blob/${{ github.ref_name }}/CHANGELOG.md)"
