@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "backup/credential_request.hpp"
+#include "os/paths.hpp"
 
 // Nothing here sends a request: the addresses are compared only.
 namespace etcdmon::backup {
@@ -85,10 +86,10 @@ const BucketSettings kOnInstance = [] {
 const Texts kVariables{{"AWS_ACCESS_KEY_ID", "E"},
                        {"AWS_SECRET_ACCESS_KEY", "es"},
                        {"AWS_SESSION_TOKEN", "et"},
-                       {"HOME", "/h"}};
+                       {os::kHomeVariable, "/h"}};
 const Texts kWebIdentity{{"AWS_WEB_IDENTITY_TOKEN_FILE", "/token"},
                          {"AWS_ROLE_ARN", "arn:aws-cn:iam::1:role/backups"},
-                         {"HOME", "/h"}};
+                         {os::kHomeVariable, "/h"}};
 const Texts kContainer{{"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "/v2/credentials/1"},
                        {"AWS_CONTAINER_AUTHORIZATION_TOKEN", "secret"}};
 const Texts kFiles{{"/h/.aws/credentials", kFile}};
@@ -100,7 +101,8 @@ INSTANTIATE_TEST_SUITE_P(
         CredentialCase{"Variables", of_profile(), kVariables, kFiles, keys("E", "es", "et")},
         CredentialCase{"ProfileOfTheSettings", of_profile("backups"), kVariables, kFiles,
                        keys("B", "bs", "bt")},
-        CredentialCase{"DefaultProfile", of_profile(), {{"HOME", "/h"}}, kFiles, keys("D", "ds")},
+        CredentialCase{
+            "DefaultProfile", of_profile(), {{os::kHomeVariable, "/h"}}, kFiles, keys("D", "ds")},
         CredentialCase{"ChosenProfileAndFile",
                        of_profile(),
                        {{"AWS_PROFILE", "backups"}, {"AWS_SHARED_CREDENTIALS_FILE", "/keys"}},
@@ -141,7 +143,7 @@ TEST(FindCredentialsErrors, SayWhatIsMissing) {
     const char* error;
   } table[] = {
       {of_profile(), {}, "no credentials for the bucket: set `backup.s3.access_key`"},
-      {of_profile("typo"), {{"HOME", "/h"}}, "\"typo\" has no aws_access_key_id"},
+      {of_profile("typo"), {{os::kHomeVariable, "/h"}}, "\"typo\" has no aws_access_key_id"},
       {of_profile(),
        {{"AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://example.com/"}},
        "http://example.com/ is neither https nor an address of this machine"},

@@ -136,7 +136,8 @@ std::vector<std::string> import_etcdctl_variables(const config::ParsedFlags& fla
 // The monitor may be started in another directory.
 config::Node absolute_path_node(const std::string& path) {
   std::error_code ignored;
-  return config::Node::text_of(std::filesystem::absolute(path, ignored).lexically_normal());
+  return config::Node::text_of(
+      std::filesystem::absolute(path, ignored).lexically_normal().string());
 }
 
 config::Node without_defaults(const config::Node& section, const config::Node& defaults) {

@@ -181,7 +181,8 @@ void show_all_features(app::Settings& settings, const std::string& folder,
   backup.scratch_directory = folder;
   backup.interval = std::chrono::minutes(10);
   backup.keep_count = 6;
-  if (etcd_program.has_parent_path()) backup.verify.etcd_dir = {etcd_program.parent_path()};
+  if (etcd_program.has_parent_path())
+    backup.verify.etcd_dir = {etcd_program.parent_path().string()};
 }
 
 /// What runs beside the monitor.

@@ -9,6 +9,7 @@
 #include "cli/detail/ctl_cluster.hpp"
 #include "cli/detail/default_endpoint.hpp"
 #include "cli/detail/monitor_client.hpp"
+#include "os/paths.hpp"
 
 namespace etcdmon::cli {
 namespace {
@@ -62,7 +63,7 @@ TEST(Target, IsTheFirstThatIsNamed) {
       {{}, {}, {{kLoginFile, "[1"}}, "is corrupt"},
       {{"--server=a:1"}, {}, {{kLoginFile, "[1"}}, "http://a:1   true"}};
   for (auto [arguments, environment, files, expected] : table) {
-    environment["HOME"] = "/h";
+    environment[os::kHomeVariable] = "/h";
     const auto read = reader_of(files);
     const auto loaded = app::load_settings({.arguments = arguments,
                                             .environment = environment,
@@ -78,9 +79,9 @@ TEST(Target, IsTheFirstThatIsNamed) {
 }
 
 TEST(Target, OfACommandForEtcdIsNotTheLogin) {
-  EXPECT_THAT(warning_about_login({{"HOME", "/h"}}, reader_of({{kLoginFile, kLogin}})),
+  EXPECT_THAT(warning_about_login({{os::kHomeVariable, "/h"}}, reader_of({{kLoginFile, kLogin}})),
               testing::HasSubstr("not to the monitor https://m:1"));
-  EXPECT_EQ(warning_about_login({{"HOME", "/h"}}, reader_of({})), "");
+  EXPECT_EQ(warning_about_login({{os::kHomeVariable, "/h"}}, reader_of({})), "");
 }
 
 TEST(CtlCluster, ReplacesTheVariablesButNotTheFlags) {

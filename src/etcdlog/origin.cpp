@@ -34,7 +34,8 @@ PathParts parts_of_log(const std::string& file) {
   if (!RE2::Replace(&path, kExtension, "")) RE2::Replace(&path, kNumber, "\\1");
   RE2::Replace(&path, kDate, "");
   PathParts parts;
-  for (const auto& part : std::filesystem::path(path).relative_path()) parts.push_back(part);
+  for (const auto& part : std::filesystem::path(path).relative_path())
+    parts.push_back(part.string());
   return parts;
 }
 

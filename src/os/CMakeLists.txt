@@ -15,3 +15,8 @@ endif()
 if(portable IN_LIST ETCDMON_OS_FOLDERS)
   target_link_libraries(etcdmon_os PRIVATE absl::strings)
 endif()
+if(WIN32)
+  include(windows/embed.cmake)
+  target_link_options(etcdmon_os INTERFACE -Wl,--wrap=__cxa_thread_atexit) # see windows/thread_locals.cpp
+  target_link_libraries(etcdmon_os PRIVATE absl::time bcrypt crypt32 dnsapi winmm ws2_32)
+endif()

@@ -36,10 +36,12 @@ TEST_F(Files, UnfinishedOnesAreDeleted) {
   std::filesystem::create_directory(path_);
   EXPECT_TRUE(write_atomically(path_, "cannot replace a directory"));
   for (const bool hides : {false, true}) {
+    std::shared_ptr<const char> mapping;
     auto draft = TemporaryFile::create(path_.string()).value();
     if (hides) draft.hide();
     ASSERT_FALSE(append_uncached(draft.file(), 0, "secret"));
     EXPECT_EQ(text_of(draft.path()), "secret");
+    mapping = map_file(draft.file(), 6).value();
   }
   EXPECT_EQ(entries(), 1);
 }

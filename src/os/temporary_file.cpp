@@ -5,6 +5,7 @@
 #include <string_view>
 #include <system_error>
 
+#include "os/detail/remove_file.hpp"
 #include "os/machine.hpp"
 #include "os/permissions.hpp"
 
@@ -32,15 +33,15 @@ Expected<TemporaryFile> TemporaryFile::create(const std::string& prefix) {
 
 TemporaryFile::~TemporaryFile() {
   if (!file_.is_open() || is_hidden_) return;
-  auto ignored = file_.close();
-  std::filesystem::remove(path_, ignored);
+  file_.close();
+  detail::remove_file(path_);
 }
 
 std::error_code TemporaryFile::commit(const Path& target) {
   if (const auto error = file_.sync()) return error;
   auto error = file_.close();
   if (!error) error = replace_file(path_, target);
-  if (std::error_code ignored; error) std::filesystem::remove(path_, ignored);
+  if (error) detail::remove_file(path_);
   return error;
 }
 

@@ -10,6 +10,7 @@
 #include "api/metrics/exposition.hpp"
 #include "api/metrics/process_stats.hpp"
 #include "api/testing/views.hpp"
+#include "os/platform.hpp"
 
 namespace etcdmon::api {
 namespace {
@@ -166,7 +167,8 @@ TEST(ProcessStats, DescribeThisProcess) {
   const auto stats = ProcessStats::read();
   EXPECT_GT(stats.cpu_seconds, 0);
   EXPECT_GT(stats.resident_bytes.value_or(0), 1'000'000U);
-  EXPECT_GE(stats.open_fds.value_or(0), 3U);
+  // Wine does not count handles.
+  EXPECT_GE(stats.open_fds.value_or(os::kPlatform == os::Platform::kWindows ? 3 : 0), 3U);
   EXPECT_GT(stats.max_fds.value_or(0), stats.open_fds.value_or(0));
   const auto unix_now = std::chrono::duration<double>(SystemClock().now().wall.time_since_epoch());
   EXPECT_GT(stats.start_time_seconds.value_or(0), unix_now.count() - 3600);

@@ -16,6 +16,7 @@
 
 #include <glob.h>
 
+#include "os/detail/remove_file.hpp"
 #include "os/paths.hpp"
 #include "os/posix/system.hpp"
 
@@ -125,6 +126,10 @@ std::error_code sync_directory(const Path& path) {
   const auto error = directory ? directory->sync() : directory.error();
   // Some file systems cannot sync directories.
   return error == std::errc::invalid_argument ? std::error_code() : error;
+}
+
+void detail::remove_file(const Path& path) {
+  ::unlink(path.c_str());
 }
 
 std::error_code replace_file(const Path& from, const Path& to) {

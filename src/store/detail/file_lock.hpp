@@ -12,6 +12,9 @@ namespace etcdmon::store::detail {
 /// existing file is not opened, because closing it would release SQLite's locks.
 void create_private(const std::string& path);
 
+/// Defined only on Windows, where SQLite does not copy the permissions of a database to its log.
+void make_sqlite_files_private();
+
 /// Held until it is destroyed or the process ends.
 class FileLock {
  public:

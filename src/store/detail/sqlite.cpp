@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "os/platform.hpp"
 #include "store/detail/file_lock.hpp"
 
 namespace etcdmon::store::detail {
@@ -110,6 +111,7 @@ std::span<const std::uint8_t> Query::bytes(int column) const {
 
 Result<Database> Database::open(const std::string& path, Sharing sharing) {
   Database database;
+  if constexpr (os::kPlatform == os::Platform::kWindows) make_sqlite_files_private();
   if (path != ":memory:") create_private(path);
   sqlite3* handle = nullptr;
   const int code =
