@@ -67,14 +67,11 @@ AlertRecord* record_about(const std::vector<AlertRecord*>& records, std::string_
   return at != records.end() && (*at)->alert.subject == subject ? *at : nullptr;
 }
 
-bool is_down(model::Reach reach) {
-  return reach == model::Reach::kUnreachable || reach == model::Reach::kHung;
-}
-
 bool is_busy(const RuleInput& input, const Reading& reading) {
   if (reading.member == Reading::kCluster) return false;
-  const auto reach = input.assessment.members[reading.member].reach;
-  return reach == model::Reach::kDefragmenting || reach == model::Reach::kBackendBusy ||
+  const auto id = input.assessment.members[reading.member].id;
+  return input.assessment.has_verdict(model::Check::kDefragmenting, id) ||
+         input.assessment.has_verdict(model::Check::kBackendBusy, id) ||
          input.members[reading.member].values.get(model::Metric::kDefragInflight) == 1;
 }
 
@@ -346,7 +343,7 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     auto* const known = record_about(slot.records, finding.subject);
     // The values of the last minutes say nothing about a member that is down now.
     const bool is_dead = reading.member < input.assessment.members.size() &&
-                         is_down(input.assessment.members[reading.member].reach);
+                         input.assessment.members[reading.member].state.is_silent();
     const bool is_new = known == nullptr || known->alert.state == AlertState::kPending;
     const auto current = is_new && reading.latest ? reading.latest : reading.recent;
     const auto present = current ? severity_of(slot.active, {.value = *current}) : severity;

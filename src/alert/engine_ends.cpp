@@ -45,21 +45,14 @@ void note_cleared(AlertRecord& record, Now now) {
   if (!cleared) cleared = now.wall - (now.steady - record.last_true + record.end_delay);
 }
 
-// The member of an alert; null: it has none.
-const model::MemberAssessment* judged_member(const Alert& alert,
-                                             const model::Assessment& assessment) {
-  const auto found =
-      std::ranges::find(assessment.members, alert.subject, &model::MemberAssessment::name);
-  return found == assessment.members.end() ? nullptr : &*found;
-}
-
 // How long a rule has to find its problem again after a doubt. A member that is busy for a moment
 // hides nothing.
 Duration time_after_doubt(const Alert& alert, Duration keep, const model::Assessment& assessment,
                           Now now) {
   constexpr std::chrono::seconds kMoment{10};
-  const auto* const member = judged_member(alert, assessment);
-  const bool is_brief = member != nullptr && member->reach == model::Reach::kBackendBusy &&
+  const auto* const member = assessment.find_member(alert.subject);
+  const bool is_brief = member != nullptr &&
+                        assessment.has_verdict(model::Check::kBackendBusy, member->id) &&
                         now.steady - member->since < kMoment;
   return is_brief ? std::min<Duration>(keep, kMoment) : keep;
 }
@@ -72,7 +65,7 @@ bool continues_elsewhere(const Alert& alert, const Rule& rule,
     return assessment.quorum.has_quorum == false && !assessment.leader.leader;
   // The monitor itself may be cut off.
   if (assessment.healthy != false) return false;
-  const auto* const member = judged_member(alert, assessment);
+  const auto* const member = assessment.find_member(alert.subject);
   return rule.topic == Topic::kLostMember && rule.recurs && member != nullptr &&
          !member->state.responds() && member->healthy == false;
 }

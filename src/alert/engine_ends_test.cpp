@@ -224,12 +224,11 @@ TEST(EndOfAnOutage, WaitsWhileAllReadsTimeOutAgain) {
   watched.scene.verdict(Check::kQuorumLost, Severity::kCritical, "", {});
   watched.run(20s);
   watched.scene.assessment.verdicts.clear();
-  auto& members = watched.scene.seen.members;
-  for (auto& member : members)
-    member.linearizable_read.emplace().error = {ErrorCode::kDeadlineExceeded, "", Cause::kTimeout};
+  auto& members = watched.scene.assessment.members;
+  for (auto& member : members) member.state.settled = false;
   watched.run(30s);
   EXPECT_FALSE(watched.resolved);
-  members[1].linearizable_read->error.reset();
+  members[1].state.settled = true;
   watched.run(30s);
   EXPECT_TRUE(watched.resolved);
 }
@@ -249,15 +248,15 @@ TEST(EndOfAnAlert, IsUnknownBeforeTheFirstAnswerOfItsMember) {
 
 TEST(EndOfAnAlert, DoesNotBeginAgainWhenItsMemberIsBusyForAMoment) {
   Watched watched("CrashLoop");
-  auto& reach = watched.scene.assessment.members[0].reach;
   watched.scene.verdict(Check::kCrashLoop, Severity::kWarning);
   watched.run(60s);
   watched.scene.assessment.verdicts.clear();
   watched.run(200s);
-  reach = model::Reach::kBackendBusy;
+  model::set_reach(watched.scene.assessment, 0, model::Reach::kBackendBusy);
   watched.scene.assessment.members[0].since = watched.scene.now.steady;
   watched.run(1s);
-  reach = model::Reach::kReachable;
+  watched.scene.assessment.verdicts.clear();
+  model::set_reach(watched.scene.assessment, 0, model::Reach::kReachable);
   watched.run(5s);
   EXPECT_THAT(watched.engine.active()->at(0)->summary,
               testing::Not(testing::HasSubstr("not responding")));

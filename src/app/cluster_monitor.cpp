@@ -13,6 +13,7 @@
 #include "base/shell_word.hpp"
 #include "collect/scrape/derive.hpp"
 #include "collect/scrape/wanted_series.hpp"
+#include "model/service.hpp"
 #include "notify/sending/alert_notifier.hpp"
 #include "os/machine.hpp"
 
@@ -218,7 +219,7 @@ void ClusterMonitor::step() {
   collector_.set_metrics_needed_soon(judgement.needs_metrics_soon);
   view->assessment = std::move(judgement.assessment);
   view->members = collector_.member_views(now);
-  collect::apply_reach(view->assessment, view->members);
+  model::copy_states(view->assessment, view->members);
   view->metrics = collect::combine(view->observation, view->members);
   view->metrics.windows = collect::now_windows_of(options_.collect.monitoring);
   if (auto found = causes_.note(name(), alert::diagnose(alert::symptoms_of(*view)), now))

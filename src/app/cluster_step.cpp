@@ -11,7 +11,7 @@ bool is_ready_for_rules(const model::ClusterView& view, SteadyTime started) {
   if (view.observation.at.steady - started >= kFirstAnswersTimeout) return true;
   return !view.observation.membership.members.empty() &&
          std::ranges::none_of(view.assessment.members, [](const auto& member) {
-           return member.reach == model::Reach::kUnknown;
+           return member.state.contact == model::Contact::kUntried;
          });
 }
 

@@ -48,7 +48,8 @@ CurrentMembers members_of(const model::ClusterView& view) {
 std::optional<Survivor> find_survivor(Loop& loop, const model::ClusterViewPtr& view) {
   const auto& quorum = view->assessment.quorum;
   const auto responds = [](const model::MemberAssessment& member) {
-    return member.voter && member.state.responds() && member.reach != model::Reach::kSuspect;
+    return member.voter && member.state.responds() &&
+           (member.state.has_status() || member.state.settled);
   };
   // Not `available`: it includes members whose state is undecided after these few seconds.
   const bool has_majority =

@@ -18,7 +18,6 @@
 #include "async/when_all.hpp"
 #include "base/printable_text.hpp"
 #include "cli/command.hpp"
-#include "cli/detail/check_doubts.hpp"
 #include "cli/detail/chosen_cluster.hpp"
 #include "cli/detail/style.hpp"
 #include "cli/output.hpp"
@@ -88,6 +87,18 @@ std::vector<config::FlagSpec> check_flags() {
 // What only a running monitor can know.
 constexpr std::array kNotChecked{"data", "history", "links"};
 
+// The members that run, but have answered no new connection. Only an older connection would show
+// whether they still serve their clients.
+std::vector<std::string> members_without_connection(const model::ClusterView& view) {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < view.assessment.members.size(); ++i) {
+    const auto& member = view.assessment.members[i];
+    if (member.state == model::State::kFailing && !view.observation.members[i].connection.last_up)
+      names.push_back(member.name);
+  }
+  return names;
+}
+
 void print_not_checked(const model::ClusterView& view) {
   const auto names = members_without_connection(view);
   std::vector<std::string> what;
@@ -154,6 +165,7 @@ json to_json(const model::ClusterView& view, const std::vector<SilentServer>& si
   for (const auto& member : assessment.members) {
     members.push_back({{"id", to_hex(member.id)},
                        {"name", member.name},
+                       {"state", model::name_of(member.state.kind)},
                        {"reach", model::name_of(member.reach)},
                        {"reason", member.reason},
                        {"leader", member.leader}});
@@ -241,43 +253,50 @@ int exit_code_of(const model::ClusterView& view) {
   return *view.assessment.healthy ? kOk : kUnhealthy;
 }
 
-Task<> wait_while(const app::ClusterMonitor& cluster, bool (*holds)(const model::ClusterView&),
-                  Deadline deadline, CheckResult& result) {
-  result.add(cluster.view());
-  while (steady_clock::now() < deadline && holds(*cluster.view())) {
-    co_await async::sleep_for(std::chrono::milliseconds(50));
-    result.add(cluster.view());
-  }
+// Every endpoint refuses connections or is not etcd, so waiting would not help.
+bool has_no_member(const model::ClusterView& view) {
+  const auto& endpoints = view.observation.endpoints;
+  return view.observation.membership.members.empty() && !endpoints.empty() &&
+         std::ranges::all_of(endpoints, [](const auto& endpoint) {
+           const auto& error = endpoint.last_error;
+           return endpoint.answered.empty() && error && error->cause != Cause::kTimeout &&
+                  error->cause != Cause::kUnreachable;
+         });
 }
 
-bool lacks_health_check(const model::ClusterView& view) {
-  return !view.observation.last_health_check;
+// For findings that do not affect health, and for the cause of slowness, which needs a second page
+// of metrics.
+Duration time_for_details(const model::ClusterView& view) {
+  const bool is_slow = std::ranges::any_of(view.observation.members, [](const auto& member) {
+    const auto& read = member.linearizable_read;
+    return read && read->ok() && read->rtt() > alert::Thresholds{}.max_latency;
+  });
+  const bool lacks_page = std::ranges::count(view.members, 1U, &model::MemberView::scrapes) > 0;
+  return std::chrono::milliseconds(is_slow && lacks_page ? 3'000 : 300);
 }
 
-// Before the first complete health check, some members may not have answered yet.
-Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline, CheckResult& result) {
+Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline, model::ClusterView& result) {
   cluster.start({});
-  const auto soon = std::min<Deadline>(deadline, steady_clock::now() + std::chrono::seconds(3));
-  bool decided = co_await cluster.first_verdict(soon);
-  if (!decided && !has_no_member(*cluster.view()))
-    decided = co_await cluster.first_verdict(deadline);
-  if (!decided) co_return;
-  const auto after = [deadline](int milliseconds) {
-    return std::min<Deadline>(deadline,
-                              steady_clock::now() + std::chrono::milliseconds(milliseconds));
-  };
-  co_await wait_while(cluster, lacks_health_check, after(2'500), result);
-  co_await wait_while(cluster, is_in_doubt, deadline, result);
-  co_await wait_while(cluster, is_slowness_unexplained, after(3'000), result);
-  co_await async::sleep_until(after(300));
-  // A request that has failed in the meantime may have raised a new doubt.
-  co_await wait_while(cluster, is_in_doubt, deadline, result);
-  if (is_in_doubt(*cluster.view())) result.time_out();
+  const auto retry_until = steady_clock::now() + std::chrono::seconds(3);
+  auto first_settled = Deadline::max();
+  for (auto now = steady_clock::now(); now < deadline; now = steady_clock::now()) {
+    const auto view = cluster.view();
+    if (now >= retry_until && has_no_member(*view)) break;
+    if (view->assessment.service.settled) {
+      first_settled = std::min<Deadline>(first_settled, now);
+      if (now - first_settled >= time_for_details(*view)) break;
+    }
+    co_await async::sleep_for(std::chrono::milliseconds(50));
+  }
+  result = *cluster.view();
+  // The time is over before the cluster is known to be healthy.
+  auto& judged = result.assessment;
+  if (judged.healthy == true && !judged.service.settled) judged.healthy.reset();
 }
 
 // Compacting and defragmenting may free nothing: then the next step names the keys.
 Task<> find_filling_keys(app::ClusterMonitor& cluster, Executor executor, net::Resolver& resolver,
-                         const app::ClusterSettings& settings) {
+                         const app::ClusterSettings& settings, model::ClusterView& result) {
   const auto view = cluster.view();
   auto connection = root_connection(settings);
   if (!connection || !prefixes::needs_filling(*view)) co_return;
@@ -292,6 +311,7 @@ Task<> find_filling_keys(app::ClusterMonitor& cluster, Executor executor, net::R
   const auto soon = steady_clock::now() + std::chrono::seconds(3);
   while (cluster.view()->version == version && steady_clock::now() < soon)
     co_await async::sleep_for(std::chrono::milliseconds(50));
+  result.next = cluster.view()->next;
 }
 
 struct CheckedClusters {
@@ -300,7 +320,7 @@ struct CheckedClusters {
   collect::Schedule schedule;
   async::TaskScope scope;
   std::vector<std::vector<SilentServer>> silent{};  ///< of each cluster
-  std::vector<CheckResult> results{};               ///< of each cluster
+  std::vector<model::ClusterView> results{};        ///< of each cluster
 
   explicit CheckedClusters(Loop& loop, const Logger& logger)
       : resolver(loop.get_executor()),
@@ -320,7 +340,7 @@ Task<> check_all(CheckedClusters& checked, Loop& loop, const app::Settings& sett
   running.clear();
   for (std::size_t i = 0; i < checked.clusters.size(); ++i)
     running.push_back(find_filling_keys(*checked.clusters[i], loop.get_executor(), checked.resolver,
-                                        settings.clusters[i]));
+                                        settings.clusters[i], checked.results[i]));
   co_await async::when_all(std::move(running));
   for (const auto& cluster : checked.clusters) {
     auto silent = co_await find_silent_servers(checked.resolver, cluster->view());
@@ -361,9 +381,7 @@ int check_clusters(const app::Settings& settings, const CheckOptions& options, c
   int code = kOk;
   json all = json::array();
   for (std::size_t i = 0; i < checked.clusters.size(); ++i) {
-    checked.results[i].refresh(checked.clusters[i]->view());
-    const auto result = checked.results[i].view();
-    const auto& view = *result;
+    const auto& view = checked.results[i];
     if (!options.down.empty()) {
       const auto outlook = print_outlook(view, options.down, options.json_output);
       code = std::max(code, outlook.exit);

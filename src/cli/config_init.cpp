@@ -4,16 +4,20 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "alert/rules/distance.hpp"
 #include "base/shell_word.hpp"
+#include "cli/bench_inspection.hpp"
 #include "cli/check.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/output_flag.hpp"
+#include "cli/output.hpp"
 #include "cli/start_up.hpp"
 #include "config/describe.hpp"
 #include "config/secret_text.hpp"
@@ -216,6 +220,25 @@ app::Loaded load_initial_configuration(const std::string& text) {
   return loaded;
 }
 
+// A section with a higher latency limit if the members are far apart; otherwise empty.
+std::string thresholds_for_distance(const app::Settings& settings) {
+  const std::atomic<bool> stop{false};
+  std::vector<std::string> warnings;
+  const auto inspected = inspect_cluster(settings, settings.clusters.front(), stop, warnings);
+  if (!inspected) return {};
+  const auto& view = **inspected;
+  const auto usual = settings.monitoring.thresholds.max_latency;
+  const auto limit = alert::limit_for_distance(view.assessment.peers, usual);
+  // etcd's round trips are a mean since its start, which a past overload may have raised.
+  const auto is_slow = [usual](const model::MemberFacts& member) {
+    return member.linearizable_read && member.linearizable_read->rtt() > usual / 2;
+  };
+  if (!limit || std::ranges::none_of(view.observation.members, is_slow)) return {};
+  return fmt::format(
+      "monitoring:\n  thresholds:\n    max_latency: {}ms  # the members are far apart\n",
+      limit->count());
+}
+
 // Replaces a file only with a complete one, which only its owner can read.
 Result<void> write_private_file(const std::string& path, const std::string& text) {
   const auto error = os::write_atomically(path, text);
@@ -277,15 +300,16 @@ int run_config_init(const std::vector<std::string>& arguments) {
     return config_init_failed(fmt::format(
         "{} exists; use --force to replace it, or --config=FILE to write a different file", path));
   }
-  if (check_permissions(loaded.settings, {.json_output = wants_json(flags)}) != kOk &&
-      !flags.is_on("force")) {
+  const bool works = check_permissions(loaded.settings, {.json_output = wants_json(flags)}) == kOk;
+  if (!works && !flags.is_on("force")) {
     return config_init_failed(
         fmt::format("the test failed, so {} was not written; --force writes it anyway", path));
   }
-  if (const auto written = write_private_file(path, text); !written)
-    return config_init_failed(written.error().message);
-  if (!wants_json(flags)) print_steps_after_init(path, channels);
-  return kOk;
+  const auto written =
+      write_private_file(path, works ? text + thresholds_for_distance(loaded.settings) : text);
+  if (written && !wants_json(flags)) print_steps_after_init(path, channels);
+  // Skips the destructors: inspect_cluster() leaves its objects in use.
+  std::_Exit(finish_output(written ? kOk : config_init_failed(written.error().message)));
 }
 
 }  // namespace etcdmon::cli

@@ -81,6 +81,11 @@ std::string database_size_cell(const json& member) {
 }
 
 // `measured`: the member's entry in /api/v1/metrics/current.
+// Monitors up to 0.4.0 report only the reach.
+const char* state_field_of(const json& member) {
+  return member.contains("state") ? "state" : "reach";
+}
+
 std::vector<std::string> member_load_row(const json& member, const json& measured) {
   const auto values = measured.value("metrics", json::object());
   const auto failing = measured.value("failing", json::object());
@@ -95,7 +100,7 @@ std::vector<std::string> member_load_row(const json& member, const json& measure
   };
   std::vector<std::string> row{json_text_of(member, "name"),
                                json_text_of(member, "role"),
-                               json_text_of(member, "reach"),
+                               json_text_of(member, state_field_of(member)),
                                rate("read_requests_per_second", "reads"),
                                rate("write_requests_per_second", "writes"),
                                latency("probe_read_p99_seconds"),
@@ -155,7 +160,7 @@ std::string member_table_text(const json& pages) {
   for (const auto& page : pages) {
     for (const auto& member : page.value("members", json::array())) {
       auto& row = rows.emplace_back(1, json_text_of(page, "cluster"));
-      for (const auto* const name : {"name", "id_hex", "role", "reach", "version"})
+      for (const auto* const name : {"name", "id_hex", "role", state_field_of(member), "version"})
         row.push_back(json_text_of(member, name));
       row.push_back(database_size_cell(member));
       row.push_back(json_text_of(member, "endpoint"));

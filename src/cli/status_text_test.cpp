@@ -26,7 +26,7 @@ TEST(StatusText, HasTheTextsOfTheApi) {
 
 TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
   const auto members = nlohmann::json::parse(R"({"members": [
-    {"id_hex": "b", "name": "m2", "role": "follower", "reach": "hung", "db_size": null},
+    {"id_hex": "b", "name": "m2", "role": "follower", "reach": "hung", "state": "down", "db_size": null},
     {"id_hex": "a", "name": "m1", "role": "leader", "reach": "reachable", "db_size": 2600000000}]})");
   auto metrics = nlohmann::json::parse(R"({"members": [
     {"id_hex": "a", "failing": {"reads": false, "writes": true},
@@ -35,7 +35,7 @@ TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
   const std::string table = R"(
   MEMBER  ROLE      STATE      READS/S  WRITES/S  READ P99  FSYNC P99  DB SIZE
   m1      leader    reachable  200      failing   1.25 ms   -          2.6 GB
-  m2      follower  hung       -        -         -         -          -
+  m2      follower  down       -        -         -         -          -
 )";
   EXPECT_EQ(member_load_text(members, metrics), table);
   metrics["windows"] = {{"rates_seconds", 6}, {"quantiles_seconds", 12}, {"probes_seconds", 60}};

@@ -5,7 +5,6 @@
 
 #include "async/when_all.hpp"
 #include "collect/discovery.hpp"
-#include "collect/first_read.hpp"
 #include "collect/wake_grid.hpp"
 #include "distribution/distribution.hpp"
 
@@ -34,6 +33,12 @@ Task<> scrape_of(WatchPtr watch, milliseconds timeout) {
 
 std::shared_ptr<etcd::TokenSource> tokens_for(const etcd::Credentials& credentials) {
   return credentials.user.empty() ? nullptr : etcd::make_token_source(credentials);
+}
+
+// The voter answers Status itself, but no linearizable read through it has a result yet.
+bool awaits_first_read(const model::MemberFacts& member) {
+  return !member.entry.id.none() && !member.entry.learner && member.pulse && member.pulse->ok() &&
+         member.answered_by.none() && !member.linearizable_read;
 }
 
 }  // namespace

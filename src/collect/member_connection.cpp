@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "net/endpoint.hpp"
+#include "net/handshakes.hpp"
 
 namespace etcdmon::collect {
 
@@ -146,7 +147,16 @@ Result<MemberConnection::Ptr> MemberConnection::open_another(const std::string& 
   return closing_.emplace_back(make(std::move(endpoint)));
 }
 
+bool MemberConnection::awaits_handshake(const Error& error) const {
+  return error.cause == Cause::kTimeout && facts_.connection.connects == 0 &&
+         (was_queued_ || net::are_handshakes_busy());
+}
+
 void MemberConnection::update_facts(const etcd::ConnectionEvent& event) {
+  if (event.kind == etcd::ConnectionEvent::Kind::kFailed) {
+    was_queued_ = net::are_handshakes_busy();
+    if (awaits_handshake(event.error)) return;
+  }
   using State = model::ConnectionFacts::State;
   auto& facts = facts_.connection;
   facts.since = event.at;

@@ -42,6 +42,9 @@ class MemberConnection {
   /// Keeps the present connection if its URL is among `urls`.
   void set_urls(std::vector<std::string> urls);
   void try_next_url();
+  /// True if the first connection has had to wait for the monitor's other TLS handshakes, so that
+  /// this error says nothing about the member.
+  bool awaits_handshake(const Error& error) const;
   /// Calls Status on a new connection to `url`, which is closed afterwards. Errors: also
   /// kInvalidArgument for an unusable URL.
   Task<Result<model::StatusSample>> status_on_new_connection(std::string url, Deadline deadline);
@@ -71,6 +74,7 @@ class MemberConnection {
   Ptr current_;
   std::vector<Ptr> closing_;  ///< also those of open_another()
   bool closed_ = false;
+  bool was_queued_ = false;  ///< handshakes were busy when the last attempt failed
 };
 
 }  // namespace etcdmon::collect

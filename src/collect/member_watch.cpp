@@ -62,12 +62,6 @@ bool has_timed_out(const std::optional<model::ProbeOutcome>& scrape) {
   return scrape && scrape->error && scrape->error->cause == Cause::kTimeout;
 }
 
-// Further probes would only add handshakes to the queue in which the first connection waits.
-bool awaits_other_handshakes(const model::MemberFacts& member, const Error& error) {
-  return error.cause == Cause::kTimeout && member.connection.connects == 0 &&
-         net::are_handshakes_busy();
-}
-
 Error no_connection() {
   return {ErrorCode::kUnavailable, "no connection", Cause::kLocal};
 }
@@ -191,7 +185,7 @@ Task<> MemberWatch::pulse() {
   } else {
     if (is_cancelled(status.error())) co_return;
     discarded_pulse_ =
-        is_own_delay(status.error(), deadline) || awaits_other_handshakes(facts_, status.error());
+        is_own_delay(status.error(), deadline) || connection_.awaits_handshake(status.error());
     if (discarded_pulse_) co_return;
     on_missed(status.error(), sent, steady_clock::now());
   }
@@ -279,9 +273,14 @@ void MemberWatch::on_missed(const Error& error, SteadyTime sent, SteadyTime now)
   }
   ++facts_.missed;
   context_.failed(url(), error);
-  if (facts_.missed != 1 || error.cause != Cause::kTimeout) return;
-  context_.scope.spawn("second probe", shared_from_this(), second_probe());
-  scrape_now();
+  if (error.cause != Cause::kTimeout) return;
+  // A new page may come from another host, to which the member has moved.
+  const bool has_new_page = facts_.missed > kMissesOfLostMember && facts_.metrics &&
+                            facts_.second_probe &&
+                            facts_.metrics->at > facts_.second_probe->finished;
+  if (facts_.missed == 1 || has_new_page)
+    context_.scope.spawn("second probe", shared_from_this(), second_probe());
+  if (facts_.missed == 1) scrape_now();
 }
 
 Task<> MemberWatch::second_probe() {
@@ -359,7 +358,8 @@ Task<model::ProbeOutcome> MemberWatch::try_new_connection(Duration timeout) {
     error = error_of(status);
   }
   // If the monitor was late, the attempt proves nothing, and the last result still holds.
-  if (error && is_own_delay(*error, deadline))
+  if (error && (is_own_delay(*error, deadline) ||
+                (error->cause == Cause::kTimeout && net::are_handshakes_busy())))
     error = facts_.new_connection ? facts_.new_connection->error : std::nullopt;
   // Either etcd sent the error, or it lies with the monitor or its resolver.
   const bool is_no_fault = error && (error->cause == Cause::kNone ||
@@ -492,6 +492,9 @@ Task<std::string> MemberWatch::problem_with(std::string advertised) {
   const auto status = co_await connection_.status_on_new_connection(advertised, deadline);
   if (!status && status.error().cause != Cause::kNone)
     co_return fmt::format("advertised client URL {}: {}", advertised, status.error().message);
+  // Otherwise the other cluster would be taken for this member as soon as it stops.
+  if (status && facts_.status && status->cluster_id != facts_.status->cluster_id)
+    context_.answered(advertised, *status);
   if (status && status->member_id != facts_.entry.id) {
     co_return fmt::format("advertised client URL {} leads to another member ({})", advertised,
                           to_hex(status->member_id));

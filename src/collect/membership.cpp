@@ -215,6 +215,7 @@ std::vector<std::string> advertised_urls_of(const etcd::AddressBook& book,
                                             const WatchTarget& target) {
   auto urls = target.own_addresses;
   for (const auto& url : target.entry.client_urls) {
+    if (book.kind_of(url) == AddressKind::kForeign && !target.urls.empty()) continue;
     const bool is_last_resort = book.kind_of(url) == AddressKind::kShared &&
                                 etcd::is_local_address(url) &&
                                 needs_shared(book, target.entry, url);

@@ -202,6 +202,15 @@ TEST(PlanTargets, AnotherClusterAtLocalhostIsNotAsked) {
   EXPECT_THAT(plan_targets(book, {}).front().urls, ElementsAre("http://b:2379"));
 }
 
+TEST(ForeignAddress, IsNoFallbackForAPublishedPort) {
+  auto listed = member(2, {"http://localhost:2379"});
+  listed.peer_urls = {"http://localhost:2380"};
+  etcd::AddressBook book({listed});
+  book.add_foreign_answer("localhost:2379");
+  EXPECT_THAT(plan_targets(book, {{"localhost:12379", MemberId{2}}}).front().urls,
+              ElementsAre("localhost:12379"));
+}
+
 TEST(MajorityList, NeedsMoreThanHalfOfItsVoters) {
   using List = std::vector<model::MemberEntry>;
   const auto three =

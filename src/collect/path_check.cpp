@@ -36,6 +36,11 @@ bool needs_path_check(model::MemberFacts& facts, SteadyTime now) {
   for (const auto* const request : {&facts.pulse, &facts.scrape}) {
     if (*request) slowest = std::max(slowest, (*request)->rtt());
   }
+  // A shorter distance may still be what makes its reads look slow.
+  const auto& read = facts.linearizable_read;
+  if (read && read->ok() && read->rtt() >= kSlowAnswer && pulse &&
+      kRoundTripsOfAnswer * pulse->rtt() >= kSlowAnswer)
+    slowest = std::max<Duration>(slowest, kSlowAnswer);
   const auto& connection = facts.connection;
   if (connection.failures > 0 && connection.last_error &&
       connection.last_error->cause == Cause::kTimeout)

@@ -34,12 +34,6 @@ bool is_cut(const PeerMatrix& peers, MemberId a, MemberId b) {
          (peers.at(*row, *column) == LinkState::kCut || peers.at(*column, *row) == LinkState::kCut);
 }
 
-// Members that only their peers reach are up too: the matrix has an entry for them.
-bool is_up(const model::Assessment& assessment, const model::MemberAssessment& member) {
-  const auto row = row_of(assessment.peers, member.id);
-  return member.state.responds() || (row && assessment.peers.at(*row, *row) == LinkState::kUp);
-}
-
 std::vector<Candidate> members_of(const model::ClusterView& view) {
   std::vector<Candidate> members;
   for (const auto& entry : view.observation.membership.members) {
@@ -49,7 +43,7 @@ std::vector<Candidate> members_of(const model::ClusterView& view) {
     members.push_back({.id = entry.id,
                        .name = watched ? found->name : to_hex(entry.id),
                        .voter = !entry.learner,
-                       .up = watched && is_up(view.assessment, *found)});
+                       .up = watched && found->state.is_up()});
   }
   return members;
 }
@@ -113,11 +107,6 @@ int reached_by(const PeerMatrix& peers, MemberId id, const std::vector<Candidate
   }));
 }
 
-bool is_full(const model::Assessment& assessment) {
-  return std::ranges::find(assessment.verdicts, model::Check::kAlarmNospace,
-                           &model::Verdict::check) != assessment.verdicts.end();
-}
-
 }  // namespace
 
 Result<Outlook> what_if(const model::ClusterView& view, const std::vector<std::string>& down) {
@@ -155,7 +144,7 @@ Result<Outlook> what_if(const model::ClusterView& view, const std::vector<std::s
   out.failures_tolerated =
       std::max(0, std::min(fewest_spare, static_cast<int>(out.can_lead.size()) - 1));
   out.linearizable_reads = !out.can_lead.empty();
-  out.writes = out.linearizable_reads && !is_full(assessment);
+  out.writes = out.linearizable_reads && !assessment.has_verdict(model::Check::kAlarmNospace);
   out.serializable_reads = !up.empty();
   out.needs_election &= out.linearizable_reads;
   out.summary = describe(view.cluster, out, up);

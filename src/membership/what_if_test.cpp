@@ -150,7 +150,8 @@ INSTANTIATE_TEST_SUITE_P(
         WhatIfCase{"OnlyPeersReachIt",
                    3,
                    [](model::ClusterView& view) {
-                     model::set_reach(view.assessment.members[2], Reach::kUnreachable);
+                     view.assessment.members[2].state = {model::State::kOutOfReach,
+                                                         model::Contact::kLost};
                    },
                    {"m2"},
                    2,

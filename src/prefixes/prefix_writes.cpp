@@ -51,7 +51,7 @@ std::string choose_watched_member(const model::ClusterView& view) {
   std::string leader;
   for (std::size_t i = 0; i < view.assessment.members.size(); ++i) {
     const auto& member = view.assessment.members[i];
-    if (!member.voter || member.reach != model::Reach::kReachable) continue;
+    if (!member.voter || !member.state.has_status()) continue;
     if (!member.leader) return view.observation.members[i].endpoint;
     leader = view.observation.members[i].endpoint;
   }

@@ -15,7 +15,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using model::Check;
-using model::Reach;
 
 constexpr auto kMaxViewAge = 10s;
 constexpr auto kMaxDiskAge = 24h;
@@ -34,7 +33,8 @@ bool is_about_the_monitor(const model::Verdict& verdict) {
 // A leader with a slow disk answers late at times.
 bool is_busy_leader(const model::ClusterView& view, const model::MemberAssessment& member) {
   return view.assessment.leader.leader == member.id &&
-         (member.reach == Reach::kSuspect || member.reach == Reach::kBackendBusy);
+         member.state.contact == model::Contact::kPartial &&
+         (!member.state.settled || view.assessment.has_verdict(Check::kBackendBusy, member.id));
 }
 
 // Linearizable reads through all members wait for the leader. Whatever makes a leader flap, another
@@ -78,7 +78,7 @@ std::string find_unready_member(const model::ClusterView& view) {
     // Without an id, it is an endpoint that leads to no member.
     if (member.id.none() || !member.voter || is_down(member) || is_busy_leader(view, member))
       continue;
-    if (member.reach != Reach::kReachable)
+    if (!member.state.has_status())
       return fmt::format("{} is {}", member.name, name_of(member.reach));
     if (!member.healthy) return fmt::format("it is not known whether {} is healthy", member.name);
   }
@@ -126,7 +126,7 @@ etcd::ClusterState state_of(const model::ClusterView& view) {
                              .endpoint = seen.endpoint};
     // The last answer of a dead member may claim an alarm or the leadership for ever.
     if (const auto& status = seen.status; status && !is_down(view.assessment.members[i])) {
-      member.up = view.assessment.members[i].reach == Reach::kReachable;
+      member.up = view.assessment.members[i].state.has_status();
       member.leader = status->is_leader();
       member.follows = status->leader;
       member.applied_index = status->raft_applied_index;

@@ -39,6 +39,12 @@ constexpr std::array kReachWords =
                               {"unstarted", "unstarted", Tone::kWarning},
                               {"unknown", "unknown", Tone::kUnknown}});
 
+// The reach would only show the symptom of these states.
+constexpr std::array kStateWords =
+    std::to_array<StateWord>({{"starting", "starting", Tone::kWarning},
+                              {"out_of_reach", "no path", Tone::kWarning},
+                              {"unknown", "unknown", Tone::kUnknown}});
+
 template <std::size_t N>
 const StateWord* word_of(const std::array<StateWord, N>& words, std::string_view key) {
   const auto found = std::ranges::find(words, key, &StateWord::key);
@@ -57,6 +63,10 @@ void describe_state(const Pages& pages, const json& member, const json& metrics,
     row.state = word;
     row.tone = tone;
   };
+  const auto state = text_in(member, "state");
+  if (const auto* const known = word_of(kStateWords, state);
+      known != nullptr && reach != "mis_addressed")
+    return say(known->word, known->tone);
   if (reach == "unreachable") {
     const auto* const cause = word_of(kCauseWords, text_in(member, "cause"));
     return say(cause == nullptr ? "down" : cause->word, Tone::kCritical);
@@ -67,6 +77,10 @@ void describe_state(const Pages& pages, const json& member, const json& metrics,
     // The time is that of its connection, not that of the lost leader.
     row.state_since.reset();
     return say("no leader", Tone::kWarning);
+  }
+  if (state == "slow" || state == "failing") {
+    row.state_since.reset();
+    return say(state, Tone::kWarning);
   }
   if (flag_in(member, "healthy") == false) return say("unhealthy", Tone::kWarning);
   const auto started = number_in(metrics, "process_start_time_seconds");
@@ -159,6 +173,8 @@ const json& metrics_of(const Pages& pages, const std::string& id) {
 }  // namespace
 
 bool is_down(const json& member) {
+  if (member.contains("state")) return text_in(member, "state") == "down";
+  // Monitors up to 0.4.0 report only the reach.
   const auto reach = text_in(member, "reach");
   return reach == "unreachable" || reach == "hung" || reach == "unstarted";
 }
@@ -170,7 +186,7 @@ std::vector<MemberRow> member_rows(const Pages& pages) {
                   .name = text_in(member, "name"),
                   .role = text_in(member, "role"),
                   .version = text_in(member, "version"),
-                  .down = is_down(member)};
+                  .down = is_down(member) || flag_in(member, "responds") == false};
     const auto& metrics = metrics_of(pages, row.id);
     describe_state(pages, member, metrics, row);
     row.values = values_of(member, metrics, row.down);

@@ -188,6 +188,15 @@ TEST(MemberRows, AreNotGreenWithoutALeader) {
   }
 }
 
+TEST(MemberRows, ShowTheStateBeforeTheReach) {
+  for (const auto& [state, word] :
+       {std::pair("out_of_reach", "no path"), {"starting", "starting"}, {"down", "hung"}}) {
+    Pages pages;
+    pages.members = {{"members", {{{"state", state}, {"reach", "hung"}}}}};
+    EXPECT_EQ(member_rows(pages).at(0).state, word);
+  }
+}
+
 TEST(MemberRows, HaveTheWorstLimitThatEachMetricExceeds) {
   Pages pages;
   pages.members = json::parse(R"({"members": [{"id_hex": "1", "reach": "reachable"}]})");

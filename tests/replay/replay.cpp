@@ -6,7 +6,7 @@
 
 #include "alert/engine.hpp"
 #include "app/cluster_step.hpp"
-#include "collect/scrape/derive.hpp"
+#include "model/service.hpp"
 #include "replay/reader.hpp"
 #include "replay/timeline.hpp"
 
@@ -27,7 +27,7 @@ class ReplayedMonitor {
     auto judgement = collect::judge(std::move(judged_), view_.observation, step.monitoring);
     judged_ = std::move(judgement.state);
     view_.assessment = std::move(judgement.assessment);
-    collect::apply_reach(view_.assessment, view_.members);
+    model::copy_states(view_.assessment, view_.members);
     if (app::is_ready_for_rules(view_, started_))
       engine_->step(step.seen.at,
                     {view_.observation, view_.assessment, view_.members, thresholds_});

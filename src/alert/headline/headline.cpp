@@ -11,10 +11,10 @@
 
 #include "alert/cause/diagnosis.hpp"
 #include "alert/headline/problem.hpp"
-#include "alert/headline/slow_members.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 #include "alert/maintenance/texts.hpp"
 #include "alert/rule.hpp"
+#include "model/service.hpp"
 
 namespace etcdmon::alert {
 
@@ -29,22 +29,17 @@ using model::Tone;
 
 // Elections take less time.
 constexpr std::chrono::seconds kLongElection{5};
+constexpr std::string_view kSomeAreSlow = "Some requests are slow.";
 
 WallTime wall_time_of(const ClusterView& cluster, SteadyTime time) {
   const auto& at = cluster.assessment.at;
   return at.wall - (at.steady - time);
 }
 
-// Reads prove only seconds later that quorum is lost.
-bool may_lack_quorum(const ClusterView& cluster) {
-  const auto& quorum = cluster.assessment.quorum;
-  return !quorum.has_quorum || quorum.available < quorum.quorum_size;
-}
-
 // One or two voters can never lose one, so that it is no problem of theirs.
 bool is_at_risk(const ClusterView& cluster) {
   const auto& quorum = cluster.assessment.quorum;
-  return quorum.has_quorum == true && !may_lack_quorum(cluster) && quorum.voters >= 3 &&
+  return cluster.assessment.service.reads == true && quorum.voters >= 3 &&
          quorum.failures_tolerated == 0;
 }
 
@@ -61,13 +56,8 @@ const model::CertificateFacts* certificate_of(std::string_view subject,
   return nullptr;
 }
 
-// Whether other members reach one that the monitor does not reach.
-bool is_reached_by_others(const std::string& name, const ClusterView& cluster) {
-  const auto& peers = cluster.assessment.peers;
-  const auto row =
-      static_cast<std::size_t>(std::ranges::find(peers.names, name) - peers.names.begin());
-  if (row < peers.members.size() && peers.at(row, row) == model::LinkState::kUp) return true;
-  // They did before the monitor lost them too, and have not reported again yet.
+// The other members reached it before the monitor lost them too, and have not reported again yet.
+bool was_reached_by_others(std::string_view name, const ClusterView& cluster) {
   return std::ranges::any_of(cluster.assessment.verdicts, [&name](const model::Verdict& verdict) {
     return verdict.monitor_only && verdict.subject == name;
   });
@@ -82,17 +72,20 @@ bool are_only_followers_apart(const ClusterView& cluster) {
 // What the name of the rule does not tell.
 void add_state(std::string_view subject, const ClusterView& cluster, Problem& problem) {
   using enum ProblemKind;
+  const auto* const member = cluster.assessment.find_member(subject);
+  const auto state = member == nullptr ? model::MemberState{model::State::kDown} : member->state;
   switch (problem.kind) {
     case kMemberDown:
-      if (is_reached_by_others(member_in(subject), cluster))
+      if (state == model::State::kOutOfReach || was_reached_by_others(subject, cluster))
         problem.kind = kMonitorCutOff;
       else if (is_at_risk(cluster))
         problem.kind = kOneMoreFailure;
-      if (const auto* const member = cluster.assessment.find_member(subject))
-        problem.is_unproven = member->state == model::State::kUnknown;
+      problem.is_unproven = state == model::State::kUnknown;
+      problem.is_starting = state == model::State::kStarting;
       return;
     case kMemberNotServing:
-      problem.is_unproven = may_only_be_slow(cluster, subject);
+      // Applications wait longer than a pulse does.
+      problem.is_unproven = state != model::State::kDown && !state.has_status();
       return;
     case kMemberUnstarted:
       if (is_at_risk(cluster)) problem.kind = kOneMoreFailure;
@@ -157,22 +150,16 @@ bool concerns_published_port(const model::Verdict& verdict, const ClusterView& c
 // What applications notice although a problem does not affect them.
 std::string_view effect_of_others(const ClusterView& cluster) {
   const auto& assessment = cluster.assessment;
-  const auto may_affect = [](const model::Verdict& verdict) {
-    return counts_against_health(verdict) &&
-           (kind_of(name_of(verdict.check), verdict.subject) <= ProblemKind::kMemberNotServing ||
-            verdict.check == model::Check::kNewConnectionsFailing);
+  const auto& service = assessment.service;
+  const auto is_certain = [&cluster](const model::Verdict& verdict) {
+    return model::fails_requests(verdict) && !concerns_published_port(verdict, cluster);
   };
-  const auto affects = [&](const model::Verdict& verdict) {
-    return may_affect(verdict) && !concerns_published_port(verdict, cluster);
-  };
-  if (std::ranges::any_of(assessment.verdicts, affects) || !assessment.partition.cut_off.empty())
-    return kOthersAffect;
-  if (std::ranges::any_of(assessment.verdicts, may_affect))
+  if (service.impact == Impact::kSomeFail && assessment.partition.cut_off.empty() &&
+      std::ranges::none_of(assessment.verdicts, is_certain))
     return "Another problem may be affecting applications.";
-  if (may_lack_quorum(cluster) || has_unseen_voter(cluster))
-    return "Applications may not be working.";
-  const auto slow = describe_slow_members(cluster);
-  return slow.empty() ? kApplicationsWork : slow;
+  if (service.impact >= Impact::kSomeFail) return kOthersAffect;
+  if (!service.writes || has_unseen_voter(cluster)) return "Applications may not be working.";
+  return service.impact == Impact::kSlow ? kSomeAreSlow : kApplicationsWork;
 }
 
 Problem problem_of(std::string_view rule, std::string_view subject, Severity severity,
@@ -285,6 +272,10 @@ bool is_over(const model::Alert& alert, const Problem& problem, const ClusterVie
       alert.evidence == model::Evidence::kEnding || alert.evidence == model::Evidence::kHidden;
   if (is_slowness && is_not_found)
     return cluster->assessment.quorum.has_quorum == true && !has_moved(alert, *cluster);
+  if (check == model::Check::kCertificateExpiry)
+    return alert.evidence == model::Evidence::kEnding &&
+           certificate_of(alert.subject, *cluster) != nullptr &&
+           verdict_of(alert, *cluster) == cluster->assessment.verdicts.size();
   if (problem.kind == ProblemKind::kOther && !is_about_health)
     return is_within_limit(alert, *cluster);
   const auto& assessment = cluster->assessment;
@@ -342,6 +333,7 @@ void merge(const Problem& from, Problem& problem) {
   // first failure counts.
   const bool is_later = from.since > problem.since;
   const bool is_first = problem.members.empty() && !from.members.empty();
+  problem.is_starting = from.is_starting && (is_first || problem.is_starting);
   if (is_first || is_later == (level_of(problem) == Impact::kNone)) problem.since = from.since;
   for (const auto& name : from.members) {
     if (std::ranges::find(problem.members, name) == problem.members.end())
@@ -422,7 +414,7 @@ Headline not_known(const ClusterView& cluster) {
   const bool has_tried = std::ranges::any_of(seen.endpoints, &model::EndpointFacts::tried);
   if (responds || !has_tried) {
     const bool has_members = cluster.assessment.quorum.voters > 0;
-    const bool works = !may_lack_quorum(cluster) && cluster.assessment.leader.leader;
+    const bool works = cluster.assessment.service.reads == true && cluster.assessment.leader.leader;
     out.impact = !seen.last_health_check ? "The first health check has not finished."
                  : works                 ? "The state of some members is not known yet."
                  : has_members           ? "It is not known yet whether writes work."
@@ -454,8 +446,9 @@ Headline healthy(const ClusterView& cluster) {
   if (has_slow_disk(cluster)) {
     return {.text = "A disk is slow.", .impact = "Writes may be slow.", .tone = Tone::kNotice};
   }
-  if (const auto slow = describe_slow_members(cluster); !slow.empty())
-    return {.text = "A member is slow.", .impact = std::string(slow), .tone = Tone::kNotice};
+  if (cluster.assessment.service.impact == Impact::kSlow)
+    return {
+        .text = "A member is slow.", .impact = std::string(kSomeAreSlow), .tone = Tone::kNotice};
   const int spare = cluster.assessment.quorum.failures_tolerated;
   return {.text = "Healthy.",
           .impact = spare == 0   ? "It cannot survive the loss of a member."
@@ -494,7 +487,9 @@ WallTime end_of_problem(const model::Alert& resolved) {
 
 Headline headline_of(const ClusterView& cluster) {
   const auto& assessment = cluster.assessment;
-  if (!assessment.healthy) return not_known(cluster);
+  // The alerts about a cluster that was replaced say nothing about its successor.
+  const bool is_replaced = cluster.observation.membership.restored_as && !assessment.service.reads;
+  if (!assessment.healthy || is_replaced) return not_known(cluster);
   Problems problems;
   std::vector<bool> reported(assessment.verdicts.size());
   add_alerts(cluster, reported, problems);
@@ -502,7 +497,7 @@ Headline headline_of(const ClusterView& cluster) {
   if (is_at_risk(cluster) && !is_planned(cluster, "QuorumAtRisk", {}))
     problems.add(
         Problem{.kind = ProblemKind::kOneMoreFailure, .otherwise = effect_of_others(cluster)});
-  if (may_lack_quorum(cluster) && !problems.is_proven()) return not_known(cluster);
+  if (!assessment.service.reads && !problems.is_proven()) return not_known(cluster);
   if (const auto planned = planned_headline(cluster, problems)) return *planned;
   if (!problems.empty()) return problems.headline();
   return *assessment.healthy ? healthy(cluster) : not_known(cluster);

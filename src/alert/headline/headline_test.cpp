@@ -45,7 +45,7 @@ TEST_P(ClusterHeadline, IsTheFirstMatchOfTheTable) {
   const auto& expected = GetParam();
   ClusterState cluster(expected.voters);
   expected.change(cluster);
-  const auto found = headline_of(cluster.view);
+  const auto found = headline_of(cluster.derives_service().view);
   EXPECT_EQ(found.text, expected.text);
   EXPECT_EQ(found.impact, expected.impact);
   EXPECT_EQ(name_of(found.tone), name_of(expected.tone));

@@ -89,6 +89,10 @@ const Texts& texts_of(ProblemKind kind) {
 // What is not proven is not claimed.
 Texts texts_of(const Problem& problem) {
   auto texts = texts_of(problem.kind);
+  if (problem.is_starting) {
+    if (problem.kind == kMemberDown) texts.text = "{number} {are} starting.";
+    texts.impact = "{members} {are} not serving requests yet.";
+  }
   if (!problem.is_unproven) return texts;
   if (problem.kind == kMemberNotServing) {
     texts.impact = "Requests to {members} have been slow or failing since {since}.";

@@ -32,6 +32,7 @@ struct Problem {
   bool fires = true;                ///< false: its alert is still pending
   /// Its members may only be slow, or may work although the monitor cannot reach them.
   bool is_unproven = false;
+  bool is_starting = false;  ///< all of its members
   /// The impact of a problem that applications do not notice; empty: not known.
   std::string_view otherwise = kApplicationsWork;
   /// Of all alerts of its incident, which may have had more impact than this problem.

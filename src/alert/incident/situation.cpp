@@ -12,7 +12,9 @@ using model::Severity;
 
 namespace {
 
-constexpr double kMuchSlower = 10;
+// Different rules measure one slowness differently, so another rule needs this multiple of its
+// limit.
+constexpr double kVerySlow = 10;
 // Checks notice a cause this much later than its first effect.
 constexpr std::chrono::seconds kNoticed{15};
 
@@ -102,8 +104,9 @@ Fact fact_of(const model::NotifiedAlert& alert) {
   // Info alerts also fire on healthy clusters.
   if (alert.severity > Severity::kInfo && is_one_of(fact.topic, {kDisk, kSymptom, kMonitorSlow})) {
     fact.impact = std::max(fact.impact, Impact::kSlow);
-    fact.is_very_slow = find_rule(alert.rule)->unit == Unit::kSeconds && alert.value &&
-                        alert.threshold && *alert.value >= kMuchSlower * *alert.threshold;
+    if (find_rule(alert.rule)->unit == Unit::kSeconds && alert.value && alert.threshold &&
+        *alert.threshold > 0)
+      fact.slowness = *alert.value / *alert.threshold;
   }
   return fact;
 }
@@ -122,6 +125,7 @@ bool is_consequence(const Fact& fact) {
 
 std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
   bool is_expected = false;
+  double by_same_rule = 0;
   Fact worst;  // of the known facts that imply it
   for (const auto& cause : known) {
     // A consequence is critical news only for a cluster that is not known to be critical.
@@ -132,14 +136,16 @@ std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
     is_expected = true;
     worst.impact = std::max(worst.impact, expected_impact(cause, fact));
     worst.severity = std::max(worst.severity, cause.severity);
-    worst.is_very_slow = worst.is_very_slow || cause.is_very_slow;
+    worst.slowness = std::max(worst.slowness, cause.slowness);
+    if (cause.rule == fact.rule) by_same_rule = std::max(by_same_rule, cause.slowness);
   }
   if (!is_expected)
     return fact.topic == Topic::kLostMember ? Reason::kMemberLost : Reason::kNewProblem;
   if (fact.impact > worst.impact) return Reason::kImpactRises;
   if (fact.severity > worst.severity) return Reason::kSeverityRises;
-  if (fact.is_very_slow && !worst.is_very_slow && worst.impact <= Impact::kSlow)
-    return Reason::kMuchSlower;
+  const double news_from = by_same_rule > 0 ? kSlowdownAsNews * by_same_rule
+                                            : std::max(kVerySlow, kSlowdownAsNews * worst.slowness);
+  if (fact.slowness >= news_from && worst.impact <= Impact::kSlow) return Reason::kMuchSlower;
   return std::nullopt;
 }
 

@@ -15,6 +15,9 @@
 
 namespace etcdmon::alert {
 
+/// Slowness is news again when it has grown by this factor since the last notification.
+inline constexpr double kSlowdownAsNews = 3;
+
 /// What one alert says about its cluster. It refers to the strings of that alert.
 struct Fact {
   Topic topic = Topic::kOwn;
@@ -23,7 +26,7 @@ struct Fact {
   /// As a reader understands it: a slow disk also means slow requests.
   model::Impact impact = model::Impact::kNone;
   model::Severity severity = model::Severity::kInfo;
-  bool is_very_slow = false;  ///< at least ten times the limit
+  double slowness = 0;  ///< its latency as a multiple of the limit; 0: it measures none
   WallTime since{};
   std::optional<WallTime> sent_at{};  ///< of the last notification that showed it
 };

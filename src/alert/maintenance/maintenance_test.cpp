@@ -61,7 +61,10 @@ struct Work {
     view.assessment.leader.leader = member(number).id;
     for (auto& each : view.observation.members) each.status->leader = member(number).id;
   }
-  void update(std::string_view other_work = {}) { follow(view, other_work, maintenance); }
+  void update(std::string_view other_work = {}) {
+    view.assessment.service = model::service_of(view.observation, view.assessment);
+    follow(view, other_work, maintenance);
+  }
   void after(Duration time) {
     view.assessment.at.steady += time;
     view.assessment.at.wall += time;
@@ -146,7 +149,7 @@ std::function<void(Work&)> finds(Check check) {
   return [check](Work& work) { work.find(check); };
 }
 std::function<void(Work&)> has_reach(Reach reach) {
-  return [reach](Work& work) { model::set_reach(work.member(3), reach); };
+  return [reach](Work& work) { model::set_reach(work.view.assessment, 2, reach); };
 }
 
 const ObstacleCase kObstacles[] = {
@@ -188,6 +191,14 @@ const ObstacleCase kObstacles[] = {
      StopObstacle::kMemberCatchesUp, "infra1 has not caught up yet."},
     {"OtherIsDown", has_reach(Reach::kUnreachable), StopObstacle::kMemberDown, "infra3 is down."},
     {"OtherHangs", has_reach(Reach::kHung), StopObstacle::kMemberDown, "infra3 is down."},
+    {"OnlyTheMonitorHasLostTheNextOne",
+     [](Work& work) {
+       for (const auto state : {model::State::kUnknown, model::State::kOutOfReach}) {
+         work.member(1).state = {state, model::Contact::kLost};
+         work.update();
+       }
+     },
+     StopObstacle::kNotKnown, "The monitor cannot reach infra1."},
     {"OtherNeverStarted", has_reach(Reach::kUnstarted), StopObstacle::kMemberUnwell,
      "infra3 is unhealthy or behind the leader."},
     {"OtherIsBusy", has_reach(Reach::kBackendBusy), StopObstacle::kMemberUnwell,

@@ -18,7 +18,6 @@ using model::Check;
 using model::ClusterView;
 using model::MaintainedMember;
 using model::NextStop;
-using model::Reach;
 using model::StopObstacle;
 using State = MaintainedMember::State;
 
@@ -82,17 +81,25 @@ NextStop find_unfinished(std::span<const MaintainedMember> members) {
 // Members that cannot replace the one to be stopped.
 NextStop find_unwell(const ClusterView& view) {
   std::vector<std::string> down;
+  std::vector<std::string> unseen;
   std::vector<std::string> unwell;
   const auto& members = view.assessment.members;
   for (std::size_t i = 0; i < members.size(); ++i) {
-    if (members[i].reach == Reach::kUnreachable || members[i].reach == Reach::kHung)
+    const auto& state = members[i].state;
+    if (state == model::State::kDown &&
+        !view.assessment.has_verdict(Check::kMemberUnstarted, members[i].id))
       down.push_back(members[i].name);
+    else if (!state.responds() &&
+             (state == model::State::kOutOfReach || state == model::State::kUnknown))
+      unseen.push_back(members[i].name);
     else if (!has_caught_up(view, i))
       unwell.push_back(members[i].name);
   }
   if (!down.empty())
     return blocked(StopObstacle::kMemberDown, down.size() == 1 ? "{} is down." : "{} are down.",
                    down);
+  if (!unseen.empty())
+    return blocked(StopObstacle::kNotKnown, "The monitor cannot reach {}.", unseen);
   if (!unwell.empty())
     return blocked(StopObstacle::kMemberUnwell,
                    unwell.size() == 1 ? "{} is unhealthy or behind the leader."
@@ -131,7 +138,7 @@ NextStop judge(const ClusterView& view, std::span<const MaintainedMember> member
   const bool is_known = assessment.healthy && quorum.has_quorum == true && quorum.voters > 0 &&
                         !view.observation.round_void;
   if (!is_known || std::ranges::any_of(assessment.members, [](const auto& member) {
-        return member.reach == Reach::kUnknown;
+        return member.state.contact == model::Contact::kUntried;
       }))
     return blocked(StopObstacle::kNotKnown, "The state of the cluster is not known yet.", {});
   if (auto unwell = find_unwell(view); !unwell.is_safe()) return unwell;
@@ -155,9 +162,10 @@ NextStop judge(const ClusterView& view, std::span<const MaintainedMember> member
 
 bool has_caught_up(const ClusterView& view, std::size_t index) {
   const auto& member = view.assessment.members[index];
+  if (!member.state.serves() || member.healthy == false) return false;
   // Without the permission, the monitor knows only that it answers.
-  if (member.reach == Reach::kNotAuthorised) return true;
-  if (member.reach != Reach::kReachable || member.healthy == false) return false;
+  if (!member.state.has_status())
+    return member.state == model::State::kServing && member.state.settled;
   const auto& status = view.observation.members[index].status;
   return status && !status->leader.none() && member.lag && *member.lag <= model::kCaughtUp;
 }

@@ -21,7 +21,6 @@ using namespace std::chrono_literals;
 using model::ClusterView;
 using model::MaintainedMember;
 using model::Maintenance;
-using model::Reach;
 using model::StopObstacle;
 using State = MaintainedMember::State;
 
@@ -84,7 +83,7 @@ MemberId find_turn(const std::vector<MaintainedMember>& members) {
 std::string_view version_of(const ClusterView& view, MemberId id) {
   const auto& judged = view.assessment.members;
   const auto found = std::ranges::find(judged, id, &model::MemberAssessment::id);
-  if (found == judged.end() || found->reach != Reach::kReachable) return {};
+  if (found == judged.end() || !found->state.has_status()) return {};
   const auto& status =
       view.observation.members[static_cast<std::size_t>(found - judged.begin())].status;
   return status ? std::string_view(status->version) : std::string_view();
@@ -112,16 +111,10 @@ void reopen_outdated(const ClusterView& view, std::vector<MaintainedMember>& mem
 
 // The reads that measure pauses succeed during an alarm, and show a pause only after its end.
 std::optional<model::WritePause> find_ongoing_pause(const ClusterView& view, WallTime starts_at) {
-  using enum model::Check;
-  constexpr std::array kRefuseWrites{kAlarmNospace, kAlarmCorrupt, kQuorumLost, kNoLeader};
+  const auto& service = view.assessment.service;
+  if (service.writes != false) return std::nullopt;
   const auto& now = view.assessment.at;
-  auto since = now.wall;
-  for (const auto& verdict : view.assessment.verdicts) {
-    if (counts_against_health(verdict) &&
-        std::ranges::find(kRefuseWrites, verdict.check) != kRefuseWrites.end())
-      since = std::min(since, now.wall - (now.steady - verdict.since));
-  }
-  since = std::max(since, starts_at);
+  const auto since = std::max<WallTime>(now.wall - (now.steady - service.since), starts_at);
   if (since >= now.wall) return std::nullopt;
   return model::WritePause{.length = now.wall - since, .at = since};
 }
@@ -131,7 +124,15 @@ void follow_member(const ClusterView& view, std::size_t index, WallTime since, M
   const auto& judged = view.assessment.members[index];
   const auto& now = view.assessment.at;
   const auto process_start = process_start_of(view, index);
-  if (judged.reach == Reach::kUnreachable || judged.reach == Reach::kHung) {
+  if (view.assessment.has_verdict(model::Check::kMemberUnstarted, member.id)) return;
+  if (judged.state == model::State::kOutOfReach) {
+    // It looked stopped until its peers reported. If it was restarted, its start time will show
+    // that.
+    if (member.state == State::kStopped) member.state = State::kWaits;
+    if (member.state == State::kWaits) member.stopped_at.reset();
+    return;
+  }
+  if (judged.state.is_silent()) {
     if (member.state == State::kStopped || is_down_out_of_turn(member)) return;
     const auto at = now.wall - (now.steady - judged.since);
     // The work may be about a member that was down before.
@@ -139,7 +140,7 @@ void follow_member(const ClusterView& view, std::size_t index, WallTime since, M
     return;
   }
   // A connection that has just ended is not judged yet.
-  if (!judged.state.responds() || judged.reach == Reach::kSuspect) return;
+  if (!judged.state.responds() || (!judged.state.has_status() && !judged.state.settled)) return;
   if (is_down_out_of_turn(member)) member.state = State::kStopped;
   if (member.state == State::kWaits) {
     if (const auto restarted = unseen_restart(member, since, process_start))
@@ -180,8 +181,7 @@ std::optional<Duration> estimate_wait(const Maintenance& maintenance, WallTime n
 }
 
 bool is_down(const model::MemberAssessment& member) {
-  return member.reach == Reach::kUnreachable || member.reach == Reach::kHung ||
-         member.reach == Reach::kUnstarted;
+  return member.state.is_silent() && member.state != model::State::kOutOfReach;
 }
 
 }  // namespace

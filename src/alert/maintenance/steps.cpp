@@ -32,7 +32,7 @@ const MaintainedMember* first_in(const Maintenance& maintenance, State state) {
 const AdvisedMember* find_new_leader(const AdviceFacts& facts, const Maintenance& maintenance) {
   const AdvisedMember* best = nullptr;
   for (const auto& member : facts.members) {
-    if (member.leader || !member.voter || member.reach != model::Reach::kReachable) continue;
+    if (member.leader || !member.voter || !member.state.has_status()) continue;
     const auto known = std::ranges::find(maintenance.members, member.id, &MaintainedMember::id);
     const bool stays = known == maintenance.members.end() || known->state == State::kDone;
     if (best == nullptr || stays) best = &member;

@@ -78,7 +78,7 @@ Headline headline_of(const Maintenance& maintenance, WallTime now) {
 std::string describe_start(const model::ClusterView& view) {
   const auto& members = view.assessment.members;
   const auto up = std::ranges::count_if(
-      members, [](const model::MemberAssessment& member) { return member.state.responds(); });
+      members, [](const model::MemberAssessment& member) { return member.state.is_up(); });
   const auto& backup = view.backup.last;
   const auto age = backup ? fmt::format("the newest backup is {} old",
                                         human_duration(view.assessment.at.wall - *backup))

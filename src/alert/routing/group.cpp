@@ -375,7 +375,7 @@ void GroupStepper::mark_firing(GroupEntry& entry, const std::string& channel,
   sent = {.severity = fact.severity,
           .highest = continues ? std::max(fact.severity, sent.highest) : fact.severity,
           .impact = fact.impact,
-          .is_very_slow = fact.is_very_slow,
+          .slowness = fact.slowness,
           .at = now_,
           .is_implied = is_implied,
           .returned = continues ? sent.returned : ended_recently,
@@ -528,7 +528,7 @@ Fact known_fact(const GroupEntry& entry, const SentAlert& sent) {
   // Earlier releases saved the impact of the alert, and not that of its fact.
   fact.impact = sent.severity == entry.alert.severity ? fact.impact : sent.impact;
   fact.severity = sent.severity;
-  fact.is_very_slow = sent.is_very_slow;
+  fact.slowness = sent.slowness;
   fact.sent_at = sent.at.wall;
   return fact;
 }

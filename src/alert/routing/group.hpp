@@ -35,7 +35,7 @@ struct SentAlert {
   /// In all messages since the alert fired. The resolved message has this one.
   model::Severity highest = model::Severity::kWarning;
   model::Impact impact = model::Impact::kNone;  ///< as Fact::impact, in the last message
-  bool is_very_slow = false;                    ///< as Fact::is_very_slow, in the last message
+  double slowness = 0;                          ///< as Fact::slowness, in the last message
   Now at;                                       ///< the last message about the alert
   /// No notification has shown it, since the channel knows a fact that implies it.
   bool is_implied = false;

@@ -173,10 +173,12 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   firing.alert.next = alert.next;
   for (const auto& key : firing.groups) {
     auto& shown = groups_.at(key).entries.at(alert.id).alert;
-    const bool was_very_slow = fact_of(shown).is_very_slow;
+    const double slowness_before = fact_of(shown).slowness;
     copy_texts(shown);
     shown.next = *alert.next;
-    if (turned || fact_of(shown).is_very_slow != was_very_slow) schedule(key, now.steady);
+    const double slowness = fact_of(shown).slowness;
+    if (turned || (slowness > slowness_before && slowness >= kSlowdownAsNews))
+      schedule(key, now.steady);
   }
 }
 

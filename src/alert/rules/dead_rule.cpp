@@ -16,8 +16,9 @@ using namespace std::chrono_literals;
 bool all_members_answer(const RuleInput& input) {
   // A member that never started is a problem of its own, which may last.
   return input.assessment.quorum.has_quorum != false &&
-         std::ranges::all_of(input.assessment.members, [](const auto& member) {
-           return member.state.responds() || member.reach == model::Reach::kUnstarted;
+         std::ranges::all_of(input.assessment.members, [&input](const auto& member) {
+           return member.state.responds() ||
+                  input.assessment.has_verdict(model::Check::kMemberUnstarted, member.id);
          });
 }
 

@@ -40,9 +40,10 @@ std::optional<std::size_t> member_of(const RuleInput& input, const model::Alert&
 
 // Why the texts would not be true; empty: they are.
 std::string_view problem_of_member(const model::Assessment& assessment, std::size_t member) {
-  const auto reach = assessment.members[member].reach;
-  const bool answers = reach == model::Reach::kReachable || reach == model::Reach::kSuspect ||
-                       reach == model::Reach::kNotAuthorised;
+  const auto& judged = assessment.members[member];
+  const bool answers = judged.state.responds() &&
+                       !assessment.has_verdict(model::Check::kBackendBusy, judged.id) &&
+                       !assessment.has_verdict(model::Check::kDefragmenting, judged.id);
   return answers ? "" : "it is not responding";
 }
 
@@ -58,26 +59,16 @@ std::string_view problem_of_cluster(const model::Assessment& assessment, Conditi
   // A link to a member that is down is not known to work.
   if (needs == kLinksWork && quorum.available < quorum.voters)
     return "not all of its members are up";
-  const auto refuses_writes = [](const model::Verdict& verdict) {
-    return verdict.check == model::Check::kAlarmNospace ||
-           verdict.check == model::Check::kAlarmCorrupt;
-  };
   const bool needs_writes = needs == kMemberHasLoad || needs == kWritesWork;
-  if (needs_writes && std::ranges::any_of(assessment.verdicts, refuses_writes))
-    return "it refuses all writes";
+  if (needs_writes && assessment.service.writes == false) return "it refuses all writes";
   return {};
 }
 
 // The first sign that an outage returns. Its proof takes several seconds more.
-bool do_all_reads_time_out(const RuleInput& input) {
-  bool has_timeout = false;
-  for (std::size_t i = 0; i < input.assessment.members.size(); ++i) {
-    const auto& read = input.seen.members[i].linearizable_read;
-    if (!read || !input.assessment.members[i].state.responds()) continue;
-    if (read->ok() || read->error->code != ErrorCode::kDeadlineExceeded) return false;
-    has_timeout = true;
-  }
-  return has_timeout;
+bool are_all_voters_in_doubt(const model::Assessment& assessment) {
+  return std::ranges::none_of(assessment.members, [](const model::MemberAssessment& member) {
+    return member.voter && member.state.responds() && member.state.settled;
+  });
 }
 
 // After a restart of the monitor, it knows no member until one answers.
@@ -135,7 +126,7 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   };
   const bool concerns_member = needs == kMemberWorks || needs == kMemberHasLoad;
   if (concerns_member && member) {
-    if (assessment.members[*member].reach == model::Reach::kUnknown) return Doubt{};
+    if (assessment.members[*member].state.contact == model::Contact::kUntried) return Doubt{};
     if (const auto trouble = problem_of_member(assessment, *member); !trouble.empty())
       return doubt(fmt::format("{} of {}", alert.subject, alert.cluster), trouble);
     // Such a member writes nothing, so nothing is slow on it.
@@ -153,7 +144,7 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   // Metrics prove the end of a load problem also where the monitor may not read keys.
   if (!assessment.quorum.has_quorum && needs != kMemberHasLoad) return Doubt{};
   auto trouble = problem_of_cluster(assessment, needs);
-  if (trouble.empty() && needs == kWritesWork && do_all_reads_time_out(input))
+  if (trouble.empty() && needs == kWritesWork && are_all_voters_in_doubt(assessment))
     trouble = "its reads are timing out";
   if (trouble.empty()) return std::nullopt;
   return doubt("The cluster " + alert.cluster, trouble);

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
+#include "alert/rules/distance.hpp"
 #include "alert/rules/subjects.hpp"
 #include "model/texts.hpp"
 
@@ -24,6 +25,11 @@ std::optional<double> larger(std::optional<double> a, std::optional<double> b) {
   return b ? std::max(*a, *b) : a;
 }
 
+// Applications do not share the monitor's path to a member.
+double without_distance(const RuleInput& input, std::size_t member, double seconds) {
+  return std::max(0.0, seconds - Seconds(input.assessment.members[member].distance).count());
+}
+
 // Duration of the slowest requests: from the server's histograms if this version has them, else
 // from the monitor's probes (their 95th percentile while there are few).
 void slowest_requests(const RuleInput& input, RuleMemory& /*memory*/,
@@ -41,11 +47,14 @@ void slowest_requests(const RuleInput& input, RuleMemory& /*memory*/,
     auto read = view.values.get(Metric::kProbeReadP99);
     if (!read) read = view.values.get(Metric::kProbeReadP95);
     if (const auto slowest = larger(read, view.values.get(Metric::kProbeStatusP99))) {
-      const auto recent =
+      auto recent =
           larger(last_minute(view, Timed::kProbeRead), last_minute(view, Timed::kProbeStatus));
+      if (recent) recent = without_distance(input, i, *recent);
       // A busy monitor or its network slows them, too.
-      readings.push_back(
-          {.member = i, .value = *slowest, .recent = recent, .at_most = model::Severity::kWarning});
+      readings.push_back({.member = i,
+                          .value = without_distance(input, i, *slowest),
+                          .recent = recent,
+                          .at_most = model::Severity::kWarning});
     }
   }
 }
@@ -66,9 +75,9 @@ void median_read(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Rea
   for (std::size_t i = 0; i < input.members.size(); ++i) {
     const auto median = input.members[i].read_probe_median_1m_ms;
     if (!median) continue;
-    readings.push_back({.member = i, .value = *median / 1e3});
+    readings.push_back({.member = i, .value = without_distance(input, i, *median / 1e3)});
     if (const auto& read = input.seen.members[i].linearizable_read; read && read->ok())
-      readings.back().latest = Seconds(read->rtt()).count();
+      readings.back().latest = without_distance(input, i, Seconds(read->rtt()).count());
   }
 }
 
@@ -76,10 +85,20 @@ void say_slow_reads(const RuleInput& input, const Reading& reading, double limit
   out.summary = fmt::format("{} is slow: median read latency is {}.", full_name(input, reading),
                             seconds_above(reading.value, limit));
   out.detail = "Measured by this monitor's own linearizable reads, over one minute.";
+  if (const auto distance = input.assessment.members[reading.member].distance; distance >= 10ms)
+    out.detail +=
+        fmt::format(" Its own round trip of {} is not included.", human_duration(distance));
+  const auto suitable = limit_for_distance(input.assessment.peers, Seconds(limit));
+  if (suitable && Seconds(reading.value) < *suitable) {
+    out.detail += fmt::format(
+        " If the members are far apart by design, set monitoring.thresholds.max_latency to {}ms.",
+        suitable->count());
+  }
   // Their own alerts may fire later, and are no news then.
   std::vector<std::string> others;
   for (std::size_t i = 0; i < input.members.size(); ++i) {
-    const Seconds median(input.members[i].read_probe_median_1m_ms.value_or(0) / 1e3);
+    const Seconds median(
+        without_distance(input, i, input.members[i].read_probe_median_1m_ms.value_or(0) / 1e3));
     if (i == reading.member || median.count() <= limit ||
         input.assessment.members[i].state == model::State::kDown)
       continue;

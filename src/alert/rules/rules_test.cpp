@@ -56,11 +56,9 @@ const std::vector<Case> kMixin = {
      kSilent},
     {"NotForNineteenMinutes", "etcdMembersDown", [](Scene& s) { s.stop(1); }, kSilent, 19min},
     {"MembersThatAreBusyAreNotDown", "etcdMembersDown",
-     [](Scene& s) { model::set_reach(s.assessment.members[1], model::Reach::kBackendBusy); },
-     kSilent},
+     [](Scene& s) { model::set_reach(s.assessment, 1, model::Reach::kBackendBusy); }, kSilent},
     {"MembersThatNeverStartedAreNotDown", "etcdMembersDown",
-     [](Scene& s) { model::set_reach(s.assessment.members[1], model::Reach::kUnstarted); }, kSilent,
-     25min},
+     [](Scene& s) { model::set_reach(s.assessment, 1, model::Reach::kUnstarted); }, kSilent, 25min},
     {"DeadMembersAreNotSlow", "etcdHighFsyncDurations",
      [](Scene& s) {
        s.set(Metric::kWalFsyncP99, 2);
@@ -185,7 +183,7 @@ const std::vector<Case> kHealth = {
     {"ReadsOfABusyMemberAreSlow", "HighLatency",
      [](Scene& s) {
        s.members[0].read_probe_median_1m_ms = 900;
-       model::set_reach(s.assessment.members[0], model::Reach::kBackendBusy);
+       model::set_reach(s.assessment, 0, model::Reach::kBackendBusy);
      },
      kSilent},
     {"ProposalsWait", "PendingProposals", with(Metric::kProposalsPending, 6), kWarn},

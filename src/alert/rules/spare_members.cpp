@@ -29,10 +29,10 @@ bool is_cut_off(const RuleInput& input, MemberId id) {
 bool is_down(const RuleInput& input, std::size_t i) {
   const auto& member = input.assessment.members[i];
   // MemberUnstarted reports a member that was added and has never started.
-  if (member.id.none() || member.reach == model::Reach::kUnknown ||
-      member.reach == model::Reach::kUnstarted)
+  if (member.id.none() || input.assessment.has_verdict(model::Check::kMemberUnstarted, member.id))
     return false;
-  return member.state == model::State::kDown || is_cut_off(input, member.id);
+  return member.state == model::State::kDown || member.state == model::State::kStarting ||
+         is_cut_off(input, member.id);
 }
 
 void members_down(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
@@ -90,11 +90,12 @@ std::string describe_loss(const RuleInput& input) {
     return fmt::format("Some members of {} cannot reach the leader.", input.seen.cluster);
   std::vector<std::string> down;
   for (const auto& member : input.assessment.members) {
-    if (member.voter &&
-        (member.reach == model::Reach::kUnreachable || member.reach == model::Reach::kHung))
+    if (member.voter && member.state.is_silent() && !member.state.is_up() &&
+        member.state != model::State::kStarting &&
+        !input.assessment.has_verdict(model::Check::kMemberUnstarted, member.id))
       down.push_back(member.name);
   }
-  // Others were never started, or are reached by their peers only.
+  // Others are starting, or were never started.
   if (std::ssize(down) != missing)
     return fmt::format("Only {} of the {} members of {} are {}.", quorum.available, quorum.voters,
                        input.seen.cluster, quorum.unknown > 0 ? "known to be up" : "up");
@@ -103,13 +104,8 @@ std::string describe_loss(const RuleInput& input) {
 }
 
 std::string describe_risk(const RuleInput& input) {
-  const bool refuses_writes =
-      std::ranges::any_of(input.assessment.verdicts, [](const model::Verdict& verdict) {
-        return verdict.check == model::Check::kAlarmNospace ||
-               verdict.check == model::Check::kAlarmCorrupt;
-      });
   const auto& quorum = input.assessment.quorum;
-  if (quorum.has_quorum == true && !refuses_writes) return model::describe_margin(quorum);
+  if (input.assessment.service.writes == true) return model::describe_margin(quorum);
   return fmt::format("One more failure {} the cluster.", quorum.unknown > 0 ? "may stop" : "stops");
 }
 

@@ -35,6 +35,10 @@ struct ClusterState {
                                         .detail = {},
                                         .since = scene.now.steady - ago});
     if (counts_against_health(view.assessment.verdicts.back())) view.assessment.healthy = false;
+    return derives_service();
+  }
+  ClusterState& derives_service() {
+    view.assessment.service = model::service_of(view.observation, view.assessment);
     return *this;
   }
   ClusterState& fires(std::string rule, model::Severity severity, std::string subject = {},

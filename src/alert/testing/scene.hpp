@@ -7,13 +7,14 @@
 #include <vector>
 
 #include "alert/engine.hpp"
+#include "model/service.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 
 struct Scene {
   model::Observation seen;
-  model::Assessment assessment;
+  mutable model::Assessment assessment;  ///< input() derives its service
   std::vector<model::MemberView> members;
   Thresholds thresholds;
   std::optional<WallTime> last_backup;
@@ -36,6 +37,7 @@ struct Scene {
                                .available = voters,
                                .failures_tolerated = voters - (voters / 2 + 1),
                                .has_quorum = true};
+    scene.assessment.service = model::service_of(scene.seen, scene.assessment);
     return scene;
   }
 
@@ -62,6 +64,7 @@ struct Scene {
   }
 
   RuleInput input() const {
+    assessment.service = model::service_of(seen, assessment);
     return {.seen = seen,
             .assessment = assessment,
             .members = members,

@@ -118,6 +118,9 @@ void write_identity(JsonWriter& json, const MemberFacts& facts, const MemberAsse
 }
 
 void write_judgement(JsonWriter& json, const Now& at, const MemberAssessment& judged) {
+  json.member("state", name_of(judged.state.kind));
+  write_time(json, "state_since", at, judged.state.since);
+  json.member("responds", judged.state.responds());
   json.member("reach", name_of(judged.reach));
   json.member_or_null("cause", judged.cause == Cause::kNone ? "" : name_of(judged.cause));
   json.member_or_null("reason", judged.reason);

@@ -83,6 +83,8 @@ TEST(MembersPage, ShowsWhyAMemberIsUnreachable) {
   judged.healthy = false;
   const auto member = row(view, 0);
   EXPECT_EQ(member["reach"], "unreachable");
+  EXPECT_EQ(member["state"], "down");
+  EXPECT_EQ(member["responds"], false);
   EXPECT_EQ(member["cause"], "refused");
   EXPECT_EQ(member["missed"], 4);
   EXPECT_EQ(member["last_error"], refused.message);

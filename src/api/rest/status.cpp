@@ -90,6 +90,15 @@ void write_next(JsonWriter& json, const ClusterView& view) {
   json.end_object();
 }
 
+void write_service(JsonWriter& json, const model::Service& service) {
+  json.key("service").begin_object();
+  json.member("reads", service.reads);
+  json.member("writes", service.writes);
+  const bool is_known = service.writes.has_value() || service.impact != model::Impact::kNone;
+  json.member_or_null("impact", is_known ? name_of(service.impact) : "");
+  json.end_object();
+}
+
 void write_quorum(JsonWriter& json, const model::QuorumAssessment& quorum) {
   json.member("failures_tolerated", quorum.if_known(quorum.failures_tolerated));
   json.member("has_quorum", quorum.has_quorum);
@@ -167,6 +176,7 @@ std::string status_page(const ClusterView& view) {
   write_id(json, "cluster_id", seen.membership.cluster_id.value_or(ClusterId{}));
   json.member_or_null("leader", leader.name);
   write_quorum(json, quorum);
+  write_service(json, view.assessment.service);
   json.member("leader_disputed", leader.disputed);
   json.member("split_brain", leader.split_brain);
   const auto [oldest, newest] = version_range(seen);

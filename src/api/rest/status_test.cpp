@@ -46,6 +46,7 @@ TEST(StatusPage, HasAdditionalFields) {
                  "since": null, "until": null},
     "leader_id_hex": "8e9e05c52164694d", "cluster_id": 255, "cluster_id_hex": "ff",
     "leader": "infra1", "failures_tolerated": 1, "has_quorum": true, "voters": 3, "learners": 0,
+    "service": {"reads": true, "writes": true, "impact": "none"},
     "available": 3, "member_list_age_seconds": 12, "leader_disputed": false,
     "split_brain": false, "distribution": null, "version_min": "3.5.16", "version_max": "3.5.16", "verdicts": [],
     "partition": {"kind": "none", "suspected": false, "text": null, "cut_links": [], "groups": [],
@@ -62,6 +63,7 @@ TEST(StatusPage, UnknownIsNullAndNotHealthy) {
     "healthy": false, "state": "unknown", "leader_id": null, "leader_id_hex": null,
     "member_count": null, "quorum_size": null, "has_leader": false, "has_quorum": null,
     "voters": null, "learners": null, "available": null, "failures_tolerated": null,
+    "service": {"reads": null, "writes": null, "impact": null},
     "last_leader_change": null, "alarms": null, "last_check": null,
     "timestamp": null, "cluster_id": null, "member_list_age_seconds": null, "version_min": null
   })json"));

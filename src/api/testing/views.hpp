@@ -7,6 +7,7 @@
 
 #include "api/view_source.hpp"
 #include "model/cluster_view.hpp"
+#include "model/service.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::api::test {
@@ -115,6 +116,7 @@ inline model::ClusterView example_view() {
   judged.peers.names = {"infra2", "infra3", "infra1"};
   judged.peers.cells.assign(9, model::LinkState::kUp);
   judged.peers.rtt_ms.assign(9, 0.5);
+  judged.service = model::service_of(view.observation, judged);
 
   view.members.resize(3);
   view.metrics.at = at.wall;

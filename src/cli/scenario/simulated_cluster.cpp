@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "collect/scrape/derive.hpp"
+#include "model/service.hpp"
 #include "promql/template.hpp"
 
 namespace etcdmon::cli::scenario {
@@ -312,8 +313,9 @@ void SimulatedCluster::look(Millis at) {
   views_.clear();
   for (std::size_t i = 0; i < cast_.size(); ++i)
     views_.push_back(cast_[i].metrics->view(seen_.at, seen_.members[i].status));
-  collect::apply_reach(judged_, views_);
+  model::copy_states(judged_, views_);
   for (std::size_t i = 0; i <= cast_.size(); ++i) apply_given_values(i);
+  judged_.service = model::service_of(seen_, judged_, judged_.service);
 }
 
 }  // namespace etcdmon::cli::scenario

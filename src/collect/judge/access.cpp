@@ -20,9 +20,6 @@ namespace {
 
 // A single failure may come from an election or a restart.
 constexpr std::uint32_t kConfirmedFailures = 2;
-constexpr std::chrono::seconds kFailingFor{3};
-// A member that is busy or hangs for longer has a finding of its own.
-constexpr std::chrono::seconds kShortPause{10};
 
 bool is_not_allowed(const std::optional<model::ProbeOutcome>& probe) {
   return probe && probe->error && etcd::is_not_authorised(*probe->error);
@@ -56,7 +53,8 @@ void count_failures(const std::optional<model::ProbeOutcome>& probe, const Reach
                     bool answers, SteadyTime now, ReadMemory& memory) {
   if (!answers) {
     memory.counts_from = now;
-    if (reach.reach == Reach::kUnreachable || now - reach.since >= kShortPause) memory.failures = 0;
+    if (reach.reach == Reach::kUnreachable || now - reach.since >= kBusyTooLong)
+      memory.failures = 0;
   }
   if (!probe || probe->sent == memory.sent) return;
   memory.sent = probe->sent;
@@ -80,9 +78,7 @@ bool may_wait_for_leader(const CheckContext& context, std::size_t member) {
   const auto leader = id ? context.input.index_of(*id) : std::nullopt;
   if (!leader || *leader == member) return false;
   const auto& reach = context.memory.members[*leader].reach;
-  const auto& pulse = context.input.subjects[*leader].facts->pulse;
-  return reach.reach != Reach::kReachable || reach.slow_pulses.are_frequent(context.input.now) ||
-         (pulse && pulse->ok() && pulse->rtt() >= model::kSlowAnswer);
+  return reach.reach != Reach::kReachable || reach.requests.is_slow(context.input.now);
 }
 
 bool was_reported(const CheckContext& context, Check check, const Subject& subject) {
@@ -107,10 +103,10 @@ void report_reads(const CheckContext& context, std::size_t i, const MemberMemory
   if (!subject.listed || !is_alive(member.reach.reach)) return;
   // A read that was sent during an outage or an election may fail after it.
   const bool had_quorum = member.linearizable.sent > context.memory.quorum.unavailable_at;
-  const bool local = keeps_failing(context.input, member.serializable, kFailingFor);
+  const bool local = keeps_failing(context.input, member.serializable, kReadsFailFor);
   const bool is_new = !was_reported(context, Check::kReadFailing, subject);
   const auto patience =
-      is_new && may_wait_for_leader(context, i) ? model::kLongestStall : kFailingFor;
+      is_new && may_wait_for_leader(context, i) ? model::kLongestStall : kReadsFailFor;
   const bool through_quorum = keeps_failing(context.input, member.linearizable, patience) &&
                               had_quorum && !subject.learner &&
                               !is_cut_off(context, facts.entry.id);
@@ -203,14 +199,10 @@ void report_authorisation(const CheckContext& context, VerdictCollector& verdict
   if (names.empty() && !login) return;
   if (login) why = login->message;
   const bool monitored = std::ranges::any_of(context.input.subjects, &Subject::identified);
-  verdicts.add({Check::kNotAuthorised,
-                monitored ? Severity::kWarning : Severity::kCritical,
-                {},
-                {},
-                describe_refusal(context.input.cluster(), monitored, login.has_value(), why),
-                fmt::format("{}{}. The members are running; /metrics shows part of their state.",
-                            names.empty() ? "" : join_names(names) + ": ", why),
-                {}});
+  verdicts.add(Check::kNotAuthorised, monitored ? Severity::kWarning : Severity::kCritical,
+               describe_refusal(context.input.cluster(), monitored, login.has_value(), why),
+               fmt::format("{}{}. The members are running; /metrics shows part of their state.",
+                           names.empty() ? "" : join_names(names) + ": ", why));
 }
 
 }  // namespace
@@ -223,7 +215,12 @@ void report_access(const CheckContext& context, VerdictCollector& verdicts) {
     const auto& reach = members[i].reach;
     const bool is_prompt = reach.reach == Reach::kReachable || reach.reach == Reach::kNotAuthorised;
     const bool answers = is_prompt || reach.reach == Reach::kSuspect;
-    count_failures(facts.linearizable_read, reach, answers, now, members[i].linearizable);
+    // A read from before the end of an outage has waited for that.
+    const auto& read = facts.linearizable_read;
+    if (is_prompt && read && read->rtt() - distance_to(facts) > kSlowRead &&
+        read->sent > std::max(members[i].linearizable.sent, context.memory.quorum.unavailable_at))
+      members[i].reach.requests.add_slow(read->finished);
+    count_failures(read, reach, answers, now, members[i].linearizable);
     count_failures(facts.serializable_read, reach, answers, now, members[i].serializable);
     // A late pulse causes a scrape with a short timeout.
     count_failures(facts.scrape, reach, is_prompt, now, members[i].scrape);

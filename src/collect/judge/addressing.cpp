@@ -16,9 +16,6 @@ using model::Severity;
 
 namespace {
 
-// Time that an operator needs to start an added member.
-constexpr std::chrono::minutes kTimeToStart{5};
-
 void report_member(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {
   const auto& subject = context.input.subjects[i];
   const auto& facts = *subject.facts;

@@ -16,7 +16,6 @@ using std::chrono::hours;
 
 namespace {
 
-constexpr hours kVerySoon{7 * 24};
 // As a fraction of the certificate's lifetime: short-lived ones are renewed when a third is left.
 constexpr int kSoonPart = 4;
 constexpr int kVerySoonPart = 12;
@@ -52,7 +51,7 @@ void report_certificates(const CheckContext& context, VerdictCollector& verdicts
       const bool own = certificate.where == CertificateFacts::kOwn;
       const auto what = own ? std::string(CertificateFacts::kOwn)
                             : fmt::format("{} {}", subject.label, certificate.where);
-      const bool very_soon = left <= std::min<Duration>(kVerySoon, life / kVerySoonPart);
+      const bool very_soon = left <= std::min<Duration>(kExpiresVerySoon, life / kVerySoonPart);
       const auto severity = early || very_soon ? Severity::kCritical : Severity::kWarning;
       verdicts.add(
           {Check::kCertificateExpiry,

@@ -10,16 +10,9 @@ namespace etcdmon::collect {
 
 using model::Check;
 using model::Severity;
-using std::chrono::seconds;
 
 namespace {
 
-// After this time, the new state counts as accepted.
-constexpr std::chrono::hours kReportedFor{24};
-// gRPC clients try to connect again at least this often.
-constexpr seconds kClientsReturnWithin{120};
-// After a start, members apply their log before they have their last revision again.
-constexpr seconds kLowerFor{5};
 constexpr std::uint32_t kLowerPulses = 3;
 // So many voters survive the loss of one.
 constexpr int kSafeVoters = 3;
@@ -55,7 +48,7 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
   }
   const auto& lower = context.memory.pending.observe(Check::kDataRolledBack, {},
                                                      context.input.observation.pulse_rounds, now);
-  if (lower.samples < kLowerPulses || now - lower.since < kLowerFor) return;
+  if (lower.samples < kLowerPulses || now - lower.since < kRevisionLowerFor) return;
   cluster.rolled_back = ReportedChange{
       lower.since,
       fmt::format(
@@ -103,9 +96,9 @@ void find_removed_majority(const CheckContext& context, ClusterMemory& cluster) 
 
 void report_change(Check check, SteadyTime now, std::optional<ReportedChange>& change,
                    VerdictCollector& verdicts) {
-  if (change && now - change->since >= kReportedFor) change.reset();
+  if (change && now - change->since >= kAcceptedAfter) change.reset();
   if (!change) return;
-  verdicts.add({check, Severity::kWarning, {}, {}, change->summary, change->detail, change->since});
+  verdicts.add(check, Severity::kWarning, change->summary, change->detail, change->since);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "collect/judge/input.hpp"
@@ -14,8 +15,6 @@ namespace etcdmon::collect {
 
 struct CheckContext {
   const JudgeInput& input;
-  /// By subject: the monitor cannot reach it, but its peers exchange messages with it.
-  const std::vector<bool>& reachable_by_peers;
   const model::QuorumAssessment& quorum;
   const model::LeaderAssessment& leader;
   const model::PartitionAssessment& partition;
@@ -35,6 +34,11 @@ class VerdictCollector {
   /// A `since` left at its default is now. Of two verdicts with the same check and subject, the
   /// more severe one stays.
   void add(model::Verdict verdict);
+  /// A verdict without a subject: about the cluster, or about the monitor.
+  void add(model::Check check, model::Severity severity, std::string summary, std::string detail,
+           SteadyTime since = {}) {
+    add({check, severity, {}, {}, std::move(summary), std::move(detail), since});
+  }
   /// Most severe first, then in the order of model/checks.def, then by subject.
   std::vector<model::Verdict> take();
 
@@ -63,6 +67,10 @@ std::string with_effect_of_loss(const CheckContext& context, const Subject& subj
 
 /// The verdicts of all checks.
 std::vector<model::Verdict> find_verdicts(const CheckContext& context);
+
+/// The only function that decides whether a member works. After find_verdicts().
+model::MemberState judge_member(const CheckContext& context, std::size_t subject,
+                                const std::vector<model::Verdict>& verdicts);
 
 /// For Assessment::outage_since, after find_verdicts().
 std::optional<WallTime> find_outage(const CheckContext& context,

@@ -31,15 +31,11 @@ void report_token_keys(const JudgeInput& input, VerdictCollector& verdicts) {
       detail += fmt::format("{} rejects the tokens of {}. ", member->label, issuer->label);
   }
   if (detail.empty()) return;
-  verdicts.add({Check::kTokenKeysDiffer,
-                Severity::kWarning,
-                {},
-                {},
-                fmt::format("The members of {} reject each other's JWT tokens, so requests fail "
-                            "when a client switches to another member.",
-                            input.cluster()),
-                detail + "Their signing keys differ, or their clocks are out of sync.",
-                {}});
+  verdicts.add(Check::kTokenKeysDiffer, Severity::kWarning,
+               fmt::format("The members of {} reject each other's JWT tokens, so requests fail "
+                           "when a client switches to another member.",
+                           input.cluster()),
+               detail + "Their signing keys differ, or their clocks are out of sync.");
 }
 
 void report_gateway(const JudgeInput& input, VerdictCollector& verdicts) {
@@ -51,15 +47,11 @@ void report_gateway(const JudgeInput& input, VerdictCollector& verdicts) {
   }
   if (names.empty()) return;
   verdicts.add(
-      {Check::kGatewayOff,
-       Severity::kInfo,
-       {},
-       {},
-       fmt::format("The gRPC gateway is disabled on {} of {}, so clients that use HTTP, such as "
-                   "Patroni and APISIX, cannot work there.",
-                   join_names(names), input.cluster()),
-       "Requests to /v3/ return 404. Clients that use gRPC are not affected.",
-       {}});
+      Check::kGatewayOff, Severity::kInfo,
+      fmt::format("The gRPC gateway is disabled on {} of {}, so clients that use HTTP, such as "
+                  "Patroni and APISIX, cannot work there.",
+                  join_names(names), input.cluster()),
+      "Requests to /v3/ return 404. Clients that use gRPC are not affected.");
 }
 
 }  // namespace

@@ -12,9 +12,6 @@ namespace etcdmon::collect {
 
 namespace {
 
-// etcd gives up on a write after this time and two election timeouts.
-constexpr std::chrono::seconds kRequestTimeout{5};
-
 void remember_index(const JudgeInput& input, std::uint64_t index, CommitMemory& memory) {
   if (index == memory.index) return;
   memory = {.index = index,

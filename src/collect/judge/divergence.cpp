@@ -15,14 +15,10 @@ namespace etcdmon::collect {
 using model::Check;
 using model::MemberEntry;
 using model::Severity;
-using std::chrono::seconds;
 
 namespace {
 
 constexpr std::uint32_t kConfirmed = 2;  // samples
-// Changes reach all members within milliseconds: a longer difference is a fault.
-constexpr seconds kNormalDelay{5};
-constexpr seconds kDiverged{30};
 
 ClusterId cluster_of(const model::MemberFacts& facts) {
   return facts.status ? facts.status->cluster_id : facts.answered_cluster;
@@ -82,15 +78,12 @@ void report_separate_clusters(const CheckContext& context, VerdictCollector& ver
   if (entry.samples < kConfirmed) return;
   std::vector<std::string> names;
   for (const auto& members : clusters) names.push_back(join_names(members));
-  verdicts.add({Check::kSplitBrain,
-                Severity::kCritical,
-                {},
-                {},
-                fmt::format("The members of {} are {} separate clusters now: {}. Each serves "
-                            "clients, and their data is diverging.",
-                            context.input.cluster(), clusters.size(), fmt::join(names, " | ")),
-                "Each was restored or created on its own, without the others in --initial-cluster.",
-                entry.since});
+  verdicts.add(Check::kSplitBrain, Severity::kCritical,
+               fmt::format("The members of {} are {} separate clusters now: {}. Each serves "
+                           "clients, and their data is diverging.",
+                           context.input.cluster(), clusters.size(), fmt::join(names, " | ")),
+               "Each was restored or created on its own, without the others in --initial-cluster.",
+               entry.since);
 }
 
 void report_rivals(const CheckContext& context, VerdictCollector& verdicts) {
@@ -103,18 +96,14 @@ void report_rivals(const CheckContext& context, VerdictCollector& verdicts) {
   for (const auto& subject : input.subjects)
     if (subject.identified && subject.voter) members.push_back(subject.label);
   verdicts.add(
-      {Check::kSplitBrain,
-       Severity::kCritical,
-       {},
-       {},
-       fmt::format("The cluster {} has split in two: {} | {}. Each side has its own leader and "
-                   "data.",
-                   input.cluster(), join_names(members), join_names(others)),
-       fmt::format("Both sides have the same cluster id but different members. The second one is "
-                   "led by {} and is at revision {}. This happens when a member starts without its "
-                   "data and with the --initial-cluster that created the cluster.",
-                   rivals.front().leader, rivals.front().revision),
-       {}});
+      Check::kSplitBrain, Severity::kCritical,
+      fmt::format("The cluster {} has split in two: {} | {}. Each side has its own leader and "
+                  "data.",
+                  input.cluster(), join_names(members), join_names(others)),
+      fmt::format("Both sides have the same cluster id but different members. The second one is "
+                  "led by {} and is at revision {}. This happens when a member starts without its "
+                  "data and with the --initial-cluster that created the cluster.",
+                  rivals.front().leader, rivals.front().revision));
 }
 
 std::string list_difference(const CheckContext& context, const std::vector<MemberEntry>& own,
@@ -158,7 +147,7 @@ void report_member_lists(const CheckContext& context, VerdictCollector& verdicts
     const auto age = context.input.now - entry.since;
     if (entry.samples < kConfirmed || age < kNormalDelay) continue;
     verdicts.add({Check::kMemberListDisagreement,
-                  age >= kDiverged ? Severity::kCritical : Severity::kWarning, facts.entry.id,
+                  age >= kDivergedFor ? Severity::kCritical : Severity::kWarning, facts.entry.id,
                   subject.label,
                   fmt::format("{} has a different member list from the rest of the cluster.",
                               context.input.name_of(subject)),
@@ -181,7 +170,7 @@ void report_leader_views(const CheckContext& context, VerdictCollector& verdicts
     if (subject.facts->status->raft_term < context.leader.term) continue;
     const auto& entry = context.memory.pending.observe(
         Check::kLeaderViewDisagreement, subject.label, answer.answers, context.input.now);
-    if (context.input.now - entry.since < kDiverged) continue;
+    if (context.input.now - entry.since < kDivergedFor) continue;
     verdicts.add({Check::kLeaderViewDisagreement, Severity::kCritical, subject.facts->entry.id,
                   subject.label,
                   fmt::format("{} follows the leader {}, while the other members follow {}.",
@@ -272,7 +261,7 @@ void report_revisions(const CheckContext& context, VerdictCollector& verdicts) {
       }
       const auto& entry = context.memory.pending.observe(Check::kRevisionDivergence, subject.label,
                                                          sample_id(own.at), context.input.now);
-      if (entry.samples < kConfirmed || context.input.now - entry.since < kDiverged) break;
+      if (entry.samples < kConfirmed || context.input.now - entry.since < kDivergedFor) break;
       remember(standing, Check::kRevisionDivergence, member.divergence);
       std::vector<std::string> others;
       for (const auto& [other, revision] : votes) {

@@ -13,16 +13,8 @@ using model::Event;
 using model::EventKind;
 using model::Reach;
 using model::Severity;
-using std::chrono::seconds;
 
 namespace {
-
-// If wall time and steady time differ by more between two judgements, the clock was set.
-constexpr seconds kClockStep{2};
-// Kubernetes compacts every five minutes, which would hide all other events.
-constexpr std::chrono::hours kBetweenCompactions{1};
-// A new leader may not know yet what the last one has committed.
-constexpr seconds kBehind{5};
 
 class EventRecorder {
  public:
@@ -100,14 +92,13 @@ std::string describe_down(const Subject& subject, const ReachMemory& reach, bool
   return fmt::format("{} {}.", subject.label, what);
 }
 
-void add_reach_events(const Subject& subject, bool reachable_by_peers, MemberMemory& member,
-                      EventRecorder& recorder) {
+void add_reach_events(const Subject& subject, MemberMemory& member, EventRecorder& recorder) {
   const auto& reach = member.reach;
   const bool down = is_down(reach.reach);
   const auto connects = subject.facts->connection.connects;
   const bool reconnected = connects > member.reported.connects && member.reported.connects > 0 &&
                            subject.facts->connection.last_ended;
-  const bool only_for_monitor = reachable_by_peers && !reach.is_own_silence;
+  const bool only_for_monitor = reach.is_heard && !reach.is_own_silence;
   const bool news = !member.reported.down || (only_for_monitor && !member.reported.peers_see_it);
   if (down && news) {
     recorder.add_for(EventKind::kMemberDown, Severity::kWarning, subject,
@@ -237,7 +228,7 @@ void add_restore_event(const JudgeInput& input, const model::LeaderAssessment& l
   if (!is_other && is_behind) {
     const auto since = reported.restored_since.value_or(input.now);
     reported.restored_since = since;
-    if (input.now - since < kBehind) return;
+    if (input.now - since < kNewLeaderLags) return;
   }
   reported.restored_since.reset();
   if (is_other || is_behind) {
@@ -293,8 +284,8 @@ void add_verdict_events(const std::vector<model::Verdict>& now,
 
 }  // namespace
 
-std::vector<Event> find_events(const JudgeInput& input, const std::vector<bool>& reachable_by_peers,
-                               const model::Assessment& assessment, JudgeState& state) {
+std::vector<Event> find_events(const JudgeInput& input, const model::Assessment& assessment,
+                               JudgeState& state) {
   std::vector<Event> events;
   EventRecorder recorder(input, events);
   auto& reported = state.reported;
@@ -302,7 +293,7 @@ std::vector<Event> find_events(const JudgeInput& input, const std::vector<bool>&
   add_membership_events(input, reported, recorder);
   for (std::size_t i = 0; i < state.members.size(); ++i) {
     if (!input.subjects[i].listed) continue;
-    add_reach_events(input.subjects[i], reachable_by_peers[i], state.members[i], recorder);
+    add_reach_events(input.subjects[i], state.members[i], recorder);
     add_member_events(input.subjects[i], state.members[i], recorder);
   }
   // While a login times out, requests are refused although nothing has changed.

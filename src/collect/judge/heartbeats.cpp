@@ -25,21 +25,11 @@ constexpr double kHeartbeatSeconds = 5.0 / 3;
 constexpr int kStreamsPerPeer = 2;
 // Seconds that heartbeats may be early or late, at both ends of a window together.
 constexpr double kJitter = 0.5;
-// Lost packets stop a connection for some seconds, which is no cut.
-constexpr Duration kProvenSilence = seconds(4);
 // Of the heartbeats on a few pages, and of the counter itself.
 constexpr double kMostBytes = 1e6;
 constexpr double kMostCountedBytes = 1e15;
 // Of a measured size of heartbeats, against the next pages.
 constexpr int kMostVotes = 10;
-// The two directions of a link may recover at different times. Meanwhile, heartbeats name no link.
-constexpr Duration kRecovery = seconds(30);
-// If several links were cut at once, one end may show it so much earlier than the others.
-constexpr Duration kSilenceShows = seconds(3);
-// If all heartbeats of the last pages arrived, the link carries data although probes fail.
-constexpr Duration kRecentHeartbeats = seconds(10);
-// After about 15 minutes, probes fail at both ends of a link, also if only one direction is cut.
-constexpr Duration kDirectionShows = std::chrono::minutes(5);
 
 double in_seconds(Duration duration) {
   return std::chrono::duration<double>(duration).count();
@@ -283,7 +273,7 @@ std::optional<Pair> find_silent_link(const Links& links,
     until = std::min(until, links.member(row).page.at);
   }
   if (ends.empty() || until < since + kProvenSilence) return std::nullopt;
-  if (memory.recovered_at && links.input.now < *memory.recovered_at + kRecovery)
+  if (memory.recovered_at && links.input.now < *memory.recovered_at + kLinkRecovers)
     return std::nullopt;
   memory.suspected = true;
   // Lost packets stop single connections, seldom two at once.

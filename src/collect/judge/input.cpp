@@ -8,16 +8,7 @@
 
 namespace etcdmon::collect {
 
-using std::chrono::milliseconds;
-using std::chrono::seconds;
-
 namespace {
-
-// A round that was later than this proves nothing: a quarter of the pulse's deadline.
-constexpr milliseconds kMaxRoundLag{225};
-// Every pulse is followed by a judgement. If one comes later than two intervals and this, the
-// process was suspended.
-constexpr milliseconds kMaxJudgementLag{1'500};
 
 // `from_pages`: a monitor that may not read the member list knows no names, but addresses.
 std::string own_label(const model::MemberFacts& facts, bool from_pages) {
@@ -95,12 +86,12 @@ std::string JudgeInput::label_of(MemberId id) const {
 }
 
 Duration JudgeInput::max_status_age() const {
-  if (!observation.pulse_on) return 2 * Duration(options.health_check_interval) + seconds(5);
-  return 2 * Duration(options.pulse_interval) + milliseconds(500);
+  if (!observation.pulse_on) return 2 * Duration(options.health_check_interval) + kRequestSlack;
+  return 2 * Duration(options.pulse_interval) + kPulseSlack;
 }
 
 Duration JudgeInput::max_page_age() const {
-  return 5 * Duration(options.metrics_interval) / 2 + seconds(5);
+  return 5 * Duration(options.metrics_interval) / 2 + kRequestSlack;
 }
 
 JudgeInput make_input(const model::Observation& observation, const MonitoringOptions& options) {
@@ -161,7 +152,7 @@ void align_memory(const JudgeInput& input, JudgeState& state) {
     MemberMemory fresh;
     fresh.id = member.entry.id;
     if (fresh.id.none()) fresh.endpoint = member.endpoint;
-    fresh.reach.since = input.now;
+    fresh.state.since = fresh.reach.since = input.now;
     // Members of the first list that the monitor saw may be old; later ones have just joined.
     const auto& known_list = state.reported.members;
     const bool joined =
@@ -223,11 +214,13 @@ bool is_down(model::Reach reach) {
 }
 
 bool is_proven_dead(const ReachMemory& reach) {
-  return reach.is_gone || (reach.reach == model::Reach::kHung && !reach.is_forwarded) ||
+  return reach.is_gone || reach.is_starting ||
+         (reach.reach == model::Reach::kHung && !reach.is_forwarded) ||
          (reach.reach == model::Reach::kUnreachable && reach.cause == Cause::kRefused);
 }
 
 std::string_view describe(const ReachMemory& reach) {
+  if (reach.is_starting) return "is still starting";
   switch (reach.reach) {
     case model::Reach::kUnreachable:
       return describe_unreachable(reach.is_gone ? Cause::kRefused : reach.cause);

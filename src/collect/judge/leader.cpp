@@ -16,8 +16,6 @@ namespace {
 constexpr std::size_t kHistory = 1'000;
 // At most so many changes that only the members' counters show are added to the history at once.
 constexpr std::uint64_t kUnseenAtOnce = 50;
-// A cluster without a leader or without quorum for this long has an alert of its own.
-constexpr std::chrono::seconds kOutage{20};
 
 struct Candidate {
   MemberId id;
@@ -141,7 +139,7 @@ void record(LeaderMemory& memory, model::LeaderChange change) {
 // Leaders that commit nothing may come and go during an outage.
 void note_outage(const JudgeInput& input, const QuorumMemory& quorum, LeaderMemory& memory) {
   const auto is_long = [&](std::optional<SteadyTime> since) {
-    return since && input.now - *since >= kOutage;
+    return since && input.now - *since >= kLongOutage;
   };
   if (is_long(memory.leaderless_since) ||
       (quorum.has_quorum == false && is_long(quorum.doubt_since)))
@@ -353,40 +351,29 @@ void report_leader(const CheckContext& context, VerdictCollector& verdicts) {
     const auto first = input.label_of(memory.claimants.first);
     const auto second = input.label_of(memory.claimants.second);
     if (context.leader.split_brain) {
-      verdicts.add({Check::kSplitBrain,
-                    Severity::kCritical,
-                    {},
-                    {},
-                    fmt::format("The cluster {} has two leaders, {} and {}: both serve clients, "
-                                "and their data is diverging.",
-                                input.cluster(), first, second),
-                    "Both complete linearizable reads (split brain).",
-                    *memory.claims_since});
+      verdicts.add(Check::kSplitBrain, Severity::kCritical,
+                   fmt::format("The cluster {} has two leaders, {} and {}: both serve clients, "
+                               "and their data is diverging.",
+                               input.cluster(), first, second),
+                   "Both complete linearizable reads (split brain).", *memory.claims_since);
     } else {
-      verdicts.add({Check::kLeaderDisputed,
-                    Severity::kWarning,
-                    {},
-                    {},
-                    fmt::format("Two members of {} claim to be the leader: {} and {}.",
-                                input.cluster(), first, second),
-                    "Only one of them is known to serve linearizable reads.",
-                    *memory.claims_since});
+      verdicts.add(Check::kLeaderDisputed, Severity::kWarning,
+                   fmt::format("Two members of {} claim to be the leader: {} and {}.",
+                               input.cluster(), first, second),
+                   "Only one of them is known to serve linearizable reads.", *memory.claims_since);
     }
   }
   // With too few live voters there can be no leader: QuorumLost reports that already.
   const bool explained =
       context.quorum.has_quorum == false && context.quorum.available < context.quorum.quorum_size;
   if (!no_leader_for_long(input, memory) || !memory.reported_leaderless || explained) return;
-  verdicts.add({Check::kNoLeader,
-                Severity::kCritical,
-                {},
-                {},
-                fmt::format("The cluster {} has no leader, so writes fail{}{}.", input.cluster(),
-                            memory.loss_reason.empty() ? "" : ": ", memory.loss_reason),
-                fmt::format("{} of {} voting members are up, but they have not elected a leader. "
-                            "Linearizable reads fail too.",
-                            context.quorum.available, context.quorum.voters),
-                *memory.leaderless_since});
+  verdicts.add(Check::kNoLeader, Severity::kCritical,
+               fmt::format("The cluster {} has no leader, so writes fail{}{}.", input.cluster(),
+                           memory.loss_reason.empty() ? "" : ": ", memory.loss_reason),
+               fmt::format("{} of {} voting members are up, but they have not elected a leader. "
+                           "Linearizable reads fail too.",
+                           context.quorum.available, context.quorum.voters),
+               *memory.leaderless_since);
 }
 
 }  // namespace etcdmon::collect

@@ -12,27 +12,11 @@ namespace etcdmon::collect {
 
 using model::LinkState;
 using model::Reach;
-using std::chrono::seconds;
 
 namespace {
 
 // A member is leaderless after this many answers in a row, and after an election timeout.
 constexpr std::uint32_t kSteadyAnswers = 2;
-constexpr Duration kLeastSilence = seconds(4);
-constexpr Duration kSampleGap = seconds(2);
-constexpr Duration kSamplesKept = seconds(35);
-// Heartbeats cannot be counted over less: new members are scraped often until they have this much.
-constexpr Duration kFirstWindow = seconds(5);
-// Pages are read every 2 s after a member became silent, and two of them decide.
-constexpr Duration kPeersDecideWithin = seconds(6);
-// A page that arrives this soon after a process ended may still count its last messages.
-constexpr Duration kLastMessages = seconds(1);
-// During a shutdown, etcd refuses its clients, and then sends messages for up to this long.
-constexpr Duration kShutdownTakes = seconds(10);
-// A process that ends right after its start shows on the pages of its peers for less than this.
-constexpr Duration kRunsAgainAfter = seconds(30);
-// If the pages of this time do not decide, more pages do not help.
-constexpr Duration kMetricsNeededFor = seconds(20);
 
 bool failures_grew(const PageMemory& page, MemberId to) {
   return grew(page, to, &Peer::disconnected_total) || grew(page, to, &Peer::sent_failures_total);
@@ -279,9 +263,12 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& reach = members[i].reach;
     reach.undecided = false;
-    if (!is_down(reach.reach) || reach.cause == Cause::kRefused || reach.is_gone)
+    if (!is_down(reach.reach) || reach.cause == Cause::kRefused || reach.is_gone ||
+        reach.is_starting)
       reach.worked_for_peers = false;
-    if (!is_down(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
+    if (!is_down(reach.reach) || reach.is_starting || !input.subjects[i].listed ||
+        !reach.down_since)
+      continue;
     const auto reports = [&](const MemberMemory& peer) {
       return &peer != &members[i] && reports_peers(input, peer);
     };
@@ -315,37 +302,36 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
   }
 }
 
-std::vector<bool> find_reachable_by_peers(const JudgeInput& input,
-                                          std::span<MemberMemory> members) {
-  std::vector<bool> reachable(members.size(), false);
+void find_heard(const JudgeInput& input, std::span<MemberMemory> members) {
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& reach = members[i].reach;
+    reach.is_heard = false;
     if (!reach.down_since) {
       reach.lost_by_peers_at.reset();
       reach.has_broken_path = false;
     }
     if (!is_down(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
     // Its peers reach it after each start.
-    if (members[i].starts.failed.is_crash_loop()) continue;
+    if (members[i].starts.failed.is_crash_loop() || reach.is_starting) continue;
     const auto reports = reports_of_peers(input, members, members[i]);
     // A suspended process keeps its connections but sends no messages.
-    reachable[i] =
+    reach.is_heard =
         reports.sends_messages ||
         (reach.reach == Reach::kUnreachable && reports.active && reports.answers_probes) ||
         (input.subjects[i].facts->answers == 0 && shows_live_host(reach.cause) &&
          is_active_for_all(input, members, members[i]));
-    if (!reachable[i] && is_expected_back(*input.subjects[i].facts, reach) &&
+    if (!reach.is_heard && is_expected_back(*input.subjects[i].facts, reach) &&
         is_lost_by_peers(input, members, members[i].id))
       reach.lost_by_peers_at = input.now;
     const Duration patience = reach.cause == Cause::kDns ? kReconnectTakes : kRunsAgainAfter;
     if (reach.lost_by_peers_at && input.now - *reach.lost_by_peers_at < patience)
-      reachable[i] = false;
-    reach.has_broken_path = reach.has_broken_path || reachable[i];
-    if (reachable[i] || !reach.undecided) reach.worked_for_peers = reachable[i];
+      reach.is_heard = false;
+    reach.has_broken_path = reach.has_broken_path || reach.is_heard;
+    if (reach.is_heard || !reach.undecided) reach.worked_for_peers = reach.is_heard;
     // When it starts again, its peers may notice that before the monitor does.
-    if (!reachable[i] && (is_not_listening(reach) || reach.is_gone)) reach.disturbed_at = input.now;
+    if (!reach.is_heard && (is_not_listening(reach) || reach.is_gone))
+      reach.disturbed_at = input.now;
   }
-  return reachable;
 }
 
 namespace {
@@ -384,20 +370,19 @@ bool judge_silence(const Links& links) {
 
 }  // namespace
 
-Links make_links(const JudgeInput& input, MemberMemories members,
-                 const std::vector<bool>& reachable_by_peers, const LeaderMemory& leader,
+Links make_links(const JudgeInput& input, MemberMemories members, const LeaderMemory& leader,
                  model::PeerMatrix& peers) {
   Links links{input, members, leader, {}, {}, peers};
   for (const MemberId id : peers.members) {
     const auto subject = *input.index_of(id);
     links.rows.push_back(subject);
-    links.alive.push_back(is_alive(members[subject].reach.reach) || reachable_by_peers[subject]);
+    links.alive.push_back(is_alive(members[subject].reach.reach) ||
+                          members[subject].reach.is_heard);
   }
   return links;
 }
 
 model::PeerMatrix peer_matrix(const JudgeInput& input, MemberMemories members,
-                              const std::vector<bool>& reachable_by_peers,
                               const LeaderMemory& leader, LinkMemory& memory) {
   model::PeerMatrix peers;
   for (std::size_t i = 0; i < members.size(); ++i) {
@@ -405,7 +390,7 @@ model::PeerMatrix peer_matrix(const JudgeInput& input, MemberMemories members,
       peers.members.push_back(members[i].id);
   }
   std::ranges::sort(peers.members);
-  const Links links = make_links(input, members, reachable_by_peers, leader, peers);
+  const Links links = make_links(input, members, leader, peers);
   const auto n = links.size();
   peers.cells.assign(n * n, LinkState::kUnknown);
   peers.rtt_ms.assign(n * n, std::nullopt);
@@ -432,7 +417,6 @@ model::PeerMatrix peer_matrix(const JudgeInput& input, MemberMemories members,
 }
 
 bool needs_metrics_soon(const JudgeInput& input, MemberMemories members,
-                        const std::vector<bool>& reachable_by_peers,
                         const model::PartitionAssessment& partition, LinkMemory& links) {
   // New samples show whether the other silent links work again too.
   const bool recovering =
@@ -443,8 +427,8 @@ bool needs_metrics_soon(const JudgeInput& input, MemberMemories members,
     // A refused connection proves that the process is gone; otherwise its peers may still reach it.
     const auto& samples = members[i].page.samples;
     wanted = wanted || (!samples.empty() && samples.back().at - samples.front().at < kFirstWindow);
-    wanted = wanted || (input.subjects[i].listed && is_down(reach.reach) &&
-                        !reachable_by_peers[i] && reach.cause != Cause::kRefused);
+    wanted = wanted || (input.subjects[i].listed && is_down(reach.reach) && !reach.is_heard &&
+                        reach.cause != Cause::kRefused);
   }
   if (!wanted) {
     links.metrics_needed_since.reset();

@@ -8,9 +8,6 @@
 
 namespace etcdmon::collect {
 
-/// After a member starts, or a connection to it ends, its links need this long to show their state.
-inline constexpr std::chrono::seconds kLinksSettle{10};
-
 using Peer = model::MetricsFacts::Peer;
 
 const Peer* find_peer(const std::vector<Peer>& peers, MemberId id);
@@ -61,8 +58,7 @@ struct Links {
 };
 
 /// The rows are those of `peers.members`.
-Links make_links(const JudgeInput& input, MemberMemories members,
-                 const std::vector<bool>& reachable_by_peers, const LeaderMemory& leader,
+Links make_links(const JudgeInput& input, MemberMemories members, const LeaderMemory& leader,
                  model::PeerMatrix& peers);
 
 /// Marks cut links that carry no raft messages: stream heartbeats and probes decide.

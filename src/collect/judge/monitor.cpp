@@ -34,14 +34,10 @@ void report_stall(const CheckContext& context, VerdictCollector& verdicts) {
     const auto by =
         monitor.lag > Duration(0) ? " by " + human_duration(monitor.lag) : std::string();
     verdicts.add(
-        {Check::kMonitorStalled,
-         Severity::kWarning,
-         {},
-         {},
-         fmt::format("This monitor is running too slowly: its last check of {} was late{}.",
-                     context.input.cluster(), by),
-         "Its machine is overloaded, or the process was stopped. That check does not count.",
-         {}});
+        Check::kMonitorStalled, Severity::kWarning,
+        fmt::format("This monitor is running too slowly: its last check of {} was late{}.",
+                    context.input.cluster(), by),
+        "Its machine is overloaded, or the process was stopped. That check does not count.");
     return;
   }
   for (const auto& subject : context.input.subjects) {
@@ -52,14 +48,10 @@ void report_stall(const CheckContext& context, VerdictCollector& verdicts) {
             : nullptr;
     // Without a failed attempt, the monitor itself replaced the connection.
     if (!error || error->cause != Cause::kLocal || connection.failures == 0) continue;
-    verdicts.add({Check::kMonitorStalled,
-                  Severity::kWarning,
-                  {},
-                  {},
-                  fmt::format("This monitor cannot open connections, so it cannot check {}.",
-                              context.input.cluster()),
-                  fmt::format("Last error: {}.", error->message),
-                  {}});
+    verdicts.add(Check::kMonitorStalled, Severity::kWarning,
+                 fmt::format("This monitor cannot open connections, so it cannot check {}.",
+                             context.input.cluster()),
+                 fmt::format("Last error: {}.", error->message));
     return;
   }
 }
@@ -93,15 +85,11 @@ void report_monitor(const CheckContext& context, VerdictCollector& verdicts) {
   // At first it may only be a slow network; later the cluster is unmonitored.
   const auto severity = monitor.held_back ? Severity::kWarning : Severity::kCritical;
   verdicts.add(
-      {Check::kMonitorIsolated,
-       severity,
-       {},
-       {},
-       describe_silence(context),
-       "None of the members is responding, and none refuses connections. If the network is fine, "
-       "all members are hanging or their hosts failed together. The state of the cluster is "
-       "unknown.",
-       *monitor.silent_since});
+      Check::kMonitorIsolated, severity, describe_silence(context),
+      "None of the members is responding, and none refuses connections. If the network is fine, "
+      "all members are hanging or their hosts failed together. The state of the cluster is "
+      "unknown.",
+      *monitor.silent_since);
 }
 
 }  // namespace etcdmon::collect

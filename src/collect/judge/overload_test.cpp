@@ -61,12 +61,13 @@ TEST_F(Overload, IsNoFaultOfTheMonitorsNetwork) {
   EXPECT_EQ(cluster_.assessment.partition.kind, model::PartitionKind::kNone);
 }
 
-TEST_F(Overload, EndsWithOneFastAnswerOrThreeSlowOnes) {
+TEST_F(Overload, EndsWithOneFastAnswerOrFiveSlowOnes) {
   const struct {
     Duration answer_time;
     int answers;
     bool hangs;
-  } table[] = {{600ms, 1, true}, {600ms, 2, true}, {600ms, 3, false}, {2ms, 1, false}};
+  } table[] = {
+      {2ms, 1, false}, {600ms, 1, true}, {600ms, 4, true}, {2ms, 1, true}, {600ms, 5, false}};
   for (const auto& row : table) {
     run_with(Mode::kBlackHoled, 10);
     cluster_["b"].answer_time = row.answer_time;
@@ -78,12 +79,12 @@ TEST_F(Overload, EndsWithOneFastAnswerOrThreeSlowOnes) {
 TEST_F(Overload, IsRememberedBetweenSlowAnswers) {
   const struct {
     std::string pulses;  ///< (s)low, (f)ast or (m)issed
-    bool is_often_slow;
+    bool is_slow;
   } table[] = {{"ss", false},
                {"sfsffsffff", true},
                {"sssfffff", false},
                {"ssfffffs", false},
-               {"smmsmmsmmmm", true},
+               {"smmsmmsmm", true},
                {"mmmmf", false},
                {"sss" + std::string(22, 'm'), false}};
   for (const auto& row : table) {
@@ -91,7 +92,7 @@ TEST_F(Overload, IsRememberedBetweenSlowAnswers) {
       cluster_["b"].answer_time = pulse == 's' ? 400ms : 2ms;
       run_with(pulse == 'm' ? Mode::kStopped : Mode::kUp, 1);
     }
-    EXPECT_EQ(cluster_.assessment.members[1].state == model::State::kSlow, row.is_often_slow)
+    EXPECT_EQ(cluster_.assessment.members[1].state == model::State::kSlow, row.is_slow)
         << row.pulses;
   }
 }
@@ -228,12 +229,12 @@ TEST_F(Overload, ASlowStartIsNoHang) {
   connection.state = model::ConnectionFacts::State::kUp;
   connection.last_up = connection.since = cluster_.observation.at.steady;
   ++connection.connects;
-  for (int second = 0; second < 29; ++second) {
+  for (int second = 0; second < 90; ++second) {
     run_with(Mode::kStopped, 1);
     ASSERT_EQ(cluster_.problems(), "MemberUnreachable(b)") << second;
   }
-  run_with(Mode::kStopped, 10);
-  EXPECT_EQ(cluster_.problems(), "MemberHung(b)");
+  EXPECT_EQ(cluster_.assessment.members[1].state.kind, model::State::kStarting);
+  EXPECT_EQ(cluster_.assessment.quorum.available, 2);
 }
 
 TEST_F(Overload, AMemberThatHasJustStartedKnowsNoTokens) {
@@ -268,16 +269,6 @@ TEST_F(Overload, TheEndOfAHungProcessIsNoFailedStart) {
   run_with(Mode::kDead, 12);
   EXPECT_EQ(cluster_.assessment.members[1].restarts_15m, 1U);
   EXPECT_FALSE(cluster_.has(Check::kCrashLoop, "b"));
-}
-
-TEST_F(Overload, ANewMonitorNeedsSeveralAnswersAfterAStall) {
-  cluster_ = TestCluster(3);
-  cluster_.run(1);
-  run_with(Mode::kBlackHoled, 6);
-  run_with(Mode::kUp, 2);
-  EXPECT_EQ(cluster_.assessment.healthy, std::nullopt);
-  run_with(Mode::kUp, 3);
-  EXPECT_EQ(cluster_.assessment.healthy, true);
 }
 
 TEST_F(Overload, OfAMajorityIsAnOutageUnlessCommitsContinue) {

@@ -240,11 +240,10 @@ std::string describe_effect(const CheckContext& context, bool serving) {
 }
 
 void name_unreachable_from_us(const JudgeInput& input, MemberMemories members,
-                              const std::vector<bool>& reachable_by_peers,
                               model::PartitionAssessment& partition) {
   std::vector<std::string> names;
-  for (std::size_t i = 0; i < reachable_by_peers.size(); ++i) {
-    if (reachable_by_peers[i] && !members[i].reach.is_own_silence)
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    if (members[i].reach.is_heard && !members[i].reach.is_own_silence)
       names.push_back(input.subjects[i].label);
   }
   if (names.empty()) return;
@@ -261,11 +260,10 @@ void name_unreachable_from_us(const JudgeInput& input, MemberMemories members,
 }  // namespace
 
 model::PartitionAssessment judge_partition(const JudgeInput& input, MemberMemories members,
-                                           const std::vector<bool>& reachable_by_peers,
                                            const LeaderMemory& leader, model::PeerMatrix& peers,
                                            LinkMemory& memory) {
   model::PartitionAssessment partition;
-  const Links links = make_links(input, members, reachable_by_peers, leader, peers);
+  const Links links = make_links(input, members, leader, peers);
   auto& cuts = memory.cuts;
   remember_cuts(links, cuts);
   // In a cell of the matrix, the row receives; a link leads from its sender.
@@ -288,7 +286,7 @@ model::PartitionAssessment judge_partition(const JudgeInput& input, MemberMemori
   partition.cut_off = names_of(links, cut_off);
   memory.cut_off.clear();
   for (const auto row : cut_off) memory.cut_off.push_back(peers.members[row]);
-  name_unreachable_from_us(input, members, reachable_by_peers, partition);
+  name_unreachable_from_us(input, members, partition);
   return partition;
 }
 
@@ -306,16 +304,12 @@ void report_partition(const CheckContext& context, VerdictCollector& verdicts) {
   auto detail = partition.suspected ? std::string("The members' metrics have not confirmed it yet.")
                                     : fmt::format("Disconnected links: {}.", links);
   verdicts.add(
-      {Check::kPartition,
-       serving ? Severity::kWarning : Severity::kCritical,
-       {},
-       {},
-       fmt::format("Network fault in {}: {}.{}", context.input.cluster(),
-                   partition.text.size() > kLongestText ? "many members cannot reach each other"
-                                                        : partition.text,
-                   describe_effect(context, serving)),
-       std::move(detail),
-       {}});
+      Check::kPartition, serving ? Severity::kWarning : Severity::kCritical,
+      fmt::format("Network fault in {}: {}.{}", context.input.cluster(),
+                  partition.text.size() > kLongestText ? "many members cannot reach each other"
+                                                       : partition.text,
+                  describe_effect(context, serving)),
+      std::move(detail));
 }
 
 }  // namespace etcdmon::collect

@@ -9,19 +9,10 @@
 
 namespace etcdmon::collect {
 
-using std::chrono::seconds;
-
 namespace {
 
 constexpr int kProbers = 2;
-constexpr Duration kProbeInterval = seconds(4);
 constexpr double kFailingInterval = 5;  // seconds
-// Shorter than the interval of a successful prober, which counts at most once in it.
-constexpr Duration kProbeWindow = seconds(29);
-// In shorter windows, two successful probers may look like a failing one.
-constexpr Duration kShortestProbeWindow = seconds(12);
-// A failing prober counts at least once in this time.
-constexpr Duration kFailingGap = seconds(6);
 
 double round_trips(const LinkSample& sample, MemberId to) {
   const auto found = std::ranges::find(sample.round_trips, to, &RoundTrips::id);

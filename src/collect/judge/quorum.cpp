@@ -13,7 +13,6 @@ namespace etcdmon::collect {
 using model::Check;
 using model::Reach;
 using model::Severity;
-using std::chrono::seconds;
 
 namespace {
 
@@ -22,6 +21,7 @@ struct Count {
   int unknown = 0;  ///< may be alive: never asked, or cut off from the monitor only
   int dead = 0;
   int unstarted = 0;
+  int undecided = 0;    ///< of the unknown ones: their peers have yet to report
   int not_serving = 0;  ///< dead, or silent although the path to them works
 
   /// No majority can be alive. While a voter answers, its reads decide about unstarted ones: only
@@ -31,15 +31,14 @@ struct Count {
   }
 };
 
-Count count_voters(const JudgeInput& input, MemberMemories members,
-                   const std::vector<bool>& reachable_by_peers) {
+Count count_voters(const JudgeInput& input, MemberMemories members) {
   Count count;
   for (std::size_t i = 0; i < members.size(); ++i) {
     if (!input.subjects[i].voter) continue;
     const auto& reach = members[i].reach;
-    count.not_serving += reach.is_own_silence ||
-                         (is_proven_dead(reach) && !reach.undecided && !reachable_by_peers[i]);
-    if (is_alive(reach.reach) || reach.runs_by_peers || reachable_by_peers[i]) {
+    count.not_serving +=
+        reach.is_own_silence || (is_proven_dead(reach) && !reach.undecided && !reach.is_heard);
+    if (reach.takes_part()) {
       ++count.alive;
     } else if (reach.reach == Reach::kUnstarted) {
       ++count.unstarted;
@@ -47,23 +46,12 @@ Count count_voters(const JudgeInput& input, MemberMemories members,
       ++count.dead;
     } else {
       ++count.unknown;
+      count.undecided += reach.undecided;
     }
   }
   // Voters of the list that are not watched yet.
   count.unknown +=
       std::max(0, input.voters - count.alive - count.dead - count.unstarted - count.unknown);
-  return count;
-}
-
-// Voters that are silent for the monitor only, or for a few seconds: their loss is not known yet.
-int count_undecided(const JudgeInput& input, MemberMemories members,
-                    const std::vector<bool>& reachable_by_peers) {
-  int count = 0;
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    const auto& reach = members[i].reach;
-    count += input.subjects[i].voter && reach.undecided && !reach.runs_by_peers &&
-             !reachable_by_peers[i];
-  }
   return count;
 }
 
@@ -164,8 +152,8 @@ std::optional<bool> resolve_doubt(const JudgeInput& input, const Count& count, c
                                   QuorumMemory& memory) {
   const SteadyTime since = *memory.doubt_since;
   // While in doubt, reads are repeated with every pulse, so that an older success proves nothing.
-  const SteadyTime oldest = std::max(
-      since, input.now - input.two_election_timeouts() - 2 * input.pulse_interval() - seconds(1));
+  const SteadyTime oldest = std::max(since, input.now - input.two_election_timeouts() -
+                                                2 * input.pulse_interval() - 2 * kPulseSlack);
   if (commits_prove_quorum(input, count, oldest, memory)) {
     memory.doubt_since = memory.progress.raised_after;
     return true;
@@ -198,7 +186,7 @@ std::optional<bool> find_quorum(const JudgeInput& input, MemberMemories members,
   const bool doubt = too_few || all_fail || leader.leaderless_since || memory.has_quorum == false;
   if (!doubt) {
     memory.doubt_since.reset();
-    const auto valid = 2 * Duration(input.options.health_check_interval) + seconds(10);
+    const auto valid = 2 * Duration(input.options.health_check_interval) + 2 * kRequestSlack;
     if (reads.ok_sent && input.now - *reads.ok_sent <= valid) return true;
     if (count.alive < input.quorum) return std::nullopt;
     if (reads.not_allowed > 0 && reads.asked == 0) {
@@ -231,10 +219,8 @@ std::vector<std::string> missing_voters(const CheckContext& context) {
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
     const auto& subject = context.input.subjects[i];
     const auto& reach = context.memory.members[i].reach;
-    if (!subject.voter || is_alive(reach.reach) || reach.runs_by_peers ||
-        context.reachable_by_peers[i])
-      continue;
-    missing.push_back(fmt::format("{} {}", subject.label, describe(reach)));
+    if (subject.voter && !reach.takes_part())
+      missing.push_back(fmt::format("{} {}", subject.label, describe(reach)));
   }
   return missing;
 }
@@ -250,8 +236,7 @@ SteadyTime start_of_outage(const CheckContext& context) {
     all_fail = std::max(all_fail, std::optional(member.linearizable.failing_since));
   }
   // A member that is cut off has failed them for longer.
-  constexpr seconds kJudgedWithin{5};
-  return std::clamp<SteadyTime>(all_fail.value_or(doubted), doubted - kJudgedWithin, doubted);
+  return std::clamp<SteadyTime>(all_fail.value_or(doubted), doubted - kProofTakes, doubted);
 }
 
 // Since when nothing is committed, and every majority has a voter that is down or whose reads fail.
@@ -266,12 +251,12 @@ std::optional<SteadyTime> start_of_standstill(const CheckContext& context) {
     const auto& reach = member.reach;
     const auto& read = input.subjects[i].facts->linearizable_read;
     // The next read begins a pulse later, and may wait twice as long.
-    const bool fails = reach.reach == Reach::kReachable && member.linearizable.failures > 0 &&
-                       read && read->error && is_lack_of_quorum(*read->error) &&
-                       input.now - read->finished <= 2 * input.two_election_timeouts() + seconds(1);
+    const bool fails =
+        reach.reach == Reach::kReachable && member.linearizable.failures > 0 && read &&
+        read->error && is_lack_of_quorum(*read->error) &&
+        input.now - read->finished <= 2 * input.two_election_timeouts() + 2 * kPulseSlack;
     if (fails) since = std::max(since, std::optional(member.linearizable.failing_since));
-    const bool is_lost = is_down(reach.reach) && !reach.undecided && !reach.runs_by_peers &&
-                         !context.reachable_by_peers[i];
+    const bool is_lost = is_down(reach.reach) && !reach.undecided && !reach.takes_part();
     may_work -= fails || is_lost;
   }
   if (!since || may_work >= input.quorum) return std::nullopt;
@@ -291,7 +276,6 @@ bool is_lack_of_quorum(const Error& error) {
 }
 
 model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories members,
-                                     const std::vector<bool>& reachable_by_peers,
                                      const MonitorMemory& monitor, const LeaderMemory& leader,
                                      QuorumMemory& memory) {
   model::QuorumAssessment found;
@@ -302,7 +286,7 @@ model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories mem
     found.member_list_age =
         std::max(Duration(0), input.now - *input.observation.membership.confirmed_at);
   }
-  const Count count = count_voters(input, members, reachable_by_peers);
+  const Count count = count_voters(input, members);
   found.available = count.alive;
   if (input.voters == 0 || is_replaced(input.observation)) {
     memory = QuorumMemory{};
@@ -319,8 +303,7 @@ model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories mem
   if (was_lost || memory.has_quorum == false || leader.leaderless_since)
     memory.unavailable_at = input.now;
   found.has_quorum = memory.has_quorum;
-  if (found.has_quorum == true)
-    found.available += count_undecided(input, members, reachable_by_peers);
+  if (found.has_quorum == true) found.available += count.undecided;
   if (found.has_quorum != false)
     found.failures_tolerated = std::max(0, found.available - input.quorum);
   return found;
@@ -374,13 +357,8 @@ void report_quorum(const CheckContext& context, VerdictCollector& verdicts) {
   if (commits.waiting) since = std::min(since, commits.waiting->since);
   // NoLeader reports the same outage, and must not state another duration.
   since = std::min(since, context.memory.leader.leaderless_since.value_or(since));
-  verdicts.add({Check::kQuorumLost,
-                Severity::kCritical,
-                {},
-                {},
-                std::move(summary),
-                std::move(detail),
-                since});
+  verdicts.add(Check::kQuorumLost, Severity::kCritical, std::move(summary), std::move(detail),
+               since);
 }
 
 }  // namespace etcdmon::collect

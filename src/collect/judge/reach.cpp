@@ -14,34 +14,21 @@ namespace etcdmon::collect {
 
 using model::ConnectionFacts;
 using model::Reach;
-using std::chrono::milliseconds;
-using std::chrono::seconds;
 
 namespace {
 
-// An answer that takes longer is late.
-constexpr milliseconds kLate{900};
 // How many missed pulses, failed connection attempts or error answers prove a fault.
 constexpr std::uint32_t kFailuresAsProof = 3;
-// How long that takes. A member that was suspect for longer was not down all the time.
-constexpr seconds kProofTakes{5};
 // If all members become silent at once, verdicts about them wait for this many rounds.
 constexpr std::uint64_t kRoundsHeldBack = 3;
-// How long a new member may still be found at a configured endpoint: the default --dial-timeout.
-constexpr seconds kEndpointPatience{5};
-// After a member accepts connections again, it may need this long to answer.
-constexpr seconds kStartTakes{10};
-// Members that are stopped together are all down after this long.
-constexpr seconds kStopTakes{10};
-// TCP doubles the pause between two retransmissions up to this time.
-constexpr seconds kLongestBackoff{120};
 
 struct ReachResult {
   Reach reach = Reach::kUnknown;
   Cause cause = Cause::kNone;
-  std::string reason;
+  std::string reason{};
   bool silent = false;
   bool is_gone = false;
+  bool is_starting = false;
 };
 
 // No sign of life from the host: the monitor's own network may be down.
@@ -50,11 +37,16 @@ bool is_host_silent(Cause cause) {
 }
 
 ReachResult as_before(const ReachMemory& memory) {
-  return {memory.reach, memory.cause, memory.reason, memory.silent, memory.is_gone};
+  return {memory.reach,  memory.cause,   memory.reason,
+          memory.silent, memory.is_gone, memory.is_starting};
 }
 
 ReachResult unreachable(const Error& error) {
   return {Reach::kUnreachable, error.cause, error.message, is_host_silent(error.cause)};
+}
+
+bool was_slow(const model::MemberFacts& facts, const std::optional<model::ProbeOutcome>& request) {
+  return request && request->rtt() - distance_to(facts) >= model::kSlowAnswer;
 }
 
 void count_misses(const model::MemberFacts& facts, ReachMemory& memory) {
@@ -66,13 +58,14 @@ void count_misses(const model::MemberFacts& facts, ReachMemory& memory) {
   }
   memory.missed_before_connect = std::min(memory.missed_before_connect, facts.missed);
   const bool missing = facts.missed > memory.missed_before_connect;
-  if (facts.missed > 0) memory.answers_at_miss = facts.answers;
+  if (facts.missed > 0) memory.requests.add_miss();
   if (!missing) memory.first_miss.reset();
   if (missing && !memory.first_miss && facts.pulse) memory.first_miss = facts.pulse->sent;
 
   if (!facts.pulse || facts.pulse->sent == memory.last_pulse) return;
   memory.last_pulse = facts.pulse->sent;
-  memory.slow_pulses.add(*facts.pulse);
+  if (facts.missed == 0)
+    memory.requests.add_answer(was_slow(facts, facts.pulse), facts.pulse->finished);
   const bool refused_to_answer = facts.pulse->error && facts.pulse->error->cause == Cause::kNone;
   memory.error_answers = refused_to_answer ? memory.error_answers + 1 : 0;
 }
@@ -81,15 +74,15 @@ bool metrics_answer_since(const JudgeInput& input, const model::MemberFacts& fac
                           SteadyTime first_miss) {
   const auto& scrape = facts.scrape;
   return scrape && scrape->ok() &&
-         (scrape->sent >= first_miss || scrape->finished >= first_miss + kLate) &&
-         input.now - scrape->finished <= Duration(input.options.metrics_interval) + seconds(5);
+         (scrape->sent >= first_miss || scrape->finished >= first_miss + kLateAnswer) &&
+         input.now - scrape->finished <= Duration(input.options.metrics_interval) + kRequestSlack;
 }
 
 ReachResult busy(const model::MemberFacts& facts) {
   if (facts.metrics && facts.metrics->defrag_inflight.value_or(false)) {
-    return {Reach::kDefragmenting, Cause::kTimeout, "defragmenting its database", false};
+    return {Reach::kDefragmenting, Cause::kTimeout, "defragmenting its database"};
   }
-  return {Reach::kBackendBusy, Cause::kTimeout, "/metrics responds, but Status does not", false};
+  return {Reach::kBackendBusy, Cause::kTimeout, "/metrics responds, but Status does not"};
 }
 
 // A connection stays open for some time after its path was cut or its host lost power. The
@@ -97,7 +90,7 @@ ReachResult busy(const model::MemberFacts& facts) {
 bool misses_handshakes(const JudgeInput& input, const model::PathFacts& path, SteadyTime since) {
   if (path.tried_at < since) return false;
   return (path.silent_at >= since && was_just_silent(path)) ||
-         (!path.round_trip && input.now - *path.tried_at >= kLate);
+         (!path.round_trip && input.now - *path.tried_at >= kLateAnswer);
 }
 
 // The connection seems to be open, but pulses are not answered.
@@ -106,14 +99,14 @@ ReachResult from_silence(const JudgeInput& input, const model::MemberFacts& fact
   const SteadyTime first_miss = memory.first_miss.value_or(facts.pulse->sent);
   if (facts.second_probe && facts.second_probe->sent >= first_miss) {
     const auto& second = facts.second_probe->error;
-    if (!second) return {Reach::kSuspect, error.cause, "responds only on a new connection", false};
+    if (!second) return {Reach::kSuspect, error.cause, "responds only on a new connection"};
     if (second->cause == Cause::kRefused) return unreachable(*second);
   }
   if (metrics_answer_since(input, facts, first_miss)) {
     // A member that starts serves /metrics first.
     const auto& up = facts.connection.last_up;
     const bool starts = facts.connection.last_ended && up && input.now - *up < kStartTakes;
-    if (starts) return {Reach::kSuspect, error.cause, "it has just started", false};
+    if (starts) return {Reach::kSuspect, error.cause, "it has just started"};
     return busy(facts);
   }
   const auto misses = facts.missed - memory.missed_before_connect;
@@ -130,11 +123,10 @@ ReachResult from_failed_pulse(const JudgeInput& input, const model::MemberFacts&
   const auto& connection = facts.connection;
   if (connection.state == ConnectionFacts::State::kUp && connection.since > facts.pulse->finished) {
     // There is a new connection, and no request on it has ended yet.
-    return {Reach::kSuspect, error.cause, error.message, false};
+    return {Reach::kSuspect, error.cause, error.message};
   }
-  if (etcd::is_not_authorised(error))
-    return {Reach::kNotAuthorised, Cause::kNone, error.message, false};
-  if (etcd::is_unsupported_for_learner(error)) return {Reach::kReachable, Cause::kNone, {}, false};
+  if (etcd::is_not_authorised(error)) return {Reach::kNotAuthorised, Cause::kNone, error.message};
+  if (etcd::is_unsupported_for_learner(error)) return {Reach::kReachable};
   switch (error.cause) {
     case Cause::kNone:
       if (error.code == ErrorCode::kDeadlineExceeded) return busy(facts);
@@ -156,7 +148,7 @@ ReachResult from_failed_attempt(const model::MemberFacts& facts, const ReachMemo
   if (error.cause == Cause::kLocal) return as_before(memory);
   const bool ended_only = error.cause == Cause::kReset || error.cause == Cause::kGoAway;
   if (ended_only && facts.connection.failures < kFailuresAsProof) {
-    return {Reach::kSuspect, error.cause, error.message, false};
+    return {Reach::kSuspect, error.cause, error.message};
   }
   return unreachable(error);
 }
@@ -169,12 +161,12 @@ ReachResult from_status(const JudgeInput& input, const model::MemberFacts& facts
   if (other_member || foreign) {
     const auto who = facts.answered_by.none() ? facts.entry.id : facts.answered_by;
     return {Reach::kMisAddressed, Cause::kNone,
-            fmt::format("member {} answers at {}", to_hex(who), facts.endpoint), false};
+            fmt::format("member {} answers at {}", to_hex(who), facts.endpoint)};
   }
-  if (facts.asked_since && input.now - *facts.asked_since >= kLate) {
+  if (facts.asked_since && input.now - *facts.asked_since >= kLateAnswer) {
     return {Reach::kSuspect, Cause::kTimeout, "its response is late", true};
   }
-  return {Reach::kReachable, Cause::kNone, {}, false};
+  return {Reach::kReachable};
 }
 
 // A configured endpoint that has neither answered nor failed yet may lead to this member. Until
@@ -224,17 +216,17 @@ void read_peers(const JudgeInput& input, std::span<const MemberMemory> members, 
 // 3.5 without one, until they restart.
 ReachResult without_url(const JudgeInput& input, const ReachMemory& memory) {
   if (is_from_pages(input.observation.membership.members))
-    return {Reach::kUnknown, Cause::kNone, "this monitor does not know its address", false};
+    return {Reach::kUnknown, Cause::kNone, "this monitor does not know its address"};
   const bool has_pages = std::ranges::any_of(
       input.observation.members, [](const auto& facts) { return facts.metrics.has_value(); });
   const bool waits_for_pages =
       memory.reach == Reach::kUnknown && input.now - *memory.first_judged < kEndpointPatience;
   if (memory.has_run && memory.silent_for_leader)
-    return {Reach::kUnreachable, Cause::kTimeout, "it is not responding to the leader", false};
+    return {Reach::kUnreachable, Cause::kTimeout, "it is not responding to the leader"};
   if (memory.has_run)
-    return {Reach::kUnknown, Cause::kNone, "the member list has no client URL for it", false};
+    return {Reach::kUnknown, Cause::kNone, "the member list has no client URL for it"};
   if (!has_pages && waits_for_pages) return {};
-  return {Reach::kUnstarted, Cause::kNone, "in the member list, but never started", false};
+  return {Reach::kUnstarted, Cause::kNone, "in the member list, but never started"};
 }
 
 ReachResult classify(const JudgeInput& input, const Subject& subject, const ReachMemory& memory) {
@@ -245,6 +237,10 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
   const bool is_new =
       memory.reach == Reach::kUnknown && input.now - *memory.first_judged < kEndpointPatience;
   if (!good && is_new && awaits_endpoints(input, facts)) return {};
+  // While another server answers at one of its URLs, the others are tried in turn, and may fail.
+  if (good && memory.reach == Reach::kMisAddressed &&
+      input.now - facts.pulse->finished <= input.max_status_age())
+    return from_status(input, facts);
   const bool disconnected = connection.state == ConnectionFacts::State::kDown ||
                             connection.state == ConnectionFacts::State::kConnecting;
   if (disconnected && connection.failures > 0 && connection.last_error &&
@@ -266,7 +262,7 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
   const bool reconnected =
       connection.state == ConnectionFacts::State::kUp && is_alive(memory.reach);
   const bool answered_check = !facts.pulse && facts.status;
-  if (reconnected || answered_check) return {Reach::kReachable, Cause::kNone, {}, false};
+  if (reconnected || answered_check) return {Reach::kReachable};
   if (memory.reach == Reach::kUnstarted) return {};
   return as_before(memory);
 }
@@ -348,19 +344,30 @@ Duration backoff_of_streams(const ReachMemory& lost, SteadyTime now) {
   return std::min<Duration>(now - lost.not_well_since, kLongestBackoff);
 }
 
-// An overloaded member answers a request now and then, which does not end its failure.
-bool is_chance_answer(const model::MemberFacts& facts, Reach found, const ReachMemory& memory) {
-  if (!memory.is_own_silence) return false;
-  if (found == Reach::kBackendBusy)
-    return facts.scrape && facts.scrape->rtt() >= model::kSlowAnswer;
-  return found == Reach::kReachable && facts.pulse && facts.pulse->rtt() >= model::kSlowAnswer &&
-         facts.answers - memory.answers_at_miss < kFailuresAsProof;
+// A member that answers only now and then keeps failing until it answers steadily.
+bool continues_failing(const JudgeInput& input, const model::MemberFacts& facts, Reach found,
+                       const ReachMemory& memory) {
+  if (!memory.is_own_silence || memory.requests.answers_steadily()) return false;
+  return (found == Reach::kReachable || found == Reach::kBackendBusy) &&
+         (memory.requests.is_slow(input.now) ||
+          was_slow(facts, found == Reach::kReachable ? facts.pulse : facts.scrape));
 }
 
-// etcd accepts connections before it has opened its database and read its log.
-bool is_starting(const JudgeInput& input, Reach found, const ReachMemory& memory) {
-  constexpr seconds kSlowStart{30};
-  return found == Reach::kHung && memory.refused_at && input.now - *memory.refused_at < kSlowStart;
+// etcd accepts connections, and may serve /metrics, before it has read its log and joined.
+void recognise_start(const JudgeInput& input, MemberMemories members, std::size_t i,
+                     ReachResult& found) {
+  const auto& facts = *input.subjects[i].facts;
+  const auto& memory = members[i].reach;
+  const bool accepts = found.reach == Reach::kHung || found.reach == Reach::kBackendBusy ||
+                       (is_down(found.reach) && only_host_answers(input, facts, found.cause));
+  const bool is_new =
+      memory.stopped_at && (!memory.is_forwarded || input.now - *memory.stopped_at < kSlowStart);
+  if (accepts &&
+      (is_new || (!is_alive(memory.reach) && receives_snapshot(input, members, facts.entry.id))))
+    found = {.reach = Reach::kUnreachable,
+             .cause = Cause::kTimeout,
+             .reason = "it accepts connections, but does not serve requests yet",
+             .is_starting = true};
 }
 
 // A published port or a tunnel says nothing about the path behind it.
@@ -371,7 +378,8 @@ void attribute_silence(const JudgeInput& input, std::span<MemberMemory> members)
     // Each new silence begins with a handshake, whose result may not be there yet.
     if (reach.reach == Reach::kHung && facts.missed == 1) continue;
     reach.is_own_silence =
-        is_down(reach.reach) && only_host_answers(input, facts, reach.cause) &&
+        is_down(reach.reach) && !reach.is_starting &&
+        only_host_answers(input, facts, reach.cause) &&
         (!reach.is_forwarded || is_slow_for_all_peers(input, members, members[i].id));
   }
 }
@@ -392,9 +400,10 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
   memory.reason = std::move(found.reason);
   memory.silent = found.silent;
   memory.is_gone = found.is_gone;
+  memory.is_starting = found.is_starting;
   if (memory.reach == Reach::kReachable) memory.closed_at.reset();
   if (is_down(memory.reach)) {
-    if (memory.cause == Cause::kRefused) memory.refused_at = input.now;
+    if (memory.cause == Cause::kRefused || memory.is_gone) memory.stopped_at = input.now;
     if (!memory.down_since) {
       memory.down_since = input.now;
       memory.not_well_since = not_well_since;
@@ -402,7 +411,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
   } else if (is_alive(memory.reach) && memory.reach != Reach::kSuspect) {
     if (was_down) memory.disturbed_at = input.now + backoff;
     memory.down_since.reset();
-    memory.refused_at.reset();
+    memory.stopped_at.reset();
     memory.expired_at.reset();
   }
 }
@@ -429,12 +438,16 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
       memory.disturbed_at =
           std::max(memory.disturbed_at.value_or(*memory.last_ended), *memory.last_ended);
     }
+    // A pod that has moved serves /metrics while the connection to its old host is still open.
+    if (is_down(memory.reach) && members[i].starts.shift_on(facts) != 0)
+      memory.stopped_at = input.now;
     results.push_back(classify(input, input.subjects[i], memory));
     recognise_stopped_container(input, members, facts, memory, results.back());
     const bool may_hang = facts.answers == 0 || memory.reach == Reach::kHung;
     if (may_hang && is_down(results.back().reach) &&
         only_host_answers(input, facts, results.back().cause))
       results.back().reach = Reach::kHung;
+    recognise_start(input, members, i, results.back());
     if (facts.answers == 0 && is_down(results.back().reach) && awaits_first_pages(input, memory))
       results.back() = {};
   }
@@ -448,8 +461,7 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     if (found.silent && monitor.held_back) found.reach = Reach::kSuspect;
     // A member that was down, or never answered, counts as alive only after an answer.
     if ((found.reach == Reach::kSuspect && !is_alive(memory.reach)) ||
-        is_starting(input, found.reach, memory) ||
-        is_chance_answer(*input.subjects[i].facts, found.reach, memory)) {
+        continues_failing(input, *input.subjects[i].facts, found.reach, memory)) {
       memory.silent = found.silent;
       continue;
     }

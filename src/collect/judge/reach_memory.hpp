@@ -7,13 +7,10 @@
 
 #include "base/clock.hpp"
 #include "base/error.hpp"
-#include "collect/judge/slow_pulses.hpp"
+#include "collect/judge/request_window.hpp"
 #include "model/verdict.hpp"
 
 namespace etcdmon::collect {
-
-/// A probe or a peer may see that a member works this long before the monitor has reconnected.
-inline constexpr std::chrono::seconds kReconnectTakes{15};
 
 /// True if the member responds to the monitor, also while it is busy.
 inline bool is_alive(model::Reach reach) {
@@ -36,6 +33,8 @@ struct ReachMemory {
   bool is_own_silence = false;     ///< it does not answer, although the path to it works
   /// Its name is gone or leads to another member, and its peers have lost it: a stopped container.
   bool is_gone = false;
+  bool is_starting = false;  ///< a new process accepts connections, but has not answered yet
+  bool is_heard = false;  ///< the monitor cannot reach it, but its peers exchange messages with it
   std::optional<SteadyTime> down_since;  ///< unreachable or hung since then
   /// It is silent, and only the next pages of its peers show whether it works.
   bool undecided = false;
@@ -54,16 +53,17 @@ struct ReachMemory {
   /// kLinksSettle after that.
   std::optional<SteadyTime> disturbed_at;
   std::optional<SteadyTime> last_ended;
-  std::optional<SteadyTime> refused_at;  ///< the last refused connection since its last answer
+  std::optional<SteadyTime> stopped_at;  ///< the last proof that the process that answered is gone
   /// Since its last answer: when it closed a connection that worked. A dead network closes none.
   std::optional<SteadyTime> closed_at;
   std::optional<SteadyTime> first_miss;  ///< when this connection's first unanswered pulse was sent
   std::uint64_t connects = 0;
   std::uint32_t missed_before_connect = 0;
-  std::uint64_t answers_at_miss = 0;  ///< MemberFacts::answers when it last missed a pulse
   SteadyTime last_pulse;
-  SlowPulses slow_pulses;
+  RequestWindow requests;
   std::uint32_t error_answers = 0;  ///< consecutive pulses answered with a gRPC error
+
+  bool takes_part() const { return is_alive(reach) || runs_by_peers || is_heard; }
 };
 
 }  // namespace etcdmon::collect

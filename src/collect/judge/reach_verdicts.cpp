@@ -14,9 +14,6 @@ using model::Severity;
 
 namespace {
 
-// After this long, BackendBusy is a warning.
-constexpr std::chrono::seconds kBusyTooLong{10};
-
 std::string last_error(const std::string& reason) {
   return reason.empty() ? std::string() : fmt::format("Last error: {}.", reason);
 }
@@ -55,21 +52,20 @@ bool report_failing_clients(const CheckContext& context, std::size_t i,
       facts.connection.last_up ||
       is_slow_for_all_peers(context.input, context.memory.members, facts.entry.id);
   if (reach.is_own_silence && may_be_overloaded) {
-    verdicts.add(
-        {Check::kMemberHung, Severity::kWarning, facts.entry.id, subject.label,
-         fmt::format("{} is not responding to requests in time{}.", name,
-                     context.reachable_by_peers[i] ? ", although it can reach its peers" : ""),
-         reach.is_forwarded ? "Its peers also wait for its responses."
-                            : "Its host responds to TCP handshakes, so the network to it works.",
-         reach.not_well_since});
+    verdicts.add({Check::kMemberHung, Severity::kWarning, facts.entry.id, subject.label,
+                  fmt::format("{} is not responding to requests in time{}.", name,
+                              reach.is_heard ? ", although it can reach its peers" : ""),
+                  reach.is_forwarded
+                      ? "Its peers also wait for its responses."
+                      : "Its host responds to TCP handshakes, so the network to it works.",
+                  reach.not_well_since});
     return true;
   }
   if (!fails_new_connections(context.input, facts, reach)) return false;
   verdicts.add(
       {Check::kNewConnectionsFailing, Severity::kWarning, facts.entry.id, subject.label,
-       fmt::format(
-           "New connections to {} are failing{}.", name,
-           context.reachable_by_peers[i] ? ", although it communicates with its peers" : ""),
+       fmt::format("New connections to {} are failing{}.", name,
+                   reach.is_heard ? ", although it communicates with its peers" : ""),
        reach.is_forwarded
            ? fmt::format("This monitor uses {}, which accepts connections but does not respond. "
                          "Clients that use another address may still work.",
@@ -83,13 +79,16 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
   const auto& subject = context.input.subjects[i];
   const auto& reach = context.memory.members[i].reach;
   const auto name = context.input.name_of(subject);
-  const bool runs = context.reachable_by_peers[i];
-  auto summary =
-      runs ? fmt::format("{} is up, but this monitor cannot reach it.", name)
-           : with_effect_of_loss(context, subject, fmt::format("{} {}.", name, describe(reach)));
-  verdicts.add({Check::kMemberUnreachable, Severity::kWarning, subject.facts->entry.id,
-                subject.label, std::move(summary), last_error(reach.reason), reach.not_well_since,
-                runs});
+  const auto id = subject.facts->entry.id;
+  const bool catches_up =
+      reach.is_starting && receives_snapshot(context.input, context.memory.members, id);
+  const auto what = catches_up ? "is starting: it is receiving a snapshot" : describe(reach);
+  auto summary = reach.is_heard
+                     ? fmt::format("{} is up, but this monitor cannot reach it.", name)
+                     : with_effect_of_loss(context, subject, fmt::format("{} {}.", name, what));
+  verdicts.add({Check::kMemberUnreachable, Severity::kWarning, id, subject.label,
+                std::move(summary), last_error(reach.reason), reach.not_well_since,
+                reach.is_heard});
 }
 
 }  // namespace
@@ -118,52 +117,31 @@ void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
     const auto name = context.input.name_of(subject);
     // Without an open connection, its peers must have heard from it first.
     const bool may_run =
-        context.reachable_by_peers[i] ||
+        reach.is_heard ||
         (reach.undecided && (reach.reach == Reach::kHung || reach.worked_for_peers));
     if (may_run && report_failing_clients(context, i, verdicts)) continue;
-    if (reach.undecided && !context.reachable_by_peers[i]) {
+    if (reach.undecided && !reach.is_heard) {
       report_undecided(context, i, verdicts);
-      continue;
-    }
-    switch (reach.reach) {
-      case Reach::kUnreachable:
-        report_unreachable(context, i, verdicts);
-        break;
-      case Reach::kHung:
-        if (context.reachable_by_peers[i]) {
-          report_unreachable(context, i, verdicts);
-          break;
-        }
-        verdicts.add({Check::kMemberHung, Severity::kWarning, id, subject.label,
-                      with_effect_of_loss(
-                          context, subject,
-                          fmt::format("{} is hanging: it is running, but not responding.", name)),
-                      last_error(reach.reason), reach.not_well_since});
-        break;
-      case Reach::kBackendBusy: {
-        const bool long_busy = context.input.now - reach.since >= kBusyTooLong;
-        verdicts.add({Check::kBackendBusy, long_busy ? Severity::kWarning : Severity::kInfo, id,
-                      subject.label,
-                      fmt::format("{} is not serving requests: its database is busy.", name),
-                      "/metrics responds, but Status does not. A hash check, a defragmentation or "
-                      "a slow disk is blocking the database.",
-                      reach.since});
-        break;
-      }
-      case Reach::kDefragmenting:
-        verdicts.add(
-            {Check::kDefragmenting,
-             Severity::kInfo,
-             id,
-             subject.label,
-             fmt::format(
-                 "{} is defragmenting its database and cannot serve requests until it is done.",
-                 name),
-             {},
-             reach.since});
-        break;
-      default:
-        break;
+    } else if (reach.reach == Reach::kUnreachable || reach.is_heard) {
+      report_unreachable(context, i, verdicts);
+    } else if (reach.reach == Reach::kHung) {
+      auto summary = fmt::format("{} is hanging: it is running, but not responding.", name);
+      verdicts.add({Check::kMemberHung, Severity::kWarning, id, subject.label,
+                    with_effect_of_loss(context, subject, std::move(summary)),
+                    last_error(reach.reason), reach.not_well_since});
+    } else if (reach.reach == Reach::kBackendBusy) {
+      const bool long_busy = context.input.now - reach.since >= kBusyTooLong;
+      verdicts.add({Check::kBackendBusy, long_busy ? Severity::kWarning : Severity::kInfo, id,
+                    subject.label,
+                    fmt::format("{} is not serving requests: its database is busy.", name),
+                    "/metrics responds, but Status does not. A hash check, a defragmentation or "
+                    "a slow disk is blocking the database.",
+                    reach.since});
+    } else if (reach.reach == Reach::kDefragmenting) {
+      const auto summary =
+          name + " is defragmenting its database and cannot serve requests until it is done.";
+      verdicts.add(
+          {Check::kDefragmenting, Severity::kInfo, id, subject.label, summary, {}, reach.since});
     }
   }
 }

@@ -12,8 +12,6 @@ using model::Check;
 
 namespace {
 
-// Enough to make each finding hold, whatever its limit.
-constexpr std::chrono::hours kLongAgo{24};
 constexpr std::size_t kManyFailures = 3;
 constexpr double kManyWatches = 100;
 

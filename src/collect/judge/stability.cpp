@@ -13,24 +13,12 @@ namespace etcdmon::collect {
 using model::Check;
 using model::Reach;
 using model::Severity;
-using std::chrono::minutes;
 
 namespace {
 
-constexpr minutes kWindow{15};
 constexpr std::size_t kFailuresAsLoop = 3;
-// MemberUnreachable and MemberHung report longer outages.
-constexpr minutes kShortOutage{1};
-// Two short outages, at most kShortOutage apart, are enough if they last this long together.
-constexpr std::chrono::seconds kTwoOutages{45};
 // A compaction or a backup may block a member once. So many stalls in so short a time are a fault.
 constexpr std::size_t kManyStalls = 4;
-constexpr std::chrono::seconds kLongestCalm{30};
-// A member that lacks changes and applies none of them for this long has stalled: two pulses.
-constexpr std::chrono::milliseconds kNoProgress{1'500};
-// Seconds. process_start_time is computed from the host's wall clock, whose corrections move it
-// slightly without a restart.
-constexpr double kSameStart = 2.0;
 
 void add_starts(StartMemory& starts, ReachMemory& reach, SteadyTime now, std::uint32_t count) {
   starts.total += count;
@@ -44,24 +32,19 @@ void read_page(const model::MemberFacts& facts, SteadyTime now, ReachMemory& rea
                StartMemory& starts) {
   if (!facts.metrics || !facts.metrics->process_start_time || facts.metrics->at == starts.page_at)
     return;
-  const double start_time = *facts.metrics->process_start_time;
-  const bool first = !starts.start_time;
-  const double moved = first ? 0 : start_time - *starts.start_time;
-  const bool connection_ended = facts.connection.state != model::ConnectionFacts::State::kUp ||
+  const double moved = starts.shift_on(facts);
+  const bool connection_ended = is_down(reach.reach) ||
+                                facts.connection.state != model::ConnectionFacts::State::kUp ||
                                 facts.connection.connects != starts.connects_at_page ||
                                 facts.connection.last_ended != starts.ended_at_page;
-  if (std::abs(moved) > kSameStart) {
-    if (connection_ended) {
-      // Recoveries between two pages were starts too; some of them are counted already.
-      const auto counted = static_cast<std::uint32_t>(starts.recoveries_counted);
-      const auto restarts = std::max(starts.recoveries, std::uint32_t{1});
-      add_starts(starts, reach, now, restarts > counted ? restarts - counted : 0);
-    } else {
-      starts.clock_step =
-          std::chrono::duration_cast<Duration>(std::chrono::duration<double>(moved));
-    }
+  if (moved != 0 && connection_ended) {
+    // Recoveries between two pages were starts too; some of them are counted already.
+    add_starts(starts, reach, now, std::max(starts.recoveries, 1U) - starts.recoveries_counted);
+    if (reach.is_starting) starts.was_refused = false;
+  } else if (moved != 0) {
+    starts.clock_step = std::chrono::duration_cast<Duration>(std::chrono::duration<double>(moved));
   }
-  starts.start_time = start_time;
+  starts.start_time = facts.metrics->process_start_time;
   starts.page_at = facts.metrics->at;
   starts.connects_at_page = facts.connection.connects;
   starts.ended_at_page = facts.connection.last_ended;
@@ -105,7 +88,9 @@ std::uint32_t count_lost_streams(MemberId id, SteadyTime unreachable_since,
     auto known = std::ranges::find(seen, peer.id, &LostStreams::peer);
     if (known == seen.end() || link->disconnected_total < known->at_first) {
       if (known != seen.end()) seen.erase(known);
-      seen.push_back({peer.id, link->disconnected_total, link->disconnected_total});
+      // During a shutdown, etcd refuses its clients before it closes its streams.
+      if (!is_active(link))
+        seen.push_back({peer.id, link->disconnected_total, link->disconnected_total});
       continue;
     }
     known->now = link->disconnected_total;
@@ -120,12 +105,14 @@ void count_failed_starts(const model::MemberFacts& facts, SteadyTime now,
                          StartMemory& starts) {
   auto& failed = starts.failed;
   if (reach.reach != Reach::kUnreachable || !reach.down_since) {
+    // A single sign may have come from the start that succeeded.
+    if (failed.counted == 1 && !starts.recent.empty()) starts.recent.pop_back();
     failed = {};
     return;
   }
   count_accepted(facts.connection, failed);
   // Streams that were lost while it hung or was cut off are no failed starts.
-  if (!failed.refuses && failed.accepted == 0) return;
+  if (reach.is_starting || (!failed.refuses && failed.accepted == 0)) return;
   const auto by_peers =
       count_lost_streams(facts.entry.id, reach.since, members, failed.seen_by_peers);
   const auto count = std::max(failed.accepted, by_peers);
@@ -136,24 +123,26 @@ void count_failed_starts(const model::MemberFacts& facts, SteadyTime now,
 
 }  // namespace
 
+double StartMemory::shift_on(const model::MemberFacts& facts) const {
+  if (!start_time || !facts.metrics) return 0;
+  const double shift = facts.metrics->process_start_time.value_or(*start_time) - *start_time;
+  return std::chrono::duration<double>(std::abs(shift)) > kSameStart ? shift : 0;
+}
+
 void judge_starts(const JudgeInput& input, std::span<MemberMemory> members) {
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& member = members[i];
     const auto& facts = *input.subjects[i].facts;
     member.starts.clock_step.reset();
+    count_failed_starts(facts, input.now, members, member.reach, member.starts);
     count_recoveries(facts, input.now, member.reach, member.starts);
     read_page(facts, input.now, member.reach, member.starts);
-    count_failed_starts(facts, input.now, members, member.reach, member.starts);
-    std::erase_if(member.starts.recent, [&](SteadyTime at) { return input.now - at >= kWindow; });
+    std::erase_if(member.starts.recent,
+                  [&](SteadyTime at) { return input.now - at >= kFailureWindow; });
   }
 }
 
 namespace {
-
-// A learner must reduce its distance from the leader within this time.
-constexpr minutes kLearnerProgress{10};
-// Usually an operator, or a program, promotes a new learner sooner.
-constexpr minutes kTimeToPromote{5};
 
 // Once it has caught up, a learner only waits for `member promote`.
 void report_waiting_learner(const CheckContext& context, const Subject& subject,
@@ -210,7 +199,7 @@ void report_learner(const CheckContext& context, std::size_t i, LearnerMemory& m
 // Of a member that the monitor has lost. One that is starved of CPU still talks to its peers.
 bool fails_clients(const CheckContext& context, std::size_t i) {
   const auto& reach = context.memory.members[i].reach;
-  return reach.is_own_silence || (!context.reachable_by_peers[i] && !reach.undecided);
+  return reach.is_own_silence || (!reach.is_heard && !reach.undecided);
 }
 
 void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& member) {
@@ -228,7 +217,8 @@ void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& 
                        reach.cause == Cause::kRefused,
                        reach.cause == Cause::kTimeout && !reach.closed_at});
   }
-  std::erase_if(outages, [now](const ShortOutage& old) { return now - old.began >= kWindow; });
+  std::erase_if(outages,
+                [now](const ShortOutage& old) { return now - old.began >= kFailureWindow; });
 }
 
 // While a member waits for its write-ahead log, it still answers Status, but applies nothing.
@@ -361,13 +351,11 @@ void report_failures(const CheckContext& context, const Subject& subject,
     add(restarts ? Check::kCrashLoop : Check::kMemberFlapping,
         has(restarts ? "gone down" : "stopped responding", outages.size()), first);
   } else if (!stalls.empty()) {
-    verdicts.add({Check::kMemberFlapping, Severity::kWarning, subject.facts->entry.id,
-                  subject.label,
-                  fmt::format("{} has stalled {} within {} minutes.", name,
-                              how_often(stalls.size()), kStallWindow.count()),
-                  "Each time, it was running, but did not answer Status or apply changes. The "
-                  "usual causes are a slow disk, too little CPU and packet loss.",
-                  stalls.front()});
+    verdicts.add(
+        {Check::kMemberFlapping, Severity::kWarning, subject.facts->entry.id, subject.label,
+         fmt::format("{} has stalled {} within {} minutes.", name, how_often(stalls.size()),
+                     kStallWindow.count()),
+         "Each time, it was running, but did not answer Status or apply changes.", stalls.front()});
   } else if (!starts.empty()) {
     add(Check::kMemberRestarted, has("restarted", starts.size()), starts.front());
   }

@@ -11,10 +11,9 @@
 #include "collect/judge/commit_memory.hpp"
 #include "collect/judge/judge.hpp"
 #include "collect/judge/link_memory.hpp"
-#include "collect/judge/outage_memory.hpp"
 #include "collect/judge/pending_verdicts.hpp"
 #include "collect/judge/reach_memory.hpp"
-#include "collect/judge/start_memory.hpp"
+#include "collect/judge/stability_memory.hpp"
 #include "model/event.hpp"
 #include "model/observation.hpp"
 #include "model/verdict.hpp"
@@ -88,6 +87,7 @@ struct ReportedMember {
 struct MemberMemory {
   MemberId id;
   std::string endpoint;  ///< identifies an endpoint whose member is unknown
+  model::MemberState state;
   ReachMemory reach;
   AnswerMemory answer;
   ReadMemory linearizable;
@@ -208,6 +208,7 @@ struct JudgeState {
   PendingVerdicts pending;
   ClusterMemory cluster;
   WatchMemory watches;
+  model::Service service;
   EventMemory reported;
 };
 

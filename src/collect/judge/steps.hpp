@@ -11,10 +11,6 @@
 
 namespace etcdmon::collect {
 
-/// If all members hang at once, the monitor's network may be down. In that case TCP closes the
-/// connections after twenty seconds; if they are still open after this time, the members hang.
-inline constexpr std::chrono::seconds kAllHung{30};
-
 using MemberMemories = std::span<const MemberMemory>;
 
 // Each is a pure function of the input, of the results of earlier steps and of its own memory.
@@ -26,8 +22,8 @@ void remember_pages(const JudgeInput& input, std::span<MemberMemory> members);
 /// Marks members that are silent for the monitor, until their peers have reported about them.
 void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
                     std::span<MemberMemory> members);
-/// By subject: the monitor cannot reach it, but its peers exchange messages with it.
-std::vector<bool> find_reachable_by_peers(const JudgeInput& input, std::span<MemberMemory> members);
+/// Sets ReachMemory::is_heard.
+void find_heard(const JudgeInput& input, std::span<MemberMemory> members);
 /// One of the last handshakes got no response. If the network has returned since, TCP may not have
 /// retransmitted the monitor's requests yet.
 bool was_just_silent(const model::PathFacts& path);
@@ -41,9 +37,10 @@ bool has_working_cluster_dns(const JudgeInput& input, const std::string& url);
 bool is_slow_for_all_peers(const JudgeInput& input, MemberMemories members, MemberId id);
 /// True if a member that has a leader reports that it has no contact with this one.
 bool is_lost_by_peers(const JudgeInput& input, MemberMemories members, MemberId id);
-/// The only function that calls a member down.
-model::Presence judge_presence(const JudgeInput& input, MemberMemories members, std::size_t subject,
-                               bool reachable_by_peers);
+bool is_proven_down(const JudgeInput& input, MemberMemories members, const MemberMemory& member);
+bool receives_snapshot(const JudgeInput& input, MemberMemories members, MemberId id);
+/// For MemberAssessment::distance.
+Duration distance_to(const model::MemberFacts& facts);
 
 model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMemory> members,
                                      const QuorumMemory& quorum, LeaderMemory& memory);
@@ -54,16 +51,13 @@ void remember_log_progress(const JudgeInput& input, MemberMemories members, LogP
 /// say nothing about the quorum.
 bool is_lack_of_quorum(const Error& error);
 model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories members,
-                                     const std::vector<bool>& reachable_by_peers,
                                      const MonitorMemory& monitor, const LeaderMemory& leader,
                                      QuorumMemory& memory);
 
 model::PeerMatrix peer_matrix(const JudgeInput& input, MemberMemories members,
-                              const std::vector<bool>& reachable_by_peers,
                               const LeaderMemory& leader, LinkMemory& memory);
 /// Also marks suspected links in `peers`.
 model::PartitionAssessment judge_partition(const JudgeInput& input, MemberMemories members,
-                                           const std::vector<bool>& reachable_by_peers,
                                            const LeaderMemory& leader, model::PeerMatrix& peers,
                                            LinkMemory& memory);
 /// Lowers `failures_tolerated`: voters that the leader cannot reach do not help it.
@@ -72,7 +66,6 @@ void discount_cut_off_voters(const JudgeInput& input, MemberId leader,
                              model::QuorumAssessment& quorum);
 /// True while the next pages of /metrics decide whether links are cut, and which.
 bool needs_metrics_soon(const JudgeInput& input, MemberMemories members,
-                        const std::vector<bool>& reachable_by_peers,
                         const model::PartitionAssessment& partition, LinkMemory& links);
 
 /// If none of the members belongs to this cluster any more, but each to one of several others: the
@@ -80,8 +73,7 @@ bool needs_metrics_soon(const JudgeInput& input, MemberMemories members,
 std::vector<std::vector<std::string>> separate_clusters(const JudgeInput& input);
 
 /// What happened since the last judgement, oldest first.
-std::vector<model::Event> find_events(const JudgeInput& input,
-                                      const std::vector<bool>& reachable_by_peers,
-                                      const model::Assessment& assessment, JudgeState& state);
+std::vector<model::Event> find_events(const JudgeInput& input, const model::Assessment& assessment,
+                                      JudgeState& state);
 
 }  // namespace etcdmon::collect

@@ -15,9 +15,6 @@ using model::Severity;
 
 namespace {
 
-// Mixed versions are normal during an upgrade, which takes no longer than this.
-constexpr std::chrono::hours kUpgrade{1};
-
 // The last known version of a member that is down may have changed by the time it returns.
 bool has_version(const CheckContext& context, std::size_t i) {
   const auto& subject = context.input.subjects[i];
@@ -59,7 +56,7 @@ void report_versions(const CheckContext& context, VerdictCollector& verdicts) {
   }
   if (!mixed_since) mixed_since = context.input.now;
   const bool too_far = oldest->major != newest->major || newest->minor - oldest->minor > 1;
-  const bool too_long = context.input.now - *mixed_since >= kUpgrade;
+  const bool too_long = context.input.now - *mixed_since >= kUpgradeTakes;
   const auto span = fmt::format("{} and {}", to_string(*oldest), to_string(*newest));
   const auto& cluster = context.input.cluster();
   auto summary = fmt::format("The members of {} run different versions: etcd {}.", cluster, span);
@@ -71,13 +68,8 @@ void report_versions(const CheckContext& context, VerdictCollector& verdicts) {
         "The upgrade of {} is not finished after more than an hour: its members run etcd {}.",
         cluster, span);
   }
-  verdicts.add({Check::kVersionSkew,
-                too_far || too_long ? Severity::kWarning : Severity::kInfo,
-                {},
-                {},
-                std::move(summary),
-                list_versions(context) + ".",
-                *mixed_since});
+  verdicts.add(Check::kVersionSkew, too_far || too_long ? Severity::kWarning : Severity::kInfo,
+               std::move(summary), list_versions(context) + ".", *mixed_since);
 }
 
 }  // namespace etcdmon::collect

@@ -14,12 +14,6 @@ namespace {
 constexpr double kMany = 20;
 // Other clients may remain, such as a network plugin or `top-keys`.
 constexpr double kHardlyAny = 0.05;
-// Longer than the restart of the only API server of a cluster.
-constexpr std::chrono::seconds kGoneFor{60};
-// After this time, a smaller number is normal.
-constexpr std::chrono::minutes kUsualFor{10};
-// After this time, the new state counts as accepted.
-constexpr std::chrono::hours kAcceptedAfter{24};
 
 void remember_watches(double count, SteadyTime now, WatchMemory& watches) {
   const bool is_gone = watches.usual >= kMany && count <= kHardlyAny * watches.usual;
@@ -30,7 +24,7 @@ void remember_watches(double count, SteadyTime now, WatchMemory& watches) {
   }
   watches.gone_since.reset();
   watches.summary.clear();
-  if (count < watches.usual && now - watches.usual_at < kUsualFor && !is_accepted) return;
+  if (count < watches.usual && now - watches.usual_at < kWatchesUsualFor && !is_accepted) return;
   watches.usual = count;
   watches.usual_at = now;
 }
@@ -60,20 +54,16 @@ void report_watches(const CheckContext& context, VerdictCollector& verdicts) {
     remember_watches(*count, now, watches);
   // Clients need some time to return after etcd itself has failed.
   if (!works && watches.summary.empty()) watches.gone_since.reset();
-  if (!watches.gone_since || now - *watches.gone_since < kGoneFor) return;
+  if (!watches.gone_since || now - *watches.gone_since < kWatchesGoneFor) return;
   if (watches.summary.empty())
     watches.summary = fmt::format(
         "Clients are no longer watching {}: their {:.0f} watches ended. If it backs Kubernetes, no "
         "API server is working.",
         context.input.cluster(), watches.usual);
-  verdicts.add({Check::kWatchesLost,
-                Severity::kWarning,
-                {},
-                {},
-                watches.summary,
-                "etcd itself works. Without API servers, kubectl fails, and nothing is scheduled, "
-                "repaired or scaled. Running pods keep running.",
-                *watches.gone_since});
+  verdicts.add(Check::kWatchesLost, Severity::kWarning, watches.summary,
+               "etcd itself works. Without API servers, kubectl fails, and nothing is scheduled, "
+               "repaired or scaled. Running pods keep running.",
+               *watches.gone_since);
 }
 
 }  // namespace etcdmon::collect

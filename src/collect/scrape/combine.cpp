@@ -90,10 +90,6 @@ void raise_to_slowest_member(Latency& reads, std::span<const MemberView> members
   }
 }
 
-bool has_verdict(const model::Assessment& judged, model::Check check) {
-  return std::ranges::find(judged.verdicts, check, &model::Verdict::check) != judged.verdicts.end();
-}
-
 // Of a member that is down, only old values are known, and no quota.
 const MemberView* largest_database(std::span<const MemberView> members) {
   const MemberView* largest = nullptr;
@@ -122,22 +118,6 @@ void set_sizes(ClusterMetrics& out, std::span<const MemberView> members) {
 }
 
 }  // namespace
-
-void apply_reach(const model::Assessment& judged, std::span<MemberView> members) {
-  const bool is_outage =
-      judged.quorum.has_quorum == false || has_verdict(judged, model::Check::kNoLeader);
-  const bool has_alarm = has_verdict(judged, model::Check::kAlarmNospace) ||
-                         has_verdict(judged, model::Check::kAlarmCorrupt);
-  for (std::size_t i = 0; i < std::min(judged.members.size(), members.size()); ++i) {
-    members[i].reads_fail =
-        is_outage || std::ranges::count(judged.partition.cut_off, judged.members[i].name) != 0;
-    members[i].writes_fail = members[i].reads_fail || has_alarm;
-    const auto reach = judged.members[i].reach;
-    // Another member answers at this address: nothing is known about this one.
-    if (reach == model::Reach::kUnknown || reach == model::Reach::kMisAddressed) continue;
-    members[i].values.set(kUp, judged.members[i].state.responds() ? 1 : 0);
-  }
-}
 
 ClusterMetrics combine(const model::Observation& observation, std::span<const MemberView> members) {
   ClusterMetrics out;

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "collect/scrape/derive.hpp"
+#include "model/service.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::collect {
@@ -76,7 +77,7 @@ TEST(ApplyReach, MembersThatAreJudgedAliveAreUp) {
   model::Assessment judged;
   std::vector<model::MemberView> members(table.size());
   for (const auto& [reach, up] : table) model::set_reach(judged.members.emplace_back(), reach);
-  apply_reach(judged, members);
+  model::copy_states(judged, members);
   for (std::size_t i = 0; i < table.size(); ++i)
     EXPECT_EQ(members[i].values.get(kUp), table[i].second) << model::name_of(table[i].first);
 }
@@ -94,8 +95,9 @@ TEST(Combine, RequestsThatFailHaveNoLatency) {
     model::set_reach(judged.members.emplace_back(), model::Reach::kReachable);
     judged.verdicts.emplace_back().check = check;
     judged.quorum.has_quorum = check != Check::kQuorumLost;
+    judged.service = model::service_of(seen, judged);
     std::vector members{member({{kServerReadP50, 0.001}})};
-    apply_reach(judged, members);
+    model::copy_states(judged, members);
     const auto metrics = combine(seen, members);
     EXPECT_EQ(metrics.read_latency_p50_ms.has_value(), reads) << model::name_of(check);
     EXPECT_EQ(metrics.write_latency_p50_ms.has_value(), writes) << model::name_of(check);

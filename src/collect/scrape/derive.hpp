@@ -72,10 +72,6 @@ struct ProbeMetrics {
 /// In the order of ProbeKind.
 const std::array<ProbeMetrics, kProbeKinds>& probe_metrics();
 
-/// Sets Metric::kUp of every member from its judged reach: 1 alive, 0 not, null if it is unknown.
-/// Also notes whose requests fail. `members` in the order of `judged.members`.
-void apply_reach(const model::Assessment& judged, std::span<model::MemberView> members);
-
 /// The metrics of the cluster: see model::MetricTotal. `members` in the order of
 /// `observation.members`.
 ///

@@ -8,6 +8,7 @@
 
 #include "base/testing/text_fault.hpp"
 #include "collect/scrape/derive.hpp"
+#include "model/service.hpp"
 
 namespace etcdmon::collect::test {
 
@@ -282,6 +283,7 @@ void TestCluster::scrape(SimMember& member, MemberFacts& facts) {
     if (peer.active.value_or(0) > 0 && !active) ++peer.disconnected_total;
     peer.active = active ? 1 : 0;
     peer.rtt_sum_seconds = peer.rtt_count.value_or(0) * other.round_trip;
+    peer.receives_snapshot = other.receives_snapshot;
     page.peers.push_back(peer);
   }
   page.link_heartbeat_bytes = heartbeat_bytes_[member.entry.id];
@@ -430,7 +432,7 @@ std::vector<model::MemberView> TestCluster::member_views() const {
     if (facts.status && is_new(facts.status->received)) apply_status(*facts.status, view.values);
     view.scrapes = facts.answers;
   }
-  apply_reach(assessment, views);
+  model::copy_states(assessment, views);
   return views;
 }
 

@@ -42,6 +42,7 @@ struct SimMember {
   bool defragmenting = false;
   std::pair<MemberId, ClusterId> other_member;  ///< answers at its address instead
   bool metrics = true;                          ///< /metrics can be read
+  bool receives_snapshot = false;
   double watchers = 0;
   double pending_writes = 0;
   double long_syncs = 0;

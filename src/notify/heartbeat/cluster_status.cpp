@@ -29,7 +29,7 @@ bool has_answers(const model::ClusterView& view) {
   // The members' last answers are from before they all became unreachable.
   if (find_verdict(view, Check::kMonitorIsolated) != nullptr) return false;
   return std::ranges::any_of(view.assessment.members, [](const model::MemberAssessment& member) {
-    return member.state.responds() || member.reach == model::Reach::kSuspect;
+    return member.state.responds();
   });
 }
 

@@ -119,7 +119,7 @@ Json encode(const GroupEntry& entry) {
     if (state.end_shown) sent[channel]["end_shown"] = true;
     // Release 0.3.0 reads "joined". It also marked alerts so that a message had shown.
     if (state.is_implied) sent[channel]["joined"] = sent[channel]["implied"] = true;
-    sent[channel]["very_slow"] = state.is_very_slow;
+    sent[channel]["slowness"] = state.slowness;
     if (state.returned) sent[channel]["returned"] = true;
   }
   Json json{{"alert", encode(entry.alert)},
@@ -159,13 +159,13 @@ GroupEntry decode_entry(const Json& json, const Names& channels, Now now,
   entry.handed_to = json.value("handed_to", Names());
   if (const auto sent = json.find("sent"); sent != json.end()) {
     for (const auto& [channel, state] : sent->items()) {
-      // Up to 0.3.0, this was not saved. An upgrade repeats nothing.
-      const bool is_very_slow = state.value("very_slow", alert::fact_of(entry.alert).is_very_slow);
+      // Up to 0.4.0, this was not saved. An upgrade repeats nothing.
+      const double slowness = state.value("slowness", alert::fact_of(entry.alert).slowness);
       entry.sent.emplace(channel, SentAlert{.state = state_named(state.at("state")),
                                             .severity = severity_in(state, "severity"),
                                             .highest = severity_in(state, "highest"),
                                             .impact = impact_in(state, entry.alert),
-                                            .is_very_slow = is_very_slow,
+                                            .slowness = slowness,
                                             .at = moment_of(state.at("at"), now),
                                             .is_implied = state.value("implied", false),
                                             .returned = state.value("returned", false),

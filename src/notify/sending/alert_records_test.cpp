@@ -35,7 +35,7 @@ alert::NotificationGroup group() {
   entry.sent["slack"] = {.severity = Severity::kCritical,
                          .highest = Severity::kCritical,
                          .impact = model::Impact::kSlow,
-                         .is_very_slow = true,
+                         .slowness = 12.5,
                          .at = kThen,
                          .is_implied = true,
                          .returned = true};

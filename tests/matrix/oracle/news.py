@@ -1,5 +1,6 @@
 """Rules 2 and 3, complete and quiet: no fact without a notification, and no notification without a new fact."""
 
+import math
 import re
 
 from oracle.claims import blames_an_innocent_member
@@ -80,8 +81,11 @@ def steps_of(message, at, record, truth):
     """To reach one of these is a fact of its own."""
     if message["severity"] == "critical":
         yield "critical"
-    if any(map(is_very_slow, firing(message))) and last(TOO_LATE, at + 1) & truth.very_slow:
-        yield "ten times the limit"
+    if last(TOO_LATE, at + 1) & truth.very_slow:
+        # Slowness that has tripled reaches the next power of three.
+        ratios = [alert["value"] / alert["threshold"] for alert in firing(message) if is_very_slow(alert)]
+        if ratios:
+            yield f"{3 ** int(math.log(max(ratios), 3))} times the limit"
     if any(not is_about_slowness(alert) and last(SAME_FACT, at + 1) & truth.failing[alert["subject"]]
            for alert in firing(message) if alert["subject"] in record.members):
         yield "requests fail"
@@ -91,7 +95,7 @@ def steps_of(message, at, record, truth):
 
 
 def is_very_slow(alert):
-    return is_about_slowness(alert) and alert.get("threshold") and alert["value"] >= 10 * alert["threshold"]
+    return is_about_slowness(alert) and alert.get("threshold") and alert["value"] >= 3 * alert["threshold"]
 
 
 def quiet(record, truth):

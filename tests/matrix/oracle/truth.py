@@ -84,7 +84,7 @@ class Truth:
         # If the outage is shorter than its timeout, a write only waits.
         self.standstill = set.intersection(*(no_writes[member] | waiting[member] for member in record.members))
         self.slow = set().union(*self.slow_at.values())
-        self.very_slow = {second for (_, _, second), taken in durations.items() if statistics.mean(taken) > 10 * SLOW}
+        self.very_slow = {second for (_, _, second), taken in durations.items() if statistics.mean(taken) > 3 * SLOW}
         self.slow_everywhere = set.intersection(*(self.slow_at[member] for member in record.members))
         # An overloaded cell is not judged at all, but the monitor may also notice a short spike.
         self.spikes = {int(sample.at) for sample in record.processes if sample.late > SLOW}

@@ -4,7 +4,7 @@ import { address } from "../address";
 import { useLimits } from "../data/cluster";
 import type { Alert, CurrentMetrics, Member, MetricLimit } from "../data/types";
 import { exceededBy } from "../judge/limits";
-import { byName, isDown, memberState, nameOf } from "../judge/member";
+import { byName, memberState, nameOf } from "../judge/member";
 import { bySeverity } from "../judge/severity";
 import { integer, milliseconds, number, size, UNKNOWN } from "../text/units";
 import { type Windows, withWindow } from "../text/window";
@@ -111,7 +111,6 @@ function alerted(alerts: readonly Alert[] | undefined, rules: RegExp, member: st
 function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits }: RowProps) {
   const values = metrics?.members.find((each) => each.id_hex === member.id_hex)?.metrics ?? {};
   const state = memberState(member, { cutFor, hasLeader, startedAt: values.process_start_time_seconds, alerts }, now);
-  const down = isDown(member);
   const days = member.certificates.map((each) => each.days_left);
   const name = nameOf(member);
   const above = (metric: string) => exceededBy(limits, metric, values);
@@ -144,7 +143,7 @@ function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits 
       </td>
       {numbers.map(([text, limit], index) => (
         <td key={HEADINGS[index]?.[0]} className="num">
-          {down ? UNKNOWN : <AboveLimit limit={limit}>{text}</AboveLimit>}
+          {member.responds ? <AboveLimit limit={limit}>{text}</AboveLimit> : UNKNOWN}
         </td>
       ))}
       <td className="num">

@@ -2,7 +2,7 @@
 import { query } from "../data/client";
 import { useResource } from "../data/page";
 import type { Member, WhatIf } from "../data/types";
-import { isDown, nameOf, type Tone } from "../judge/member";
+import { nameOf, type Tone } from "../judge/member";
 import { list } from "../text/units";
 import { Block } from "./block";
 import { Sign } from "./sign";
@@ -52,7 +52,7 @@ export function Works({ cluster, members }: { cluster: string; members: readonly
             <tbody>
               {worksOf(
                 data,
-                members.filter((member) => !isDown(member)),
+                members.filter((member) => member.responds || member.state === "out_of_reach"),
               ).map(({ tone, what, state }) => (
                 <tr key={what}>
                   <td>

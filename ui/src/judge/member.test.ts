@@ -14,7 +14,16 @@ test.each<[string, Partial<Member>, Partial<MemberContext>, string]>([
   ["is slow", {}, { alerts: [slow] }, "warn: A disk is slow, 12 min"],
   ["is not concerned by the alert of another", {}, { alerts: [{ ...slow, subject: "infra1" }] }, "ok: up for 41 d"],
   ["is not concerned by a pending alert", {}, { alerts: [{ ...slow, state: "pending" }] }, "ok: up for 41 d"],
-  ["is down", { reach: "unreachable", cause: "refused" }, { alerts: [slow] }, "crit: connection refused, 60 s"],
+  ["is out of reach", { state: "out_of_reach", reach: "hung" }, {}, "warn: up, but out of reach, 60 s"],
+  ["is starting", { state: "starting", reach: "unreachable" }, {}, "warn: starting"],
+  ["has no witness", { state: "unknown", reach: "unreachable", cause: "timeout" }, {}, "unknown: timeout, 60 s"],
+  ["is slow before an alert fires", { state: "slow" }, {}, "warn: slow"],
+  [
+    "is down",
+    { state: "down", reach: "unreachable", cause: "refused" },
+    { alerts: [slow] },
+    "crit: connection refused, 60 s",
+  ],
   ["has no leader", {}, { hasLeader: false }, "warn: up, but no leader"],
   ["is cut off", {}, { cutFor: 180 }, "warn: cut off for 3 min"],
 ])("a member %s", (_, changes, context, expected) => {

@@ -42,8 +42,18 @@ export function cutOff(status: ClusterStatus | undefined): ReadonlyMap<string, n
 }
 
 export function isDown(member: Member): boolean {
-  return member.reach === "unreachable" || member.reach === "hung" || member.reach === "unstarted";
+  return member.state === "down";
 }
+
+const PREDICATES: Partial<Record<Member["state"], string>> = {
+  down: "is down",
+  starting: "is starting",
+  out_of_reach: "is out of reach",
+  unknown: "is in an unknown state",
+};
+
+/** What follows the name of a member that does not serve requests, or may not. */
+export const predicateOf = (member: Member): string | undefined => PREDICATES[member.state];
 
 /** What the monitor knows about a member besides its own answers. */
 export interface MemberContext {
@@ -61,8 +71,11 @@ export interface MemberContext {
 export function memberState(member: Member, context: MemberContext, now: number): MemberState {
   const { cutFor, hasLeader, startedAt, alerts } = context;
   const lasted = member.since_seconds === null ? "" : `, ${age(member.since_seconds)}`;
+  if (member.state === "starting") return { tone: "warn", text: "starting", fault: true };
+  if (member.state === "out_of_reach") return { tone: "warn", text: `up, but out of reach${lasted}`, fault: true };
   if (member.reach === "unreachable") {
-    return { tone: "crit", text: `${CAUSES[member.cause ?? ""] ?? "unreachable"}${lasted}`, fault: true };
+    const tone = member.state === "unknown" ? "unknown" : "crit";
+    return { tone, text: `${CAUSES[member.cause ?? ""] ?? "unreachable"}${lasted}`, fault: tone === "crit" };
   }
   const known = REACHES[member.reach];
   if (known) return { tone: known[0], text: known[1] + lasted, fault: known[0] !== "info" && known[0] !== "unknown" };
@@ -81,6 +94,8 @@ export function memberState(member: Member, context: MemberContext, now: number)
     const text = `${wordsOf(worst.headline, now).text.replace(/\.$/, "")}, ${age(secondsSince(worst.firing_since, now))}`;
     return { tone: worst.severity === "critical" ? "crit" : "warn", text, fault: true };
   }
+  if (member.state === "unknown") return { tone: "unknown", text: "unknown", fault: false };
+  if (member.state !== "serving") return { tone: "warn", text: member.state, fault: true };
   if (member.healthy === false) return { tone: "warn", text: "unhealthy", fault: true };
   const up = startedAt ? now / 1000 - startedAt : member.since_seconds;
   const text = startedAt ? `up for ${age(up)}` : `reachable for ${age(up)}`;

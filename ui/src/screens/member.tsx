@@ -26,7 +26,7 @@ import type { CurrentMetrics, Member, Members, MetricLimit, Peers } from "../dat
 import { currentOf } from "../judge/current";
 import { MARKED, type Mark, marksOf } from "../judge/events";
 import { exceededBy } from "../judge/limits";
-import { byName, cutOff, isDown, memberState, nameOf } from "../judge/member";
+import { byName, cutOff, memberState, nameOf, predicateOf } from "../judge/member";
 import { sentence } from "../text/sentence";
 import { date, secondsSince, since } from "../text/time";
 import { age, count, digits, integer, percent, size, UNKNOWN } from "../text/units";
@@ -315,7 +315,7 @@ function Content({ members, id }: { members: Members; id: string }) {
             <Sign tone={state.tone} />
             {nameOf(member)}{" "}
             <span>
-              {isDown(member) ? "is down." : `${role}.`} <Prose text={sentence(finding?.summary)} />
+              {`${predicateOf(member) ?? role}.`} <Prose text={sentence(finding?.summary)} />
             </span>
           </h1>
           <p>

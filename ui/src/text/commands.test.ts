@@ -5,7 +5,7 @@ import { filledIn, forCluster } from "./commands";
 const members = [
   memberOf("m1", { client_urls: ["https://m1:2379"] }),
   memberOf("m2", { client_urls: ["https://m2:2379"] }),
-  memberOf("m3", { client_urls: ["https://m3:2379"], reach: "unreachable" }),
+  memberOf("m3", { client_urls: ["https://m3:2379"], responds: false }),
 ];
 const fill = (text: string, cluster = "prod-eu") => filledIn(text, cluster, members, "https://mon:8080");
 

@@ -19,7 +19,7 @@ function withCluster(path: string, search: string, cluster: string): string {
  */
 export function filledIn(text: string, cluster: string, members: readonly Member[], api: string): string {
   const urls = members.flatMap((member) =>
-    member.voter && member.reach === "reachable" ? (member.client_urls[0] ?? member.endpoint) : [],
+    member.voter && member.responds ? (member.client_urls[0] ?? member.endpoint) : [],
   );
   const [one] = urls;
   const requests = text

@@ -1,4 +1,4 @@
-// collect/judge/start_memory.hpp: what the judgement remembers about the starts of a member.
+// collect/judge/stability_memory.hpp: the starts, short outages and stalls of a member.
 #pragma once
 
 #include <cstdint>
@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "base/ids.hpp"
+#include "model/member.hpp"
 
 namespace etcdmon::collect {
 
@@ -39,6 +39,29 @@ struct StartMemory {
   std::uint64_t total = 0;
   std::vector<SteadyTime> recent;      ///< in the last 15 minutes
   std::optional<Duration> clock_step;  ///< of the member's host, found by this judgement
+
+  /// By how many seconds the last page of the member moves `start_time`; 0 if only slightly.
+  double shift_on(const model::MemberFacts& facts) const;
+};
+
+/// A time of less than a minute in which a member did not work.
+struct ShortOutage {
+  SteadyTime began;
+  std::optional<SteadyTime> ended;
+  bool refused = false;  ///< its host refused connections, so its process had ended
+  bool silent = false;   ///< it did not close its connection, so its process had not ended
+};
+
+/// Times of some seconds in which a member ran, but could not serve requests.
+struct StallMemory {
+  std::vector<SteadyTime> recent;  ///< when they were noticed, oldest first
+  bool continues = false;          ///< the last one has not ended
+  std::uint64_t applied = 0;
+  std::optional<SteadyTime> behind_since;  ///< when another member had applied more than that
+  std::optional<double> long_syncs_total;  ///< on its last page
+  std::vector<SteadyTime> long_syncs;      ///< the pages that counted them, oldest first
+  /// It was flapping before a restart of the monitor. Until this time, one stall continues that.
+  SteadyTime flaps_until;
 };
 
 }  // namespace etcdmon::collect

@@ -9,7 +9,7 @@ namespace {
 using model::State;
 
 // "c" has stopped and lost its name or its address, or only the monitor has that problem.
-TEST(Presence, PeersDecideAboutAMemberWithoutAnAddress) {
+TEST(Witnesses, PeersDecideAboutAMemberWithoutAnAddress) {
   const struct {
     const char* name;
     bool has_stopped;
@@ -43,7 +43,7 @@ TEST(Presence, PeersDecideAboutAMemberWithoutAnAddress) {
   }
 }
 
-TEST(Presence, AStoppedContainerStaysDownWhileThereIsNoLeader) {
+TEST(Witnesses, AStoppedContainerStaysDownWhileThereIsNoLeader) {
   test::TestCluster cluster(3);
   cluster.run(40);
   cluster["c"].refusal = Cause::kDns;
@@ -54,7 +54,7 @@ TEST(Presence, AStoppedContainerStaysDownWhileThereIsNoLeader) {
   EXPECT_EQ(cluster.assessment.members[2].state.kind, State::kDown);
 }
 
-TEST(Presence, IsUnknownWhenNoPeerCanReport) {
+TEST(Witnesses, IsUnknownWhenNoPeerCanReport) {
   test::TestCluster cluster(3);
   cluster.run(40);
   for (const auto* name : {"b", "c"}) cluster[name].mode = test::Mode::kBlackHoled;
@@ -66,7 +66,7 @@ TEST(Presence, IsUnknownWhenNoPeerCanReport) {
   EXPECT_EQ(cluster.assessment.quorum.unknown, 2);
 }
 
-TEST(Presence, OnlyAProvenLossIsSaidToEndTheRedundancy) {
+TEST(Witnesses, OnlyAProvenLossIsSaidToEndTheRedundancy) {
   for (const auto& [mode, margin] : {std::pair(test::Mode::kDead, "but stops if"),
                                      std::pair(test::Mode::kBlackHoled, "but may stop if")}) {
     test::TestCluster cluster(3);
@@ -80,7 +80,7 @@ TEST(Presence, OnlyAProvenLossIsSaidToEndTheRedundancy) {
 }
 
 // Its peers reach a member that starts before it serves clients.
-TEST(Presence, AMemberThatHungDoesNotWorkAsSoonAsItsPeersReachIt) {
+TEST(Witnesses, AMemberThatHungDoesNotWorkAsSoonAsItsPeersReachIt) {
   test::TestCluster cluster(3);
   cluster.run(40);
   cluster["c"].mode = test::Mode::kStopped;
@@ -95,7 +95,7 @@ TEST(Presence, AMemberThatHungDoesNotWorkAsSoonAsItsPeersReachIt) {
   EXPECT_EQ(cluster.assessment.members[2].state.kind, State::kOutOfReach);
 }
 
-TEST(Presence, AMemberThatHangsStaysDownWhenTheMonitorLosesTheLeader) {
+TEST(Witnesses, AMemberThatHangsStaysDownWhenTheMonitorLosesTheLeader) {
   for (int hung_for = 12; hung_for < 60; hung_for += 4) {
     test::TestCluster cluster(3);
     cluster.counts_cut_peers_active = true;
@@ -112,7 +112,7 @@ TEST(Presence, AMemberThatHangsStaysDownWhenTheMonitorLosesTheLeader) {
 }
 
 // The fault is older than the monitor.
-TEST(Presence, ANewMonitorDoesNotCallAFaultyClusterHealthy) {
+TEST(Witnesses, ANewMonitorDoesNotCallAFaultyClusterHealthy) {
   const std::pair<const char*, void (*)(test::SimMember&)> table[] = {
       {"it hangs", [](test::SimMember& member) { member.mode = test::Mode::kStopped; }},
       {"its disk has stalled", [](test::SimMember& member) { member.mode = test::Mode::kBusy; }},
@@ -129,7 +129,7 @@ TEST(Presence, ANewMonitorDoesNotCallAFaultyClusterHealthy) {
 }
 
 // A proxy that closes idle connections may close all of them just as the reads are sent.
-TEST(Presence, AReadThatEndsWithItsConnectionDoesNotUndoTheLastOne) {
+TEST(Witnesses, AReadThatEndsWithItsConnectionDoesNotUndoTheLastOne) {
   for (const int monitor_age : {5, 60}) {
     for (const std::size_t members : {1U, 3U}) {
       test::TestCluster cluster(3);
@@ -158,7 +158,7 @@ TEST(Outage, BeginsWithTheFirstFailedRead) {
 }
 
 // docker-proxy keeps its connections open, whatever happens behind it.
-TEST(Presence, AnOpenConnectionToAPublishedPortProvesNothing) {
+TEST(Witnesses, AnOpenConnectionToAPublishedPortProvesNothing) {
   for (const bool is_forwarded : {false, true}) {
     test::TestCluster cluster(3);
     for (auto& facts : cluster.observation.members) facts.fallback = is_forwarded;
@@ -172,7 +172,7 @@ TEST(Presence, AnOpenConnectionToAPublishedPortProvesNothing) {
   }
 }
 
-TEST(Presence, AMemberBehindAPublishedPortDoesNotHangWithoutAWitness) {
+TEST(Witnesses, AMemberBehindAPublishedPortDoesNotHangWithoutAWitness) {
   test::TestCluster cluster(3);
   for (auto& facts : cluster.observation.members) facts.fallback = true;
   cluster.run(40);
@@ -189,7 +189,7 @@ TEST(Presence, AMemberBehindAPublishedPortDoesNotHangWithoutAWitness) {
   EXPECT_TRUE(cluster.has(model::Check::kMemberHung, "a")) << cluster.problems();
 }
 
-TEST(Presence, AMemberThatWorkedIsNotDownBecauseItsPeersAreLostToo) {
+TEST(Witnesses, AMemberThatWorkedIsNotDownBecauseItsPeersAreLostToo) {
   test::TestCluster cluster(3);
   cluster.run(40);
   cluster["c"].mode = test::Mode::kBlackHoled;
@@ -203,7 +203,7 @@ TEST(Presence, AMemberThatWorkedIsNotDownBecauseItsPeersAreLostToo) {
   EXPECT_EQ(cluster.assessment.healthy, std::nullopt);
 }
 
-TEST(Presence, ASilentMemberIsNotDeadBecauseItsOnlyWitnessHasDied) {
+TEST(Witnesses, ASilentMemberIsNotDeadBecauseItsOnlyWitnessHasDied) {
   test::TestCluster cluster(3);
   cluster.run(40);
   cluster["c"].mode = test::Mode::kBlackHoled;
@@ -221,7 +221,7 @@ TEST(Presence, ASilentMemberIsNotDeadBecauseItsOnlyWitnessHasDied) {
 }
 
 // A connection stays open for some time after its path was cut, or its host lost power.
-TEST(Presence, AMemberWhoseHostIsSilentDoesNotHang) {
+TEST(Witnesses, AMemberWhoseHostIsSilentDoesNotHang) {
   for (int witness_dies = 1; witness_dies < 10; ++witness_dies) {
     SCOPED_TRACE(witness_dies);
     test::TestCluster cluster(3);
@@ -240,7 +240,7 @@ TEST(Presence, AMemberWhoseHostIsSilentDoesNotHang) {
   }
 }
 
-TEST(Presence, PeersShowThatAHostHasLostPower) {
+TEST(Witnesses, PeersShowThatAHostHasLostPower) {
   test::TestCluster cluster(3);
   cluster.counts_cut_peers_active = true;
   cluster.run(40);
@@ -252,7 +252,7 @@ TEST(Presence, PeersShowThatAHostHasLostPower) {
 }
 
 // The host completes handshakes at once, while TCP waits before it repeats the monitor's requests.
-TEST(Presence, AMemberWhoseNetworkHasJustReturnedDoesNotHang) {
+TEST(Witnesses, AMemberWhoseNetworkHasJustReturnedDoesNotHang) {
   for (const bool was_silent : {false, true}) {
     test::TestCluster cluster(3);
     cluster.run(40);
@@ -303,7 +303,7 @@ TEST(RestartedMonitor, ReportsWhatChangedWhileItWasStopped) {
 }
 
 // `check` has 15 seconds. Followers exchange no raft messages, so only b's probes show how c is.
-TEST(Presence, ANewMonitorThatReachesOneFollowerWaitsOnlyForItsProbes) {
+TEST(Witnesses, ANewMonitorThatReachesOneFollowerWaitsOnlyForItsProbes) {
   for (const auto mode : {test::Mode::kBlackHoled, test::Mode::kStopped}) {
     const bool works = mode == test::Mode::kBlackHoled;
     test::TestCluster cluster(3);
@@ -321,7 +321,7 @@ TEST(Presence, ANewMonitorThatReachesOneFollowerWaitsOnlyForItsProbes) {
   }
 }
 
-TEST(Presence, AMemberMayReturnToItsPeersFirst) {
+TEST(Witnesses, AMemberMayReturnToItsPeersFirst) {
   const struct {
     const char* name;
     Cause cause;
@@ -350,7 +350,7 @@ TEST(Presence, AMemberMayReturnToItsPeersFirst) {
   }
 }
 
-TEST(Presence, ARenewedCertificateIsSeenBeforeTheNextConnection) {
+TEST(Witnesses, ARenewedCertificateIsSeenBeforeTheNextConnection) {
   test::TestCluster cluster(3);
   cluster.run(5);
   cluster["c"].mode = test::Mode::kRefusing;
@@ -366,12 +366,13 @@ TEST(Presence, ARenewedCertificateIsSeenBeforeTheNextConnection) {
 }
 
 // A health check does not wait for the read of a member that is still catching up.
-TEST(Presence, ANewMonitorWaitsForAReadThroughEveryVoter) {
+TEST(Witnesses, ANewMonitorWaitsForAReadThroughEveryVoter) {
   test::TestCluster cluster(3);
   cluster.run(3);
   cluster.observation.last_health_check.emplace();
   ASSERT_EQ(cluster.assessment.healthy, true);
   cluster.observation.members[2].linearizable_read.reset();
+  cluster.restore(make_judge_state());
   cluster.judge_again();
   EXPECT_EQ(cluster.assessment.healthy, std::nullopt);
 }

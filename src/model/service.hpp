@@ -1,0 +1,19 @@
+// model/service.hpp: what follows from the states of the members for applications and for metrics.
+#pragma once
+
+#include <span>
+
+#include "model/cluster_view.hpp"
+
+namespace etcdmon::model {
+
+/// True if the verdict shows that its member accepts connections but fails requests.
+bool fails_requests(const Verdict& verdict);
+
+/// For Assessment::service, from the rest of `judged`. `before`: of the last judgement.
+Service service_of(const Observation& seen, const Assessment& judged, const Service& before = {});
+
+/// Sets Metric::kUp, and notes whose requests have no latency. In the order of `judged.members`.
+void copy_states(const Assessment& judged, std::span<MemberView> members);
+
+}  // namespace etcdmon::model
