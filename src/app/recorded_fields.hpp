@@ -74,7 +74,7 @@ ETCDMON_FIELDS(model::MemberView, values, recent, latencies, read_probe_median_1
                metrics_time_1m, durations, scrapes, scrape_failures, malformed_lines,
                read_latency_source, write_latency_source, client_connections_source, short_values,
                reads_fail, writes_fail, trends);
-ETCDMON_FIELDS(model::MemberTrends, rises, exits, snapshot_receivers);
+ETCDMON_FIELDS(model::MemberTrends, rises, exits);
 ETCDMON_FIELDS(model::Rise, indicator, usual, now, since);
 ETCDMON_FIELDS(model::MemoryBeforeExit, usual, last, at);
 ETCDMON_FIELDS(model::ShortValues, now, last_interval);

@@ -144,6 +144,25 @@ class Derivation {
     return out;
   }
 
+  IndicatorValues indicators(const model::RecentRates& recent) const {
+    return {rate(Family::kGrpcStarted, Group::kLogin),
+            add(add(rate(Family::kLeasesGranted), rate(Family::kLeasesRevoked)),
+                rate(Family::kLeasesRenewed)),
+            recent.requests ? std::optional(*recent.requests - recent.read_requests.value_or(0))
+                            : std::nullopt,
+            recent.read_requests,
+            rate(Family::kGrpcStarted, Group::kOther),
+            rate(Family::kGrpcStarted, Group::kStream),
+            recent.events,
+            recent.client_received_bytes,
+            recent.client_sent_bytes,
+            last(Family::kWatchers),
+            add(open_calls(Group::kDownload), increase(Family::kGrpcHandled, Group::kDownload)),
+            last(Family::kOpenFds),
+            recent.cpu_cores,
+            last(Family::kResidentMemory)};
+  }
+
   void for_rules() {
     for (const auto& [metric, family] : kGauges) set(out_.values, metric, last(family));
     rates({});
@@ -232,7 +251,9 @@ class Derivation {
     if (!column) return std::nullopt;
     const auto counter = window_.counter(*column);
     if (!counter.rate()) return std::nullopt;
-    return std::max(0.0, counter.increase().value_or(0) - own) /
+    const auto logins =
+        group == Group::kOther ? increase(Family::kGrpcStarted, Group::kLogin) : std::nullopt;
+    return std::max(0.0, add(counter.increase(), logins).value_or(0) - own) /
            std::chrono::duration<double>(counter.covered()).count();
   }
 
@@ -247,10 +268,15 @@ class Derivation {
     peer_traffic();
   }
 
+  std::optional<double> open_calls(Group group) const {
+    const auto opened = last(Family::kGrpcStarted, group);
+    const double closed = last(Family::kGrpcHandled, group).value_or(0);
+    return opened && *opened >= closed ? std::optional(*opened - closed) : std::nullopt;
+  }
+
   void clients() {
-    const auto opened = last(Family::kGrpcStarted, Group::kStream);
-    const auto closed = last(Family::kGrpcHandled, Group::kStream);
-    if (opened && closed && *opened >= *closed) out_.values.set(kOpenStreams, *opened - *closed);
+    if (const auto streams = open_calls(Group::kStream))
+      set(out_.values, kOpenStreams, add(streams, open_calls(Group::kDownload)));
 
     const auto descriptors = last(Family::kOpenFds);
     if (!descriptors) return;
@@ -419,10 +445,14 @@ void derive_client_quantiles(const Digest& digest, const series::MemberSeries& s
 }
 
 model::RecentRates derive_recent(const Digest& digest, const series::MemberSeries& series,
-                                 std::optional<SteadyTime> previous, SteadyTime at) {
+                                 std::optional<SteadyTime> previous, SteadyTime at,
+                                 Baseline& baseline) {
   PageView unused;
   const auto since = std::min(previous.value_or(at), at - kRecentWindow);
-  return Derivation(digest, series, since, at, unused).recent();
+  Derivation derivation(digest, series, since, at, unused);
+  auto recent = derivation.recent();
+  baseline.add(at, derivation.indicators(recent));
+  return recent;
 }
 
 void apply_status(const model::StatusSample& status, MetricValues& values) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "collect/scrape/baseline.hpp"
 #include "collect/scrape/digest.hpp"
 #include "collect/scrape/node_metrics.hpp"
 #include "collect/scrape/own_requests.hpp"
@@ -50,9 +51,11 @@ void derive_client_quantiles(const Digest& digest, const series::MemberSeries& s
                              std::pair<SteadyTime, SteadyTime> pages,
                              std::optional<Duration> peer_window, PageView& out);
 
-/// `previous`: the time of the page before the one at `at`; nullopt: there is none.
+/// `previous`: the time of the page before the one at `at`; nullopt: there is none. Also adds the
+/// values to `baseline`.
 model::RecentRates derive_recent(const Digest& digest, const series::MemberSeries& series,
-                                 std::optional<SteadyTime> previous, SteadyTime at);
+                                 std::optional<SteadyTime> previous, SteadyTime at,
+                                 Baseline& baseline);
 
 /// Adds the values from the member's Status, which is usually newer than the last page.
 void apply_status(const model::StatusSample& status, model::MetricValues& values);

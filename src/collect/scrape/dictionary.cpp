@@ -115,11 +115,12 @@ bool set_grpc_group(const Labels& labels, Meaning& out) {
   const auto type = labels.find("grpc_type");
   if (!method || !type) return false;
   if (*type != "unary") {
-    out.group = Group::kStream;
+    out.group = *method == "Snapshot" ? Group::kDownload : Group::kStream;
     return out.family != kGrpcHandling;
   }
   out.group =
       labels.find("grpc_service") == "etcdserverpb.KV" ? group_of_method(*method) : Group::kOther;
+  if (out.family == kGrpcStarted && *method == "Authenticate") out.group = Group::kLogin;
   if (out.family == kGrpcHandled)
     out.group = group_of_outcome(out.group, labels.find("grpc_code").value_or(""));
   return out.family != kGrpcHandling || out.group != Group::kOther;

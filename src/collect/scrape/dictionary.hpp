@@ -46,7 +46,9 @@ enum class Group : std::uint8_t {
   kRead,
   kWrite,
   kOther,
-  kStream,  ///< streaming calls: watches, lease keep-alives, snapshots
+  kLogin,     ///< only of started calls
+  kStream,    ///< watches and lease keep-alives
+  kDownload,  ///< of a snapshot
   /// Unary calls that ended with a server-side error code, except for the next two groups.
   kFailed,
   kFailedRead,   ///< with a code that etcd may return at once

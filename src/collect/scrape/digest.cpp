@@ -204,6 +204,7 @@ model::MetricsFacts Digest::facts(SteadyTime at, std::span<const double> row) co
     peer.sent_failures_total = known(value(Family::kPeerSentFailures, id)).value_or(0);
     peer.received_failures_total = known(value(Family::kPeerReceivedFailures, id)).value_or(0);
     peer.received_bytes_total = known(value(Family::kPeerReceived, id)).value_or(0);
+    peer.receives_snapshot = value(Family::kSnapshotSends, id) > 0;
     for (const auto& histogram : histograms_) {
       if (histogram.family != Family::kPeerRtt || histogram.peer != id) continue;
       if (histogram.count) peer.rtt_count = known(row[*histogram.count]);

@@ -105,6 +105,7 @@ class MemberMetrics {
   NodeMetrics node_;
   SizeTrend size_trend_;
   LastSync last_sync_;
+  Baseline baseline_;
   ProbeWindows probes_;
   mutable ShortPeriods periods_;  ///< a cache
   std::optional<SteadyTime> slow_read_at_;
