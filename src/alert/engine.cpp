@@ -357,8 +357,9 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
         now.steady - known->last_true >= rule.values.pause)
       continue;
     // The text about a member depends on the value only, so it is rewritten only with a new value.
+    // A forecast also depends on the time.
     const bool is_same = known != nullptr && known->alert.evidence != model::Evidence::kHidden &&
-                         reading.member != Reading::kCluster &&
+                         reading.member != Reading::kCluster && rule.topic != Topic::kLittleSpace &&
                          known->alert.value == finding.value &&
                          known->alert.threshold == finding.threshold;
     if (!is_same) rule.say(input, reading, limit, finding);

@@ -247,6 +247,7 @@ void ClusterMonitor::step() {
   view->alerts = engine_.active();
   view->backup = reports_.backup;
   view->forecasts = reports_.forecasts;
+  if (view->assessment.has_verdict(model::Check::kAlarmNospace)) view->forecasts.db_full.reset();
   view->version = std::max(view_->version, versions_above_) + 1;
   view->cluster = name();
   if (listener_.find_maintenance) view->maintenance = listener_.find_maintenance(*view);

@@ -37,6 +37,7 @@ constexpr auto kOldCount = 4 * 24h;
 constexpr auto kBetweenWatches = 1h;
 // After a watch during a pause of the writes.
 constexpr auto kWatchAgainAfter = 10min;
+constexpr auto kForecastEvery = 10s;
 // The keys that were seen explain the growth if they have at least this part of its rate.
 constexpr double kExplainingPart = 0.25;
 
@@ -97,6 +98,7 @@ struct KeyCounter::Cluster {
 
   insight::DatabaseSizes sizes{};
   std::optional<alert::RapidGrowth> rapid_growth{};  ///< while it lasts
+  SteadyTime forecast_at{};                          ///< of `rapid_growth`
   bool is_watched = false;
   bool may_watch = true;  ///< the monitor's user has the permission
   SteadyTime no_watch_before{};
@@ -304,7 +306,13 @@ void KeyCounter::follow_growth(Cluster& cluster, const model::ClusterView& view)
   const double bytes = cluster.sizes.growth().bytes;
   if (cluster.rapid_growth) {
     // After a compaction, what is left of the growth may be that of other keys.
-    if (is_rapid(2 * bytes, view) && 2 * bytes >= cluster.rapid_growth->bytes) return;
+    if (is_rapid(2 * bytes, view) && 2 * bytes >= cluster.rapid_growth->bytes) {
+      if (now - cluster.forecast_at < kForecastEvery) return;
+      cluster.forecast_at = now;
+      cluster.rapid_growth->in_use = static_cast<double>(*view.metrics.db_size_in_use);
+      cluster.rapid_growth->bytes_per_second = cluster.sizes.growth().bytes_per_second;
+      return judge(cluster);
+    }
     cluster.rapid_growth.reset();
     judge(cluster);
   }

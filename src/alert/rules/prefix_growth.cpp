@@ -32,6 +32,18 @@ std::string content_of(std::string_view prefix) {
   return fmt::format("keys under {}", printable_line(prefix));
 }
 
+void growing_prefixes(const RuleInput& input, std::vector<Finding>& findings) {
+  if (input.reported == nullptr) return;
+  const auto reported = input.reported->find(kPrefixGrowth);
+  if (reported == input.reported->end()) return;
+  for (const auto& finding : reported->second) {
+    findings.push_back(finding);
+    // The report is some seconds old, and may still have a forecast.
+    if (input.assessment.has_verdict(model::Check::kAlarmNospace))
+      findings.back().detail = "The database is full now.";
+  }
+}
+
 }  // namespace
 
 bool is_unusual_growth(const PrefixGrowth& growth) {
@@ -83,7 +95,7 @@ Finding describe_growth(const RapidGrowth& growth, std::string_view cluster) {
   if (rest > 0 && growth.bytes > 0) {
     std::chrono::duration<double> left = growth.within * (rest / growth.bytes);
     if (growth.bytes_per_second > 0)
-      left = std::min(left, std::chrono::duration<double>(rest / growth.bytes_per_second));
+      left = std::chrono::duration<double>(rest / growth.bytes_per_second);
     finding.detail += fmt::format(" At this rate, the database will be full in {}.",
                                   human_duration(std::chrono::duration_cast<Duration>(left)));
   }
@@ -95,6 +107,7 @@ std::vector<Rule> prefix_growth_rules() {
       {.name = kPrefixGrowth,
        .help = "The keys of one prefix or Kubernetes resource are growing much faster than before.",
        .tuning = after(0s, 60s),
+       .find = &growing_prefixes,
        .topic = Topic::kGrowth,
        .meaning = {.headline = "Some keys are growing very fast.",
                    .past = {"Some keys grew fast."}},

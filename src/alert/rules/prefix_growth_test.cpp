@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "alert/testing/scene.hpp"
+
 namespace etcdmon::alert {
 namespace {
 
@@ -64,6 +66,20 @@ TEST(PrefixGrowth, NamesResourceNamespaceAndWriterOfRapidGrowth) {
       describe_growth(growth, "prod").summary,
       "The database of prod is filling up with keys under /users/: it grew by 110 MB within 4 min, "
       "5.5 % of the quota.");
+}
+
+TEST(PrefixGrowth, HasNoForecastForAFullDatabase) {
+  using namespace std::chrono_literals;
+  auto scene = Scene::of(3);
+  const RapidGrowth growth{
+      .bytes = 1e8, .within = 4min, .bytes_per_second = 1e5, .in_use = 1.7e9, .quota = 2e9};
+  scene.reported[std::string(kPrefixGrowth)] = {describe_growth(growth, "prod")};
+  const auto detail = [&scene] {
+    return scene.fires(kPrefixGrowth, 1s).value_or(model::Alert{}).detail;
+  };
+  EXPECT_TRUE(detail().ends_with("full in 50 min.")) << "at the current rate: " << detail();
+  scene.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
+  EXPECT_EQ(detail(), "The database is full now.");
 }
 
 }  // namespace
