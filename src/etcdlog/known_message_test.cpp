@@ -86,6 +86,9 @@ TEST(KnownMessages, ExplainLinesOfBugReports) {
 
 // An empty message: the line is not known.
 constexpr ReportedLine kLinesInContext[] = {
+    {"W | auth: failed to parse jwt token: crypto/rsa: verification error", "signature is invalid"},
+    {R"({"level":"warn","msg":"failed to parse a JWT token","error":"token is expired"})",
+     "invalid auth token"},
     {R"({"level":"warn","msg":"alarm raised","alarm":"NOSPACE"})", "mvcc: database space exceeded"},
     {R"({"level":"warn","msg":"alarm disarmed","alarm":"NOSPACE"})", "alarm disarmed"},
     {R"({"level":"warn","msg":"alarm disarmed","alarm":"CORRUPT"})", "alarm disarmed"},

@@ -41,6 +41,21 @@ std::vector<KnownMessage> access_messages() {
        .command = "etcd-monitor ctl user list",
        .runbook = "NotAuthorised",
        .sample = "Error: etcdserver: user name is empty"},
+      {.texts = {{"signature is invalid"}, {": verification error"}},
+       .with = {"failed to parse a JWT token", "failed to parse jwt token"},
+       .level = SourceLevel::kNone,
+       .kind = CauseKind::kOther,
+       .severity = Severity::kWarning,
+       .headline = "A JWT token was not signed with this member's key.",
+       .meaning = "The members have different keys, or the key was replaced. Requests with such "
+                  "a token are rejected.",
+       .next = "Give all members the same keys in `--auth-token`. If they already have them, make "
+               "the client log in again.",
+       .command = kShowStatus,
+       .runbook = "TokenKeysDiffer",
+       .sample =
+           R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","msg":"failed to parse a JWT token","error":"token signature is invalid: crypto/rsa: verification error"})log",
+       .written_by = "etcd's JWT library"},
       {.texts = {{"invalid auth token"},
                  {"failed to parse a JWT token"},
                  {"failed to parse jwt token", 4, 4}},
