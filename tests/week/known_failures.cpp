@@ -52,19 +52,6 @@ std::span<const KnownFailure> known_failures() {
        {"nothing new: {s3} of {shop} has caught up with the leader"},
        {{1200s, kSlowDisk, 3}, {1560s, kIsolate, 2}, {2100s, kHealNetwork, 0}},
        "The lag of a member that is cut off joins the incident of the disk, and has its own end."},
-      // False statements about the present.
-      {"CorruptAlarmFollowsAFullDatabase",
-       {"untrue: The cluster {shop} [is available|accepts writes] again"},
-       {{293s, kCorrupt, 3},
-        {1506s, kFill, 100},
-        {1693s, kFreeSpace, 0},
-        {1695s, kRaiseCorrupt, 0}},
-       "The end of NOSPACE checks the quorum, but not whether another alarm refuses writes."},
-      {"MemberHangsBehindACutLink",
-       {"untrue: The members of {shop} [can reach each other|are connected] again"},
-       {{194s, kCutLink, 2}, {309s, kHang, 2}, {389s, kStart, 2}},
-       "After a member returns, the partition is resolved before the metrics can show its cut link "
-       "again."},
       // "Still" about a problem that is new to the reader.
       {"DiskBecomesSlowWhileRequestsFail",
        {"\"still\", but not at the previous message: {s1} of {shop} is slow"},

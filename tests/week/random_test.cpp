@@ -84,6 +84,46 @@ TEST(KnownFailures, StillFail) {
   }
 }
 
+TEST(Recoveries, AreNeitherFalseNorMissing) {
+  using enum Action;
+  const Steps table[] = {
+      // Another alarm refuses writes.
+      {{293s, kCorrupt, 3}, {1506s, kFill, 100}, {1693s, kFreeSpace, 0}, {1695s, kRaiseCorrupt, 0}},
+      // Only one of the two members that respond knows the alarm.
+      {{600s, kCorrupt, 1},
+       {1800s, kIsolate, 3},
+       {1800s, kRaiseCorrupt, 0},
+       {2220s, kStop, 1},
+       {2820s, kRestart, 0}},
+      // A member returns behind a link that is still cut.
+      {{194s, kCutLink, 2}, {309s, kHang, 2}, {389s, kStart, 2}},
+      // The link between the two remaining members is repaired.
+      {{600s, kCutLink, 2},
+       {780s, kSilence, 51},
+       {1380s, kStop, 1},
+       {2580s, kHealNetwork, 0},
+       {4020s, kStart, 1}},
+      // The last outage is final.
+      {{600s, kStop, 2}, {613s, kStart, 2}, {614s, kStop, 2}},
+      {{600s, kStop, 1},
+       {607s, kStart, 1},
+       {1087s, kHang, 1},
+       {1118s, kStart, 1},
+       {1358s, kStop, 1}},
+      // A member stops before the end of its lag is sent, and then the leader keeps changing.
+      {{1200s, kCutLink, 3},
+       {1800s, kElect, 2},
+       {2073s, kElect, 1},
+       {2145s, kStop, 3},
+       {2340s, kElect, 2},
+       {2356s, kElect, 1},
+       {2454s, kElect, 2}}};
+  for (const auto& steps : table) {
+    const Played played(steps);
+    for (const auto& mistake : played.unknown) ADD_FAILURE() << describe(steps, mistake.kind);
+  }
+}
+
 TEST(RandomFaults, CauseTrueMessages) {
   std::map<std::string, Found> found;  // by kind
   int excused = 0;

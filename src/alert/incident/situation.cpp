@@ -173,7 +173,7 @@ bool fades_after(const Fact& cause, const Fact& effect) {
 
 bool may_hold(const Fact& fact, model::Evidence evidence) {
   return evidence != model::Evidence::kHidden ||
-         !is_one_of(fact.topic, {Topic::kDisk, Topic::kSymptom});
+         !is_one_of(fact.topic, {Topic::kDisk, Topic::kSymptom, Topic::kNetwork});
 }
 
 bool belongs_to(const Fact& added, const Fact& firing) {

@@ -62,8 +62,8 @@ bool is_over(const Fact& ended, const Situation& present);
 bool accounts_for(const Fact& cause, const Fact& effect);
 /// Whether `effect` may outlast `cause` by itself, since its measurement covers some time.
 bool fades_after(const Fact& cause, const Fact& effect);
-/// Whether the fact of an alert that fires can account for others. The slow disk of a member that
-/// is down cannot.
+/// Whether the fact of an alert that fires can account for others. The slow disk or the cut link
+/// of a member that is down cannot.
 bool may_hold(const Fact& fact, model::Evidence evidence);
 /// Whether a new alert must join the incident of one that fires: both report one problem, or one
 /// outage.

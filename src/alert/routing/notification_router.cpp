@@ -403,8 +403,9 @@ Contexts NotificationRouter::contexts_of(const NotificationGroup& group, Now now
     const auto topic = fact_of(alert).topic;
     if (const auto* const firing = find_firing(id); firing == nullptr) {
       // "s1 is fast again" is not known while it is down.
-      context.is_end_in_doubt = pending_.contains(id) || (topic == Topic::kSymptom &&
-                                                          is_missing(alert.cluster, alert.subject));
+      context.is_end_in_doubt =
+          pending_.contains(id) || ((topic == Topic::kSymptom || topic == Topic::kSideEffect) &&
+                                    is_missing(alert.cluster, alert.subject));
     } else {
       context.evidence = firing->evidence;
       if (topic == Topic::kOwn) continue;

@@ -78,7 +78,8 @@ std::vector<Rule> data_rules() {
        .topic = Topic::kCorruptAlarm,
        .scope = Scope::kCluster,
        .meaning = {.problem = ProblemKind::kCorruptAlarm},
-       .ended = {Condition::kAnyMemberAnswers,
+       // Without a quorum, the members that respond may never have heard of the alarm.
+       .ended = {Condition::kClusterWorks,
                  "The CORRUPT alarm on {cluster} has been cleared. It lasted {duration}."},
        .next = {&find_corrupt_member},
        .relations = {.chain = Chain::kDamagedData, .cause = CauseKind::kData}},
@@ -148,7 +149,7 @@ std::vector<Rule> data_rules() {
        .topic = Topic::kFullDatabase,
        .scope = Scope::kCluster,
        .meaning = {.problem = ProblemKind::kDatabaseFull},
-       .ended = {Condition::kClusterWorks,
+       .ended = {Condition::kWritesWork,
                  "The cluster {cluster} accepts writes again. It refused them for {duration}."},
        .next = {&free_space_and_disarm},
        .chart = only(model::Metric::kDbSize),

@@ -54,11 +54,6 @@ std::string_view problem_of_cluster(const model::Assessment& assessment, Conditi
   // Reads prove only seconds later that quorum is lost.
   if (quorum.available < quorum.quorum_size) return "too few of its members are up";
   if (assessment.leader.disputed) return "two members claim to be the leader";
-  if (needs == kLinksWork && model::is_cut(assessment.partition))
-    return "members are cut off from each other";
-  // A link to a member that is down is not known to work.
-  if (needs == kLinksWork && quorum.available < quorum.voters)
-    return "not all of its members are up";
   const bool needs_writes = needs == kMemberHasLoad || needs == kWritesWork;
   if (needs_writes && assessment.service.writes == false) return "it refuses all writes";
   return {};
@@ -69,6 +64,27 @@ bool are_all_voters_in_doubt(const model::Assessment& assessment) {
   return std::ranges::none_of(assessment.members, [](const model::MemberAssessment& member) {
     return member.voter && member.state.responds() && member.state.settled;
   });
+}
+
+// The links of a member are not known to work while it is down, or has only just returned. But a
+// partition that was still found long after a member went down was between the others.
+std::string_view problem_of_links(const RuleInput& input, const model::Alert& alert) {
+  constexpr auto kLinksShow = 1min;
+  const auto& assessment = input.assessment;
+  const auto now = input.seen.at;
+  if (model::is_cut(assessment.partition)) return "members are cut off from each other";
+  const auto last_found = now.steady - (now.wall - alert.cleared_at.value_or(now.wall));
+  const bool are_all_up = assessment.quorum.available >= assessment.quorum.voters;
+  const bool has_unknown_link =
+      std::ranges::count(assessment.peers.cells, model::LinkState::kUnknown) > 0;
+  for (const auto& member : assessment.members) {
+    if (!are_all_up && member.voter && !member.state.is_up() &&
+        last_found - member.since < kLinksShow)
+      return "not all of its members are up";
+    if (are_all_up && has_unknown_link && now.steady - member.state.since < kLinksShow)
+      return "some of its links have not been measured yet";
+  }
+  return {};
 }
 
 // After a restart of the monitor, it knows no member until one answers.
@@ -146,6 +162,7 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   auto trouble = problem_of_cluster(assessment, needs);
   if (trouble.empty() && needs == kWritesWork && are_all_voters_in_doubt(assessment))
     trouble = "its reads are timing out";
+  if (trouble.empty() && needs == kLinksWork) trouble = problem_of_links(input, alert);
   if (trouble.empty()) return std::nullopt;
   return doubt("The cluster " + alert.cluster, trouble);
 }

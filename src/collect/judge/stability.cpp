@@ -294,11 +294,17 @@ std::span<const SteadyTime> repeated_stalls(const JudgeInput& input, const Membe
   return stalls.long_syncs.size() > stalls.recent.size() ? stalls.long_syncs : stalls.recent;
 }
 
+// An outage that continues may be final. It counts only as far as it repeats the previous one.
 bool are_too_many(const std::vector<ShortOutage>& outages, SteadyTime now) {
-  if (outages.size() != 2) return outages.size() >= kFailuresAsLoop;
-  const auto pause = outages.back().began - *outages.front().ended;
-  return pause <= kShortOutage &&
-         outages.back().ended.value_or(now) - outages.front().began - pause >= kTwoOutages;
+  if (outages.size() < 2 || outages.size() > kFailuresAsLoop) return outages.size() > 1;
+  const auto& previous = outages[outages.size() - 2];
+  const auto& last = outages.back();
+  const auto length = previous.ended.value_or(now) - previous.began;
+  const bool is_soon = last.began - previous.began - length <= kShortOutage;
+  if (outages.size() == kFailuresAsLoop) return is_soon || last.ended;
+  return is_soon &&
+         length + (last.ended.value_or(std::min(now, last.began + length)) - last.began) >=
+             kTwoOutages;
 }
 
 // Between two failures, `keep_firing_for` continues the alert. A verdict that lasted for that time
