@@ -14,23 +14,31 @@ constexpr std::chrono::seconds kExpires{10};
 // Packets are lost at random, so a link that loses them is not always slow.
 constexpr std::chrono::minutes kStaysSlow{2};
 
-model::Diagnosis cause_in(const RuleInput& input) {
-  auto cause = diagnose({input.seen, input.assessment, input.members});
-  cause.evidence.clear();
-  return cause;
+AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
+  const Symptoms symptoms{input.seen, input.assessment, input.members};
+  auto facts = advice_facts(input.seen, input.assessment);
+  facts.filling = filling;
+  facts.cause = diagnose_requests(symptoms);
+  facts.cause.evidence.clear();
+  for (auto& member : facts.members) {
+    if (!input.assessment.has_verdict(model::Check::kMemberFlapping, member.id)) continue;
+    member.flaps_because = diagnose(symptoms, name_of(model::Check::kMemberFlapping), member.name);
+    member.flaps_because.evidence.clear();
+  }
+  facts.stated = stated_causes(symptoms);
+  for (const auto& change : largest_changes(symptoms)) facts.changes += ' ' + change.text + '.';
+  return facts;
 }
 
 }  // namespace
 
 AdviceFacts AlertAdvice::current_facts(const RuleInput& input) {
-  auto facts = advice_facts(input.seen, input.assessment);
+  auto facts = diagnosed_facts(input, filling_);
   const auto now = input.seen.at.steady;
-  facts.filling = filling_;
-  auto cause = cause_in(input);
   const bool is_kept = cause_.is_confident() && cause_.kind == model::CauseKind::kNetwork &&
-                       !cause.is_confident() && now - cause_at_ <= kStaysSlow;
+                       !facts.cause.is_confident() && now - cause_at_ <= kStaysSlow;
   if (!is_kept) {
-    cause_ = std::move(cause);
+    cause_ = facts.cause;
     cause_at_ = now;
   }
   facts.cause = cause_;
@@ -62,9 +70,7 @@ model::Advice AlertAdvice::of(const model::Alert& alert) const {
 }
 
 model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& input) const {
-  auto facts = advice_facts(input.seen, input.assessment);
-  facts.filling = filling_;
-  facts.cause = cause_in(input);
+  const auto facts = diagnosed_facts(input, filling_);
   return advise({.facts = facts,
                  .access = access_,
                  .rule = model::name_of(verdict.check),

@@ -197,7 +197,7 @@ json to_json(const model::ClusterView& view, const std::vector<SilentServer>& si
 
 void print(const model::Diagnosis& cause) {
   if (!cause.is_known()) return;
-  fmt::print("\n  Cause ({}): {}\n", name_of(cause.certainty), cause.text);
+  fmt::print("\n  {}: {}\n", model::label_of(cause.certainty), cause.text);
   for (const auto& evidence : cause.evidence) fmt::print("    {}\n", evidence.text);
 }
 

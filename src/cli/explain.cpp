@@ -22,7 +22,7 @@ const Usage& explain_usage() {
       .line = "etcd-monitor explain [--at=TIME] [flags]",
       .about =
           "Prints what happened before a cluster failure: unusual values, events, alerts and "
-          "changes in chronological order, and\nthe most likely root cause. The data comes from "
+          "changes in chronological order, and\nthe root cause if known. The data comes from "
           "the history of a running monitor, which compares the half hour\nbefore --at with the "
           "preceding hours. Times are in UTC, as in notifications.\n\nExit code 0: done, even if "
           "nothing "
@@ -82,7 +82,7 @@ void print_explanation(const json& page) {
   if (findings.empty())
     fmt::print("Time analysed: {}.\n", at);
   else
-    fmt::print("What happened in {} before {} (*: most likely root cause)\n",
+    fmt::print("What happened in {} before {} (*: look here first)\n",
                explain_text(page, "cluster"), at);
   for (const auto& finding : findings) {
     fmt::print("{} {}  {}\n", finding.value("rank", 0) == 1 ? '*' : ' ',

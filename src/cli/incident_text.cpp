@@ -16,6 +16,7 @@
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
 #include "cli/detail/alerts_subcommands.hpp"
+#include "model/diagnosis.hpp"
 #include "model/headline.hpp"
 
 namespace etcdmon::cli {
@@ -183,10 +184,12 @@ class IncidentPage {
   void add_cause() {
     const auto& cause = object_in(story_, "likely_cause");
     const auto text = text_member(cause, "text");
-    line("\nMost likely cause\n  {}",
+    const auto certainty = model::parse_certainty(text_member(cause, "certainty"));
+    line("\n{}\n  {}", text.empty() ? "Cause" : model::label_of(certainty),
          text.empty() ? fmt::format("The cause is not known{}.", ended_ ? "" : " yet") : text);
     Rows rows;
-    for (const auto& evidence : object_in(cause, "evidence")) {
+    for (const auto& evidence :
+         text.empty() ? object_in(story_, "changes") : object_in(cause, "evidence")) {
       const auto unit = text_member(evidence, "unit");
       const auto before = number_member(evidence, "before");
       const auto now = number_member(evidence, "now");

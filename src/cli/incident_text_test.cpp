@@ -16,7 +16,7 @@ json open_incident() {
     "headline": {"text": "The database is full.", "impact": "It lasts.", "since": null, "until": null},
     "acknowledgement": {"by": "ann", "comment": "freeing space", "at": "2026-12-22T00:52:40Z"},
     "next": {"text": "Free space.", "host": "m1", "command": "df -h\ndu -sh .", "touches": "nothing"},
-    "likely_cause": {"text": "The disk was full.", "evidence": [
+    "likely_cause": {"text": "The disk was full.", "certainty": "possible", "evidence": [
       {"text": "Free disk space of m3", "before": 9.1e9, "now": 0, "unit": "bytes",
        "at": "2026-12-22T00:20:00Z"}]},
     "timeline": [
@@ -42,7 +42,7 @@ Next step
     du -sh .
   Changes: nothing
 
-Most likely cause
+Possible cause
   The disk was full.
   Free disk space of m3  9.1 GB -> 0 B  since 00:20:00
 

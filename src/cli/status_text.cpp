@@ -13,6 +13,7 @@
 #include "cli/detail/incident_text.hpp"
 #include "cli/detail/output_flag.hpp"
 #include "cli/detail/style.hpp"
+#include "model/diagnosis.hpp"
 
 namespace etcdmon::cli {
 
@@ -46,7 +47,8 @@ std::string status_verdict_lines(const json& verdict) {
 
 std::string status_cause_lines(const json& cause) {
   if (!cause.is_object()) return {};
-  auto out = fmt::format("\n  Cause ({}): {}\n", json_text_of(cause, "certainty"),
+  auto out = fmt::format("\n  {}: {}\n",
+                         model::label_of(model::parse_certainty(json_text_of(cause, "certainty"))),
                          json_text_of(cause, "text"));
   for (const auto& value : cause.value("evidence", std::vector<std::string>()))
     out += fmt::format("    {}\n", printable_line(value));

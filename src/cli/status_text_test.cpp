@@ -20,7 +20,7 @@ TEST(StatusText, HasTheTextsOfTheApi) {
             "prod: Writes are slow. They work.\n"
             "  3 of 3 voting members available, failure tolerance 1, leader m1 [2J\n"
             "  warning  FsyncSlow: Slow.\n\n"
-            "  Cause (likely): The disk of m2 is slow.\n    80 ms\n\n"
+            "  Most likely cause: The disk of m2 is slow.\n    80 ms\n\n"
             "  Next: Look at it.\n  Run on h2 (changes nothing):\n    iostat\n    df\n");
 }
 

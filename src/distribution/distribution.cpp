@@ -40,8 +40,7 @@ const Distribution& unknown() {
   static constexpr Distribution kUnknown{
       .name = {},
       .note =
-          "The command depends on how etcd is run, which is unknown: set `distribution`, for "
-          "example to systemd."};
+          "The command is for systemd, because it is unknown how etcd is run: set `distribution`."};
   return kUnknown;
 }
 

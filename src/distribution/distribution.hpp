@@ -75,7 +75,7 @@ struct Distribution {
 
 /// In the order in which their keys count as evidence. Without unknown().
 std::span<const Distribution* const> all();
-/// Has no commands.
+/// Has no commands. Next steps use those of systemd, with its note.
 const Distribution& unknown();
 /// unknown() if there is none with this name.
 const Distribution& find(std::string_view name);

@@ -368,7 +368,7 @@ constexpr std::string_view kIncident80 =
    systemctl start etcd
    on 10.40.2.13, changes infra3 only
 
- MOST LIKELY CAUSE
+ CAUSE
  The disk of infra3 is full, so etcd stopped there.
 
  TIMELINE

@@ -28,7 +28,7 @@ std::vector<Row> incident_page(const ClusterData& cluster, const Size& size) {
     add_step(rows, size, incident.next);
   }
   rows.emplace_back(size.width);
-  rows.emplace_back(size.width).put(1, "MOST LIKELY CAUSE", Style::kLabel);
+  rows.emplace_back(size.width).put(1, "CAUSE", Style::kLabel);
   add_lines(rows, size, 1, incident.cause.empty() ? "Not known yet." : incident.cause,
             Style::kPlain);
   rows.emplace_back(size.width);

@@ -46,8 +46,7 @@ model::Advice advice_in(const json& next) {
 }
 
 // "The disk of m2 is slow (likely): fsync p90 of m2 is 480 ms, of the others at most 3 ms"
-std::string cause_text(const json& status) {
-  const auto& cause = field_in(status, "cause");
+std::string cause_text(const json& cause) {
   auto text = text_in(cause, "text");
   if (text.empty()) return text;
   if (text.ends_with('.')) text.pop_back();
@@ -328,7 +327,7 @@ IncidentStory incident_of(const Pages& pages, WallTime now) {
           .id = text_in(incident, "id"),
           .headline = fmt::format("{} {}", headline.text, headline.impact),
           .handling = handling_of(incident),
-          .cause = text_in(field_in(incident, "likely_cause"), "text"),
+          .cause = cause_text(field_in(incident, "likely_cause")),
           .next = advice_in(field_in(incident, "next")),
           .timeline = timeline_of(incident)};
 }
@@ -429,7 +428,7 @@ ClusterData cluster_data(const Pages& pages) {
   out.next = advice_in(field_in(pages.status, "next"));
   out.incident = incident_of(pages, out.at);
   out.maintenance = maintenance_of(pages.maintenance, out.at);
-  out.cause = cause_text(pages.status);
+  out.cause = cause_text(field_in(pages.status, "cause"));
   out.peers = peer_rows(pages);
   out.alerts = alert_rows(pages);
   out.events = event_rows(pages.events);

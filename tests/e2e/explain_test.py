@@ -288,7 +288,7 @@ class SlowDisk(Throttled):
 class CpuStarvation(Throttled):
     name = "cpu-starvation"
     what = "the leader gets 2 % of a core"
-    first_causes = ("cpu",)
+    first_causes = ("cpu", "latency")  # without a likely diagnosis, only the slow responses are known
     status_cause = "cpu"
     controller = "cpu"
     limits = {"cpu.cfs_period_us": "100000", "cpu.cfs_quota_us": "2000"}

@@ -180,10 +180,6 @@ bool failed_twice(const Past& past, Said said) {
   return said.time(0) == 15min && count_outages(past, said) >= 2;
 }
 
-bool has_failed(const Past& past, Said said) {
-  return count_outages(past, said) > 1;
-}
-
 // From the beginning of one outage to the end of the last one.
 bool flapped_for(const Past& past, Said said) {
   const auto down = past.episodes([&](State cluster) { return kIsDown(cluster, said); });
@@ -313,9 +309,7 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
      kDefragments},
     {"Wait until it has finished", kDefragments},
     {"Check the log of {s3} to see why etcd keeps exiting", &restarts},
-    {"Check whether the network link of {s3} keeps going down, its disk stalls, or its host is "
-     "overloaded",
-     &has_failed},
+    {"etcd on {s3} has stopped, and only its log can show why", &has_no_process},
     {"Bring {s3} back first if you can", kIsDown},
     {"Bring {4} back first if you can", &has_never_started},
     {"Start etcd on 10.0.0.{4} with the settings that `member add` printed", &has_never_started},
@@ -329,12 +323,14 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
      &no_member_answers},
     {"Test the peer ports from each of these hosts, then look at the disks", kFailsToElect},
     {"Do not restart anything or delete any data", kFailsToElect},
-    {"Check the log of {s1} to see why it was elected", &all<&leads, &is_unstable>},
-    {"The usual causes are a slow disk, CPU starvation and packet loss", &is_unstable},
+    {"The cause is not known", &always},
+    {"Check the log of {s1}", &always},
+    {"Check the logs of the members", &no_member_answers},
+    {"The members keep holding elections, and only their logs can show why", &is_unstable},
     {"Repair the network of {s3}: its [links|link] to {s1 and s2} [are|is] cut",
      &is_cut_from_others},
     {"If only the large ping fails, check the MTU", &has_cut},
-    {"Repair the network between {s3} and the leader, {s1}", &is_cut_from_leader},
+    {"Test the network between {s3} and the leader, {s1}", &is_cut_from_leader},
     {"Wait a minute: the monitor is determining which links are cut", &has_cut},
     {"Do not restart anything", &has_cut},
     {"Check which reads fail on {s3}", kIsCutOff},

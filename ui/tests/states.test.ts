@@ -105,14 +105,14 @@ test("an incident that has ended fits on one page of paper", async () => {
 test("the time of an event shows what happened before it", async () => {
   const { page, errors } = await openTab(browser, `${url}/ui/alerts/${alerts(DOWN)[0]?.id}`);
   await page.getByRole("button", { name: "What happened before?" }).click();
-  await page.getByText("most likely the root cause").waitFor();
+  await page.getByText("look here first").waitFor();
   await page.getByRole("link", { name: "Events" }).click();
   const now = page.getByRole("button", { name: "What happened before?" });
   await now.click();
-  await page.getByText("most likely the root cause").waitFor();
+  await page.getByText("look here first").waitFor();
   await now.click();
   await page.getByRole("link", { name: "what happened before?" }).first().click();
-  await page.getByText("most likely the root cause").waitFor();
+  await page.getByText("look here first").waitFor();
   await page.getByRole("link", { name: "Charts" }).click();
   await page.getByText("unusual: infra1").waitFor();
   expect(errors()).toEqual([]);

@@ -180,6 +180,7 @@ Advice advise(const AdviceCase& about) {
                                .revision = about.revision};
   auto step = end_cause(with_client);
   if (!step) step = end_outage(with_client);
+  if (!step) step = end_stated_cause(with_client);
   if (!step) step = next_step_of(*next, with_client);
   return fit_to_host(with_cluster_flag(*std::move(step), about.facts.cluster), about.facts, access);
 }

@@ -380,9 +380,9 @@ const std::vector<StepCase> kSteps = {
      "10.0.0.1$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
      "(nothing)"},
     {"etcdGRPCRequestsSlow", "s3", as_it_is,
-     "The cause is unknown. Check the log of s3 for slow requests and syncs.\n"
-     "10.0.0.3$ journalctl -u etcd -n 2000 --no-pager | grep -E 'took too long|slow|heartbeat' | "
-     "tail -n 20\n"
+     "The cause is not known. Check the log of s3.\n"
+     "10.0.0.3$ journalctl -u etcd -n 2000 --no-pager | (etcd-monitor explain-log - 2>/dev/null || "
+     "tail -n 40)\n"
      "(nothing)"},
     {"WatchesLost", "", as_it_is,
      "Start the clients that were watching this cluster (in Kubernetes, the API servers), or "
@@ -517,7 +517,7 @@ TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
     const char* host;
     std::string command;  // its beginning
   } table[] = {
-      {"", "", "MemberUnreachable", "", ""},
+      {"", "", "MemberUnreachable", "10.0.0.3", "systemctl start etcd"},
       {"docker", "", "MemberUnreachable", "", "docker compose start 10.0.0.3; docker compose logs"},
       {"talos", "", "MemberUnreachable", "", "talosctl -n 10.0.0.3 service etcd"},
       {"talos", "", "FsyncSlow", "", "talosctl -n 10.0.0.3 logs etcd"},
@@ -537,8 +537,8 @@ TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
     const auto advice = cluster.advice(each.rule, "s3");
     EXPECT_EQ(advice.host, each.host);
     EXPECT_THAT(advice.command, testing::StartsWith(each.command));
-    EXPECT_EQ(advice.command.empty(), each.command.empty());
-    EXPECT_EQ(advice.text.find("unknown") != std::string::npos, each.command.empty());
+    EXPECT_EQ(advice.text.find("is for systemd") != std::string::npos,
+              each.command.starts_with("systemctl"));
   }
 }
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "alert/advice/steps.hpp"
+#include "alert/cause/diagnosis.hpp"
 #include "alert/rule.hpp"
 #include "distribution/process_name.hpp"
 
@@ -97,8 +98,32 @@ Advice step_on(const AdvisedMember& member, std::string text, std::string comman
           .touches = "nothing"};
 }
 
-Advice step_for_cause(const AdviceCase& about) {
-  const auto& cause = about.facts.cause;
+Advice look_in_log(const AdviceCase& about, const std::string& finding) {
+  const auto* const member = member_to_inspect(about, false);
+  if (member == nullptr) return {.text = finding + " Check the logs of the members."};
+  return explain_log(about.facts, *member,
+                     fmt::format("{} Check the log of {}.", finding, member->name));
+}
+
+// nullptr: none explains the case.
+const model::Diagnosis* stated_cause_of(const AdviceCase& about) {
+  const auto* const rule = find_rule(about.rule);
+  const auto* member = member_in(about);
+  const auto& members = about.facts.members;
+  if (about.subject.empty() && std::ranges::count(members, false, &AdvisedMember::runs) == 1)
+    member = &*std::ranges::find(members, false, &AdvisedMember::runs);
+  for (const auto& cause : about.facts.stated) {
+    if (rule != nullptr &&
+        explains_topic(cause, rule->topic, member == nullptr ? "" : member->name))
+      return &cause;
+  }
+  return nullptr;
+}
+
+Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
+  if (!cause.is_known()) return look_in_log(about, "The cause is not known." + about.facts.changes);
+  if (is_symptom(cause.kind) || cause.kind == CauseKind::kMemberDown)
+    return look_in_log(about, cause.text);
   const auto* member = member_named(about.facts, cause.member);
   if (member == nullptr) member = member_to_inspect(about, true);
   if (member == nullptr) return {.text = cause.text};
@@ -121,7 +146,9 @@ std::optional<Advice> end_cause(const AdviceCase& about) {
   using enum Topic;
   const auto& cause = about.facts.cause;
   const auto* const rule = find_rule(about.rule);
-  if (rule == nullptr || !cause.is_confident()) return std::nullopt;
+  if (rule == nullptr || !cause.is_confident() ||
+      (!cause.blocks && stated_cause_of(about) != nullptr))
+    return std::nullopt;
   const auto topic = rule->topic;
   const auto* const member = member_in(about);
   const bool is_same = member != nullptr && member->name == cause.member && member->runs;
@@ -129,33 +156,35 @@ std::optional<Advice> end_cause(const AdviceCase& about) {
                           topic == kCutOffMember || (topic == kLostMember && is_same);
   // Slowness alone does not make requests fail.
   const bool suffices = rule->meaning.level <= model::Impact::kSlow || cause.blocks ||
-                        cause.kind == CauseKind::kNetwork;
+                        cause.kind == CauseKind::kNetwork || cause.kind == CauseKind::kLoad;
   const bool explains = (topic == kSymptom && suffices) || (cause.blocks && is_blocked) ||
                         (topic == kDisk && is_same && cause.kind != CauseKind::kNetwork);
-  return explains ? std::optional(step_for_cause(about)) : std::nullopt;
+  return explains ? std::optional(step_for_cause(about, cause)) : std::nullopt;
+}
+
+std::optional<Advice> end_stated_cause(const AdviceCase& about) {
+  const auto* const cause = stated_cause_of(about);
+  const auto* const member = cause == nullptr ? nullptr : member_named(about.facts, cause->member);
+  if (member == nullptr) return std::nullopt;
+  if (cause->kind == CauseKind::kQuota) return raise_quota(about, *cause);
+  if (cause->kind == CauseKind::kSnapshot)
+    return Advice{.text = cause->text +
+                          " Wait, and do not restart any member: the transfer would start over."};
+  return explain_log(about.facts, *member,
+                     fmt::format("{}{} Check its memory limit, and its log for large requests.",
+                                 cause->text, about.facts.changes));
 }
 
 Advice find_why_slow(const AdviceCase& about) {
-  if (about.facts.cause.is_known()) return step_for_cause(about);
-  const auto* const member = member_to_inspect(about, false);
-  if (member == nullptr)
-    return {.text = "The cause is unknown. Check the disks and the CPU of the members."};
-  return read_log(
-      about.facts, *member,
-      fmt::format("The cause is unknown. Check the log of {} for slow requests and syncs.",
-                  member->name),
-      2000, " | grep -E 'took too long|slow|heartbeat' | tail -n 20");
+  return step_for_cause(about, about.facts.cause);
 }
 
-Advice find_why_leader_changes(const AdviceCase& about) {
-  const auto& members = about.facts.members;
-  const auto leader = std::ranges::find(members, true, &AdvisedMember::leader);
-  if (leader == members.end()) return test_peer_ports(about);
-  return read_log(about.facts, *leader,
-                  fmt::format("Check the log of {} to see why it was elected. The usual causes "
-                              "are a slow disk, CPU starvation and packet loss.",
-                              leader->name),
-                  2000, " | grep -iE 'elect|leader|took too long' | tail -n 20");
+Advice find_why_member_fails(const AdviceCase& about) {
+  const auto* const member = member_in(about);
+  const bool has_own = member != nullptr && member->name != about.facts.cause.member;
+  auto step = step_for_cause(about, has_own ? member->flaps_because : about.facts.cause);
+  step.text += " Do not restart any other member.";
+  return step;
 }
 
 Advice look_at_disk(const AdviceCase& about) {

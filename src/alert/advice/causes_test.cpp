@@ -97,6 +97,50 @@ TEST(Advice, FollowsTheDiagnosis) {
   }
 }
 
+TEST(Advice, ListsWhatChangedIfTheCauseIsNotKnown) {
+  AdvisedCluster cluster;
+  cluster.facts.changes = " Watchers on s1 rose from 4 to 900.";
+  for (const auto* rule :
+       {"HighLatency", "LeaderChanges", "MemberFlapping", "MemberHung", "CrashLoop"}) {
+    const auto step = cluster.advice(rule, "s2");
+    EXPECT_THAT(step.text, testing::HasSubstr(cluster.facts.changes)) << rule;
+    EXPECT_THAT(step.command, testing::HasSubstr("etcd-monitor explain-log -")) << rule;
+  }
+}
+
+TEST(Advice, DoesNotRestartAMemberThatIsStarting) {
+  const std::pair<const char*, const char*> alerts[] = {
+      {"MemberUnreachable", "s3"}, {"MemberHung", "s3"}, {"QuorumAtRisk", ""}};
+  for (const auto& [rule, member] : alerts) {
+    AdvisedCluster cluster;
+    cluster.down("s3", Cause::kTimeout)["s3"].state.kind = model::State::kStarting;
+    EXPECT_THAT(cluster.about(rule, member), testing::StartsWith("Wait, and do not restart s3"));
+    cluster.facts.stated = {likely(CauseKind::kSnapshot, "s3", "A snapshot.")};
+    EXPECT_THAT(cluster.about(rule, member), testing::StartsWith("A snapshot. Wait"));
+    cluster.down("s2").facts.has_quorum = false;
+    EXPECT_EQ(cluster.advice(rule, member).touches, "s2 only") << rule;
+  }
+}
+
+TEST(Advice, HasTheCommandOfItsFirstSentence) {
+  AdvisedCluster cluster;
+  cluster.down("s2").down("s3").facts.has_quorum = false;
+  cluster["s2"].reach = model::Reach::kHung;
+  const auto step = cluster.advice("QuorumLost");
+  EXPECT_THAT(step.text, testing::StartsWith("Start s3. If that is not enough, restart s2"));
+  EXPECT_EQ(step.host, "10.0.0.3");
+}
+
+TEST(Advice, RaisesASmallerQuotaOnlyIfARestartIsSafe) {
+  AdvisedCluster cluster;
+  cluster.facts.stated = {likely(CauseKind::kQuota, "s3", "A quota.")};
+  EXPECT_THAT(cluster.about("AlarmNospace", "s3"), testing::StartsWith("A quota. Set `--quota"));
+  cluster.facts.corrupt = true;
+  EXPECT_THAT(cluster.about("AlarmNospace", "s3"), testing::StartsWith("Do not disarm"));
+  cluster.down("s2").facts.corrupt = false;
+  EXPECT_THAT(cluster.about("AlarmNospace", "s3"), testing::StartsWith("Bring s2 back"));
+}
+
 TEST(Advice, AboutOneMemberYieldsToAnOutageThatOthersCause) {
   AdvisedCluster cluster;
   cluster.down("s1").down("s3");
@@ -113,7 +157,7 @@ TEST(Advice, AboutFailingConnectionsConsidersAPublishedPort) {
   EXPECT_THAT(cluster.about("NewConnectionsFailing", "s2"), testing::HasSubstr("sport = :4001 "));
   cluster["s2"].url = "http://localhost:22379";
   EXPECT_THAT(cluster.about("NewConnectionsFailing", "s2"), testing::HasSubstr("sport = :2379 "));
-  cluster["s2"].reach = model::Reach::kHung;
+  cluster.down("s2", Cause::kTimeout);
   EXPECT_THAT(
       cluster.about("NewConnectionsFailing", "s2"),
       testing::StartsWith("Check the published port or the tunnel at http://localhost:22379"));

@@ -9,7 +9,6 @@
 namespace etcdmon::alert {
 
 using model::Advice;
-using model::Reach;
 
 namespace {
 
@@ -28,7 +27,7 @@ std::vector<std::string> urls_leader_last(const AdviceFacts& facts) {
 std::vector<std::string> missing_names(const AdviceFacts& facts) {
   std::vector<std::string> names;
   for (const auto& member : facts.members) {
-    if (member.voter && !member.runs && member.reach != Reach::kUnknown)
+    if (member.voter && !member.runs && member.state.contact != model::Contact::kUntried)
       names.push_back(member.name);
   }
   return names;
@@ -166,6 +165,20 @@ Advice free_space(const AdviceCase& about) {
           .host = etcdctl_host(about.access),
           .command = script(about.access, commands_for_space(about)),
           .touches = std::string(kSpaceTouches)};
+}
+
+std::optional<Advice> raise_quota(const AdviceCase& about, const model::Diagnosis& cause) {
+  // A restart needs the same redundancy as a defragmentation.
+  if (!may_defragment(about.facts) || about.facts.corrupt ||
+      !about.facts.filling.repair.command.empty())
+    return std::nullopt;
+  auto text = fmt::format("{} Set `--quota-backend-bytes` to the same value on {}, and restart it.",
+                          cause.text, cause.member);
+  if (about.rule != "AlarmNospace") return Advice{.text = std::move(text)};
+  return Advice{.text = text + " Then disarm the alarm with this command.",
+                .host = etcdctl_host(about.access),
+                .command = etcdctl_for_all(about, Role::kRoot) + " alarm disarm",
+                .touches = "the alarms of the cluster"};
 }
 
 Advice find_corrupt_member(const AdviceCase& about) {

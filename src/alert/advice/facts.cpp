@@ -59,7 +59,7 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
   member.cause = judged.cause;
   member.voter = judged.voter;
   member.leader = judged.leader;
-  member.runs = judged.state.is_up();
+  member.runs = judged.state.is_up() && judged.state != model::State::kStarting;
   member.is_undecided =
       !member.runs && std::ranges::any_of(assessment.verdicts, [&member](const auto& verdict) {
         return verdict.monitor_only && verdict.member == member.id;
@@ -69,7 +69,8 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
                                            verdict.check == model::Check::kRevisionDivergence);
   });
   member.claims_leadership = judged.state.responds() && facts.status && facts.status->is_leader();
-  const bool host_silent = judged.reach == Reach::kUnreachable &&
+  const bool host_silent = judged.state != model::State::kStarting &&
+                           judged.reach == Reach::kUnreachable &&
                            (judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable);
   member.may_be_lost =
       !member.runs && host_silent && assessment.at.steady - judged.since >= kGoneLong;

@@ -51,6 +51,8 @@ struct AdvisedMember {
   bool is_undecided = false;       ///< only the monitor is known to have lost it
   bool advertises_url = true;      ///< false: `url` is a published port, or the host of a peer URL
   bool has_other_data = false;     ///< its hash or its revision differs
+  /// Why it keeps dropping out, if it does; without the evidence.
+  model::Diagnosis flaps_because{};
   bool may_be_lost = false;  ///< its host has not answered for an hour: it may never come back
 
   bool operator==(const AdvisedMember&) const = default;
@@ -87,6 +89,8 @@ struct AdviceFacts {
   Filling filling{};
   /// Why requests are slow or hang, without its evidence, which changes all the time.
   model::Diagnosis cause{};
+  std::vector<model::Diagnosis> stated{};  ///< see stated_causes()
+  std::string changes{};                   ///< largest_changes() as sentences, each after a space
   bool never_compacted = false;
   const distribution::Distribution* run_by = &distribution::unknown();  ///< never null
 

@@ -30,7 +30,7 @@ Members members_that(const AdviceFacts& facts, Condition condition) {
 Members missing_voters_of(const AdviceFacts& facts) {
   return members_that(facts, [](const AdvisedMember& member) {
     return member.voter && !member.runs && member.reach != Reach::kUnstarted &&
-           member.reach != Reach::kUnknown;
+           member.state.contact != model::Contact::kUntried;
   });
 }
 
@@ -162,6 +162,17 @@ bool can_be_replaced(const AdviceFacts& facts, const AdvisedMember& member) {
 constexpr std::string_view kIfItHangs =
     " If etcd is running there but not responding, check its log for the cause, then restart it.";
 
+bool is_starting(const AdvisedMember* member) {
+  return member->state == model::State::kStarting;
+}
+
+Advice wait_for_start(const AdviceCase& about, const AdvisedMember& member) {
+  return explain_log(about.facts, member,
+                     fmt::format("Wait, and do not restart {}: it is still starting. If that takes "
+                                 "long, check its log to see what it is waiting for.",
+                                 member.name));
+}
+
 bool hangs(const AdvisedMember* member) {
   return member->reach == Reach::kHung;
 }
@@ -197,6 +208,7 @@ std::string describe_lost_data(const AdviceCase& about, const AdvisedMember& mem
 
 Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
   const auto& name = member.name;
+  if (is_starting(&member)) return wait_for_start(about, member);
   if (member.runs) return repair_own_path(member, about.access);
   if (member.is_undecided) {
     return {.text = fmt::format("Test the network between this monitor and {}. Do not restart "
@@ -234,21 +246,19 @@ Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
 }
 
 Advice look_at_hung(const AdviceCase& about, const AdvisedMember& member) {
-  if (!about.facts.run_by->has_shell) {
-    return read_log(
-        about.facts, member,
-        fmt::format("Find out why {} is hanging. Do not restart any other member.", member.name),
-        20);
-  }
-  return {
-      .text = fmt::format("Find out why etcd on {} is hanging: STAT T means that it is stopped, D "
-                          "that it is waiting for its disk. Do not restart any other member.",
-                          member.name),
-      .host = member.host,
-      .command = fmt::format("ps -o pid,stat,wchan:20,etime,cmd -C {}; df -h {}",
-                             distribution::process_name(*about.facts.run_by),
-                             shell_word(about.access.data_dir)),
-      .touches = "nothing"};
+  const auto& facts = about.facts;
+  if (is_starting(&member)) return wait_for_start(about, member);
+  if (!facts.run_by->has_shell || (member.runs && facts.cause.member == member.name))
+    return find_why_member_fails(about);
+  auto step = explain_log(
+      facts, member,
+      fmt::format("Find out why etcd on {} is hanging: STAT T means that it is stopped, D that it "
+                  "is waiting for its disk. Do not restart any other member.{}",
+                  member.name, facts.changes));
+  step.command.insert(
+      0, fmt::format("ps -o pid,stat,wchan:20,etime,cmd -C {}; df -h {}; ",
+                     distribution::process_name(*facts.run_by), shell_word(about.access.data_dir)));
+  return step;
 }
 
 // The host where a member answers clients, if its peer URL names another one although all other
@@ -355,10 +365,10 @@ Advice find_why_connections_fail(const AdviceCase& about) {
 Advice find_crash_reason(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
-  return read_log(about.facts, *member,
-                  fmt::format("Check the log of {} to see why etcd keeps exiting.{}", member->name,
-                              describe_lost_data(about, *member)),
-                  200, " | grep -iE 'fatal|panic|error' | tail -n 20");
+  return explain_log(
+      about.facts, *member,
+      fmt::format("Check the log of {} to see why etcd keeps exiting.{}{}", member->name,
+                  describe_lost_data(about, *member), about.facts.changes));
 }
 
 Advice correct_client_url(const AdviceCase& about) {
@@ -388,7 +398,10 @@ Advice start_missing_voters(const AdviceCase& about) {
     return start_missing_voters(
         {proven, about.access, about.rule, about.subject, about.member, about.revision});
   }
-  const auto missing = missing_voters_of(facts);
+  auto missing = missing_voters_of(facts);
+  if (!missing.empty() && std::ranges::all_of(missing, is_starting))
+    return wait_for_start(about, *missing.front());
+  std::erase_if(missing, is_starting);
   if (missing.empty()) {
     const auto unstarted = members_that(facts, [](const AdvisedMember& member) {
       return member.voter && member.reach == Reach::kUnstarted;
@@ -416,13 +429,15 @@ Advice start_missing_voters(const AdviceCase& about) {
   if (missing.size() == 1 && facts.has_quorum != false) {
     auto one = about;
     one.member = first.id;
-    return first.reach == Reach::kHung ? look_at_hung(one, first) : start_one(one, first);
+    return hangs(&first) ? look_at_hung(one, first) : start_one(one, first);
   }
   auto text = describe_start(missing);
   if (facts.has_quorum == false)
     text += " Do not delete any data, and do not add or remove members.";
-  return std::ranges::all_of(missing, hangs) ? restart_etcd(facts, missing, std::move(text))
-                                             : start_etcd(facts, missing, std::move(text));
+  if (std::ranges::all_of(missing, hangs)) return restart_etcd(facts, missing, std::move(text));
+  // The restart becomes the next step if it is still needed after this one.
+  std::erase_if(missing, hangs);
+  return start_etcd(facts, missing, std::move(text));
 }
 
 Advice promote_learner(const AdviceCase& about) {
@@ -466,17 +481,19 @@ Advice repair_links(const AdviceCase& about) {
             .command = etcdctl_for_all(about) + " endpoint status -w table",
             .touches = "nothing"};
   }
+  const bool uses_tls = !worst->peer_urls.empty() && worst->peer_urls.front().starts_with("https:");
   // A connection needs only small packets. The kernel splits a large ping into full-size ones.
   const auto other = shell_word(peer_address(*others.front()).host);
-  return {
-      .text = fmt::format("Repair the network of {}: its {} to {} {} cut. If only the large ping "
-                          "fails, check the MTU. Do not restart anything.",
-                          worst->name, others.size() > 1 ? "links" : "link",
-                          join_with_and(names_in(others)), others.size() > 1 ? "are" : "is"),
-      .host = worst->host,
-      .command = fmt::format("{0}; ping -c 1 -W 2 {1}; ping -c 1 -W 2 -s 4000 {1}",
-                             test_peer_ports_of(others), other),
-      .touches = "nothing"};
+  return {.text = fmt::format(
+              "Repair the network of {}: its {} to {} {} cut. If only the large ping "
+              "fails, check the MTU.{} Do not restart anything.",
+              worst->name, others.size() > 1 ? "links" : "link", join_with_and(names_in(others)),
+              others.size() > 1 ? "are" : "is",
+              uses_tls ? " If all tests pass, check its log for rejected peer certificates." : ""),
+          .host = worst->host,
+          .command = fmt::format("{0}; ping -c 1 -W 2 {1}; ping -c 1 -W 2 -s 4000 {1}",
+                                 test_peer_ports_of(others), other),
+          .touches = "nothing"};
 }
 
 Advice test_peer_ports(const AdviceCase& about) {
@@ -497,7 +514,7 @@ Advice test_path_to_leader(const AdviceCase& about) {
   });
   if (member == nullptr || leaders.empty()) return test_peer_ports(about);
   return {.text = fmt::format(
-              "Repair the network between {} and the leader, {}. Do not restart anything.",
+              "Test the network between {} and the leader, {}. Do not restart anything.",
               member->name, leaders.front()->name),
           .host = member->host,
           .command = test_peer_ports_of(leaders),

@@ -20,6 +20,11 @@ distribution::Member target_of(const AdvisedMember& member) {
   return {.name = member.name, .host = member.host};
 }
 
+// The note of the unknown distribution labels these commands.
+const distribution::Distribution& commands_of(const AdviceFacts& facts) {
+  return facts.run_by->name.empty() ? distribution::find("systemd") : *facts.run_by;
+}
+
 // Where members have a shell, each of their hosts runs the same command.
 template <class Line>
 Advice with_command(const AdviceFacts& facts, const Members& members, std::string text,
@@ -44,7 +49,7 @@ Advice run_and_read_log(const AdviceFacts& facts, const Members& members, std::s
                         std::string (*command)(const distribution::Member&), bool changes) {
   const auto line = [&](const distribution::Member& member) {
     if (command == nullptr) return std::string();
-    const auto log = facts.run_by->log(member, kLinesAfterStart);
+    const auto log = commands_of(facts).log(member, kLinesAfterStart);
     if (!changes || !facts.run_by->is_started_by_kubelet) {
       auto run = command(member);
       // systemctl would wait on the first host for a quorum that needs the others.
@@ -74,7 +79,7 @@ std::string hosts_of(const Members& members) {
 }
 
 Advice start_etcd(const AdviceFacts& facts, const Members& members, std::string text) {
-  const auto& run_by = *facts.run_by;
+  const auto& run_by = commands_of(facts);
   if (run_by.start != nullptr || run_by.status == nullptr)
     return run_and_read_log(facts, members, std::move(text), run_by.start, true);
   text += " etcd is started automatically here, and this command shows why it is not starting.";
@@ -82,16 +87,22 @@ Advice start_etcd(const AdviceFacts& facts, const Members& members, std::string 
 }
 
 Advice restart_etcd(const AdviceFacts& facts, const Members& members, std::string text) {
-  return run_and_read_log(facts, members, std::move(text), facts.run_by->restart, true);
+  return run_and_read_log(facts, members, std::move(text), commands_of(facts).restart, true);
 }
 
 Advice read_log(const AdviceFacts& facts, const AdvisedMember& member, std::string text, int lines,
                 std::string_view filter) {
   const auto line = [&](const distribution::Member& target) {
-    const auto log = facts.run_by->log;
+    const auto log = commands_of(facts).log;
     return log == nullptr ? std::string() : log(target, lines) + std::string(filter);
   };
   return with_command(facts, {&member}, std::move(text), line, false);
+}
+
+// The member's host may not have this program.
+Advice explain_log(const AdviceFacts& facts, const AdvisedMember& member, std::string text) {
+  return read_log(facts, member, std::move(text), 2000,
+                  " | (etcd-monitor explain-log - 2>/dev/null || tail -n 40)");
 }
 
 Advice fit_to_host(Advice advice, const AdviceFacts& facts, const EtcdAccess& access) {

@@ -15,8 +15,8 @@ using Members = std::vector<const AdvisedMember*>;
 /// "10.0.0.1 and 10.0.0.2".
 std::string hosts_of(const Members& members);
 
-// Each of these returns `text` with the command of the cluster's distribution. If there is no such
-// command, the text says why.
+// Each of these returns `text` with the command of the cluster's distribution, or with that of
+// systemd if it is unknown. If there is no such command, the text says why.
 
 /// Starts the members and prints their logs, so that a failure shows its reason at once.
 model::Advice start_etcd(const AdviceFacts& facts, const Members& members, std::string text);
@@ -24,6 +24,8 @@ model::Advice restart_etcd(const AdviceFacts& facts, const Members& members, std
 /// `filter`: " | grep panic".
 model::Advice read_log(const AdviceFacts& facts, const AdvisedMember& member, std::string text,
                        int lines, std::string_view filter = {});
+/// Pipes the member's log into `explain-log`.
+model::Advice explain_log(const AdviceFacts& facts, const AdvisedMember& member, std::string text);
 
 /// Replaces a command for a shell if its host is a container that has none.
 model::Advice fit_to_host(model::Advice advice, const AdviceFacts& facts, const EtcdAccess& access);

@@ -53,15 +53,19 @@ model::Advice find_stopped_clients(const AdviceCase& about);
 // causes.cpp: what the diagnosis has found.
 /// The step for AdviceFacts::cause if that explains the case, whatever its rule advises.
 std::optional<model::Advice> end_cause(const AdviceCase& about);
-/// The same for requests that are slow. If the cause is unknown, it says so.
+/// The same for AdviceFacts::stated.
+std::optional<model::Advice> end_stated_cause(const AdviceCase& about);
+/// The step for AdviceFacts::cause. Without one, it has the member's log explained.
 model::Advice find_why_slow(const AdviceCase& about);
-model::Advice find_why_leader_changes(const AdviceCase& about);
+model::Advice find_why_member_fails(const AdviceCase& about);
 model::Advice look_at_disk(const AdviceCase& about);
 model::Advice find_frozen_watcher(const AdviceCase& about);
 
 // database.cpp: databases that are full, fragmented, damaged or different.
 model::Advice free_space_and_disarm(const AdviceCase& about);
 model::Advice free_space(const AdviceCase& about);
+/// nullopt: the member must not be restarted now, or the monitor repairs the database itself.
+std::optional<model::Advice> raise_quota(const AdviceCase& about, const model::Diagnosis& cause);
 model::Advice find_corrupt_member(const AdviceCase& about);
 model::Advice compact_once(const AdviceCase& about);
 model::Advice defragment_member(const AdviceCase& about);

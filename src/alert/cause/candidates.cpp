@@ -18,6 +18,10 @@ constexpr std::chrono::milliseconds kSlowRead{50};
 constexpr double kSlowAnswerSeconds = 0.1;
 // Longer than a flapping link works in between.
 constexpr std::chrono::minutes kSilenceCounts{2};
+// An overloaded member may not serve its metrics for a while.
+constexpr std::chrono::minutes kTrendsCount{2};
+// Round trips that a page of metrics may need.
+constexpr int kTripsOfPage = 3;
 
 }  // namespace
 
@@ -38,6 +42,13 @@ Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::str
 std::size_t Patient::size() const {
   return std::min(
       {symptoms_.seen.members.size(), symptoms_.members.size(), assessment().members.size()});
+}
+
+const model::MemberTrends& Patient::trends(std::size_t i) const {
+  static const model::MemberTrends kNoTrends;
+  const auto& page = facts(i).metrics;
+  const bool is_current = view(i).trends && page && now() - page->at < kTrendsCount;
+  return is_current ? *view(i).trends : kNoTrends;
 }
 
 std::string Patient::name(std::size_t i) const {
@@ -62,18 +73,30 @@ std::string Patient::compare(std::string_view what, const Highest& seconds) cons
 bool Patient::reads_slowly(std::size_t i) const {
   const auto& read = facts(i).linearizable_read;
   if (!read || !judged(i).state.responds()) return false;
-  const auto is_slow = [](const std::optional<model::ProbeOutcome>& request) {
-    return request && request->rtt() >= kSlowRead;
+  const std::chrono::duration<double, std::milli> limit = kSlowRead + judged(i).distance;
+  const auto is_slow = [limit](const std::optional<model::ProbeOutcome>& request) {
+    return request && request->rtt() >= limit;
   };
   if (!read->ok()) return is_slow(read);
   // The median alone stays high after the end, and a single request, slow or fast, means little.
-  return view(i).read_probe_median_1m_ms >= static_cast<double>(kSlowRead.count()) &&
+  return view(i).read_probe_median_1m_ms >= limit.count() &&
          (is_slow(read) || is_slow(facts(i).pulse) || is_slow(facts(i).scrape));
 }
 
 std::optional<double> Patient::slow_answer(std::size_t i) const {
   const auto& time = view(i).metrics_time_1m;
-  return time >= kSlowAnswerSeconds ? time : std::nullopt;
+  const std::chrono::duration<double> travel = kTripsOfPage * judged(i).distance;
+  return time >= kSlowAnswerSeconds + travel.count() ? time : std::nullopt;
+}
+
+std::optional<Highest> Patient::slowest_answer() const {
+  auto answer = highest(0, [this](std::size_t i) { return view(i).metrics_time_1m; });
+  return answer && slow_answer(answer->member) ? answer : std::nullopt;
+}
+
+bool Patient::is_comparable(const Highest& answer) const {
+  return (answer.next || size() == 1) && !has_just_restarted(answer.member) &&
+         view(answer.member).scrapes >= kPagesForConfidence;
 }
 
 std::optional<double> Patient::handshake(std::size_t i) const {

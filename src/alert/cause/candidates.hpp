@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "alert/cause/diagnosis.hpp"
+#include "model/trends.hpp"
 
 namespace etcdmon::alert {
 
@@ -14,6 +15,13 @@ namespace etcdmon::alert {
 inline constexpr int kSign = 3;
 /// A candidate is likely with this many points, unless another one is close.
 inline constexpr int kLikely = 5;
+
+/// The work of clients explains a slow disk or process, and so must outweigh them.
+inline constexpr int kExplainsOthers = 6;
+/// On a busy machine, healthy members took up to twice as long as the others to respond.
+inline constexpr double kAnswerStandsOut = 3;
+/// With fewer pages, a single slow answer or a short burst of requests decides a value.
+inline constexpr std::uint64_t kPagesForConfidence = 4;
 
 struct Candidate {
   model::Diagnosis cause;  ///< with the highest certainty that it can have
@@ -49,6 +57,8 @@ class Patient {
   const model::MemberAssessment& judged(std::size_t i) const { return assessment().members[i]; }
   const model::MemberView& view(std::size_t i) const { return symptoms_.members[i]; }
   const model::RecentRates& recent(std::size_t i) const { return view(i).recent; }
+  /// Empty if its last metrics are too old to say anything about the present.
+  const model::MemberTrends& trends(std::size_t i) const;
   std::string name(std::size_t i) const;
   std::optional<std::size_t> find(MemberId id) const;
 
@@ -75,6 +85,10 @@ class Patient {
   bool reads_slowly(std::size_t i) const;
   /// Seconds until it has sent its metrics, if that is slow. It needs CPU for them, but no disk.
   std::optional<double> slow_answer(std::size_t i) const;
+  /// nullopt: no member is slow to send its metrics.
+  std::optional<Highest> slowest_answer() const;
+  /// The monitor itself may be slow, which only several pages of the other members can show.
+  bool is_comparable(const Highest& answer) const;
   /// Seconds of a TCP handshake with its host; nullopt: unknown, or a proxy may answer instead.
   std::optional<double> handshake(std::size_t i) const;
   /// Whether a handshake had no answer within the last minutes.
@@ -94,15 +108,15 @@ class Patient {
 void add_stalled_disks(const Patient& patient, Candidates& candidates);
 void add_disk_pause(const Patient& patient, std::size_t member, Candidates& candidates);
 void add_slow_resources(const Patient& patient, Candidates& candidates);
+// trends.cpp
+void add_risen_load(const Patient& patient, Candidates& candidates);
+// stated.cpp
+void add_elections(const Patient& patient, Candidates& candidates);
 // network.cpp
 void add_slow_network(const Patient& patient, Candidates& candidates);
 void add_cut_links(const Patient& patient, Candidates& candidates);
 // members.cpp: a member that does not answer, or has too many connections or slow watchers.
-/// False: the member answers, is frozen, or only the monitor has lost it.
-bool add_starved_member(const Patient& patient, std::size_t member, Candidates& candidates);
 void add_lost_member(const Patient& patient, std::size_t member, Candidates& candidates);
-/// Of the voter whose loss left too few for a quorum, if it hangs.
-void add_last_of_majority(const Patient& patient, Candidates& candidates);
 void add_clients(const Patient& patient, std::size_t member, model::CauseKind kind,
                  Candidates& candidates);
 // database.cpp

@@ -6,7 +6,8 @@ namespace etcdmon::alert {
 
 std::optional<model::Event> CauseEvents::note(const std::string& cluster,
                                               const model::Diagnosis& cause, Now now) {
-  if (!cause.is_confident() || cause.kind == model::CauseKind::kDefragmentation) {
+  if (!cause.is_confident() || is_symptom(cause.kind) ||
+      cause.kind == model::CauseKind::kDefragmentation) {
     found_.clear();
     return std::nullopt;
   }

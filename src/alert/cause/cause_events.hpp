@@ -18,8 +18,8 @@ class CauseEvents {
   static constexpr std::chrono::seconds kHolds{10};
   static constexpr std::chrono::minutes kForgotten{5};
 
-  /// Call it with each view. Possible causes have no event, and neither has a defragmentation,
-  /// which has one of its own.
+  /// Call it with each view. Possible causes have no event, and neither have elections or a
+  /// defragmentation, which have their own.
   std::optional<model::Event> note(const std::string& cluster, const model::Diagnosis& cause,
                                    Now now);
 

@@ -1,4 +1,6 @@
 // What fills a database.
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "alert/cause/candidates.hpp"
@@ -16,6 +18,10 @@ void add_database_content(const Patient& patient, Candidates& candidates) {
     add_candidate(candidates, model::CauseKind::kDatabase, {}, std::move(text))
         .weigh(points, std::move(evidence));
   };
+  // After a repair, what is left is not what filled it.
+  if (patient.assessment().has_verdict(model::Check::kAlarmNospace) &&
+      2 * size->value < values.get(Metric::kDbQuota))
+    return;
   const auto in_use = values.get(Metric::kDbSizeInUse);
   if (in_use && *in_use < size->value / 2) {
     add("The database file has not been defragmented, and most of it is free space.", kLikely,
@@ -31,12 +37,25 @@ void add_database_content(const Patient& patient, Candidates& candidates) {
   const auto evidence =
       fmt::format("It has {} keys and retains {} revisions{}", human_number(*keys),
                   human_number(kept), *compacted == 0 ? ", since it has never been compacted" : "");
+  // The revision may be newer than the number of keys, and each write since may have added one.
+  const auto& facts = patient.facts(size->member);
+  const double uncounted = facts.status && facts.metrics && facts.metrics->commit_index
+                               ? std::max(0.0, static_cast<double>(facts.status->raft_index) -
+                                                   *facts.metrics->commit_index)
+                               : 0;
+  const double most_keys = *keys + uncounted;
   // The counts do not tell how large the values are, so only a clear difference decides.
-  const auto points = [](bool is_clear) { return is_clear ? kLikely : kSign; };
-  if (kept > *keys)
-    add("Old revisions of keys are filling the database.", points(kept > 5 * *keys), evidence);
-  else
-    add("Live keys are filling the database.", points(5 * kept < *keys), evidence);
+  constexpr double kClear = 5;
+  constexpr double kLargestValue = 1.5 * 1024 * 1024;  // by default
+  constexpr double kWrittenOnce = 1.1;
+  if (kept > kClear * most_keys && 2 * most_keys * kLargestValue < size->value)
+    add("Old revisions of keys are filling the database.", kLikely, evidence);
+  else if (kept > kClear * most_keys)
+    add("Old revisions of keys, or some large values, are filling the database.", kSign, evidence);
+  else if (kClear * kept < *keys)
+    add("Live keys are filling the database.", kLikely, evidence);
+  else if (*compacted == 0 && kept <= kWrittenOnce * *keys)
+    add("Live keys are filling the database.", kSign, evidence);
 }
 
 }  // namespace etcdmon::alert

@@ -44,7 +44,7 @@ Diagnosis choose(Candidates candidates) {
   });
   // Without enough evidence for the first, the second needs less.
   const int least = best.points < kLikely ? best.points - kClearLead : best.points - kClearLead + 1;
-  if (rival == candidates.end() || rival->points < std::max(least, kSign - 1))
+  if (rival == candidates.end() || rival->points < std::max(least, kSign))
     return as_only_cause(std::move(best));
   auto& cause = best.cause;
   cause.text = fmt::format("Either {}, or {}.", clause_of(cause), clause_of(rival->cause));
@@ -66,9 +66,12 @@ Candidates candidates_for_requests(const Patient& patient) {
     return candidates;
   add_slow_resources(patient, candidates);
   add_slow_network(patient, candidates);
-  if (std::ranges::any_of(candidates, [](const auto& one) { return one.points >= kSign; }))
-    return candidates;
+  const auto has_sign = [&candidates] {
+    return std::ranges::any_of(candidates, [](const auto& one) { return one.points >= kSign; });
+  };
+  if (has_sign()) return candidates;
   for (std::size_t i = 0; i < patient.size(); ++i) add_disk_pause(patient, i, candidates);
+  if (!has_sign()) add_elections(patient, candidates);
   return candidates;
 }
 
@@ -87,8 +90,15 @@ std::optional<std::size_t> member_of(const Patient& patient, std::string_view su
 
 }  // namespace
 
-Diagnosis diagnose(const Symptoms& symptoms) {
+Diagnosis diagnose_requests(const Symptoms& symptoms) {
   return choose(candidates_for_requests(Patient(symptoms)));
+}
+
+Diagnosis diagnose(const Symptoms& symptoms) {
+  auto cause = diagnose_requests(symptoms);
+  auto stated = stated_causes(symptoms);
+  if (cause.blocks || stated.empty()) return cause;
+  return std::move(stated.front());
 }
 
 Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_view subject) {
@@ -99,15 +109,24 @@ Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_
   const auto topic = known->topic;
   const auto points_to = known->relations.cause.value_or(CauseKind::kUnknown);
   const auto member = member_of(patient, subject);
-  auto of_requests = diagnose(symptoms);
+  auto of_requests = diagnose_requests(symptoms);
+  for (auto& stated : stated_causes(symptoms)) {
+    if (!of_requests.blocks && explains_topic(stated, topic, member ? patient.name(*member) : ""))
+      return std::move(stated);
+  }
+  const bool is_starved = of_requests.kind == CauseKind::kCpu ||
+                          of_requests.kind == CauseKind::kLoad ||
+                          of_requests.kind == CauseKind::kLargeReads;
   const bool is_of_member = member && of_requests.member == patient.name(*member);
   if (topic == kDisk || topic == kSymptom || is_of_member) {
     const bool is_effect = topic == kDisk || topic == kSymptom || topic == kLostMember ||
                            topic == kCutOffMember || points_to == CauseKind::kWatcher;
     // A slow member still answers.
     const bool suffices = of_requests.blocks || topic != kLostMember ||
-                          of_requests.kind == CauseKind::kCpu || points_to == CauseKind::kDisk;
-    const bool is_unrelated = topic == kDisk && of_requests.kind == CauseKind::kNetwork;
+                          (is_starved && member && patient.judged(*member).state.is_up()) ||
+                          points_to == CauseKind::kDisk;
+    const bool is_unrelated =
+        topic == kDisk && (of_requests.kind == CauseKind::kNetwork || is_symptom(of_requests.kind));
     if (is_effect && suffices && !is_unrelated && of_requests.is_known()) return of_requests;
   }
   const bool concerns_raft = topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
@@ -118,12 +137,14 @@ Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_
 
   Candidates candidates;
   if (concerns_raft) add_cut_links(patient, candidates);
-  if (topic == kNoQuorum) add_last_of_majority(patient, candidates);
   if (member && (topic == kLostMember || topic == kFewerMembers))
     add_lost_member(patient, *member, candidates);
   if (member) add_clients(patient, *member, points_to, candidates);
   if (topic == kFullDatabase || topic == kLittleSpace) add_database_content(patient, candidates);
-  return choose(std::move(candidates));
+  auto cause = choose(std::move(candidates));
+  if (!cause.is_known() && topic != kOwn && topic != kCertificate)
+    cause.evidence = largest_changes(symptoms);
+  return cause;
 }
 
 }  // namespace etcdmon::alert

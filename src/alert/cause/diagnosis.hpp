@@ -4,12 +4,13 @@
 #include <string_view>
 #include <vector>
 
+#include "alert/rule_topic.hpp"
 #include "model/cluster_view.hpp"
 #include "model/diagnosis.hpp"
 
 namespace etcdmon::alert {
 
-/// What is known about a cluster at one moment. A diagnosis needs no history.
+/// What is known about a cluster at one moment. A diagnosis does not read the stored history.
 struct Symptoms {
   const model::Observation& seen;
   const model::Assessment& assessment;
@@ -19,12 +20,27 @@ inline Symptoms symptoms_of(const model::ClusterView& view) {
   return {view.observation, view.assessment, view.members};
 }
 
+// A cause is named only with a measurement of that thing. That etcd does not respond, or responds
+// slowly, says nothing about why.
+
 /// Why requests are slow or hang. Unknown if they are not, or if the values do not explain it.
 /// Each candidate is weighed by the evidence for and against it; if two remain, both are named.
+model::Diagnosis diagnose_requests(const Symptoms& symptoms);
+
+/// What etcd's own metrics state about one member: it receives a snapshot, its memory grows before
+/// each exit, or it is reaching a smaller quota than the others have.
+std::vector<model::Diagnosis> stated_causes(const Symptoms& symptoms);
+/// Whether one of stated_causes() explains an alert of this topic. `member`: its name, if any.
+bool explains_topic(const model::Diagnosis& stated, Topic topic, std::string_view member);
+
+/// The one of these that the status of the cluster shows.
 model::Diagnosis diagnose(const Symptoms& symptoms);
 
 /// Why a built-in rule finds its problem. Unknown if nothing more is known than the alert says.
 model::Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule,
                           std::string_view subject);
+
+/// The few values that are furthest above their baseline.
+std::vector<model::CauseEvidence> largest_changes(const Symptoms& symptoms);
 
 }  // namespace etcdmon::alert

@@ -5,25 +5,22 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/cause/testing/timed_scene.hpp"
+#include "alert/cause/testing/cause_cases.hpp"
 #include "alert/headline/headline.hpp"
 #include "model/testing/states.hpp"
+#include "model/trends.hpp"
 
 namespace etcdmon::alert {
 namespace {
 
 using namespace std::chrono_literals;
+using model::Indicator;
 using model::Metric;
 using model::Reach;
 
 void slow_links_of_third(Scene& scene) {
   set_link(scene, 0, 2, 200);
   set_link(scene, 1, 2, 190);
-}
-
-void lose_third(Scene& scene, Reach reach, Cause cause) {
-  model::set_reach(scene.assessment.members[2], reach);
-  scene.assessment.members[2].cause = cause;
 }
 
 void pause_disk_of_second(Scene& scene) {
@@ -34,44 +31,6 @@ void stall_first(Scene& scene) {
   scene.members[0].recent.since_last_sync = {
       .lasted = 10s, .received_bytes = 6000, .sent_bytes = 700};
 }
-
-// "cpu|network possible infra1"; empty: unknown.
-std::string summary_of(const model::Diagnosis& cause) {
-  if (!cause.is_known()) return {};
-  const bool has_second = cause.alternative != CauseKind::kUnknown;
-  return fmt::format("{}{}{} {} {}", name_of(cause.kind), has_second ? "|" : "",
-                     name_of(cause.alternative), name_of(cause.certainty), cause.member);
-}
-
-struct CauseCase {
-  std::string_view name;
-  std::vector<Times> times;
-  std::function<void(Scene&)> change;
-  std::string_view expected;
-  std::string_view says = "";  ///< in its text or its evidence
-  std::string_view rule = "";  ///< empty: why requests are slow
-  std::string_view subject = "";
-};
-
-void expect_causes(const std::vector<CauseCase>& cases) {
-  for (const auto& c : cases) {
-    SCOPED_TRACE(c.name);
-    auto scene = scene_of(c.times);
-    if (c.change) c.change(scene);
-    const Symptoms symptoms{scene.seen, scene.assessment, scene.members};
-    const auto cause = c.rule.empty() ? diagnose(symptoms) : diagnose(symptoms, c.rule, c.subject);
-    EXPECT_EQ(summary_of(cause), c.expected);
-    if (!cause.is_known()) continue;
-    EXPECT_THAT(cause.text, testing::EndsWith("."));
-    EXPECT_FALSE(cause.evidence.empty());
-    auto all = cause.text;
-    for (const auto& evidence : cause.evidence) all += '\n' + evidence.text;
-    EXPECT_THAT(all, testing::HasSubstr(std::string(c.says)));
-    EXPECT_THAT(all, testing::Not(testing::ContainsRegex("^Either.*Evidence against")));
-  }
-}
-
-const std::vector<Times> kWell(3);
 
 TEST(Diagnosis, TellsDisksFromCpu) {
   expect_causes({
@@ -137,11 +96,11 @@ TEST(Diagnosis, TellsDisksFromCpu) {
       {"a disk that has just become slow on an overloaded machine, measured",
        {{.sync = 470, .usual_sync = 1, .metrics = 430, .handshake = 0.05}, {.metrics = 120}, {}},
        [](Scene& s) { s.members[0].recent.failed_heartbeats = 1; },
-       "cpu|disk possible infra1"},
+       "disk possible infra1"},
       {"a host without CPU for all members",
        {{.sync = 90, .metrics = 210}, {.sync = 80, .metrics = 190}, {.sync = 95, .metrics = 200}},
        {},
-       "cpu possible "},
+       ""},
       {"all disks are slow", {{.sync = 300}, {.sync = 480}, {.sync = 400}}, {}, "disk likely "},
       {"both followers",
        {{}, {.sync = 300}, {.sync = 480}},
@@ -170,12 +129,11 @@ TEST(Diagnosis, TellsDisksFromCpu) {
       {"a small delay just after a slow disk, measured",
        {{.metrics = 29}, {.metrics = 20}, {.read = 500, .metrics = 105, .handshake = 0.04}},
        [](Scene& s) { s.members[2].recent.failed_heartbeats = 1; },
-       "cpu possible infra3"},
-      {"a follower without CPU",
+       ""},
+      {"a follower that only responds slowly",
        {{}, {}, {.read = 500, .metrics = 900, .handshake = 0.03}},
        slow_links_of_third,
-       "cpu likely infra3",
-       "A TCP handshake"},
+       ""},
   });
 }
 
@@ -213,7 +171,7 @@ TEST(Diagnosis, FindsASyncThatDoesNotReturn) {
          s.members[0].recent.syncs.reset();
          s.members[0].recent.failed_heartbeats = 1;
        },
-       "cpu possible infra1"},
+       ""},
       {"it applies a snapshot", kWell,
        [](Scene& s) {
          stall_first(s);
@@ -258,22 +216,21 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
          slow_links_of_third(s);
          s.seen.members[2].fallback = true;
        },
-       "cpu|network possible infra3",
-       "Either infra3 is not getting enough CPU, or the network of infra3 is slow."},
+       ""},
       {"only two pages were read, as by `check`",
        {{}, {}, {.read = 400, .metrics = 600, .handshake = 0.03}},
        [](Scene& s) {
          slow_links_of_third(s);
          s.members[2].scrapes = 2;
        },
-       "cpu possible infra3"},
+       ""},
       {"no other member is left to compare it with",
        {{.read = 400, .metrics = 210, .handshake = 0.03}, {}, {}},
        [](Scene& s) {
          s.members[0].recent.failed_heartbeats = 1;
          for (const auto i : {1U, 2U}) s.members[i].metrics_time_1m.reset();
        },
-       "cpu possible infra1"},
+       ""},
       {"it answers the monitor neither promptly nor slowly",
        {{}, {}, {.read = 200, .metrics = 85}},
        slow_links_of_third,
@@ -291,7 +248,7 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
          slow_links_of_third(s);
          s.members[2].values.set(Metric::kProbeStatusP50, 0.001);
        },
-       "cpu|network possible infra3"},
+       ""},
       {"round trips are high after an outage", kWell, slow_links_of_third, ""},
       {"a member has just hung", third_reads_slowly,
        [](Scene& s) {
@@ -332,6 +289,7 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
       s.members[1].recent.client_sent_bytes = 120e6;
       s.members[1].recent.read_requests = per_second;
       s.members[1].recent.events = events;
+      s.members[1].recent.cpu_cores = 0.5;
     };
   };
   const auto commits = [](double count, double ms) {
@@ -357,7 +315,7 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
          reads(12)(s);
          s.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
        },
-       "cpu likely infra2"},
+       ""},
       {"a new monitor counts the keys, measured", second_is_slow,
        [&](Scene& s) {
          reads(5)(s);
@@ -377,19 +335,28 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
          reads(12, 12)(s);
          s.members[0].recent.client_received_bytes = s.members[1].recent.client_sent_bytes;
        },
-       "cpu likely infra2"},
+       ""},
+      {"a client downloads a snapshot", second_is_slow,
+       [&](Scene& s) {
+         reads(1)(s);
+         add_rise(s, 1, Indicator::kDownloads, 0, 1);
+       },
+       ""},
       {"large reads that slow nothing", kWell, reads(12), ""},
       {"many small reads", kWell, reads(60'000), ""},
-      {"many watchers", second_is_slow, reads(12, 50'000), "cpu likely infra2"},
-      {"many requests", second_is_slow,
+      {"many watchers", second_is_slow, reads(12, 50'000), ""},
+      {"as many requests as always", second_is_slow,
        [](Scene& s) {
          s.members[1].recent.cpu_cores = 3.8;
          s.members[1].recent.requests = 40'000;
        },
-       "load likely infra2"},
+       ""},
       {"large writes",
        {{.sync = 300}, {.sync = 480}, {.sync = 400}},
-       [](Scene& s) { s.members[0].recent.client_received_bytes = 80e6; },
+       [](Scene& s) {
+         s.members[0].recent.client_received_bytes = 80e6;
+         add_rise(s, 0, Indicator::kReceivedBytes, 1e5, 80e6);
+       },
        "load likely infra1"},
       {"a defragmentation",
        {{}, {}, {.sync = 480}},
@@ -443,8 +410,8 @@ TEST(Diagnosis, ExplainsTheProblemOfAnAlert) {
        "has stopped", "MemberUnreachable", "infra3"},
       {"the only missing voter", kWell, lost(Reach::kUnreachable, Cause::kRefused),
        "member_down likely infra3", "", "QuorumAtRisk"},
-      {"frozen", kWell, lost(Reach::kHung, Cause::kTimeout, {.round_trip = 1ms}),
-       "member_down|cpu possible infra3", "is frozen", "MemberHung", "infra3"},
+      {"frozen", kWell, lost(Reach::kHung, Cause::kTimeout, {.round_trip = 1ms}), "", "",
+       "MemberHung", "infra3"},
       {"silent", kWell, lost(Reach::kHung, Cause::kTimeout, silent),
        "member_down|network possible infra3", "", "MemberHung", "infra3"},
       {"only the monitor is cut off", kWell,
@@ -463,8 +430,16 @@ TEST(Diagnosis, ExplainsTheProblemOfAnAlert) {
        "AlarmNospace", "infra1"},
       {"live keys", kWell, database(1.9e9, 90'000, 500), "database likely ",
        "Live keys are filling", "AlarmNospace", "infra1"},
-      {"both", kWell, database(1.9e9, 900, 500), "database possible ", "", "AlarmNospace",
+      {"both", kWell, database(1.9e9, 900, 500), "", "", "AlarmNospace", "infra1"},
+      {"each key was written once", kWell, database(1.9e9, 540, 550), "", "", "AlarmNospace",
        "infra1"},
+      {"the keys were counted before they were written", kWell,
+       [&](Scene& s) {
+         database(1.9e9, 3, 550)(s);
+         s.seen.members[0].metrics.emplace().commit_index = 10;
+         s.seen.members[0].status.emplace().raft_index = 557;
+       },
+       "", "", "AlarmNospace", "infra1"},
       {"free pages", kWell, database(1e8, 900, 500), "database likely ", "not been defragmented",
        "QuotaSteps", "infra1"},
       {"a rule of a user", {{.sync = 480}}, {}, "", "", "MyRule"},
@@ -521,19 +496,16 @@ TEST(VerySlowReads, AreInTheHeadlineBeforeAnyAlertFires) {
   }
 }
 
-TEST(Diagnosis, NamesAStarvedMemberThatSendsNoMetrics) {
-  const auto starve_third = [](Scene& s) {
+TEST(Diagnosis, DoesNotGuessWhyAMemberIsSilent) {
+  const auto silence_third = [](Scene& s) {
     lose_third(s, Reach::kHung, Cause::kTimeout);
     s.assessment.members[2].state.kind = model::State::kOutOfReach;
     s.verdict(model::Check::kMemberHung, model::Severity::kWarning, "infra3", MemberId{3});
   };
   expect_causes({
-      {"its own alert", kWell, starve_third, "cpu possible infra3", "", "MemberHung", "infra3"},
-      {"another member waits for it",
-       {{.read = 900, .metrics = 150}, {}, {}},
-       starve_third,
-       "cpu possible infra3"},
-      {"beside a slow disk", {{.sync = 480}, {}, {}}, starve_third, "disk likely infra1"},
+      {"its own alert", kWell, silence_third, "", "", "MemberHung", "infra3"},
+      {"another member waits for it", {{.read = 900, .metrics = 150}, {}, {}}, silence_third, ""},
+      {"beside a slow disk", {{.sync = 480}, {}, {}}, silence_third, "disk likely infra1"},
   });
 }
 
@@ -550,26 +522,6 @@ TEST(Diagnosis, NeedsSeveralPagesToBlameLostPackets) {
   expect_causes({{"the monitor", times, after(6), "network likely infra1"},
                  {"a member that has just started", times, after(6, 1), "network possible infra1"},
                  {"a check", times, after(2), "network possible infra1"}});
-}
-
-TEST(Diagnosis, SaysThatTheLastMemberOfAMajorityStillRuns) {
-  const auto outage = [](Reach reach, Cause cause, bool was_silent) {
-    return [=](Scene& scene) {
-      const auto now = scene.assessment.at.steady;
-      scene.assessment.quorum.has_quorum = false;
-      scene.assessment.quorum.available = 1;
-      model::set_reach(scene.assessment.members[1], Reach::kHung);
-      lose_third(scene, reach, cause);
-      scene.assessment.members[2].since = now;
-      if (!was_silent) scene.seen.members[2].path.round_trip = 1ms;
-    };
-  };
-  expect_causes({{"it hangs", kWell, outage(Reach::kHung, Cause::kTimeout, false),
-                  "cpu|member_down possible infra3", "is frozen", "QuorumLost"},
-                 {"its host is silent", kWell, outage(Reach::kHung, Cause::kTimeout, true), "", "",
-                  "QuorumLost"},
-                 {"it has stopped", kWell, outage(Reach::kUnreachable, Cause::kRefused, false), "",
-                  "", "QuorumLost"}});
 }
 
 }  // namespace

@@ -25,19 +25,6 @@ bool has_verdict(const Patient& patient, std::size_t member, model::Check check)
 
 }  // namespace
 
-// Without its metrics, this is never more than possible.
-bool add_starved_member(const Patient& patient, std::size_t member, Candidates& candidates) {
-  if (!patient.judged(member).state.is_up() ||
-      !has_verdict(patient, member, model::Check::kMemberHung))
-    return false;
-  const auto name = patient.name(member);
-  add_candidate(candidates, CauseKind::kCpu, name, name + " is not getting enough CPU.")
-      .weigh(kSign, fmt::format("{} still sends messages to its peers, but returns neither its "
-                                "status nor its metrics in time",
-                                name));
-  return true;
-}
-
 void add_lost_member(const Patient& patient, std::size_t member, Candidates& candidates) {
   const auto& judged = patient.judged(member);
   const auto name = patient.name(member);
@@ -54,10 +41,9 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
     return;
   }
   if (is_flapping) add_disk_pause(patient, member, candidates);
-  if (judged.reach != model::Reach::kUnreachable && judged.reach != model::Reach::kHung) return;
+  if (!judged.state.is_silent() || judged.state == model::State::kStarting) return;
   const bool is_silent = judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable;
   if (judged.state.is_up()) {
-    if (add_starved_member(patient, member, candidates)) return;
     if (judged.cause == Cause::kUnreachable || (is_silent && was_silent))
       add(CauseKind::kNetwork, kLikely, "The network between this monitor and {} is cut.",
           "The other members still receive its messages");
@@ -68,34 +54,7 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
     const std::string evidence = "Its host does not respond to a TCP handshake";
     add(CauseKind::kMemberDown, kSign, "The host of {} is down.", evidence);
     add(CauseKind::kNetwork, kSign, "The network of {} is down.", evidence);
-  } else if (is_silent && patient.handshake(member) && judged.state == model::State::kDown) {
-    const std::string evidence =
-        "Its host responds to a TCP handshake, but etcd does not return its status or metrics";
-    // The peers may lose a starved member too.
-    add(CauseKind::kMemberDown, kSign, "The etcd process on {} is frozen.", evidence);
-    add(CauseKind::kCpu, kSign, "{} is not getting enough CPU.", evidence);
   }
-}
-
-// Without a leader, no peer shows whether the member still sends messages.
-void add_last_of_majority(const Patient& patient, Candidates& candidates) {
-  const auto& quorum = patient.assessment().quorum;
-  if (quorum.available >= quorum.quorum_size) return;
-  std::optional<std::size_t> last;
-  for (std::size_t i = 0; i < patient.size(); ++i) {
-    const auto& judged = patient.judged(i);
-    if (!judged.voter || judged.state.responds()) continue;
-    if (!last || judged.since > patient.judged(*last).since) last = i;
-  }
-  if (!last || patient.judged(*last).reach != model::Reach::kHung ||
-      !patient.facts(*last).path.round_trip)
-    return;
-  const auto name = patient.name(*last);
-  const auto evidence = fmt::format(
-      "Connections to {} are accepted, but it returns neither its status nor its metrics", name);
-  add_candidate(candidates, CauseKind::kCpu, name, name + " is overloaded.").weigh(kSign, evidence);
-  add_candidate(candidates, CauseKind::kMemberDown, name, "Its etcd process is frozen.")
-      .weigh(kSign, evidence);
 }
 
 void add_clients(const Patient& patient, std::size_t member, CauseKind kind,

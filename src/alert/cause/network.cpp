@@ -25,8 +25,7 @@ constexpr double kPromptAnswer = 0.05;
 
 bool answers_steadily(const Patient& patient, std::size_t i) {
   const auto& member = patient.judged(i);
-  return member.reach == model::Reach::kReachable &&
-         patient.now() - member.since >= std::chrono::minutes(1);
+  return member.state.has_status() && patient.now() - member.since >= std::chrono::minutes(1);
 }
 
 // The round trip through a third member, if that is much faster.
@@ -74,7 +73,7 @@ bool has_sound_peer(const Patient& patient, std::size_t i) {
   return false;
 }
 
-// resources.cpp decides about a member that also answers the monitor slowly.
+// The round trips to a member that also answers the monitor slowly do not measure the network.
 void add_slow_links_of_member(const Patient& patient, Candidates& candidates) {
   const auto links = patient.highest(kSlowNetwork, [&patient](std::size_t i) {
     return answers_steadily(patient, i) && has_sound_peer(patient, i) ? patient.fastest_link(i)
@@ -97,6 +96,35 @@ void add_slow_links_of_member(const Patient& patient, Candidates& candidates) {
                                human_seconds(*answer)));
 }
 
+// The kernel answers a handshake without etcd, so that measures only the network.
+void add_slow_path(const Patient& patient, Candidates& candidates) {
+  constexpr double kSlowHandshake = 0.02;
+  const auto answer = patient.slowest_answer();
+  if (!answer || !patient.reads_slowly(answer->member)) return;
+  const auto i = answer->member;
+  const double handshake = patient.handshake(i).value_or(0);
+  const bool is_slow =
+      handshake >= std::max(kSlowHandshake, answer->value / 10) +
+                       std::chrono::duration<double>(patient.judged(i).distance).count();
+  // If all are slow, the monitor may just be busy itself.
+  if ((!is_slow && !patient.was_silent(i)) ||
+      (answer->next && !answer->stands_out(kAnswerStandsOut)))
+    return;
+  const auto name = patient.name(i);
+  const auto* const text = !is_slow ? "Packets to {} are being lost."
+                           : patient.fastest_link(i) >= kSlowHandshake
+                               ? "The network of {} is slow."
+                               : "The network between this monitor and {} is slow.";
+  auto& found =
+      add_candidate(candidates, CauseKind::kNetwork, name, fmt::format(fmt::runtime(text), name));
+  found.weigh(
+      kSign,
+      fmt::format("A TCP handshake with the host of {}, which does not involve etcd, {}", name,
+                  is_slow ? "takes " + human_seconds(handshake) : "recently timed out"));
+  found.weigh(patient.is_comparable(*answer) ? 2 : 0,
+              patient.compare("The response time of /metrics", *answer));
+}
+
 }  // namespace
 
 void add_slow_network(const Patient& patient, Candidates& candidates) {
@@ -104,6 +132,7 @@ void add_slow_network(const Patient& patient, Candidates& candidates) {
     for (std::size_t b = a + 1; b < patient.size(); ++b) add_slow_link(patient, a, b, candidates);
   }
   add_slow_links_of_member(patient, candidates);
+  add_slow_path(patient, candidates);
 }
 
 void add_cut_links(const Patient& patient, Candidates& candidates) {
@@ -114,7 +143,7 @@ void add_cut_links(const Patient& patient, Candidates& candidates) {
     if (!a || !b) continue;
     if (candidates.empty() || candidates.back().cause.kind != CauseKind::kNetwork)
       add_candidate(candidates, CauseKind::kNetwork, {},
-                    "The network between members is dropping packets.");
+                    "Messages between members are not getting through.");
     candidates.back().weigh(kLikely, fmt::format("{} is running, but its messages do not reach {}",
                                                  patient.name(*a), patient.name(*b)));
   }

@@ -15,6 +15,7 @@ namespace {
 using namespace std::chrono_literals;
 using model::CauseKind;
 using model::Certainty;
+using model::Indicator;
 using model::Metric;
 
 // Seconds in which nine of ten syncs or commits end, beyond which they are slow.
@@ -26,8 +27,6 @@ constexpr double kDelayedSync = 0.02;
 constexpr double kVerySlowSync = 0.3;
 // A disk differs from the others if it takes this many times as long.
 constexpr double kDiskStandsOut = 5;
-// On a busy machine, members with enough CPU took up to twice as long as the others.
-constexpr double kAnswerStandsOut = 3;
 // etcd commits at most once after each sync of its log. Only a compaction adds commits: one for
 // each 1000 versions of keys that it removes.
 constexpr double kManyMoreCommits = 50;
@@ -35,12 +34,8 @@ constexpr double kManyMoreCommits = 50;
 constexpr double kMuchSent = 1e6;
 constexpr double kLargeRead = 1e5;
 constexpr double kMuchWritten = 5e6;
-constexpr double kManyRequests = 1'000;
-constexpr double kBusyCores = 0.7;
-// The work of clients explains a slow disk or process, and so must outweigh them.
-constexpr int kExplainsOthers = 6;
-// With fewer pages, a single slow answer or a short burst of requests decides a value.
-constexpr std::uint64_t kPagesForConfidence = 4;
+// A leader usually needs more than this many times the CPU of a follower.
+constexpr double kLittleCpu = 1.5;
 // Seconds. Smaller delays also occur on a host that is only busy.
 constexpr double kClearDelay = 0.2;
 
@@ -69,7 +64,10 @@ std::optional<Highest> slowest_disk(const Patient& patient) {
 // Whether applications notice anything. A cause without an effect is none.
 bool has_effect(const Patient& patient) {
   for (std::size_t i = 0; i < patient.size(); ++i) {
-    if (patient.reads_slowly(i)) return true;
+    const auto& state = patient.judged(i).state;
+    if (patient.reads_slowly(i) || state == model::State::kSlow ||
+        (state == model::State::kFailing && !state.has_status()))
+      return true;
   }
   return slowest_disk(patient).has_value();
 }
@@ -93,7 +91,8 @@ std::string sign_of_waiting(const Patient& patient, std::size_t i) {
   const auto& since = patient.recent(i).since_last_sync;
   const auto& page = patient.facts(i).metrics;
   if (since.lasted < kStalledSync || !page || page->has_leader != true ||
-      page->snapshot_apply_inflight == true || was_cut_off_first(patient, i))
+      page->snapshot_apply_inflight == true || patient.judged(i).receives_snapshot ||
+      was_cut_off_first(patient, i))
     return {};
   if (since.sent_bytes > 0 && since.sent_bytes < since.received_bytes)
     return "Its connections work and it receives raft messages, but it does not respond to them";
@@ -159,6 +158,11 @@ void add_large_reads(const Patient& patient, Candidates& candidates) {
   const auto& recent = patient.recent(sent->member);
   const double reads = recent.read_requests.value_or(0);
   if (reads <= 0 || sent->value / reads < kLargeRead) return;
+  // The same counter has the bytes of watches and snapshots.
+  const auto& trends = patient.trends(sent->member);
+  if (trends.find(Indicator::kDownloads) != nullptr || recent.events > 10 * reads ||
+      (recent.events > 0 && written_to_cluster(patient) > sent->value / 2))
+    return;
   const auto name = patient.name(sent->member);
   auto& found = add_candidate(candidates, CauseKind::kLargeReads, name,
                               fmt::format("Clients are reading large ranges from {}.", name));
@@ -169,45 +173,26 @@ void add_large_reads(const Patient& patient, Candidates& candidates) {
   else
     found.weigh(-1, fmt::format("Small requests to {} are fast", name));
   // After a restart, clients fill their caches, and a new monitor counts the keys.
-  const bool may_be_burst =
-      patient.view(sent->member).scrapes < kPagesForConfidence && sent->value < 10 * kMuchSent;
-  if (may_be_burst || patient.has_just_restarted(sent->member))
+  const auto& view = patient.view(sent->member);
+  const bool may_be_harmless = view.scrapes < kPagesForConfidence ||
+                               (view.trends && trends.find(Indicator::kSentBytes) == nullptr);
+  if ((may_be_harmless && sent->value < 10 * kMuchSent) || patient.has_just_restarted(sent->member))
     found.cause.certainty = Certainty::kPossible;
-  // The same counter has the bytes of watches.
-  if (recent.events > 100 * reads ||
-      (recent.events > 0 && written_to_cluster(patient) > sent->value / 2))
-    found.weigh(-kExplainsOthers, fmt::format("It also sends {} events per second to watchers",
-                                              human_number(*recent.events)));
 }
 
-void add_load(const Patient& patient, Candidates& candidates) {
+void add_large_writes(const Patient& patient, Candidates& candidates) {
   const auto written = patient.highest(
       kMuchWritten, [&patient](std::size_t i) { return patient.recent(i).client_received_bytes; });
-  if (const auto disk = written ? slowest_disk(patient) : std::nullopt) {
-    auto& found = add_candidate(candidates, CauseKind::kLoad, patient.name(written->member),
-                                "Clients are writing faster than the disks can handle.");
-    found.weigh(kSign, fmt::format("{} receives {} per second from clients",
-                                   patient.name(written->member), bytes_text(written->value)));
-    // All members store the same data.
-    if (!disk->stands_out(kDiskStandsOut))
-      found.weigh(kExplainsOthers, patient.compare("The p90 fsync latency", *disk));
-  }
-  const auto busy = patient.highest(kBusyCores, [&patient](std::size_t i) {
-    const auto& recent = patient.recent(i);
-    const bool has_work = recent.requests >= kManyRequests || recent.events >= kManyRequests;
-    return has_work ? recent.cpu_cores : std::nullopt;
-  });
-  if (!busy) return;
-  const auto name = patient.name(busy->member);
-  auto& found =
-      add_candidate(candidates, CauseKind::kLoad, name,
-                    fmt::format("{} is receiving more requests than it can process.", name));
-  found.weigh(kSign,
-              fmt::format("{} uses {:.1f} cores for {} requests per second", name, busy->value,
-                          human_number(patient.recent(busy->member).requests.value_or(0))));
-  if (const auto answer = patient.slow_answer(busy->member))
-    found.weigh(kExplainsOthers,
-                fmt::format("It takes {} to serve its metrics", human_seconds(*answer)));
+  const auto disk = slowest_disk(patient);
+  // All members store the same data.
+  if (!written || !disk || disk->stands_out(kDiskStandsOut)) return;
+  const auto name = patient.name(written->member);
+  auto& found = add_candidate(candidates, CauseKind::kLoad, name,
+                              "Clients are writing faster than the disks can handle.");
+  found.weigh(kSign, fmt::format("{} receives {} per second from clients", name,
+                                 bytes_text(written->value)));
+  const bool has_risen = patient.trends(written->member).find(Indicator::kReceivedBytes) != nullptr;
+  found.weigh(has_risen ? kExplainsOthers : 1, patient.compare("The p90 fsync latency", *disk));
 }
 
 // What etcd measures within its own process. Empty: nothing shows a delay that is not the disk's.
@@ -225,12 +210,6 @@ std::string own_delay(const Patient& patient, const Highest& answer) {
   return {};
 }
 
-// The monitor itself may be slow, which only the other members can show.
-bool is_comparable(const Patient& patient, const Highest& answer) {
-  return (answer.next || patient.size() == 1) && !patient.has_just_restarted(answer.member) &&
-         patient.view(answer.member).scrapes >= kPagesForConfidence;
-}
-
 // It has work, but no completed sync rules out the disk.
 bool may_wait_for_disk(const Patient& patient, std::size_t i) {
   const auto& since = patient.recent(i).since_last_sync;
@@ -238,66 +217,31 @@ bool may_wait_for_disk(const Patient& patient, std::size_t i) {
          (since.proposals_pending_for > 0s || since.sent_bytes < since.received_bytes);
 }
 
-// A member whose answers are slow lacks CPU, or the way to it is slow.
-void add_slow_process(const Patient& patient, Candidates& candidates) {
-  const auto answer =
-      patient.highest(0, [&patient](std::size_t i) { return patient.view(i).metrics_time_1m; });
-  if (!answer || !patient.slow_answer(answer->member)) return;
-  // With a single page, nothing is known about the member's work, which may be the cause.
-  if (!patient.recent(answer->member).cpu_cores) return;
+// The measurement is the CPU time of a process that is behind with its work. If it got what it
+// needs, it would use more than before, and more than its peers.
+void add_starved_process(const Patient& patient, Candidates& candidates) {
+  const auto answer = patient.slowest_answer();
+  if (!answer || answer->value < kClearDelay || !answer->stands_out(kAnswerStandsOut) ||
+      !patient.is_comparable(*answer))
+    return;
   const auto i = answer->member;
-  const auto name = patient.name(i);
-  const bool is_one = !answer->next || answer->stands_out(kAnswerStandsOut);
+  const auto cores = patient.recent(i).cpu_cores;
+  const auto peer = patient.highest(0, [&](std::size_t other) {
+    return other == i ? std::nullopt : patient.recent(other).cpu_cores;
+  });
+  if (!cores || !peer || *cores > kLittleCpu * peer->value || !patient.trends(i).rises.empty())
+    return;
   const auto delay = own_delay(patient, *answer);
-  // If all are slow only for the monitor, it may just be busy itself.
-  if (!is_one && delay.empty() && patient.handshake(i).value_or(0) < kDelayedSync) return;
-  const auto whom = is_one ? name : std::string("the members");
-  const auto member = is_one ? name : std::string();
-  const auto cpu_at = candidates.size();
-  add_candidate(
-      candidates, CauseKind::kCpu, member,
-      is_one ? name + " is not getting enough CPU." : "The members are not getting enough CPU.");
-  const bool is_far_for_peers = patient.fastest_link(i) >= kDelayedSync;
-  auto& path = add_candidate(
-      candidates, CauseKind::kNetwork, member,
-      is_far_for_peers ? fmt::format("The network of {} is slow.", whom)
-                       : fmt::format("The network between this monitor and {} is slow.", whom));
-  if (is_one && patient.was_silent(i))
-    path.cause.text = fmt::format("Packets to {} are being lost.", name);
-  auto& cpu = candidates[cpu_at];
-  const auto weigh = [&](int for_cpu, int for_path, const std::string& evidence) {
-    cpu.weigh(for_cpu, evidence);
-    path.weigh(for_path, evidence);
-  };
-  weigh(kSign, kSign,
-        patient.compare("The response time of /metrics, which does not use the disk,", *answer));
-  if (const auto handshake = patient.handshake(i)) {
-    const auto text =
-        fmt::format("A TCP handshake with the host of {}, which does not involve etcd, takes {}",
-                    name, human_seconds(*handshake));
-    const bool is_slow = *handshake >= kDelayedSync && *handshake >= answer->value / 10;
-    weigh(is_slow ? -kSign : 1, is_slow ? kSign : -1, text);
-    if (!is_slow && is_far_for_peers)
-      cpu.weigh(1, fmt::format("All its peers also wait for it, for at least {}",
-                               human_seconds(*patient.fastest_link(i))));
-  }
-  if (patient.was_silent(i))
-    weigh(-kSign, kSign,
-          fmt::format("The host of {} recently failed to respond to a TCP handshake", name));
-  const auto status = patient.view(i).values.get(Metric::kProbeStatusP50);
-  if (!delay.empty()) {
-    weigh(2, -2, delay);
-  } else if (status && *status < kDelayedSync) {
-    weigh(-1, 1,
-          fmt::format(
-              "Its median response time is {}, which suggests that only some packets are lost",
-              human_seconds(*status)));
-  }
-  cpu.weigh(0, fmt::format("etcd on {} is using {:.2f} cores", name, *patient.recent(i).cpu_cores));
-  if (!is_one || answer->value < kClearDelay || may_wait_for_disk(patient, i))
-    cpu.cause.certainty = Certainty::kPossible;
-  if (!is_comparable(patient, *answer))
-    cpu.cause.certainty = path.cause.certainty = Certainty::kPossible;
+  if (delay.empty() || may_wait_for_disk(patient, i) || patient.was_silent(i)) return;
+  const auto name = patient.name(i);
+  auto& found =
+      add_candidate(candidates, CauseKind::kCpu, name, name + " is not getting enough CPU.");
+  found.weigh(
+      kSign, fmt::format("etcd is behind on {}, but uses only {:.3f} cores there, and {:.3f} on {}",
+                         name, *cores, peer->value, patient.name(peer->member)));
+  found.weigh(*cores <= peer->value ? 2 : 0, delay);
+  found.weigh(
+      0, patient.compare("The response time of /metrics, which does not use the disk,", *answer));
 }
 
 // A commit also waits for long reads and snapshots, so it proves less than a sync.
@@ -306,7 +250,7 @@ void add_slow_commits(const Patient& patient, Candidates& candidates) {
     const auto& commits = patient.recent(i).commits;
     return commits && commits->count >= 3 ? std::optional(commits->p50) : std::nullopt;
   });
-  if (!commit || !commit->stands_out(kDiskStandsOut)) return;
+  if (!commit || !commit->stands_out(kDiskStandsOut) || patient.slow_answer(commit->member)) return;
   const auto name = patient.name(commit->member);
   add_candidate(candidates, CauseKind::kDisk, name, fmt::format("The disk of {} is slow.", name))
       .weigh(kSign + 1, patient.compare("The median commit latency", *commit));
@@ -337,11 +281,14 @@ void add_slow_disk(const Patient& patient, Candidates& candidates) {
   if (!answer) return;
   const auto text = fmt::format("Serving its metrics, which does not use the disk, takes {}",
                                 human_seconds(*answer));
+  // A process that is slow at everything also measures slow syncs.
+  const bool are_some = median < kSlowSync;
+  const bool is_no_slower = sync->value <= *answer;
   if (sync->value > 2 * *answer)
     found.weigh(1, text);
-  else if (sync->value < kVerySlowSync && patient.slow_answer(sync->member) &&
-           (median < kSlowSync || sync->value <= *answer))
-    found.weigh(-2, text);
+  else if (patient.slow_answer(sync->member) &&
+           (sync->value < kVerySlowSync ? are_some || is_no_slower : are_some && is_no_slower))
+    found.weigh(-kSign, text);
 }
 
 }  // namespace
@@ -390,12 +337,11 @@ void add_slow_resources(const Patient& patient, Candidates& candidates) {
   if (!has_effect(patient)) return;
   add_compaction(patient, candidates);
   add_large_reads(patient, candidates);
-  add_load(patient, candidates);
-  // Otherwise the slowest of the members that still answer would be blamed.
-  bool has_starved = false;
-  for (std::size_t i = 0; i < patient.size(); ++i)
-    has_starved |= add_starved_member(patient, i, candidates);
-  if (!has_starved) add_slow_process(patient, candidates);
+  add_large_writes(patient, candidates);
+  // Those say more precisely what the load is.
+  if (std::ranges::none_of(candidates, [](const auto& one) { return one.points >= kLikely; }))
+    add_risen_load(patient, candidates);
+  add_starved_process(patient, candidates);
   add_slow_disk(patient, candidates);
 }
 

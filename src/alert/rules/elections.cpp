@@ -23,7 +23,7 @@ void say_late_heartbeats(const RuleInput& input, const Reading& reading, double 
                                     : "The leader {} is sending heartbeats late ({}), so the "
                                       "members may elect a new leader."),
       full_name(input, reading), human_rate(reading.value));
-  out.detail = "Measured over five minutes. The cause is usually a slow disk or CPU starvation.";
+  out.detail = "Measured over five minutes.";
 }
 
 // Why the leader last changed; empty: unknown.
@@ -66,7 +66,7 @@ Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning)
                                "Writes waited during each election."}},
           .ended = {Condition::kClusterWorks,
                     "The leader of {cluster} is stable again. It changed {changes}."},
-          .next = {&find_why_leader_changes},
+          .next = {&find_why_slow},
           // A slow disk does not explain it: applications wait for each election. What becomes slow
           // only then is its consequence.
           .relations = {.sign = Sign::kUnsteady,

@@ -87,9 +87,7 @@ std::vector<Rule> member_rules() {
                             "Requests to it failed repeatedly for {lasted}."}},
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} is stable again. It kept failing for {duration}."},
-       .next = on_member("Check whether the network link of {member} keeps going down, its disk "
-                         "stalls, or its host is overloaded. Do not restart any other member.",
-                         "ip -s link; vmstat 1 3"),
+       .next = {&find_why_member_fails},
        .chart = only(Metric::kUp),
        .relations = {.sign = Sign::kMissing,
                      .explains = consequences,

@@ -23,7 +23,8 @@ using std::chrono::seconds;
 
 constexpr seconds kLookEvery{2};
 // After the start of a problem. The history shows the minutes after it only then.
-constexpr std::array<seconds, 4> kAnalyzedAfter{seconds(0), seconds(30), minutes(2), minutes(6)};
+constexpr std::array<seconds, 5> kAnalyzedAfter{seconds(0), seconds(15), seconds(30), minutes(2),
+                                                minutes(6)};
 // Events of the end may be a few seconds later than the last alert.
 constexpr seconds kAnalyzedAfterEnd{5};
 // Longer ago, the history has only values of whole minutes.
@@ -117,9 +118,10 @@ Task<> IncidentAnalyzer::analyze(Incident incident) {
                            *incident.ended_at - began(incident) > kAnalyzedAfter.back();
   const bool has_new_problem = std::exchange(progress_[incident.id].has_new_problem, false);
   // What was diagnosed while the problem lasted is better than what the history suggests later.
-  // That a member went down is certain at once, but why it did may only show later.
-  const bool may_explain_loss =
-      analysis.cause.kind == model::CauseKind::kMemberDown && !incident.effect.until;
+  // That a member or the leader was lost is certain at once, but the reason may only show later.
+  const bool may_explain_loss = (analysis.cause.kind == model::CauseKind::kMemberDown ||
+                                 analysis.cause.kind == model::CauseKind::kLeader) &&
+                                !incident.effect.until;
   if (has_new_problem || may_explain_loss || (!is_complete && !analysis.cause.is_confident())) {
     auto cause = co_await cause_of(incident);
     const bool is_better =
@@ -177,7 +179,7 @@ Task<model::Diagnosis> IncidentAnalyzer::cause_of(const Incident& incident) {
                                             .recorded = *recorded,
                                             .outages = beginning_->outages,
                                             .disks = disks,
-                                            .diagnosis = std::move(diagnosis)});
+                                            .diagnosis = diagnosis});
   if (direct) co_return *std::move(direct);
   if (insight::can_be_measured(incident.effect)) {
     if (!beginning_->past) {
@@ -187,9 +189,10 @@ Task<model::Diagnosis> IncidentAnalyzer::cause_of(const Incident& incident) {
     if (beginning_->past) recorded = beginning_->past;
   }
   auto alert = co_await first_alert(incident);
-  auto evaluate = [incident, recorded = std::move(recorded),
+  auto evaluate = [incident, diagnosis, recorded = std::move(recorded),
                    alert = std::move(alert)]() -> Result<model::Diagnosis> {
-    return insight::find_cause({.incident = incident, .recorded = *recorded, .alert = alert});
+    return insight::find_cause(
+        {.incident = incident, .recorded = *recorded, .diagnosis = diagnosis, .alert = alert});
   };
   auto cause = co_await pool_.run(std::move(evaluate));
   co_return cause ? *std::move(cause) : model::Diagnosis{};

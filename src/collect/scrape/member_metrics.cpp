@@ -82,8 +82,8 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   if (is_restart(row, wall)) {
     series_.note_restart();
     reader_.forget();
-    last_sync_ = {};
-    baseline_.on_restart();
+    earlier_.last_sync = {};
+    earlier_.baseline.on_restart();
     periods_.on_restart();
   }
   // After failed scrapes, the counts since the last page are still needed.
@@ -101,8 +101,8 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   page_.view = derive_page(digest_, series_, at, options_.rate_window);
   periods_.on_page(digest_, series_, at);
   auto& recent = page_.view.recent;
-  recent = derive_recent(digest_, series_, previous, at, baseline_);
-  recent.since_last_sync = last_sync_.add(at, LastSync::totals_of(digest_, row));
+  recent = derive_recent(digest_, series_, previous, at, earlier_.baseline);
+  recent.since_last_sync = earlier_.last_sync.add(at, LastSync::totals_of(digest_, row));
   if (recent.reads) page_.view.values.set(kServerReadP50, recent.reads->p50);
   if (recent.writes) page_.view.values.set(kServerWriteP50, recent.writes->p50);
   if (const auto size = page_.view.values.get(kDbSize)) {
@@ -184,7 +184,7 @@ model::MemberView MemberMetrics::view(Now now,
   view.scrape_failures = counts_.failures;
   view.malformed_lines = counts_.malformed;
   view.durations = durations_.last;
-  view.trends = baseline_.trends();
+  view.trends = earlier_.baseline.trends();
 
   const bool status_fresh = status && now.steady - status->received <= options_.status_stale_after;
   if (is_page_fresh(now.steady)) {

@@ -87,6 +87,11 @@ class MemberMetrics {
     SteadyTime period_start;
     std::optional<SteadyTime> first_page;  ///< of the period
   };
+  /// What the diagnosis compares a page with.
+  struct EarlierPages {
+    LastSync last_sync;
+    Baseline baseline;
+  };
   struct Counts {
     std::uint64_t scrapes = 0;
     std::uint64_t failures = 0;
@@ -104,8 +109,7 @@ class MemberMetrics {
   series::MemberSeries series_;
   NodeMetrics node_;
   SizeTrend size_trend_;
-  LastSync last_sync_;
-  Baseline baseline_;
+  EarlierPages earlier_;
   ProbeWindows probes_;
   mutable ShortPeriods periods_;  ///< a cache
   std::optional<SteadyTime> slow_read_at_;

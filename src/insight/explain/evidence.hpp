@@ -21,13 +21,6 @@ struct Evidence {
   bool changes_monitoring = false;  ///< a reload with the subject kMonitoringSettings
 };
 
-/// A slow response or round trip. etcd's process answers both, so only a diagnosis can tell too
-/// little CPU from a slow network.
-inline bool needs_diagnosis(const Occurrence& occurrence) {
-  return occurrence.deviation && (occurrence.cause == model::CauseKind::kCpu ||
-                                  occurrence.cause == model::CauseKind::kNetwork);
-}
-
 /// Members that deviate alike become one occurrence.
 void add_deviations(const RecordedPast& past, WallTime searched_from,
                     std::vector<Evidence>& evidence);
@@ -35,6 +28,9 @@ void add_deviations(const RecordedPast& past, WallTime searched_from,
 /// occurrence; those that only report the end of something are ignored. `usual_until`: values
 /// before this time are usual.
 void add_events(const RecordedPast& past, WallTime usual_until, std::vector<Evidence>& evidence);
+
+/// Sets Occurrence::is_outdated.
+void mark_outdated(const RecordedPast& past, std::vector<Evidence>& evidence);
 
 /// Sets ranks and `explained_by`, and sorts by time.
 void rank(std::vector<Evidence>& evidence);

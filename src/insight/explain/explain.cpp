@@ -1,7 +1,6 @@
 #include "insight/explain/explain.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <cmath>
 #include <utility>
@@ -26,30 +25,12 @@ constexpr std::size_t kMostFindings = 30;
 constexpr minutes kLateBegin{10};
 constexpr std::size_t kMostEffects = 2;
 
-// What an unusual value means, for users.
-constexpr auto kMeanings = std::to_array<std::pair<CauseKind, std::string_view>>({
-    {CauseKind::kDatabase, "the database grew faster than usual"},
-    {CauseKind::kDisk, "the disk of {} became slow"},
-    {CauseKind::kLargeReads, "clients read large amounts of data from {}"},
-    {CauseKind::kLoad, "clients sent more requests"},
-    {CauseKind::kMemory, "the memory usage of {} rose"},
-});
-
-// Empty: the text of the occurrence says it.
-std::string meaning_of(const Occurrence& occurrence) {
-  if (!occurrence.deviation) return {};
-  const auto member =
-      occurrence.member.empty() ? std::string("several members") : occurrence.member;
-  if (needs_diagnosis(occurrence))
-    return fmt::format("a CPU shortage or a slow network delayed {}", member);
-  const auto* const row = std::ranges::find(kMeanings, occurrence.cause,
-                                            &std::pair<CauseKind, std::string_view>::first);
-  return row == kMeanings.end() ? std::string() : fmt::format(fmt::runtime(row->second), member);
-}
-
-std::string meaning_with_values(const Occurrence& occurrence) {
-  const auto meaning = meaning_of(occurrence);
-  return meaning.empty() ? occurrence.text : fmt::format("{} ({})", meaning, occurrence.text);
+// An unusual value is a lead. Only a diagnosis has weighed it against the others.
+std::string_view introduction_of(const Occurrence& first) {
+  if (first.event_type == kCauseFound) return "Most likely root cause";
+  if (first.deviation || model::is_symptom(first.cause))
+    return "The cause is not known. What changed";
+  return "Possible cause";
 }
 
 const Occurrence& at_rank(const std::vector<Occurrence>& occurrences, std::size_t rank) {
@@ -70,7 +51,7 @@ std::string summary_of(const std::vector<Occurrence>& occurrences) {
     return fmt::format("Nothing unusual was found. The {} change: {}.",
                        occurrences.size() == 1 ? "only" : "first", first.text);
   }
-  auto text = fmt::format("Most likely root cause: {}", meaning_with_values(first));
+  auto text = fmt::format("{}: {}", introduction_of(first), first.text);
   std::vector<CauseKind> causes{first.cause};
   std::vector<std::string> effects;
   for (const auto& each : occurrences) {
@@ -104,8 +85,7 @@ bool is_of_monitor(const Occurrence& occurrence) {
 
 std::string sentence_of(const Occurrence& occurrence) {
   if (!occurrence.sentence.empty()) return occurrence.sentence;
-  auto text = meaning_of(occurrence);
-  if (text.empty()) text = occurrence.text;
+  auto text = occurrence.text;
   text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
   return text + '.';
 }
@@ -142,12 +122,16 @@ Explanation explain(const RecordedPast& past) {
   std::vector<Evidence> evidence;
   add_deviations(past, out.searched_from, evidence);
   add_events(past, out.searched_from, evidence);
+  mark_outdated(past, evidence);
   rank(evidence);
   for (auto& each : evidence) {
     auto& occurrence = each.occurrence;
     if (occurrence.rank > kMostFindings) continue;
     // A cause that is not listed cannot be looked up.
     if (occurrence.explained_by > kMostFindings) occurrence.explained_by = 0;
+    // A slow response ranks like a lack of CPU, but does not measure one.
+    if (occurrence.deviation && occurrence.cause == CauseKind::kCpu)
+      occurrence.cause = CauseKind::kLatency;
     out.occurrences.push_back(std::move(occurrence));
   }
   out.summary = out.occurrences.empty() ? nothing_found(past, out) : summary_of(out.occurrences);

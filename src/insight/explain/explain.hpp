@@ -77,14 +77,15 @@ struct Occurrence {
   model::CauseKind cause{};
   std::string member;                  ///< name; empty: the cluster
   std::string text;                    ///< "p99 fsync time of m1 rose from 3 ms to 0.26 s"
-  std::size_t rank = 0;                ///< 1: the most likely root cause
+  std::size_t rank = 0;                ///< 1: where to look first
   std::size_t explained_by = 0;        ///< the rank of the finding that led to this one; 0: none
   std::optional<Deviation> deviation;  ///< nullopt: an event
   std::string event_type;              ///< of an event in the event log; else empty
   std::string sentence{};              ///< the first one of that event
+  bool is_outdated = false;            ///< it was over before the latest problem began
 };
 
-/// What it means: "The disk of m1 became slow."
+/// "The TLS certificate of m1 expired."
 std::string sentence_of(const Occurrence& occurrence);
 /// Work of the monitor alone, which breaks no cluster.
 bool is_of_monitor(const Occurrence& occurrence);

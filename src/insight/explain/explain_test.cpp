@@ -92,8 +92,8 @@ TEST(Explain, NamesTheDiskBeforeItsConsequences) {
   EXPECT_EQ(first.at, kAsked - minutes(8));
   EXPECT_EQ(
       found.summary,
-      "Most likely root cause: the disk of m1 became slow (p99 fsync time "
-      "of m1 rose from 3.3 ms to 0.26 s); then median read latency rose from 3.3 ms to 0.4 s, and "
+      "The cause is not known. What changed: p99 fsync time "
+      "of m1 rose from 3.3 ms to 0.26 s; then median read latency rose from 3.3 ms to 0.4 s, and "
       "the leader changed from m1 to m2 (term 3).");
   for (const auto& occurrence : found.occurrences)
     EXPECT_EQ(occurrence.explained_by, occurrence.rank == 1 ? 0 : 1) << occurrence.text;
@@ -115,7 +115,7 @@ TEST(Explain, SeparatesAStarvedProcessFromASlowDisk) {
   quiet.set(Metric::kWalFsyncP50, "m3", minutes(8), 0.05)
       .set(Metric::kWalFsyncP99, "m3", minutes(8), 0.3)
       .set(Metric::kScrapeDuration, "m3", minutes(8), 0.5);
-  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "cpu");
+  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "latency");
 }
 
 TEST(Explain, DoesNotReportRegularPeaks) {
@@ -202,7 +202,7 @@ TEST(Explain, FindsEventsWithoutValues) {
   const auto found = explain(quiet.past());
   EXPECT_EQ(found.occurrences.size(), 2U);
   EXPECT_EQ(found.searched_from, kAsked - kSearched);
-  EXPECT_EQ(found.summary, "Most likely root cause: m1 restarted.");
+  EXPECT_EQ(found.summary, "Possible cause: m1 restarted.");
 }
 
 TEST(Explain, JoinsAlertsOfTheSameRule) {
@@ -254,7 +254,7 @@ TEST(Explain, ListsAChangedConfigurationOfTheMonitor) {
   const auto found = explain(lowered.past());
   EXPECT_EQ(found.occurrences.size(), 3U);
   EXPECT_EQ(found.summary,
-            "Most likely root cause: the configuration of the monitor changed: "
+            "Possible cause: the configuration of the monitor changed: "
             "monitoring.thresholds.max_latency; then reads of prod are slow.");
 
   QuietPast unrelated;
@@ -293,13 +293,24 @@ TEST(Explain, PutsADiagnosisWithItsEvidenceBeforeValuesThatChangedLongBefore) {
             "Most likely root cause: m1 gets too little CPU. It answers in 2 s.");
 }
 
-TEST(Explain, NamesBothCpuAndNetworkWithoutADiagnosis) {
+TEST(Explain, BlamesNeitherCpuNorNetworkWithoutADiagnosis) {
   for (const auto metric : {Metric::kPeerRttP99, Metric::kScrapeDuration}) {
     QuietPast quiet;
     quiet.set(metric, "m1", minutes(5), 0.9);
-    EXPECT_EQ(sentence_of(first_cause(explain(quiet.past()))),
-              "A CPU shortage or a slow network delayed m1.");
+    EXPECT_THAT(explain(quiet.past()).summary, testing::StartsWith("The cause is not known."));
   }
+}
+
+TEST(Explain, DoesNotBlameADiskThatWasRepairedBefore) {
+  QuietPast quiet;
+  quiet.set(Metric::kWalFsyncP99, "m1", minutes(10), 0.9)
+      .set(Metric::kWalFsyncP99, "m1", minutes(7), 0.003)
+      .add(seconds(570), "cause_found", "disk", "The disk of m1 is slow.", {})
+      .add(seconds(560), "leader_changed", "m2", "The leader changed.");
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("root cause: the disk of m1 is slow"));
+  quiet.add(seconds(60), "leader_changed", "m3", "The leader changed.");
+  EXPECT_EQ(explain(quiet.past()).summary,
+            "The cause is not known. What changed: the leader changed 2 times.");
 }
 
 TEST(Explain, IgnoresABenchmarkThatWasRefused) {

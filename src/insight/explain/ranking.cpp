@@ -51,6 +51,7 @@ bool outage_leads_to(const Occurrence& outage, const Evidence& effect) {
 
 bool can_lead_to(const Evidence& cause, const Evidence& effect) {
   const auto& [a, b] = std::tie(cause.occurrence, effect.occurrence);
+  if (a.is_outdated != b.is_outdated) return false;
   // A diagnosis has weighed the values already. Only the monitor's own load can be behind it.
   if (b.event_type == kCauseFound)
     return a.cause == model::CauseKind::kBenchmark && a.at <= b.at && b.at <= a.at + kEffectsWithin;
@@ -91,8 +92,9 @@ std::size_t find_cause(const std::vector<Evidence>& evidence, std::size_t effect
 void prefer_diagnosis(const std::vector<Evidence>& evidence, const std::vector<std::size_t>& causes,
                       std::vector<std::size_t>& order) {
   if (order.empty() || !evidence[order.front()].occurrence.deviation) return;
-  const auto diagnosis = std::ranges::find_if(
-      order, [&](std::size_t i) { return evidence[i].occurrence.event_type == kCauseFound; });
+  const auto diagnosis = std::ranges::find_if(order, [&](std::size_t i) {
+    return evidence[i].occurrence.event_type == kCauseFound && !evidence[i].occurrence.is_outdated;
+  });
   if (diagnosis == order.end()) return;
   const auto first =
       causes[*diagnosis] == kNone ? diagnosis : std::ranges::find(order, causes[*diagnosis]);
@@ -116,7 +118,8 @@ void rank(std::vector<Evidence>& evidence) {
   std::vector<std::size_t> order(evidence.size());
   std::iota(order.begin(), order.end(), 0);
   std::ranges::stable_sort(order, {}, [&](std::size_t i) {
-    return std::pair(causes[i] != kNone, causes[i] == kNone ? -weight[i] : 0);
+    return std::tuple(evidence[i].occurrence.is_outdated, causes[i] != kNone,
+                      causes[i] == kNone ? -weight[i] : 0);
   });
   prefer_diagnosis(evidence, causes, order);
   for (std::size_t place = 0; place < order.size(); ++place)

@@ -136,7 +136,7 @@ TEST_P(RecordedIncident, HasNoUnusualValueBeforeItBegan) {
 
 INSTANTIATE_TEST_SUITE_P(Clusters, RecordedIncident,
                          testing::Values(IncidentCase{"slow-disk", {"disk"}},
-                                         IncidentCase{"cpu-starvation", {"cpu"}},
+                                         IncidentCase{"cpu-starvation", {"latency"}},
                                          IncidentCase{"cut-link", {"network"}},
                                          IncidentCase{"large-ranges", {"large_reads"}},
                                          IncidentCase{"expired-certificate", {"certificate"}},

@@ -137,7 +137,7 @@ const Signal* signal_of(const Occurrence& occurrence) {
   if (!occurrence.deviation) return nullptr;
   const auto all = signals();
   const auto found = std::ranges::find_if(all, [&occurrence](const Signal& signal) {
-    return signal.metric == occurrence.deviation->metric && signal.cause == occurrence.cause;
+    return signal.metric == occurrence.deviation->metric;
   });
   return found == all.end() ? nullptr : &*found;
 }
@@ -176,46 +176,44 @@ bool only_slows(const Occurrence& occurrence, const model::IncidentEffect& effec
          (rule->topic == alert::Topic::kFullDatabase || rule->topic == alert::Topic::kLittleSpace);
 }
 
-// Round trips and heartbeats are delayed whenever a member is lost, whatever the reason.
-bool follows_from_loss(const Occurrence& occurrence, const model::IncidentEffect& effect) {
-  const auto* const rule = alert::find_rule(effect.rule);
-  return rule != nullptr && rule->topic == alert::Topic::kLostMember && needs_diagnosis(occurrence);
-}
-
-// A cause precedes its effect, and is not the effect itself.
-bool can_be_cause(const Occurrence& occurrence, const IncidentPast& past) {
+// Whether it began together with the problem. What is older may have ended since.
+bool coincides(const Occurrence& occurrence, const IncidentPast& past) {
   // Values are read only once in a while, and a diagnosis needs a minute of them.
-  const auto seen_late =
-      occurrence.deviation || occurrence.event_type == kCauseFound ? seconds(75) : seconds(0);
-  const bool is_outage = occurrence.cause == CauseKind::kMember;
-  return occurrence.at <= past.recorded.at + seen_late && !is_outage &&
-         !is_of_monitor(occurrence) && !model::is_symptom(occurrence.cause) &&
-         occurrence.event_type != "alert_firing" &&
-         !is_elsewhere(occurrence, past.incident.effect) &&
-         !follows_from_loss(occurrence, past.incident.effect) &&
-         !only_slows(occurrence, past.incident.effect);
+  const bool is_diagnosed = occurrence.event_type == kCauseFound;
+  const auto seen_late = occurrence.deviation || is_diagnosed ? seconds(75) : seconds(0);
+  const auto fired = past.recorded.at;
+  const auto began = occurrence.deviation ? std::min(fired, past.incident.effect.since) : fired;
+  return !occurrence.is_outdated && occurrence.at <= fired + seen_late &&
+         occurrence.at >= began - minutes(is_diagnosed ? 1 : 2);
 }
 
-std::optional<Diagnosis> first_change_as_cause(const IncidentPast& past) {
-  if (!can_be_measured(past.incident.effect)) return std::nullopt;
-  const auto explanation = explain(past.recorded);
-  const auto& occurrences = explanation.occurrences;
-  const Occurrence* first = nullptr;
-  for (const auto& occurrence : occurrences) {
-    if (!can_be_cause(occurrence, past)) continue;
-    if (first == nullptr || occurrence.rank < first->rank) first = &occurrence;
+// An event that is not the effect itself. Compactions are routine, unless the diagnosis finds one.
+bool can_be_cause(const Occurrence& occurrence, const model::IncidentEffect& effect) {
+  return !occurrence.deviation && occurrence.cause != CauseKind::kMember &&
+         !is_of_monitor(occurrence) && !model::is_symptom(occurrence.cause) &&
+         occurrence.event_type != "alert_firing" && occurrence.event_type != "compacted" &&
+         !is_elsewhere(occurrence, effect) && !only_slows(occurrence, effect);
+}
+
+// Unusual values are its evidence, but never the cause.
+Diagnosis recorded_cause(const IncidentPast& past) {
+  if (!can_be_measured(past.incident.effect)) return {};
+  auto occurrences = explain(past.recorded).occurrences;
+  std::erase_if(occurrences, [&past](const Occurrence& each) { return !coincides(each, past); });
+  std::ranges::sort(occurrences, {}, &Occurrence::rank);
+  const auto first = std::ranges::find_if(occurrences, [&past](const Occurrence& each) {
+    return can_be_cause(each, past.incident.effect);
+  });
+  Diagnosis cause;
+  if (first != occurrences.end()) {
+    cause = {
+        .kind = first->cause,
+        .text = sentence_of(*first),
+        .certainty = first->event_type == kCauseFound ? Certainty::kLikely : Certainty::kPossible,
+        .evidence = {evidence_of(*first)}};
   }
-  if (first == nullptr) return std::nullopt;
-  // No event marks the end of a diagnosis.
-  const bool is_diagnosed =
-      first->event_type == kCauseFound && first->at >= past.recorded.at - minutes(1);
-  Diagnosis cause{.kind = first->cause,
-                  .text = sentence_of(*first),
-                  .certainty = is_diagnosed ? Certainty::kLikely : Certainty::kPossible,
-                  .evidence = {evidence_of(*first)}};
   for (const auto& occurrence : occurrences) {
-    if (cause.evidence.size() < kMostEvidence && occurrence.explained_by == 1 &&
-        occurrence.deviation)
+    if (cause.evidence.size() < kMostEvidence && occurrence.deviation)
       cause.evidence.push_back(evidence_of(occurrence));
   }
   return cause;
@@ -225,8 +223,8 @@ Diagnosis reported_cause(const IncidentPast& past) {
   if (!past.alert || past.alert->detail.empty()) return {};
   // The details of these only say what was observed, which request failed, or what is proposed.
   using enum alert::Topic;
-  constexpr std::array kObserved{kLostMember,      kCutOffMember, kNetwork,
-                                 kMonitorIsolated, kGrowth,       kSymptom};
+  constexpr std::array kObserved{kLostMember, kCutOffMember, kNetwork,  kMonitorIsolated,
+                                 kGrowth,     kSymptom,      kNoQuorum, kFullDatabase};
   const auto* const rule = alert::find_rule(past.alert->rule);
   if (rule != nullptr && (rule->measures() || rule->needs_answer ||
                           rule->relations.chain == alert::Chain::kLeadership ||
@@ -310,12 +308,17 @@ std::optional<Diagnosis> find_direct_cause(const IncidentPast& past) {
 
 Diagnosis find_cause(const IncidentPast& past) {
   if (auto cause = find_direct_cause(past)) return *std::move(cause);
-  if (auto cause = first_change_as_cause(past)) return *std::move(cause);
-  return reported_cause(past);
+  auto recorded = recorded_cause(past);
+  if (recorded.is_known()) return recorded;
+  if (auto reported = reported_cause(past); reported.is_known()) return reported;
+  if (!past.diagnosis.evidence.empty()) return past.diagnosis;
+  return recorded;
 }
 
 bool is_better_cause(const Diagnosis& later, const Diagnosis& earlier, bool has_ended) {
-  if (!earlier.is_known()) return true;
+  // The values that changed when the problem began say more than later ones.
+  if (!earlier.is_known()) return later.is_known() || earlier.evidence.empty();
+  if (later.kind == CauseKind::kLeader) return false;
   // Events show that members stopped responding, but only a diagnosis of one says why.
   if (later.kind == CauseKind::kMemberDown && later.member.empty() && !earlier.member.empty())
     return false;

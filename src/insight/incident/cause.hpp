@@ -32,8 +32,8 @@ bool can_be_measured(const model::IncidentEffect& effect);
 /// The diagnosis, or the members that were missing when it began. Needs no recorded values.
 std::optional<model::Diagnosis> find_direct_cause(const IncidentPast& past);
 
-/// The direct cause; else the value that changed first, which is never more than possible; else
-/// what the alert says. Pure.
+/// The direct cause; else a diagnosis or a change that was recorded at its start; else what the
+/// alert says; else unknown, with the values that changed most. Pure.
 model::Diagnosis find_cause(const IncidentPast& past);
 
 /// Whether a later analysis of the same problem should replace an earlier one.

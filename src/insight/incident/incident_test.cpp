@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "insight/explain/signals.hpp"
 #include "insight/incident/cause.hpp"
 #include "insight/incident/timeline.hpp"
 #include "insight/incident/times.hpp"
@@ -99,16 +98,15 @@ TEST(IncidentCause, NamesTheFullDiskOfAMemberThatStopped) {
   EXPECT_EQ(cause.evidence[0].now, 4e6);
 }
 
-TEST(IncidentCause, IsTheValueThatChangedFirst) {
+TEST(IncidentCause, IsNotKnownFromValuesThatOnlyChanged) {
   Scene scene;
   scene.incident.effect.rule = "HighLatency";
   scene.incident.effect.level = model::Impact::kSlow;
   RecordedSeries disk{.metric = Metric::kWalFsyncP99, .member = "m1", .step = 10s, .values = {}};
-  for (int i = 0; i < 1080; ++i) disk.values.push_back(i < 1030 ? 0.003 + 0.0001 * (i % 7) : 0.26);
+  for (int i = 0; i < 1080; ++i) disk.values.push_back(i < 1074 ? 0.003 + 0.0001 * (i % 7) : 0.26);
   scene.recorded.series = {disk};
   const auto cause = scene.cause();
-  EXPECT_EQ(cause.text, "The disk of m1 became slow.");
-  EXPECT_EQ(name_of(cause.certainty), "possible");
+  EXPECT_FALSE(cause.is_known());
   ASSERT_EQ(cause.evidence.size(), 1U);
   EXPECT_EQ(cause.evidence[0].text, "P99 fsync time of m1");
   EXPECT_EQ(cause.evidence[0].unit, "seconds");
@@ -124,7 +122,7 @@ TEST(IncidentCause, IsTheValueThatChangedFirst) {
   EXPECT_EQ(scene.cause().text, "It expires in 9 days.");
 }
 
-TEST(IncidentCause, IsNoValueThatCannotExplainIt) {
+TEST(IncidentCause, IsNoDiagnosisThatCannotExplainIt) {
   using enum model::Impact;
   const struct {
     const char* rule;
@@ -136,13 +134,13 @@ TEST(IncidentCause, IsNoValueThatCannotExplainIt) {
                {"CrashLoop", "m2", kSomeFail, false},
                {"AlarmNospace", "m1", kWritesFail, false},
                {"DataDivergence", "m1", kWrongData, false}};
-  RecordedSeries disk{.metric = Metric::kWalFsyncP99, .member = "m1", .step = 10s, .values = {}};
-  for (int i = 0; i < 1080; ++i) disk.values.push_back(i < 1030 ? 0.003 + 0.0001 * (i % 7) : 0.26);
+  auto disk = event(-20s, "cause_found", "disk", "The disk of m1 is slow.");
+  disk.detail = R"({"member":"m1"})";
   for (const auto& row : table) {
     Scene scene;
     scene.incident.effect = {
         .level = row.level, .rule = row.rule, .subject = row.subject, .since = kOutageBegan};
-    scene.recorded.series = {disk};
+    scene.recorded.events = {disk};
     EXPECT_EQ(scene.cause().is_known(), row.is_explained) << row.rule << ' ' << row.subject;
   }
 }
@@ -182,8 +180,7 @@ TEST(IncidentCause, IsTheDiagnosisThatWasRecordedAtItsStart) {
   EXPECT_EQ(scene.cause().text, "The disk of m1 is slow.");
   EXPECT_TRUE(scene.cause().is_confident());
   scene.recorded.events[0].at = kOutageBegan - 4min;
-  EXPECT_EQ(scene.cause().text, "The disk of m1 is slow.");
-  EXPECT_FALSE(scene.cause().is_confident()) << "it may have ended since";
+  EXPECT_FALSE(scene.cause().is_known()) << "it may have ended since";
 }
 
 TEST(IncidentCause, OfAMemberIsNotTheDiagnosisOfAnotherOne) {
@@ -385,19 +382,6 @@ TEST(IncidentCause, IsReplacedOnlyByABetterOne) {
                {"nothing", starved, {}, false, false}};
   for (const auto& row : table)
     EXPECT_EQ(is_better_cause(row.later, row.earlier, row.has_ended), row.is_better) << row.name;
-}
-
-TEST(IncidentCause, IsNotTheDelayThatALostMemberCauses) {
-  const auto delay = std::ranges::find(signals(), model::CauseKind::kNetwork, &Signal::cause);
-  Scene scene;
-  RecordedSeries series{.metric = delay->metric, .member = "m1", .step = 10s, .values = {}};
-  for (int i = 0; i < 1080; ++i) series.values.push_back(i < 1030 ? 0.003 + 0.0001 * (i % 7) : 2);
-  scene.recorded.series = {series};
-  scene.incident.effect.subject = "m1";
-  scene.incident.effect.rule = "HighLatency";
-  EXPECT_EQ(scene.cause().text, "A CPU shortage or a slow network delayed m1.");
-  scene.incident.effect.rule = "MemberFlapping";
-  EXPECT_EQ(scene.cause().text, "");
 }
 
 TEST(IncidentCause, IsNeitherAPlanNorAnObservation) {

@@ -1,4 +1,4 @@
-// What was unusual before a time, with the most likely root cause.
+// What was unusual before a time, with the root cause if it is known.
 import { address } from "../address";
 import { query } from "../data/client";
 import { useResource } from "../data/page";
@@ -26,7 +26,7 @@ function Finding({ cluster, finding, now }: { cluster: string; finding: Explaine
       <Sign tone={isFirst ? "warn" : "info"} />
       <span>
         {isFirst ? <b>{finding.text}</b> : finding.text}
-        {isFirst && <span className="second"> · most likely the root cause</span>}
+        {isFirst && <span className="second"> · look here first</span>}
         {finding.kind === "metric" && (
           <>
             {" "}

@@ -23,12 +23,16 @@ export function firstLine({ cluster, headline }: Pick<IncidentStory, "cluster" |
 /** The time from the beginning of an incident to one of its steps. */
 export const afterText = (seconds: number): string => (seconds < 1 ? "within 1 s" : `after ${exact(seconds)}`);
 
+const CAUSE_LABELS = { possible: "Possible cause", likely: "Most likely cause", certain: "Cause" };
+
+export const causeLabel = (cause: IncidentStory["likely_cause"]): string => CAUSE_LABELS[cause?.certainty ?? "certain"];
+
 export function incidentText(incident: IncidentStory, link: string, now: number): string {
   const { acknowledgement, ended_at: ended, likely_cause: cause, next, ended_by: end } = incident;
   const people = acknowledgement ? `${acknowledgement.by} is working on it.` : "Not acknowledged.";
   const lines = [
     firstLine(incident, now),
-    cause && `Most likely cause: ${cause.text}`,
+    cause && `${causeLabel(cause)}: ${cause.text}`,
     ended ? end && `Resolution: ${end}` : next && `Next step: ${next.text}`,
     !ended && people,
     link,

@@ -152,7 +152,8 @@ function IncidentRows({ incident, selected, onSilence }: RowProps) {
   const channels = namesOf(alerts);
   const unacknowledged = known?.acknowledgement ? [] : alerts.filter((alert) => !alert.acknowledgement);
   const marked = alerts.some((alert) => alert.id === selected) ? "selected" : "";
-  const cause = known?.likely_cause ? `cause: ${known.likely_cause.text}` : <code>{first.rule}</code>;
+  const label = known?.likely_cause?.certainty === "possible" ? "possible cause" : "cause";
+  const cause = known?.likely_cause ? `${label}: ${known.likely_cause.text}` : <code>{first.rule}</code>;
   return (
     <>
       <tr className={`row ${marked}`}>

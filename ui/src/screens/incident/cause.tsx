@@ -1,8 +1,9 @@
-// The most likely cause, with the values that show it.
+// The cause with the values that show it, or else the values that changed most.
 import { useState } from "react";
 import { Explanation } from "../../components/explanation";
 import { MINUTE, useNow } from "../../data/page";
 import type { IncidentEvidence, IncidentStory } from "../../data/types";
+import { causeLabel } from "../../text/incident";
 import { moment, parse, utc } from "../../text/time";
 import { digits, duration, size } from "../../text/units";
 
@@ -43,18 +44,16 @@ export function Cause({ story }: { story: IncidentStory }) {
   const now = useNow(MINUTE);
   const [explaining, setExplaining] = useState(false);
   const { likely_cause: cause, cluster, headline, started_at: started } = story;
+  const evidence = cause?.evidence ?? story.changes ?? [];
   const hasEnded = story.ended_at !== null;
   return (
     <div>
-      <h2>
-        {hasEnded ? "Cause" : "Most likely cause"}
-        {cause && cause.certainty !== (hasEnded ? "certain" : "likely") && <small>{cause.certainty}</small>}
-      </h2>
+      <h2>{causeLabel(cause)}</h2>
       <p>{cause ? cause.text : `The cause is not known${hasEnded ? "" : " yet"}.`}</p>
-      {cause && cause.evidence.length > 0 && (
+      {evidence.length > 0 && (
         <table className="evidence">
           <tbody>
-            {cause.evidence.map((each) => (
+            {evidence.map((each) => (
               <Evidence key={`${each.text} ${each.at}`} evidence={each} now={now} />
             ))}
           </tbody>
