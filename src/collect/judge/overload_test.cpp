@@ -255,6 +255,7 @@ TEST_F(Overload, AHangAfterARestartIsNoCrashLoop) {
   cluster_.start("b");
   cluster_.run(30);
   run_with(Mode::kStopped, 45);
+  run_with(Mode::kUp, 1);
   EXPECT_TRUE(cluster_.has(Check::kMemberFlapping, "b")) << cluster_.problems();
 }
 

@@ -359,14 +359,16 @@ void recognise_start(const JudgeInput& input, MemberMemories members, std::size_
   const auto& facts = *input.subjects[i].facts;
   const auto& memory = members[i].reach;
   const bool accepts = found.reach == Reach::kHung || found.reach == Reach::kBackendBusy ||
-                       (is_down(found.reach) && only_host_answers(input, facts, found.cause));
+                       (is_down(found.reach) && !memory.is_forwarded &&
+                        only_host_answers(input, facts, found.cause));
   const bool is_new =
       memory.stopped_at && (!memory.is_forwarded || input.now - *memory.stopped_at < kSlowStart);
-  if (accepts &&
-      (is_new || (!is_alive(memory.reach) && receives_snapshot(input, members, facts.entry.id))))
+  const bool was_serving = is_alive(memory.reach) && facts.answers > 0;
+  if (accepts && (is_new || (!was_serving && receives_snapshot(input, members, facts.entry.id))))
     found = {.reach = Reach::kUnreachable,
              .cause = Cause::kTimeout,
              .reason = "it accepts connections, but does not serve requests yet",
+             .silent = found.silent && memory.is_forwarded,
              .is_starting = true};
 }
 
