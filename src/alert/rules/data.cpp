@@ -78,8 +78,7 @@ std::vector<Rule> data_rules() {
        .topic = Topic::kCorruptAlarm,
        .scope = Scope::kCluster,
        .meaning = {.problem = ProblemKind::kCorruptAlarm},
-       // Without a quorum, the members that respond may never have heard of the alarm.
-       .ended = {Condition::kClusterWorks,
+       .ended = {Condition::kAnyMemberAnswers,
                  "The CORRUPT alarm on {cluster} has been cleared. It lasted {duration}."},
        .next = {&find_corrupt_member},
        .relations = {.chain = Chain::kDamagedData, .cause = CauseKind::kData}},

@@ -132,6 +132,8 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   const auto unless = [](bool is_known) {
     return is_known ? std::nullopt : std::optional(Doubt{});
   };
+  // Disarming needs a quorum. Without one, the members that respond may not know of the alarm.
+  if (rule->topic == Topic::kCorruptAlarm && assessment.quorum.has_quorum == false) return Doubt{};
   if (needs == kAnyMemberAnswers || !knows_members(input))
     return unless(any_member_answers(assessment));
   if (needs == kMemberConnects)
