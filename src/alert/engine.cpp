@@ -357,9 +357,11 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
         now.steady - known->last_true >= rule.values.pause)
       continue;
     // The text about a member depends on the value only, so it is rewritten only with a new value.
-    // A forecast also depends on the time.
+    // But a forecast ends when the database is full, even if its size has not changed.
+    const bool is_full = rule.topic == Topic::kLittleSpace &&
+                         input.assessment.has_verdict(model::Check::kAlarmNospace);
     const bool is_same = known != nullptr && known->alert.evidence != model::Evidence::kHidden &&
-                         reading.member != Reading::kCluster && rule.topic != Topic::kLittleSpace &&
+                         reading.member != Reading::kCluster && !is_full &&
                          known->alert.value == finding.value &&
                          known->alert.threshold == finding.threshold;
     if (!is_same) rule.say(input, reading, limit, finding);
