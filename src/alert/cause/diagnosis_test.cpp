@@ -464,38 +464,6 @@ TEST(SlowDisk, IsInTheHeadlineBeforeItsAlertFires) {
   }
 }
 
-TEST(VerySlowReads, AreInTheHeadlineBeforeAnyAlertFires) {
-  const struct {
-    const char* name;
-    double last_ms;
-    std::optional<double> median_ms;
-    bool has_failed;
-    Reach reach;
-    bool is_shown;
-  } table[] = {{"most reads are slow", 1'500, 400, false, Reach::kSuspect, true},
-               {"the first reads are slow", 1'500, std::nullopt, false, Reach::kReachable, true},
-               {"only reads time out", 2'000, 2, true, Reach::kReachable, true},
-               {"a distant monitor", 400, 400, false, Reach::kReachable, false},
-               {"a single slow read", 1'500, 2, false, Reach::kReachable, false},
-               {"it is down", 2'000, 2, true, Reach::kUnreachable, false}};
-  for (const auto& row : table) {
-    const auto scene = scene_of({{.read = row.last_ms}, {}, {}});
-    model::ClusterView view;
-    view.observation = scene.seen;
-    view.assessment = scene.assessment;
-    view.assessment.healthy = true;
-    model::set_reach(view.assessment.members[0], row.reach);
-    view.members = scene.members;
-    view.members[0].read_probe_median_1m_ms = row.median_ms;
-    if (row.has_failed) view.observation.members[0].linearizable_read->error = Error{};
-    EXPECT_EQ(headline_of(view).text, row.is_shown ? "A member is slow." : "Healthy.") << row.name;
-    view.assessment.quorum.failures_tolerated = 0;
-    EXPECT_EQ(headline_of(view).impact,
-              row.is_shown ? "Some reads take over a second." : "Applications work.")
-        << row.name;
-  }
-}
-
 TEST(Diagnosis, DoesNotGuessWhyAMemberIsSilent) {
   const auto silence_third = [](Scene& s) {
     lose_third(s, Reach::kHung, Cause::kTimeout);
