@@ -36,7 +36,7 @@ CompressedTexts::~CompressedTexts() {
 std::string CompressedTexts::compress(const std::string& plain) {
   auto& stream = stream_->deflate;
   ::deflateReset(&stream);
-  std::string out(::deflateBound(&stream, plain.size()) + kFlushSize, '\0');
+  std::string out(::deflateBound(&stream, static_cast<uLong>(plain.size())) + kFlushSize, '\0');
   stream.next_in = reinterpret_cast<const Bytef*>(plain.data());
   stream.avail_in = static_cast<uInt>(plain.size());
   stream.next_out = reinterpret_cast<Bytef*>(out.data());
