@@ -251,7 +251,7 @@ struct MarkedEvent {
   std::string_view type;
   std::string_view text;  ///< "{}" is the member
 };
-constexpr std::array<MarkedEvent, 5> kMarkedEvents = {{{"member_down", "{} went down"},
+constexpr std::array<MarkedEvent, 5> kMarkedEvents = {{{"member_down", "{} unreachable"},
                                                        {"member_restarted", "{} restarted"},
                                                        {"leader_changed", "leader changed"},
                                                        {"leader_lost", "no leader"},

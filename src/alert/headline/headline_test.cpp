@@ -205,10 +205,7 @@ INSTANTIATE_TEST_SUITE_P(
                     Impact::kNone, 5min, 9},
         ClusterCase{"OnlyTheMonitorCannotReachAMember",
                     [](ClusterState& c) {
-                      auto& peers = c.view.assessment.peers;
-                      peers.members = {MemberId{3}};
-                      peers.names = {"infra3"};
-                      peers.cells = {model::LinkState::kUp};
+                      c.view.assessment.members[2].state.kind = model::State::kOutOfReach;
                       c.finds(Check::kMemberUnreachable, kWarning, "infra3");
                     },
                     "The monitor cannot reach infra3.",

@@ -52,8 +52,7 @@ TEST_P(Rules, Judge) {
 const std::vector<Case> kMixin = {
     {"OneMemberDown", "etcdMembersDown", [](Scene& s) { s.stop(1); }, kWarn},
     {"OnlyTheMonitorHasLostIt", "etcdMembersDown",
-     [](Scene& s) { model::set_reach(s.assessment.members[1], model::Reach::kUnreachable); },
-     kSilent},
+     [](Scene& s) { s.assessment.members[1].state.kind = model::State::kOutOfReach; }, kSilent},
     {"NotForNineteenMinutes", "etcdMembersDown", [](Scene& s) { s.stop(1); }, kSilent, 19min},
     {"MembersThatAreBusyAreNotDown", "etcdMembersDown",
      [](Scene& s) { model::set_reach(s.assessment, 1, model::Reach::kBackendBusy); }, kSilent},

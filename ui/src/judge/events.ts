@@ -105,7 +105,7 @@ export interface Mark {
 }
 
 const LABELS: Record<string, (event: Event) => string> = {
-  member_down: (event) => `${event.member ?? event.subject} went down, ${clock(parse(event.at) ?? 0)}`,
+  member_down: (event) => `${event.member ?? event.subject} unreachable, ${clock(parse(event.at) ?? 0)}`,
   member_restarted: (event) => `${event.member ?? event.subject} restarted`,
   member_added: (event) => `${event.member ?? event.subject} added`,
   member_removed: (event) => `${event.member ?? event.subject} removed`,
