@@ -101,9 +101,16 @@ void add_elections(const Patient& patient, Candidates& candidates) {
   if (history.size() < kManyElections) return;
   const auto& first = history[history.size() - kManyElections];
   const auto& last = history.back();
-  if (last.term <= first.term || patient.now() - first.at_steady > kElectionsWithin ||
+  if (patient.now() - first.at_steady > kElectionsWithin ||
       patient.now() - last.at_steady > kElectionCounts)
     return;
+  // Restores and restarts need elections.
+  for (auto i = history.size() - kManyElections + 1; i < history.size(); ++i) {
+    if (history[i].ends_outage || history[i].term <= history[i - 1].term) return;
+  }
+  for (std::size_t i = 0; i < patient.size(); ++i) {
+    if (patient.has_just_restarted(i)) return;
+  }
   add_candidate(candidates, CauseKind::kLeader, {},
                 "The members keep holding elections, and only their logs can show why.")
       .weigh(kLikely, fmt::format("The raft term rose from {} to {} within {}", first.term,
