@@ -110,6 +110,9 @@ class NewsFinder {
     const auto fact = known_fact(entry, *sent_about(entry));
     if (!stands_alone(entry) && may_hold(fact, context_of(entry).evidence))
       known_of(entry.alert.cluster).push_back(fact);
+    else if (!stands_alone(entry) && fact.topic == Topic::kNetwork)
+      // It still accounts for the lost redundancy, but no longer for slow or failed requests.
+      known_of(entry.alert.cluster).emplace_back(fact).impact = Impact::kNone;
     thread_of(entry).is_open = true;
     thread_of(entry).pages.insert(page_of(entry));
     knows_any_ = true;

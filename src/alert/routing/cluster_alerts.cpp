@@ -32,6 +32,8 @@ Situation known_outside(const ClusterAlerts& alerts, const NotificationGroup& gr
       continue;
     if (const auto fact = known_fact(*other.entry, *sent); may_hold(fact, other.evidence))
       known.push_back(fact);
+    else if (fact.topic == Topic::kNetwork)
+      known.emplace_back(fact).impact = model::Impact::kNone;
   }
   return known;
 }

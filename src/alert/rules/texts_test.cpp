@@ -373,7 +373,12 @@ TEST(Texts, AProblemThatSomethingWorseHidesIsNotOver) {
            Row{"SpaceIsOfNoUseBeforeTheAlarmIsDisarmed", "QuotaSteps", raise_nospace, kRefuses},
            Row{"AFullDatabaseHidesNoMember", "MemberUnreachable", raise_nospace, kOver},
            Row{"WithoutPermissionMetricsAreProof", "etcdHighFsyncDurations", unknown, kOver},
-           Row{"ADeadMemberHasNoLinks", "Partition", [](Scene& s) { lose_member(s); },
+           Row{"ItWasBetweenTheOthers", "Partition", [](Scene& s) { lose_member(s); }, kOver},
+           Row{"ADeadMemberHasNoLinks", "Partition",
+               [](Scene& s) {
+                 lose_member(s);
+                 for (auto& member : s.assessment.members) member.since = s.now.steady;
+               },
                "The cluster prod now has a different problem: not all of its members are up."},
            Row{"ItLeftTheCluster", "HighLatency",
                [&](Scene& s) {
