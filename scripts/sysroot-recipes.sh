@@ -232,6 +232,12 @@ recipe_postgresql_17() {
   # shellcheck disable=SC2016 # variables of make
   echo 'static.a: $(OBJS); $(AR) qcL $@ $^ ../../*/libpg*_shlib.a' | make -C src/interfaces/libpq -f Makefile -f - WIN32RES= static.a
   cp src/interfaces/libpq/static.a "$root/lib/libpq.a"
+  if [ "$target" = windows ]; then
+    # libpq has its own, incompatible versions of these functions.
+    for symbol in pthread_{mutex_init,mutex_lock,mutex_unlock,getspecific,setspecific,self}; do
+      llvm-objcopy-19 --redefine-sym="$symbol=pq_$symbol" "$root/lib/libpq.a"
+    done
+  fi
   install -D -m 644 -t "$root/include/postgresql" src/interfaces/libpq/libpq-fe.h src/include/{postgres_ext,pg_config_ext}.h
 }
 
