@@ -44,7 +44,8 @@ Expected<std::size_t> windows::read_handle(HANDLE handle, std::span<char> into, 
   DWORD size = 0;
   while (::ReadFile(handle, into.data(), piece_size(into.size()), &size, at)) {
     // An empty write to a pipe is not its end.
-    if (size > 0 || into.empty() || ::GetFileType(handle) != FILE_TYPE_PIPE) return size;
+    if (size > 0 || into.empty() || !::PeekNamedPipe(handle, nullptr, 0, nullptr, nullptr, nullptr))
+      return size;
   }
   if (::GetLastError() == ERROR_HANDLE_EOF || last_error() == std::errc::broken_pipe) return 0U;
   return tl::unexpected(last_error());
