@@ -167,7 +167,7 @@ constexpr auto kProblems = std::to_array<Problem>({
      .sent_after = kNeedsNoMessage,
      // It runs steadily when it has not restarted for a quarter of an hour.
      .over_after = 15min,
-     .holds = [](const ClusterState&, const MemberState* member) { return member->starts > 2; },
+     .holds = [](const ClusterState&, const MemberState* member) { return member->starts > 1; },
      .of_member = true},
     {.name = "a member has not started",
      .sent_after = kNeedsNoMessage,

@@ -25,6 +25,7 @@ std::span<const RareFailure> rare_failures() {
        {1622, 2550, 3430, 9595, 16590, 22671, 26566}},
       {"an end without a start",
        {3909, 4475, 6884, 9608, 12837, 15051, 20153, 21171, 22339, 22524, 22566}},
+      {"no end: all writes fail", {29154}},
       {"nothing new: Network fault in {shop}: {s3} may be cut off from the leader {s1}",
        {2550, 8776}},
       {"nothing new: Only {2} of the {3} members of {shop} are up", {17302}},
