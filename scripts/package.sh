@@ -20,7 +20,12 @@ export SOURCE_DATE_EPOCH
 # install_program BUILD FOLDER: the program, with all that is made from its own output.
 install_program() {
   local build=$1 tree=$2 share=$2/share runnable=$2/bin/etcd-monitor
-  cmake --install "$build" --component program --strip --prefix "$PWD/$tree" >/dev/null
+  if [ "$(platform)" = darwin-arm64 ]; then # CMake would pass the options of Apple's strip
+    cmake --install "$build" --component program --prefix "$PWD/$tree" >/dev/null
+    llvm-strip-19 "$runnable" # also renews the signature
+  else
+    cmake --install "$build" --component program --strip --prefix "$PWD/$tree" >/dev/null
+  fi
   scripts/third-party.sh "$build" "$share/doc/etcd-monitor"
   [ ! -e "$runnable.exe" ] || return 0 # Windows has neither man nor these shells
   if ! "$runnable" --version >/dev/null 2>&1; then # it is for another platform

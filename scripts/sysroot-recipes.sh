@@ -223,7 +223,8 @@ recipe_curl() {
 recipe_postgresql_17() {
   local libraries=''
   [ "$target" != windows ] || libraries='-lws2_32 -lcrypt32'
-  autoconf_configure --with-ssl=openssl --without-{icu,readline,zlib} --with-system-tzdata=/usr/share/zoneinfo LIBS="$libraries" PG_SYSROOT=none \
+  # Apple's headers declare strchrnul(), but macOS 14 does not have it.
+  ac_cv_have_decl_strchrnul=no autoconf_configure --with-ssl=openssl --without-{icu,readline,zlib} --with-system-tzdata=/usr/share/zoneinfo LIBS="$libraries" PG_SYSROOT=none \
     --sysconfdir="$([ "$target" = windows ] && echo /Progra~1 || echo /etc)/postgresql"
   make -C src/backend generated-headers
   make -C src/port libpgport_shlib.a

@@ -33,6 +33,11 @@ class Macos(unittest.TestCase):
     def test_platform(self):
         self.assertRegex(headers(), r"(?s)ARM64 .* EXECUTE .* NOUNDEFS .*platform macos.*minos 14\.0\n")
 
+    def test_functions_of_later_releases(self):
+        """They are imported as weak symbols, which are null on macOS 14."""
+        imports = subprocess.check_output(["llvm-nm-19", "-m", "--undefined-only", sys.argv[1]], text=True)
+        self.assertEqual(re.findall(r"weak external (\S+) \(from libSystem", imports), [])
+
     def test_signature(self):
         """macOS kills an arm64 program unless its signature has the hash of each page. The layout is in xnu's osfmk/kern/cs_blobs.h."""
         data = Path(sys.argv[1]).read_bytes()
