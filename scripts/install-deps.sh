@@ -113,6 +113,7 @@ cross  bison                                          needed to configure libpq
 cross  flex                                           needed to configure libpq
 cross  tcl                                            generates the source of SQLite
 cross  unicode-data                                   the tables of RE2
+cross  tzdata                                         the time zones that the program for Windows contains
 cross  zip                                            the archive for Windows
 wine   wine                                           runs the program for Windows in `make nightly`
 wine   wine64                                         its 64-bit part
