@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "os/platform.hpp"
+
 namespace etcdmon {
 namespace {
 
@@ -72,8 +74,9 @@ TEST(TimeZone, AllNamesAreListed) {
 }
 
 TEST(Tz, IsANameAFileOrARule) {
+  EXPECT_TRUE(os::kPlatform == os::Platform::kWindows || is_known_tz("/etc/localtime"));
   for (const auto* known : {"", "UTC", "UTC0", "Europe/Berlin", ":Europe/Berlin", "CET-1CEST",
-                            "CET-1CEST,M3.5.0,M10.5.0/3", "<+0330>-3:30", "/etc/localtime"})
+                            "CET-1CEST,M3.5.0,M10.5.0/3", "<+0330>-3:30"})
     EXPECT_TRUE(is_known_tz(known)) << known;
   for (const auto* unknown : {"Europe/Berln", "Berlin", "/no/such/file", "+02:00", "Europe/"})
     EXPECT_FALSE(is_known_tz(unknown)) << unknown;

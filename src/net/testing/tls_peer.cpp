@@ -65,8 +65,9 @@ X509Ptr make_certificate(const IdentityOptions& options, EVP_PKEY* key, X509* is
   X509Ptr certificate(X509_new());
   X509_set_version(certificate.get(), X509_VERSION_3);
   ASN1_INTEGER_set(X509_get_serialNumber(certificate.get()), serial++);
-  X509_gmtime_adj(X509_getm_notBefore(certificate.get()), options.begins.count());
-  X509_gmtime_adj(X509_getm_notAfter(certificate.get()), options.ends.count());
+  X509_gmtime_adj(X509_getm_notBefore(certificate.get()),
+                  static_cast<long>(options.begins.count()));
+  X509_gmtime_adj(X509_getm_notAfter(certificate.get()), static_cast<long>(options.ends.count()));
   X509_set_pubkey(certificate.get(), key);
   X509_NAME* name = X509_get_subject_name(certificate.get());
   X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_UTF8,
