@@ -48,7 +48,8 @@ std::vector<std::string> program_directories() {
   std::istringstream list(path != nullptr ? path : fallback);
   std::vector<std::string> directories;
   for (std::string one; std::getline(list, one, kIsWindows ? ';' : ':');) {
-    if (!one.empty()) directories.push_back(one);
+    // In POSIX, an empty entry is the current directory.
+    if (!one.empty() || !kIsWindows) directories.push_back(one.empty() ? "." : one);
   }
   return directories;
 }
