@@ -21,7 +21,7 @@ void Disturbances::add(const model::ClusterView& view, bool is_benchmarked) {
   bool is_disturbed = !until_ || is_benchmarked;
   const auto& judged = view.assessment.members;
   for (std::size_t i = 0; i < std::min(judged.size(), view.members.size()); ++i) {
-    if (judged[i].id.none() || judged[i].reach == model::Reach::kUnknown) continue;
+    if (judged[i].id.none() || judged[i].state.contact == model::Contact::kUntried) continue;
     auto& member = members_[judged[i].id];
     const bool is_up = judged[i].state.responds();
     if (!is_up) member.until = now + kWindow;
