@@ -30,7 +30,8 @@ Usage login_usage() {
               "and a token for\nthe other commands. If the monitor requires a token and none is "
               "given, it prompts for one or reads it\nfrom standard input. To create a token, run "
               "`etcd-monitor token create` on the monitor's machine.\n\nThe login is saved in "
-              "~/.config/etcd-monitor/login.json, or in the file given by "
+              "~/.config/etcd-monitor/login.json (on Windows, below %APPDATA%), or in the file "
+              "given by "
               "ETCD_MONITOR_LOGIN_FILE.\n\nExit code 0: done; 1: failed; 2: invalid flags or "
               "arguments.",
           .examples =
