@@ -44,7 +44,7 @@ const model::Verdict* verdict_of(const model::ClusterView& view, Check check) {
 kit::Condition all_alive() {
   return [](const model::ClusterView& view) {
     return std::ranges::all_of(view.assessment.members,
-                               [](const auto& member) { return model::is_alive(member.reach); }) &&
+                               [](const auto& member) { return member.state.responds(); }) &&
            view.assessment.quorum.has_quorum.value_or(true);
   };
 }
