@@ -18,12 +18,14 @@ void add_database_content(const Patient& patient, Candidates& candidates) {
     add_candidate(candidates, model::CauseKind::kDatabase, {}, std::move(text))
         .weigh(points, std::move(evidence));
   };
-  // After a repair, what is left is not what filled it.
-  if (patient.assessment().has_verdict(model::Check::kAlarmNospace) &&
-      2 * size->value < values.get(Metric::kDbQuota))
-    return;
   const auto in_use = values.get(Metric::kDbSizeInUse);
-  if (in_use && *in_use < size->value / 2) {
+  const bool is_mostly_free = in_use && *in_use < size->value / 2;
+  // etcd reuses free pages, so that space was freed after the alarm. What is left after a
+  // compaction or a defragmentation is not what filled the database.
+  if (patient.assessment().has_verdict(model::Check::kAlarmNospace) &&
+      (is_mostly_free || 2 * size->value < values.get(Metric::kDbQuota)))
+    return;
+  if (is_mostly_free) {
     add("The database file has not been defragmented, and most of it is free space.", kLikely,
         fmt::format("{} of {} are in use", human_bytes(static_cast<std::uint64_t>(*in_use)),
                     human_bytes(static_cast<std::uint64_t>(size->value))));

@@ -442,6 +442,12 @@ TEST(Diagnosis, ExplainsTheProblemOfAnAlert) {
        "", "", "AlarmNospace", "infra1"},
       {"free pages", kWell, database(1e8, 900, 500), "database likely ", "not been defragmented",
        "QuotaSteps", "infra1"},
+      {"compacted after the alarm", kWell,
+       [&](Scene& s) {
+         database(1e8, 900, 500)(s);
+         s.assessment.verdicts.emplace_back().check = model::Check::kAlarmNospace;
+       },
+       "", "", "AlarmNospace", "infra1"},
       {"a rule of a user", {{.sync = 480}}, {}, "", "", "MyRule"},
   });
 }
