@@ -172,6 +172,14 @@ TEST(Diagnosis, FindsASyncThatDoesNotReturn) {
          s.members[0].recent.failed_heartbeats = 1;
        },
        ""},
+      {"its links are congested",
+       {{.read = 900}, {}, {}},
+       [](Scene& s) {
+         stall_first(s);
+         set_link(s, 0, 1, 600);
+         set_link(s, 0, 2, 600);
+       },
+       "network likely infra1"},
       {"it applies a snapshot", kWell,
        [](Scene& s) {
          stall_first(s);

@@ -72,9 +72,11 @@ bool has_effect(const Patient& patient) {
   return slowest_disk(patient).has_value();
 }
 
-// A link recovers one direction at a time, so its member may receive messages that it cannot
-// answer.
-bool was_cut_off_first(const Patient& patient, std::size_t i) {
+// A member may also receive messages that it cannot answer because its links are congested, or
+// recover one direction at a time.
+bool may_wait_for_links(const Patient& patient, std::size_t i) {
+  constexpr double kCongested = 0.3;  // seconds of a round trip
+  if (patient.fastest_link(i) >= kCongested) return true;
   const auto& assessment = patient.assessment();
   const auto cut =
       std::ranges::find(assessment.verdicts, model::Check::kPartition, &model::Verdict::check);
@@ -92,7 +94,7 @@ std::string sign_of_waiting(const Patient& patient, std::size_t i) {
   const auto& page = patient.facts(i).metrics;
   if (since.lasted < kStalledSync || !page || page->has_leader != true ||
       page->snapshot_apply_inflight == true || patient.judged(i).receives_snapshot ||
-      was_cut_off_first(patient, i))
+      may_wait_for_links(patient, i))
     return {};
   if (since.sent_bytes > 0 && since.sent_bytes < since.received_bytes)
     return "Its connections work and it receives raft messages, but it does not respond to them";
