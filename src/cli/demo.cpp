@@ -333,6 +333,8 @@ int run_demo_action(const app::Loaded& loaded, std::vector<std::string> command)
     return run_ctl(command);
   }
   fmt::print("{}", demo->text);
+  (void)std::fflush(stdout);
+  fmt::print(stderr, "{}", demo->note);
   return kOk;
 }
 

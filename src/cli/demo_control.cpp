@@ -84,11 +84,10 @@ class DemoControl {
         co_await async::with_deadline(receive_control_message(client), seconds_from_now(5));
     if (!request || !request->is_object()) co_return;
     const auto text = co_await perform(*request);
-    json reply{{"directory", etcd_->directory()},
-               {"monitor_url", monitor_url_},
-               {"endpoints", etcd_->endpoints()},
-               {"text", text ? *text : text.error().message},
-               {"code", text ? ErrorCode::kOk : text.error().code}};
+    json reply{
+        {"directory", etcd_->directory()}, {"monitor_url", monitor_url_},
+        {"endpoints", etcd_->endpoints()}, {"text", text ? *text : text.error().message},
+        {"note", note_for(*request)},      {"code", text ? ErrorCode::kOk : text.error().code}};
     auto sending = send_control_message(client, std::move(reply));
     (void)co_await async::with_deadline(std::move(sending), seconds_from_now(5));
   }
@@ -102,7 +101,8 @@ class DemoControl {
     if (action == "start") co_return co_await start(*member);
     if (action == "kill") co_return co_await kill(*member);
     if (action == "hang") co_return hang(*member);
-    co_return log(*member, request.value("lines", std::size_t{0}));
+    co_return last_lines_of(etcd_->member(*member).log_file,
+                            request.value("lines", std::size_t{0}));
   }
 
   Result<std::size_t> find(const std::string& name) const {
@@ -145,9 +145,10 @@ class DemoControl {
   }
 
   // A suspended process cannot log why it is silent.
-  std::string log(std::size_t i, std::size_t lines) const {
-    return last_lines_of(etcd_->member(i).log_file, lines) +
-           (hung_.contains(i) ? describe_hang(i) : "");
+  std::string note_for(const json& request) const {
+    const auto member = find(request.value("member", ""));
+    const bool is_log = request.value("action", "") == "log";
+    return is_log && member && hung_.contains(*member) ? describe_hang(*member) : "";
   }
 
   std::string describe_hang(std::size_t i) const {
@@ -245,6 +246,7 @@ Result<DemoReply> ask_demo(const DemoRequest& request, std::optional<std::uint16
   if (const auto code = reply->value("code", ErrorCode::kOk); code != ErrorCode::kOk)
     return Error{code, text};
   return DemoReply{.text = text,
+                   .note = reply->value("note", ""),
                    .directory = reply->value("directory", ""),
                    .monitor_url = reply->value("monitor_url", ""),
                    .endpoints = reply->value("endpoints", std::vector<std::string>())};

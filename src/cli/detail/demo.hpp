@@ -35,6 +35,7 @@ struct DemoRequest {
 
 struct DemoReply {
   std::string text;         ///< for standard output
+  std::string note;         ///< for standard error, so that a pipe does not hide it
   std::string directory;    ///< has kDemoConfigFile
   std::string monitor_url;  ///< "http://localhost:8080"
   std::vector<std::string> endpoints;
