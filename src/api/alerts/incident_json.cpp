@@ -31,13 +31,13 @@ void write_evidence(JsonWriter& out, const model::CauseEvidence& evidence) {
 }
 
 void write_cause(JsonWriter& out, const Incident& incident) {
-  out.key("likely_cause");
+  out.key("changes").begin_array();
+  if (incident.analysis && !incident.analysis->cause.is_known()) {
+    for (const auto& change : incident.analysis->cause.evidence) write_evidence(out, change);
+  }
+  out.end_array().key("likely_cause");
   if (!incident.analysis || !incident.analysis->cause.is_known()) {
     out.null();
-    if (!incident.analysis || incident.analysis->cause.evidence.empty()) return;
-    out.key("changes").begin_array();
-    for (const auto& change : incident.analysis->cause.evidence) write_evidence(out, change);
-    out.end_array();
     return;
   }
   const auto& cause = incident.analysis->cause;
