@@ -293,7 +293,7 @@ class Case(unittest.TestCase):
         checked = self.run_line(f"status --config={config} --cluster=prod -ojson")
         self.assertEqual((checked.returncode, json.loads(checked.stdout)["healthy"]), (0, True))
         self.assertIn(f"Cannot reach the monitor at http://127.0.0.1:{port}", checked.stderr)
-        self.assertRegex(self.output(f"member list --config={config}"), r"prod +m1 +\w+ +leader +reachable .*\nfull +m1")
+        self.assertRegex(self.output(f"member list --config={config}"), r"prod +m1 +\w+ +leader +serving .*\nfull +m1")
         self.assertIn("default: Healthy", self.output(f"status --endpoints={self.urls['prod']}", ETCD_MONITOR_CONFIG=""))
         self.assertIn("cannot reach the monitor", self.error(f"status --server=127.0.0.1:{port}"), "a named monitor is not replaced")
 
