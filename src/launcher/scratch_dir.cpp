@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 #include <string>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -63,7 +64,7 @@ void ScratchDir::remove() {
   if (path_.empty()) return;
   std::error_code ignored;
   if (fate_ == Fate::kRemove) fs::remove_all(path_, ignored);
-  lock_.close();
+  std::ignore = lock_.close();
   path_.clear();
 }
 

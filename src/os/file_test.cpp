@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include <gtest/gtest.h>
@@ -74,11 +75,11 @@ TEST_F(Files, LocksEndWhenTheyAreClosed) {
   auto first = File::create_private(path_, IfExists::kKeep).value();
   EXPECT_TRUE(first.try_lock(File::Lock::kExclusive).value());
   EXPECT_TRUE(is_locked(path_));
-  first.close();
+  std::ignore = first.close();
   EXPECT_FALSE(is_locked(path_));
   first = lock_directory(folder_).value();
   EXPECT_FALSE(lock_directory(folder_));
-  first.close();
+  std::ignore = first.close();
   EXPECT_TRUE(lock_directory(folder_));
 }
 

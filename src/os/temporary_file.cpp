@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 
 #include "os/detail/remove_file.hpp"
 #include "os/machine.hpp"
@@ -33,7 +34,7 @@ Expected<TemporaryFile> TemporaryFile::create(const std::string& prefix) {
 
 TemporaryFile::~TemporaryFile() {
   if (!file_.is_open() || is_hidden_) return;
-  file_.close();
+  std::ignore = file_.close();
   detail::remove_file(path_);
 }
 

@@ -14,6 +14,7 @@
 #include <string_view>
 #include <sys/wait.h>
 #include <system_error>
+#include <tuple>
 #include <unistd.h>
 #include <vector>
 
@@ -178,7 +179,7 @@ class PosixChild final : public Child {
     if (poll()) return;
     ends_group_ = true;
     // SIGKILL also ends stopped processes. If the process hangs in the kernel, init reaps it later.
-    signal(SIGKILL);
+    std::ignore = signal(SIGKILL);
     pollfd ended{exit_.native_handle(), POLLIN, 0};
     for (int i = 0; i < 200 && !poll(); ++i) ::poll(&ended, 1, 5);
   }
@@ -202,7 +203,7 @@ class PosixChild final : public Child {
     // macOS also reports stopped processes.
     if (ended.si_pid == 0 || ended.si_code == CLD_STOPPED) return std::nullopt;
     // The group id cannot be reused yet, because the leader is still a zombie.
-    if (ends_group_ && own_group_) signal(SIGKILL);
+    if (ends_group_ && own_group_) std::ignore = signal(SIGKILL);
     watchdog_.reset();  // before the id can be reused
     wait_for_state(WEXITED | WNOHANG);
     status_ = ended.si_code == CLD_EXITED
@@ -313,7 +314,7 @@ tl::expected<std::unique_ptr<Child>, Child::Failure> Child::start(Executor execu
       .die_with_parent = options.kill_with_parent ? posix::parent_death_call() : nullptr};
   const pid_t pid = start_child(setup);
   if (pid < 0) return failed("creating a process", errno);
-  errors->child.close();
+  std::ignore = errors->child.close();
   if (const int number = read_exec_error(errors->parent.descriptor()); number != 0) {
     ::waitpid(pid, nullptr, 0);
     return failed("starting " + options.program, number);
