@@ -108,9 +108,12 @@ void add_elections(const Patient& patient, Candidates& candidates) {
   for (auto i = history.size() - kManyElections + 1; i < history.size(); ++i) {
     if (history[i].ends_outage || history[i].term <= history[i - 1].term) return;
   }
+  bool has_witness = false;
   for (std::size_t i = 0; i < patient.size(); ++i) {
     if (patient.has_just_restarted(i)) return;
+    has_witness = has_witness || patient.judged(i).since <= first.at_steady;
   }
+  if (!has_witness) return;
   add_candidate(candidates, CauseKind::kLeader, {},
                 "The members keep holding elections, and only their logs can show why.")
       .weigh(kLikely, fmt::format("The raft term rose from {} to {} within {}", first.term,
