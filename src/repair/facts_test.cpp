@@ -108,6 +108,7 @@ TEST(Facts, TellABusyLeaderFromABusyFollower) {
   }
   auto hung = healthy_view();
   model::set_reach(hung.assessment.members[0], model::Reach::kHung);
+  hung.assessment.members[0].state.kind = model::State::kFailing;
   EXPECT_THAT(find_obstacle(hung, kCheckedAt), HasSubstr("m1 is hung"));
 }
 
