@@ -280,7 +280,7 @@ Task<> check_cluster(app::ClusterMonitor& cluster, Deadline deadline, model::Clu
   const auto retry_until = steady_clock::now() + std::chrono::seconds(3);
   auto first_settled = Deadline::max();
   for (auto now = steady_clock::now(); now < deadline; now = steady_clock::now()) {
-    const auto view = cluster.view();
+    const auto& view = cluster.view();
     if (now >= retry_until && has_no_member(*view)) break;
     if (view->assessment.service.settled) {
       first_settled = std::min<Deadline>(first_settled, now);
