@@ -1,6 +1,7 @@
 #include "backup/compression.hpp"
 
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -40,7 +41,7 @@ class UnfinishedFile {
   }
   Result<void> append(std::string_view bytes) { return checked(file_.write(bytes)); }
   Result<void> sync() { return checked(file_.sync()); }
-  void finish() { file_.close(); }
+  void finish() { std::ignore = file_.close(); }
 
  private:
   Result<void> checked(std::error_code error) const {

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <functional>
 #include <iterator>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -131,7 +132,7 @@ Task<Result<void>> DirectoryStorage::add(BackupRecord record, std::string file) 
     fs::remove(record_path(record), ignored);
     co_return storage_error("moving the snapshot to", snapshot_path(record), failure);
   }
-  os::sync_directory(directory_);
+  std::ignore = os::sync_directory(directory_);
   co_return Result<void>{};
 }
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 #include "os/error.hpp"
@@ -53,7 +54,7 @@ class File {
     const File previous(std::exchange(descriptor_, other.release()));
     return *this;
   }
-  ~File() { close(); }
+  ~File() { std::ignore = close(); }
 
   bool is_open() const { return descriptor_ >= 0; }
   int descriptor() const { return descriptor_; }
