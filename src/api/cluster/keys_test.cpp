@@ -32,7 +32,7 @@ struct Store final : KeySource {
   std::size_t largest = 16U << 20U;
   std::vector<std::int64_t> limits{};
   std::optional<Error> failure{};
-  std::int64_t walked = 0;
+  std::vector<std::int64_t> walked{};  ///< keys in each requested range
 
   bool is_on() const override { return on; }
   Task<Result<wire::RangeResponse>> read(std::string /*cluster*/, etcd::GetOptions options,
@@ -47,7 +47,6 @@ struct Store final : KeySource {
                                                     : options.range.end == std::string(1, '\0') ||
                                                           at->first < options.range.end;
       if (!inside) break;
-      ++walked;
       out.set_count(out.count() + 1);
       if (out.kvs_size() == options.limit) {
         out.set_more(true);
@@ -60,6 +59,7 @@ struct Store final : KeySource {
       kv.set_value(at->second);
       if (at->first == "lock") kv.set_lease(0xAB);
     }
+    walked.push_back(out.count());
     if (out.ByteSizeLong() > largest) co_return Error{ErrorCode::kResourceExhausted, "too large"};
     co_return out;
   }
@@ -158,9 +158,8 @@ TEST_F(KeysTest, PrefixesDoNotMakeTheMemberWalkOverAllKeysForEachPage) {
   constexpr int kKeys = 4'000;
   for (int i = 0; i < kKeys; ++i) store_.stored["/a/" + std::to_string(1'000 + i)] = "v";
   store_.stored["/b"] = "v";
-  store_.largest = 2'000;
   EXPECT_EQ(page("/prefixes?under=/a/")["keys"], kKeys);
-  EXPECT_LE(store_.walked, 15 * kKeys) << "with a fixed end: 40 times";
+  EXPECT_LT(store_.walked.at(1), kKeys / 2) << "with a fixed end: all but the first page";
 }
 
 TEST_F(KeysTest, PrefixesNameTheMemberWithItsIdIfOthersHaveTheSameName) {

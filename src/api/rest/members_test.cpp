@@ -29,7 +29,7 @@ TEST(MembersPage, AHealthyMember) {
     "db_size": 104857600, "db_size_in_use": 95234816, "db_quota": null, "raft_term": 4,
     "raft_index": 1000, "raft_applied_index": 999, "revision": 321, "rtt_ms": 2.0, "errors": [],
     "last_pulse": {"ok": true, "at": "2025-10-11T12:44:59.999Z", "rtt_ms": 2.0, "error": null},
-    "missed": 0,
+    "missed": 0, "state": "serving", "state_since": null, "responds": true,
     "link": {"state": "up", "since": "2025-10-11T11:45:00Z", "connects": 1, "failures": 0,
              "last_error": null},
     "reads": {"linearizable": null, "serializable": null}, "write_probe": null,
