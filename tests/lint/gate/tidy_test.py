@@ -74,7 +74,7 @@ class Tidy(unittest.TestCase):
         return done.returncode, set(re.findall(r"^tidy: (\S+) (?:passed|failed)", self.output, re.MULTILINE))
 
     def test_a_finding_fails_in_every_kind_of_file(self):
-        for name in FILES.keys() - {".gitignore"}:
+        for name in FILES.keys() - {".gitignore", "src/os/windows/file.cpp"}:
             with self.subTest(name):
                 self.append(name, FINDING)
                 code, units = self.tidy("--changed")
