@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
-#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "backup/restore/proposal.hpp"
 #include "backup/restore_scripts.hpp"
 #include "backup/work_directory.hpp"
 #include "base/printable_text.hpp"
@@ -25,151 +25,39 @@ namespace etcdmon::cli {
 
 namespace {
 
-using backup::BackupRecord;
 using nlohmann::json;
 namespace fs = std::filesystem;
 
-// Data that could be restored.
-struct RestoreCandidate {
-  std::string name{};
-  bool is_member = false;
-  bool is_chosen = false;
-  std::optional<WallTime> time{};
-  std::optional<std::int64_t> revision{};
-  std::optional<std::int64_t> keys{};
-  std::string state{};
-};
-
 struct PlannedRestore {
   std::string cluster{};
-  RestoreSource source{};
-  std::vector<RestoreCandidate> candidates{};
+  backup::RestoreSource source{};
+  std::vector<backup::RestoreCandidate> candidates{};
   std::string summary{};
   backup::RestorePlan plan{};
 };
 
-RestoreCandidate candidate_of(const BackupRecord& record, bool is_chosen) {
-  return {.name = record.name,
-          .is_chosen = is_chosen,
-          .time = record.taken_at == WallTime() ? std::nullopt : std::optional(record.taken_at),
-          .revision = record.revision,
-          .keys = record.keys,
-          .state = to_string(record.verification)};
-}
-
-// A survivor first, then the newest backups and the chosen one.
-std::vector<RestoreCandidate> list_candidates(const RestoreSource& source,
-                                              const CurrentMembers& current) {
-  constexpr std::size_t kNewestBackups = 3;
-  const auto& chosen = source.contents.record;
-  std::vector<RestoreCandidate> all;
-  if (const auto& survivor = current.survivor) {
-    auto& member =
-        all.emplace_back(source.is_survivor ? candidate_of(chosen, true) : RestoreCandidate());
-    member.name = survivor->name;
-    member.is_member = true;
-    member.state = "surviving member";
-    if (!member.revision && survivor->source) member.revision = survivor->source->revision;
-  }
-  if (!source.is_survivor && source.backups.empty()) all.push_back(candidate_of(chosen, true));
-  for (std::size_t i = 0; i < source.backups.size(); ++i) {
-    const bool is_chosen = !source.is_survivor && source.backups[i].name == chosen.name;
-    if (i < kNewestBackups || is_chosen) all.push_back(candidate_of(source.backups[i], is_chosen));
-  }
-  return all;
-}
-
-std::string describe_loss(const std::string& cluster, const RestoreSource& source,
-                          const CurrentMembers& current) {
-  const auto& record = source.contents.record;
-  if (source.is_survivor) {
-    return fmt::format(
-        "Restore {} from the surviving member {}. Only changes after revision {}, which did not "
-        "reach that member, will be lost.",
-        cluster, record.member, record.revision);
-  }
-  auto text =
-      fmt::format("Restore {} from {} ({}). All changes after {} will be lost", cluster,
-                  record.name, to_string(record.verification),
-                  record.taken_at == WallTime() ? fmt::format("revision {}", record.revision)
-                                                : timeline_time(to_rfc3339(record.taken_at)));
-  if (current.revision > record.revision)
-    text += fmt::format(": the backup has revision {}, and the cluster had reached {}",
-                        record.revision, current.revision);
-  return text + ".";
-}
-
-bool shares_a_host(const backup::RestorePlan& plan) {
-  return std::ranges::any_of(plan.steps, [](const backup::PlanStep& step) {
-    std::set<std::string_view> hosts;
-    return std::ranges::any_of(step.commands, [&hosts](const backup::PlanCommands& commands) {
-      return !commands.member.empty() && !commands.host.empty() &&
-             !hosts.insert(commands.host).second;
-    });
-  });
-}
-
-std::vector<std::string> notes_about(const backup::DatabaseFile& contents) {
-  std::vector<std::string> notes;
-  if (!contents.has_checksum) notes.emplace_back(backup::kAboutMemberDatabase);
-  if (contents.has_nospace_alarm) {
-    notes.emplace_back(
-        "The database was full (NOSPACE alarm). The check after the restore disarms the alarm. If "
-        "the data still exceeds the quota, the cluster stays read-only until you compact and "
-        "defragment it, or raise --quota-backend-bytes.");
-  }
-  if (contents.has_corrupt_alarm) {
-    notes.emplace_back(
-        "The members had different data (CORRUPT alarm). Make sure that this data comes from a "
-        "good member: it will be copied to all members, and the check after the restore disarms "
-        "the alarm.");
-  }
-  return notes;
-}
-
 Result<PlannedRestore> plan_restore(const BackupRequest& request,
                                     const app::ClusterSettings& cluster,
                                     const std::string& directory, const std::atomic<bool>& stop) {
-  ETCDMON_TRY(auto current, find_members(request, cluster, stop));
+  ETCDMON_TRY(const auto current, find_members(request, cluster, stop));
   ETCDMON_TRY(auto source, choose_restore_source(request, cluster, current, directory, stop));
-  PlannedRestore planned{.cluster = cluster.name,
-                         .candidates = list_candidates(source, current),
-                         .summary = describe_loss(cluster.name, source, current)};
-  if (current.members.empty() && !source.backups.empty()) {
-    current.members = source.backups.front().members;
-    current.note =
-        "Neither the members nor the monitor responded, so these are the members at the time of "
-        "the newest backup. Use --initial-cluster to specify different ones.";
-  }
-  for (const auto& each : source.backups)
-    current.revision = std::max(current.revision, each.revision);
-  auto notes = source.notes;
-  for (auto& note : notes_about(source.contents)) notes.push_back(std::move(note));
-  if (!current.note.empty() && current.wanted.empty()) notes.push_back(current.note);
+  const auto& record = source.contents.record;
+  PlannedRestore planned{
+      .cluster = cluster.name,
+      .candidates = backup::list_candidates(source, current),
+      .summary = backup::describe_loss(cluster.name, source, current,
+                                       timeline_time(to_rfc3339(record.taken_at)))};
   const auto* const distribution = request.start_up->loaded.flags.last("distribution");
-  ETCDMON_TRY(planned.plan,
-              backup::restore_plan(
-                  source.contents.record,
-                  {.snapshot = source.file,
-                   .download = source.download,
-                   .is_copy = source.is_copy,
-                   .has_checksum = source.contents.has_checksum,
-                   .data_dir = cluster.data_dir,
-                   .is_data_dir_set = is_data_dir_set(cluster),
-                   .bump_revision = request.bump_revision,
-                   .last_revision = current.revision,
-                   .now = SystemClock{}.now().wall,
-                   .members = current.wanted.empty() ? current.members : current.wanted,
-                   .old_members = current.members,
-                   .etcd_version = std::move(current.etcd_version),
-                   .distribution = distribution != nullptr ? *distribution : current.distribution,
-                   .check = access_for_check(*request.start_up, cluster)}));
-  if (shares_a_host(planned.plan))
-    notes.emplace_back(
-        "Several members share a host, but this plan assumes one member per host. For each member, "
-        "set ETCD_SERVICE and replace /var/lib/etcd-restores in the commands with a directory of "
-        "its own.");
-  planned.plan.notes.insert(planned.plan.notes.begin(), notes.begin(), notes.end());
+  const auto options = backup::complete_options(
+      {.data_dir = cluster.data_dir,
+       .is_data_dir_set = is_data_dir_set(cluster),
+       .bump_revision = request.bump_revision,
+       .now = SystemClock{}.now().wall,
+       .distribution = distribution != nullptr ? *distribution : current.distribution,
+       .check = access_for_check(*request.start_up, cluster)},
+      source, current);
+  ETCDMON_TRY(planned.plan, backup::restore_plan(record, options));
+  planned.plan.notes = backup::restore_notes(source, current, planned.plan);
   planned.source = std::move(source);
   return planned;
 }

@@ -5,13 +5,11 @@
 #include <nlohmann/json.hpp>
 
 #include "async/run_on.hpp"
-#include "backup/distribution/distribution.hpp"
 #include "cli/bench_inspection.hpp"
 #include "cli/check.hpp"
 #include "cli/detail/backup_plan.hpp"
 #include "cli/detail/chosen_cluster.hpp"
 #include "cli/detail/monitor_client.hpp"
-#include "model/etcd_release.hpp"
 
 namespace etcdmon::cli {
 
@@ -28,42 +26,13 @@ std::string config_file_of(const StartUp& start) {
   return was_read ? std::filesystem::absolute(path).string() : std::string();
 }
 
-CurrentMembers members_of(const model::ClusterView& view) {
-  CurrentMembers current{.members = view.observation.membership.members};
-  // Without a login, members are known only from /metrics, which has no URLs.
-  std::erase_if(current.members, [](const auto& member) { return member.peer_urls.empty(); });
-  std::optional<model::Release> oldest;
-  for (const auto& member : view.observation.members) {
-    if (member.status) current.revision = std::max(current.revision, member.status->revision);
-    const auto release =
-        member.status ? model::parse_release(member.status->version) : std::nullopt;
-    if (!release || (oldest && *oldest <= *release)) continue;
-    oldest = release;
-    current.etcd_version = member.status->version;
-  }
-  return current;
-}
-
 // With authentication, a member without a quorum may answer nothing, since a login needs one.
-std::optional<Survivor> find_survivor(Loop& loop, const model::ClusterViewPtr& view) {
-  const auto& quorum = view->assessment.quorum;
-  const auto responds = [](const model::MemberAssessment& member) {
-    return member.voter && member.state.responds() &&
-           (member.state.has_status() || member.state.settled);
-  };
-  // Not `available`: it includes members whose state is undecided after these few seconds.
-  const bool has_majority =
-      quorum.quorum_size > 0 &&
-      std::ranges::count_if(view->assessment.members, responds) >= quorum.quorum_size;
-  if (quorum.has_quorum.value_or(has_majority)) return std::nullopt;
-  if (const auto sources = backup::choose_sources(*view))
-    return Survivor{sources->front().name, sources->front()};
-  for (const auto& member : view->assessment.members) {
-    if (responds(member) && !member.name.empty()) return Survivor{member.name};
-  }
+std::optional<backup::Survivor> find_survivor(Loop& loop, const model::ClusterViewPtr& view) {
+  if (!backup::lacks_quorum(view->assessment)) return std::nullopt;
+  if (auto survivor = backup::responding_survivor(*view)) return survivor;
   net::Resolver resolver(loop.get_executor());
   for (const auto& server : run_on(loop, find_silent_servers(resolver, view)))
-    if (server.accepts_connections) return Survivor{server.name};
+    if (server.accepts_connections) return backup::Survivor{server.name};
   return std::nullopt;
 }
 
@@ -88,30 +57,20 @@ std::vector<model::MemberEntry> ask_monitor(const StartUp& start, const std::str
 
 }  // namespace
 
-Result<CurrentMembers> find_members(const BackupRequest& request,
-                                    const app::ClusterSettings& cluster,
-                                    const std::atomic<bool>& stop) {
+Result<backup::CurrentMembers> find_members(const BackupRequest& request,
+                                            const app::ClusterSettings& cluster,
+                                            const std::atomic<bool>& stop) {
   std::vector<std::string> warnings;
   const auto view = inspect_cluster(request.settings, as_root(cluster), stop, warnings);
-  auto current = view ? members_of(**view) : CurrentMembers{};
+  auto current =
+      backup::current_members(view ? view->get() : nullptr, cluster.known, cluster.distribution);
   if (view) current.survivor = find_survivor(request.loop, *view);
-  // The keys of the backup show the others, and also whether it belongs to this cluster.
-  const auto& found =
-      distribution::find(view ? (*view)->observation.distribution : cluster.known.distribution);
-  current.distribution = found.containers != nullptr ? found.name : "";
-  if (backup::find_distribution(cluster.distribution) != nullptr)
-    current.distribution = cluster.distribution;
-  const bool has_answer = current.revision > 0;
-  current.revision = std::max(current.revision, cluster.known.revision);
-  if (current.members.empty()) current.members = cluster.known.members;
   if (const auto* const list = request.start_up->loaded.flags.last("initial-cluster")) {
     ETCDMON_TRY(current.wanted, backup::parse_initial_cluster(*list));
   }
   // The default address may be that of a monitor for other clusters.
   if (current.members.empty() && !config_file_of(*request.start_up).empty())
     current.members = ask_monitor(*request.start_up, cluster.name);
-  if (!current.members.empty() && !has_answer)
-    current.note = "No member responded, so these are the members that the monitor last saw.";
   return current;
 }
 

@@ -1,19 +1,16 @@
-// Chooses and checks the data of `backup restore-plan` and `backup fetch`.
+// Fetches and reads the data of `backup restore-plan` and `backup fetch`.
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "async/blocking_pool.hpp"
 #include "async/run_on.hpp"
-#include "backup/data_loss.hpp"
 #include "backup/encryption.hpp"
 #include "backup/restore_choice.hpp"
 #include "backup/snapshot_directory.hpp"
 #include "backup/work_directory.hpp"
-#include "base/printable_text.hpp"
 #include "cli/command.hpp"
 #include "cli/detail/backup_plan.hpp"
 #include "cli/detail/chosen_cluster.hpp"
@@ -33,7 +30,9 @@ namespace etcdmon::cli {
 namespace {
 
 using backup::BackupRecord;
+using backup::CurrentMembers;
 using backup::DatabaseFile;
+using backup::RestoreSource;
 using launcher::ScratchDir;
 namespace fs = std::filesystem;
 
@@ -42,31 +41,14 @@ Result<DatabaseFile> inspect_file(const std::string& path, const BackupRecord* k
                                   const etcd::UnpackOptions& options = {}) {
   ETCDMON_TRY(auto found, backup::read_database_file(path, backup::Accept::kAnyDatabase, options));
   if (known == nullptr) return found;
-  if (!known->sha256.empty() && known->sha256 != found.record.sha256)
-    return Error{ErrorCode::kDataLoss,
-                 path + " has changed since it was written: its SHA-256 differs"};
-  auto record = *known;
-  record.keys = found.record.keys;
-  record.has_kubernetes_keys = found.record.has_kubernetes_keys;
-  record.distribution = found.record.distribution;
-  record.has_namespaces = found.record.has_namespaces;
-  record.newest_entry = found.record.newest_entry;
-  found.record = std::move(record);
-  return found;
-}
-
-bool is_damage(const Error& error) {
-  return error.code == ErrorCode::kDataLoss || error.code == ErrorCode::kInvalidArgument;
+  return backup::merge_with_record(std::move(found), *known, path);
 }
 
 Result<RestoreSource> use_file(const std::string& path, const etcd::UnpackOptions& options = {}) {
   if (const auto plain = require_decrypted(path); !plain) return plain.error();
   auto record = backup::read_record_beside(path);
   if (record) record->encryption.reset();  // this file is the decrypted snapshot
-  if (record && record->is_bad()) {
-    return Error{ErrorCode::kDataLoss,
-                 fmt::format("{} is damaged: {}", path, record->verification.why)};
-  }
+  if (const auto intact = backup::refuse_known_damage(record, path); !intact) return intact.error();
   ETCDMON_TRY(auto found, inspect_file(path, record ? &*record : nullptr, options));
   return RestoreSource{.contents = std::move(found),
                        .file = fs::absolute(path).lexically_normal().string()};
@@ -93,9 +75,7 @@ class StoredBackups {
         source->backups = std::move(backups);
         return source;
       }
-      if (!is_damage(source.error())) return source;
-      std::ranges::find(backups, choice->backup.name, &BackupRecord::name)->verification = {
-          .state = backup::Verification::State::kFailed, .why = source.error().message};
+      if (!backup::mark_if_damaged(backups, choice->backup.name, source.error())) return source;
     }
   }
 
@@ -146,9 +126,10 @@ Result<RestoreSource> use_stored(const BackupRequest& request, const std::string
   StoredBackups stored(request, *storage, stop);
   ETCDMON_TRY(auto source, stored.fetch_best(directory));
   const auto& record = source.contents.record;
-  if (!source.is_copy && !record.encryption) return source;
-  const auto copy = (directory.empty() ? "/var/tmp" : directory) + "/" + record.name;
-  if (directory.empty() || record.encryption) {
+  const auto delivery = backup::delivery_of(source, directory);
+  if (delivery == backup::Delivery::kInPlace) return source;
+  const auto copy = backup::copy_path(directory, record.name);
+  if (delivery == backup::Delivery::kDownload) {
     source.download = storage->download_command(record, copy);
     if (!request.settings.backup.s3.bucket.empty()) {
       source.notes.emplace_back(
@@ -165,53 +146,27 @@ Result<RestoreSource> use_stored(const BackupRequest& request, const std::string
   return source;
 }
 
-// The newest valid snapshot of other programs. Unlike the monitor, this also considers a file that
-// was copied there a moment ago.
 Result<RestoreSource> use_snapshot_directory(const std::string& directory,
                                              const etcd::UnpackOptions& options) {
   const auto listing = backup::list_backup_directory(directory);
-  std::vector<std::string> faults;
+  backup::SnapshotSearch search(directory, listing.trouble);
   for (const auto& file : listing.files) {
     if (*options.stop) return Error{ErrorCode::kCancelled, "interrupted"};
     const auto kind = etcd::check_database_file(file.path, options);
-    if (!kind && kind.error().code == ErrorCode::kInvalidArgument) continue;
     auto source = kind ? use_file(file.path, options) : kind.error();
-    // The file is intact, and only this machine lacks the room: an older one would lose more data.
-    if (kind && !source && !is_damage(source.error())) return source;
-    if (!source) {
-      faults.push_back(printable_line(source.error().message));
-      continue;
-    }
-    source->contents.record.taken_at = file.changed;
-    for (const auto& fault : faults)
-      source->notes.push_back(fmt::format("A newer file cannot be used: {}.", fault));
-    if (!listing.trouble.empty()) source->notes.push_back(listing.trouble);
-    return source;
+    if (auto chosen = search.consider(file, kind.has_value(), std::move(source)))
+      return *std::move(chosen);
   }
-  faults.insert(faults.begin(), listing.trouble.empty() ? directory + " contains no usable snapshot"
-                                                        : listing.trouble);
-  return Error{ErrorCode::kNotFound, fmt::format("{}", fmt::join(faults, "\n- "))};
+  return search.not_found();
 }
 
-// etcd's tools need the database itself. The plan overwrites and deletes the copy, so its name must
-// differ from the packed file and from what a person would unpack beside it.
 Result<RestoreSource> with_unpacked_copy(RestoreSource source, const std::string& directory) {
   const auto unpacked = std::exchange(source.contents.unpacked, nullptr);
   if (!unpacked) return source;
-  const auto name = fs::path(source.file).filename().string() + ".unpacked.db";
-  const auto copy = (directory.empty() ? "/var/tmp" : directory) + "/" + name;
-  if (directory.empty()) {
-    source.download = fmt::format("etcd-monitor backup fetch {} >{}",
-                                  backup::shell_word(source.file), backup::shell_word(copy));
-  } else if (std::error_code failure; !fs::copy_file(*unpacked, copy, failure)) {
-    return Error{ErrorCode::kUnavailable, fmt::format("{}: {}", copy, failure.message())};
-  }
-  source.notes.push_back(
-      printable_line(fmt::format("The plan uses an unpacked copy of {}.", source.file)));
-  source.contents.record.name = name;
-  source.file = copy;
-  source.is_copy = true;
-  return source;
+  auto copy = backup::as_unpacked_copy(std::move(source), directory);
+  if (std::error_code failure; !directory.empty() && !fs::copy_file(*unpacked, copy.file, failure))
+    return Error{ErrorCode::kUnavailable, fmt::format("{}: {}", copy.file, failure.message())};
+  return copy;
 }
 
 Result<RestoreSource> find_backup(const BackupRequest& request, const app::ClusterSettings& cluster,
@@ -219,16 +174,11 @@ Result<RestoreSource> find_backup(const BackupRequest& request, const app::Clust
   if (os::has_directory(request.backup))
     return use_file(request.backup, {unpack_directory(request.settings), &stop});
   auto stored = use_stored(request, cluster.name, directory, stop);
-  if (stored || stop || !request.backup.empty() || cluster.backup_directory.empty()) return stored;
+  if (stop || !backup::needs_fallback(stored, request.backup, cluster.backup_directory))
+    return stored;
   auto other =
       use_snapshot_directory(cluster.backup_directory, {unpack_directory(request.settings), &stop});
-  if (!other) {
-    return Error{stored.error().code,
-                 fmt::format("{}; {}", stored.error().message, other.error().message)};
-  }
-  other->notes.push_back(
-      fmt::format("This snapshot is from `backup_directory`, because {}.", stored.error().message));
-  return other;
+  return backup::as_fallback(std::move(other), stored.error());
 }
 
 // The read comes first, so that a login without a quorum fails within seconds.
@@ -276,77 +226,21 @@ Result<RestoreSource> save_survivor(const BackupRequest& request, app::ClusterSe
   return source;
 }
 
-bool may_have_newer_data(const backup::SourceMember& member, const Result<RestoreSource>& backup) {
-  // It was started with an empty disk.
-  if (member.revision <= 1) return false;
-  if (!backup) return true;
-  const auto& record = backup->contents.record;
-  // A restore since the backup has changed the id, and may have lowered the revision.
-  const bool is_same_cluster = record.cluster_id.value_or(member.cluster_id) == member.cluster_id;
-  return is_same_cluster ? member.revision > record.revision : member.revision != record.revision;
-}
-
-// `offer`: how to get the survivor's data.
-Error needs_decision(const Survivor& survivor, const Result<RestoreSource>& backup,
-                     const std::string& offer) {
-  auto text = fmt::format("the cluster has no quorum, but {} is still running", survivor.name);
-  if (survivor.source) text += fmt::format(" at revision {}", survivor.source->revision);
-  text += ". " + offer + "\n";
-  if (!backup)
-    return {ErrorCode::kFailedPrecondition,
-            text + "No backup can be used: " + backup.error().message};
-  const auto& record = backup->contents.record;
-  // Only the monitor's own backups have names.
-  return {
-      ErrorCode::kFailedPrecondition,
-      text + fmt::format("To restore the backup with revision {} instead, and lose all later "
-                         "changes, run `backup restore-plan {}`",
-                         record.revision,
-                         backup::shell_word(backup->backups.empty() ? backup->file : record.name))};
-}
-
-std::string offer_database(const std::string& why) {
-  return fmt::format(
-      "It cannot send a snapshot ({}). To restore its data, stop etcd there, copy "
-      "member/snap/db from its data directory "
-      "to this machine, and pass that file: `backup restore-plan ./db`.",
-      why);
-}
-
 Result<RestoreSource> choose_backup_or_survivor(const BackupRequest& request,
                                                 const app::ClusterSettings& cluster,
                                                 const CurrentMembers& current,
                                                 const std::string& directory,
                                                 const std::atomic<bool>& stop) {
   auto stored = find_backup(request, cluster, directory, stop);
-  if (!request.backup.empty() || !current.survivor) return stored;
+  ETCDMON_TRY(const bool uses_survivor,
+              backup::prefers_survivor(current.survivor, stored, request.backup, directory));
+  if (!uses_survivor) return stored;
   const auto& survivor = *current.survivor;
-  if (!survivor.source) {
-    return needs_decision(survivor, stored,
-                          offer_database("it does not report its status; with authentication "
-                                         "enabled, logging in requires a quorum"));
-  }
-  if (!may_have_newer_data(*survivor.source, stored)) return stored;
-  if (directory.empty()) {
-    return needs_decision(survivor, stored,
-                          "To restore its data, add --scripts=DIR. Or save it with `backup now`, "
-                          "and run this command again.");
-  }
   auto saved = save_survivor(request, cluster, *survivor.source, directory, stop);
-  if (!saved) return needs_decision(survivor, stored, offer_database(saved.error().message));
-  if (!stored) return saved;
-  const auto& newer = saved->contents.record;
-  if (backup::lacks_data_of(newer, stored->contents.record)) {
-    return needs_decision(
-        survivor, stored,
-        fmt::format("It seems to have lost data: it has {} keys, but the backup has {}. To restore "
-                    "its data anyway, save it with `backup now` and specify that backup.",
-                    newer.keys, stored->contents.record.keys));
-  }
+  ETCDMON_TRY(auto source, backup::accept_survivor(survivor, std::move(saved), stored));
   std::error_code ignored;
-  if (stored->is_copy && stored->file != saved->file) fs::remove(stored->file, ignored);
-  saved->backups = std::move(stored->backups);
-  return saved;
+  if (stored && stored->is_copy && stored->file != source.file) fs::remove(stored->file, ignored);
+  return source;
 }
 
 int write_fetched(const std::string& cluster, const Result<RestoreSource>& source,

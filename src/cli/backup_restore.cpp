@@ -1,7 +1,5 @@
 #include "cli/detail/backup_restore.hpp"
 
-#include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
@@ -13,7 +11,7 @@
 #include "async/subprocess.hpp"
 #include "async/with_cleanup.hpp"
 #include "backup/database_file.hpp"
-#include "base/units.hpp"
+#include "backup/restore/verification.hpp"
 #include "cli/detail/one_time_certificate.hpp"
 #include "etcd/bolt_file.hpp"
 #include "etcd/endpoint_connection.hpp"
@@ -31,33 +29,10 @@ namespace etcdmon::cli {
 namespace {
 
 using namespace std::chrono_literals;
-using backup::BackupRecord;
+using backup::not_verified;
 using backup::Verification;
 using State = Verification::State;
 using std::chrono::steady_clock;
-
-// etcd creates two log files of 64 MB each before it writes.
-constexpr std::uint64_t kLogSpace = 200'000'000;
-
-Verification not_verified(std::string why) {
-  return {.state = State::kNotVerified, .why = std::move(why)};
-}
-Verification restore_failed(std::string why) {
-  return {.state = State::kFailed, .why = std::move(why)};
-}
-
-// These say something about this machine, not about the backup.
-bool is_local_trouble(std::string_view message) {
-  constexpr std::array<std::string_view, 7> kTroubles{
-      "no space left",     "disk quota exceeded", "cannot allocate memory",
-      "permission denied", "too many open files", "address already in use",
-      "killed by sig"};
-  std::string lower(message);
-  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return std::tolower(c); });
-  return std::ranges::any_of(kTroubles, [&lower](std::string_view trouble) {
-    return lower.find(trouble) != std::string::npos;
-  });
-}
 
 std::string last_line_of(std::string_view text) {
   while (text.ends_with('\n')) text.remove_suffix(1);
@@ -81,8 +56,7 @@ Task<std::optional<Verification>> restore_files(const RestoreTools& tools, std::
   auto why = fmt::format("{} snapshot restore: {}",
                          std::filesystem::path(tools.restore).filename().string(),
                          last_line_of(result->err.empty() ? result->out : result->err));
-  co_return result->status.signal != 0 || is_local_trouble(why) ? not_verified(std::move(why))
-                                                                : restore_failed(std::move(why));
+  co_return backup::judge_tool_failure(std::move(why), result->status.signal != 0);
 }
 
 // What the restored member answers.
@@ -112,21 +86,12 @@ Task<Result<RestoredData>> read_restored(etcd::Client& client, std::int64_t revi
 
 Verification compare_restored(const RestoreTest& test, const RestoredData& data) {
   const auto& expected = test.backup;
-  if (data.revision < expected.revision) {
-    return restore_failed(
-        fmt::format("the restored revision is {}, not {}", data.revision, expected.revision));
-  }
-  if (data.keys != expected.keys)
-    return restore_failed(fmt::format("{} keys were restored, not {}", data.keys, expected.keys));
+  if (auto fault = backup::judge_restored_keys(expected, data.revision, data.keys))
+    return *std::move(fault);
   const auto file = etcd::MappedFile::open(test.file);
   if (!file) return not_verified(file.error().message);
   const auto hash = etcd::kv_hash(file->bytes(), expected.revision, data.hash.compact_revision);
-  if (!hash) return restore_failed(hash.error().message);
-  if (*hash != data.hash.hash) {
-    return restore_failed(
-        fmt::format("the hash of the restored keys is {:08x}, not {:08x}", data.hash.hash, *hash));
-  }
-  return {.state = State::kRestored};
+  return backup::judge_restored_hash(hash, data.hash.hash);
 }
 
 Task<Verification> query_restored(const RestoreTest& test, const launcher::LocalEtcd& server,
@@ -149,14 +114,7 @@ Task<Verification> query_restored(const RestoreTest& test, const launcher::Local
   auto reading = read_restored(connection.client(), test.backup.revision, deadline);
   co_await async::with_cleanup(async::keep_value(std::move(reading), answer), connection.close());
   const auto& data = *answer;
-  if (!data) {
-    co_return etcd::is_not_authorised(data.error())
-        ? not_verified(
-              "authentication is enabled in the backup, and this cluster's user lacks the root "
-              "role: " +
-              data.error().message)
-        : not_verified("the restored etcd is not responding: " + data.error().message);
-  }
+  if (!data) co_return backup::judge_read_error(data.error());
   auto result = compare_restored(test, *data);
   if (result.state == State::kRestored) result.restore_time = data->first_read - started;
   co_return result;
@@ -175,20 +133,15 @@ Task<Verification> start_and_compare(const RestoreTest& test, const RestoreTools
   if (failure) co_return *std::move(failure);
 
   const auto executor = co_await async::this_executor();
-  launcher::LocalEtcd server(executor, {.binary = tools.etcd,
-                                        .members = 1,
-                                        .parent_directory = scratch->path().string(),
-                                        .flags = {{"data-dir", data_dir}, {"name", "restored"}},
-                                        .tls = *tls,
-                                        // Otherwise a large database would raise an alarm.
-                                        .quota_bytes = 2 * test.backup.bytes + kLogSpace});
+  launcher::LocalEtcd server(executor,
+                             {.binary = tools.etcd,
+                              .members = 1,
+                              .parent_directory = scratch->path().string(),
+                              .flags = {{"data-dir", data_dir}, {"name", "restored"}},
+                              .tls = *tls,
+                              .quota_bytes = backup::quota_for_verification(test.backup)});
   const auto ready = co_await server.start(deadline);
-  if (!ready) {
-    const bool is_fault =
-        ready.error().code == ErrorCode::kUnavailable && !is_local_trouble(ready.error().message);
-    co_return is_fault ? restore_failed(ready.error().message)
-                       : not_verified(ready.error().message);
-  }
+  if (!ready) co_return backup::judge_start_error(ready.error());
   auto result = co_await query_restored(test, server, *tls, started, deadline);
   co_await server.stop_all(5s);
   co_return result;
@@ -197,32 +150,16 @@ Task<Verification> start_and_compare(const RestoreTest& test, const RestoreTools
 // The file itself, before etcd's tools read it. nullopt: it is as it was written.
 std::optional<Verification> check_file(RestoreTest& test) {
   const auto file = backup::read_database_file(test.file, backup::Accept::kAnyDatabase);
-  if (!file) {
-    const auto& error = file.error();
-    const bool is_fault =
-        error.code == ErrorCode::kDataLoss || error.code == ErrorCode::kInvalidArgument;
-    return is_fault ? restore_failed(error.message) : not_verified(error.message);
-  }
-  const auto& found = file->record;
-  if (!test.backup.sha256.empty() && found.sha256 != test.backup.sha256)
-    return restore_failed(test.backup.name +
-                          " has changed since it was written: its SHA-256 differs");
-  if (file->unpacked) return restore_failed(test.file + " was compressed after it was written");
-  test.backup.bytes = found.bytes;
-  test.backup.keys = found.keys;  // records of 0.3.0 may count the marker of a raised revision
-  // A snapshot without a record, for example one that was decrypted.
-  if (test.backup.etcd_version.empty()) test.backup.etcd_version = found.cluster_version;
+  if (auto fault = backup::judge_file(test.backup, test.file, file)) return fault;
+  test.backup = backup::expected_from_file(test.backup, file->record);
   return std::nullopt;
 }
 
 std::optional<Verification> check_scratch_space(const RestoreTest& test) {
   std::error_code failure;
   const auto space = std::filesystem::space(test.scratch_directory, failure);
-  const auto needed = test.backup.bytes + kLogSpace;
-  if (failure || space.available >= needed) return std::nullopt;
-  return not_verified(fmt::format("{} has {} free, but the restore needs {}",
-                                  test.scratch_directory, human_bytes(space.available),
-                                  human_bytes(needed)));
+  if (failure) return std::nullopt;
+  return backup::judge_scratch_space(test.backup, test.scratch_directory, space.available);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
 #include "backup/page.hpp"
+#include "backup/restore/verification.hpp"
 #include "backup/summary.hpp"
 #include "backup/work_directory.hpp"
 #include "base/units.hpp"
@@ -67,36 +68,24 @@ Result<ChosenBackup> choose_backup(const BackupRequest& request, const std::stri
     return open_backup_file(request.backup, {unpack_directory(request.settings), &stop});
   ETCDMON_TRY(auto storage, open_backup_storage(request, cluster));
   ETCDMON_TRY(const auto backups, run_on(request.loop, storage->list()));
-  if (backups.empty())
-    return Error{ErrorCode::kNotFound, "no backups found in " + storage->location()};
-  auto found = backups.begin();
-  if (!request.backup.empty())
-    found = std::ranges::find(backups, request.backup, &BackupRecord::name);
-  if (found == backups.end()) {
-    return Error{ErrorCode::kNotFound,
-                 fmt::format("backup {} not found in {}", request.backup, storage->location())};
-  }
+  ETCDMON_TRY(auto record,
+              backup::choose_for_verification(backups, request.backup, storage->location()));
   auto scratch = storage->work_directory();
-  return ChosenBackup{*found, std::move(storage), {}, std::move(scratch)};
+  return ChosenBackup{std::move(record), std::move(storage), {}, std::move(scratch)};
 }
 
 Verification compare_encrypted(const BackupRecord& record, const std::string& file) {
   const auto same = backup::check_encrypted_file(record, file);
-  if (same) return record.verification;
-  const bool is_damaged = same.error().code == ErrorCode::kDataLoss;
-  return {.state = is_damaged ? State::kFailed : State::kNotVerified, .why = same.error().message};
+  return same ? record.verification : backup::judge_storage_error(same.error());
 }
 
 Task<Verification> fetch_and_restore(ChosenBackup& chosen, RestoreTest test, Deadline deadline) {
   const auto download =
       launcher::ScratchDir::make(test.scratch_directory, launcher::ScratchDir::Fate::kRemove);
-  if (!download)
-    co_return Verification{.state = State::kNotVerified, .why = download.error().message};
+  if (!download) co_return backup::not_verified(download.error().message);
   if (chosen.storage) {
     auto file = co_await chosen.storage->fetch(chosen.record, download->path().string());
-    if (!file && file.error().code == ErrorCode::kDataLoss)
-      co_return Verification{.state = State::kFailed, .why = file.error().message};
-    if (!file) co_return Verification{.state = State::kNotVerified, .why = file.error().message};
+    if (!file) co_return backup::judge_storage_error(file.error());
     test.file = *std::move(file);
   }
   if (chosen.record.encryption) co_return compare_encrypted(chosen.record, test.file);
@@ -115,7 +104,7 @@ std::optional<Verification> verify_backup(const BackupRequest& request,
                    .login = root_login(cluster)};
   if (test.scratch_directory.empty()) test.scratch_directory = chosen.scratch;
   if (const auto made = backup::make_private_directory(test.scratch_directory); !made)
-    return Verification{.state = State::kNotVerified, .why = made.error().message};
+    return backup::not_verified(made.error().message);
   const auto deadline = std::chrono::steady_clock::now() + request.settings.backup.timeout;
   auto result =
       run_interruptible(request.loop, fetch_and_restore(chosen, std::move(test), deadline), stop,
@@ -123,9 +112,8 @@ std::optional<Verification> verify_backup(const BackupRequest& request,
   // A container that stops also ends the restored etcd.
   if (stop && (!result || result->state != State::kRestored)) return std::nullopt;
   if (!result) {
-    result = Verification{.state = State::kNotVerified,
-                          .why = chosen.storage ? backup_timed_out(*chosen.storage).message
-                                                : "took longer than `backup.timeout`"};
+    result = backup::not_verified(chosen.storage ? backup_timed_out(*chosen.storage).message
+                                                 : "took longer than `backup.timeout`");
   }
   result->at = SystemClock{}.now().wall;
   return result;
@@ -259,8 +247,7 @@ int verify_backups(const BackupRequest& request) {
     if (!result) return kInterrupted;
     auto& record = chosen->record;
     if (code != kUnhealthy) code = std::max(code, exit_code_of(*result));
-    // It was restored before, and that is still true.
-    const bool keeps_result = record.is_good() && result->state == State::kNotVerified;
+    const bool keeps_result = backup::keeps_earlier_result(record, *result);
     if (keeps_result) {
       fmt::print(stderr,
                  "etcd-monitor backup: {}: {} passed an earlier test restore, but could not be "

@@ -1,0 +1,138 @@
+#include "backup/restore/verification.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "backup/restore/source.hpp"
+#include "base/units.hpp"
+#include "etcd/errors.hpp"
+
+namespace etcdmon::backup {
+
+namespace {
+
+using State = Verification::State;
+
+// etcd creates two log files of 64 MB each before it writes.
+constexpr std::uint64_t kLogSpace = 200'000'000;
+
+Verification restore_failed(std::string why) {
+  return {.state = State::kFailed, .why = std::move(why)};
+}
+
+// These say something about this machine, not about the backup.
+bool is_local_trouble(std::string_view message) {
+  constexpr std::array<std::string_view, 7> kTroubles{
+      "no space left",     "disk quota exceeded", "cannot allocate memory",
+      "permission denied", "too many open files", "address already in use",
+      "killed by sig"};
+  std::string lower(message);
+  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return std::tolower(c); });
+  return std::ranges::any_of(kTroubles, [&lower](std::string_view trouble) {
+    return lower.find(trouble) != std::string::npos;
+  });
+}
+
+}  // namespace
+
+Result<BackupRecord> choose_for_verification(const std::vector<BackupRecord>& backups,
+                                             const std::string& name, const std::string& location) {
+  if (backups.empty()) return Error{ErrorCode::kNotFound, "no backups found in " + location};
+  auto found = backups.begin();
+  if (!name.empty()) found = std::ranges::find(backups, name, &BackupRecord::name);
+  if (found == backups.end()) {
+    return Error{ErrorCode::kNotFound, fmt::format("backup {} not found in {}", name, location)};
+  }
+  return *found;
+}
+
+Verification not_verified(std::string why) {
+  return {.state = State::kNotVerified, .why = std::move(why)};
+}
+
+Verification judge_storage_error(const Error& error) {
+  return error.code == ErrorCode::kDataLoss ? restore_failed(error.message)
+                                            : not_verified(error.message);
+}
+
+std::optional<Verification> judge_file(const BackupRecord& record, const std::string& path,
+                                       const Result<DatabaseFile>& file) {
+  if (!file) {
+    const auto& error = file.error();
+    return is_damage(error) ? restore_failed(error.message) : not_verified(error.message);
+  }
+  if (!record.sha256.empty() && file->record.sha256 != record.sha256)
+    return restore_failed(record.name + " has changed since it was written: its SHA-256 differs");
+  if (file->unpacked) return restore_failed(path + " was compressed after it was written");
+  return std::nullopt;
+}
+
+BackupRecord expected_from_file(BackupRecord record, const BackupRecord& found) {
+  record.bytes = found.bytes;
+  record.keys = found.keys;  // records of 0.3.0 may count the marker of a raised revision
+  // A snapshot without a record, for example one that was decrypted.
+  if (record.etcd_version.empty()) record.etcd_version = found.cluster_version;
+  return record;
+}
+
+std::optional<Verification> judge_scratch_space(const BackupRecord& expected,
+                                                const std::string& directory,
+                                                std::uint64_t available) {
+  const auto needed = expected.bytes + kLogSpace;
+  if (available >= needed) return std::nullopt;
+  return not_verified(fmt::format("{} has {} free, but the restore needs {}", directory,
+                                  human_bytes(available), human_bytes(needed)));
+}
+
+Verification judge_tool_failure(std::string message, bool was_killed) {
+  if (was_killed || is_local_trouble(message)) return not_verified(std::move(message));
+  return restore_failed(std::move(message));
+}
+
+std::uint64_t quota_for_verification(const BackupRecord& expected) {
+  return 2 * expected.bytes + kLogSpace;
+}
+
+Verification judge_start_error(const Error& error) {
+  const bool is_fault = error.code == ErrorCode::kUnavailable && !is_local_trouble(error.message);
+  return is_fault ? restore_failed(error.message) : not_verified(error.message);
+}
+
+Verification judge_read_error(const Error& error) {
+  if (!etcd::is_not_authorised(error))
+    return not_verified("the restored etcd is not responding: " + error.message);
+  return not_verified(
+      "authentication is enabled in the backup, and this cluster's user lacks the root role: " +
+      error.message);
+}
+
+std::optional<Verification> judge_restored_keys(const BackupRecord& expected, std::int64_t revision,
+                                                std::int64_t keys) {
+  if (revision < expected.revision) {
+    return restore_failed(
+        fmt::format("the restored revision is {}, not {}", revision, expected.revision));
+  }
+  if (keys != expected.keys)
+    return restore_failed(fmt::format("{} keys were restored, not {}", keys, expected.keys));
+  return std::nullopt;
+}
+
+Verification judge_restored_hash(const Result<std::uint32_t>& of_file, std::uint32_t restored) {
+  if (!of_file) return restore_failed(of_file.error().message);
+  if (*of_file != restored) {
+    return restore_failed(
+        fmt::format("the hash of the restored keys is {:08x}, not {:08x}", restored, *of_file));
+  }
+  return {.state = State::kRestored};
+}
+
+bool keeps_earlier_result(const BackupRecord& record, const Verification& result) {
+  return record.is_good() && result.state == State::kNotVerified;
+}
+
+}  // namespace etcdmon::backup
