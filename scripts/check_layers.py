@@ -76,7 +76,8 @@ def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Fin
     in_src = parts[0] == "src"
     module = parts[1] if in_src and len(parts) > 2 else None
     allowed = layers[module].allowed if module in layers else {"*"}
-    public_header = module is not None and path.suffix == ".hpp" and "detail" not in parts
+    # No other module includes the headers of the program.
+    public_header = module is not None and module != "cli" and path.suffix == ".hpp" and "detail" not in parts
     for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
         match = INCLUDE.match(line)
         if not match:

@@ -1,3 +1,4 @@
+set(ETCDMON_TOGETHER ON)
 # The layers give `cli` everything, so it names what it links.
 etcdmon_module(cli COLD
   EXCEPT "^main\\.cpp$"

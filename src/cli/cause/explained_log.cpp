@@ -1,0 +1,228 @@
+#include "cli/cause/explained_log.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "base/units.hpp"
+#include "etcdlog/line.hpp"
+#include "etcdlog/matcher.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using distribution::Distribution;
+using etcdlog::Explanation;
+using etcdlog::KnownMessage;
+using etcdlog::LoggedProblem;
+using nlohmann::json;
+
+std::string with_commas(std::uint64_t count) {
+  auto digits = fmt::format("{}", count);
+  for (auto at = static_cast<std::ptrdiff_t>(digits.size()) - 3; at > 0; at -= 3)
+    digits.insert(static_cast<std::size_t>(at), 1, ',');
+  return digits;
+}
+
+std::string counted(std::uint64_t count, std::string_view one) {
+  return fmt::format("{} {}{}", with_commas(count), one, count == 1 ? "" : "s");
+}
+
+std::string origin_of(const KnownMessage& message) {
+  if (!message.written_by.empty()) return fmt::format("by {}", message.written_by);
+  return fmt::format("by etcd {}, level {}", versions_of(message), name_of(message.level));
+}
+
+void print_advice(const KnownMessage& message, const etcdlog::NextStep& next,
+                  const Distribution& run_by, std::string_view indent) {
+  fmt::print("{}{}\n", indent, message.meaning);
+  const bool needs_flag = message.lookup != etcdlog::Lookup::kNone && run_by.name.empty();
+  fmt::print("{}Next: {}{}\n", indent, next.text,
+             needs_flag ? " Add --distribution, for example --distribution=systemd." : "");
+  if (!next.command.empty()) fmt::print("{}  {}\n", indent, next.command);
+  if (!message.runbook.empty())
+    fmt::print("{}Runbook: etcd-monitor rules show {}{}{}\n", indent, message.runbook,
+               run_by.name.empty() ? "" : " --distribution=", run_by.name);
+}
+
+std::string utc_text(WallTime at) {
+  const auto text = to_rfc3339(at);
+  return fmt::format("{} {}", text.substr(0, 10), text.substr(11, 8));
+}
+
+// " from 2026-03-01 10:00:00 to 10:31:40 UTC"; empty: the lines have no time.
+std::string period_text(const Explanation& explanation) {
+  if (!explanation.first) return {};
+  const auto from = utc_text(*explanation.first);
+  const auto to = utc_text(*explanation.last);
+  if (from == to) return fmt::format(" at {} UTC", from);
+  const bool is_same_day = from.substr(0, 10) == to.substr(0, 10);
+  return fmt::format(" from {} to {} UTC", from, is_same_day ? to.substr(11) : to);
+}
+
+// Prints days only if the log has several.
+class Times {
+ public:
+  explicit Times(const Explanation& explanation) {
+    if (!explanation.first) return;
+    days_ = std::chrono::floor<std::chrono::days>(*explanation.first) !=
+            std::chrono::floor<std::chrono::days>(*explanation.last);
+  }
+
+  std::string text(std::optional<WallTime> at) const {
+    if (!at) return {};
+    const auto text = utc_text(*at);
+    return days_ ? text : text.substr(11);
+  }
+
+ private:
+  bool days_ = false;
+};
+
+std::string repetitions(const LoggedProblem& problem, const Times& times) {
+  std::vector<std::string> facts;
+  if (!problem.members.empty())
+    facts.push_back(fmt::format("{}", fmt::join(problem.members, ", ")));
+  if (problem.count > 1) {
+    const auto until = times.text(problem.last);
+    const bool lasted = until != times.text(problem.first);
+    const auto episodes =
+        problem.episodes > 1 ? " in " + counted(problem.episodes, "episode") : std::string();
+    facts.push_back(fmt::format("{}{}{}", counted(problem.count, "time"), episodes,
+                                lasted ? " until " + until : ""));
+  }
+  return facts.empty() ? "" : fmt::format(" ({})", fmt::join(facts, "; "));
+}
+
+void print_problem(const LoggedProblem& problem, const Times& times, const Distribution& run_by) {
+  const auto& message = *problem.message;
+  const auto time = times.text(problem.first);
+  const auto head = fmt::format("{}{}{}{}", time, time.empty() ? "" : "  ", message.headline,
+                                repetitions(problem, times));
+  if (!problem.cause) {
+    fmt::print("\n{}: {}\n", name_of(message.severity), head);
+  } else if (message.severity == model::Severity::kCritical) {
+    fmt::print("    led to  critical: {}\n", head);
+  } else {
+    fmt::print("    led to  {}\n", head);
+    return;
+  }
+  const std::string_view indent = problem.cause ? "      " : "  ";
+  fmt::print("{}> {}\n", indent, problem.line);
+  print_advice(message, problem.next, run_by, indent);
+}
+
+void print_unknown_lines(const Explanation& explanation) {
+  if (explanation.unknown_lines == 0) return;
+  fmt::print("\nNot understood: {} with warnings or errors.\n",
+             counted(explanation.unknown_lines, "line"));
+  auto rest = explanation.unknown_lines;
+  for (const auto& unknown : explanation.unknown) {
+    fmt::print("  {}: {} ({})\n", name_of(unknown.level), unknown.text,
+               counted(unknown.count, "time"));
+    rest -= unknown.count;
+  }
+  if (rest > 0) fmt::print("  and {} (--limit=0 prints more)\n", counted(rest, "other line"));
+}
+
+void print_left_out(const Explanation& explanation) {
+  std::vector<std::string> parts;
+  if (const auto normal = explanation.ordinary_lines() - explanation.unclassified_lines; normal > 0)
+    parts.push_back(counted(normal, "line") + " of normal operation");
+  if (explanation.unclassified_lines > 0)
+    parts.push_back(counted(explanation.unclassified_lines, "line") + " without a log level");
+  if (explanation.omitted_problems > 0) {
+    const auto critical = explanation.omitted_critical_problems;
+    parts.push_back(fmt::format("{} of {} ({}--limit=0 prints them)",
+                                counted(explanation.omitted_lines, "line"),
+                                counted(explanation.omitted_problems, "more finding"),
+                                critical > 0 ? fmt::format("{} critical; ", critical) : ""));
+  }
+  if (!parts.empty() || !explanation.notes.empty()) fmt::print("\n");
+  if (!parts.empty()) fmt::print("Left out: {}.\n", fmt::join(parts, ", "));
+  for (const auto& note : explanation.notes) fmt::print("Note: {}\n", note);
+}
+
+std::string verdict_of(const Explanation& explanation) {
+  const auto matter = explanation.explained_lines;
+  const bool has_problem = std::ranges::any_of(explanation.problems, [](const auto& problem) {
+    return problem.message->severity != model::Severity::kInfo;
+  });
+  auto known = has_problem
+                   ? fmt::format("{} {}", with_commas(matter), matter == 1 ? "matters" : "matter")
+                   : "no known problems";
+  const auto unknown = explanation.unknown_lines;
+  if (unknown == 0) return known;
+  return fmt::format("{}, {} {} not understood", known, has_problem ? "and" : "but",
+                     unknown == 1 ? "1 warning or error is"
+                                  : fmt::format("{} warnings or errors are", with_commas(unknown)));
+}
+
+}  // namespace
+
+void print_meaning(const std::vector<const KnownMessage*>& messages, const Distribution& run_by) {
+  const auto& message = *messages.front();
+  fmt::print("{}: {}\n\n", name_of(message.severity), message.headline);
+  print_advice(message, next_step(message, run_by), run_by, "");
+  fmt::print("Logged {}: \"{}\"\n", origin_of(message), message.name());
+  for (std::size_t i = 1; i < messages.size(); ++i) {
+    if (messages[i]->is_generic) continue;
+    fmt::print("\nAlso \"{}\": {}\n", messages[i]->name(), messages[i]->headline);
+  }
+}
+
+void print_unknown_message(const std::string& line, bool as_json) {
+  constexpr std::size_t kShown = 3;
+  const auto similar = etcdlog::similar_messages(etcdlog::message_of(line), kShown);
+  if (as_json) {
+    json names = json::array();
+    for (const auto* const message : similar) names.push_back(message->name());
+    fmt::print("{}\n", json{{"findings", json::array()}, {"similar", std::move(names)}}.dump(2));
+    return;
+  }
+  fmt::print(stderr, "etcd-monitor explain-log: unknown message: {}\n", etcdlog::message_of(line));
+  for (const auto* const message : similar)
+    fmt::print(stderr, "  Similar: \"{}\": {}\n", message->name(), message->headline);
+  fmt::print(stderr, "etcd-monitor explain-log --list prints all known messages.\n");
+}
+
+void print_slow_requests(const Explanation& explanation) {
+  if (explanation.slow_requests.empty()) return;
+  constexpr std::string_view kNoClient = "not logged";
+  auto width = kNoClient.size();
+  for (const auto& group : explanation.slow_requests) width = std::max(width, group.client.size());
+  constexpr std::string_view kRow = "  {:<{}}  {:>8}  {:>8}  {:>10}  {} {}\n";
+  fmt::print("\nSlow requests:\n");
+  fmt::print(kRow, "CLIENT", width, "COUNT", "BYTES", "SLOWEST", "OPERATION", "AND KEY");
+  for (const auto& group : explanation.slow_requests)
+    fmt::print(kRow, group.client.empty() ? kNoClient : group.client, width, group.count,
+               human_bytes(group.bytes), human_duration(group.slowest), group.operation, group.key);
+  if (explanation.other_slow_requests > 0)
+    fmt::print("  and {} (--limit=0 prints more)\n",
+               counted(explanation.other_slow_requests, "other request"));
+}
+
+void print_explained_log(const Explanation& explanation) {
+  fmt::print("{}{}: {}.\n", counted(explanation.lines, "line"), period_text(explanation),
+             verdict_of(explanation));
+  const Times times(explanation);
+  for (const auto& problem : explanation.problems)
+    print_problem(problem, times, *explanation.run_by);
+  print_slow_requests(explanation);
+  print_unknown_lines(explanation);
+  print_left_out(explanation);
+}
+
+void print_known_messages(bool as_json, const Distribution& run_by) {
+  if (as_json) {
+    fmt::print("{}\n", etcdlog::known_messages_json(run_by));
+    return;
+  }
+  for (const auto& message : etcdlog::known_messages())
+    fmt::print("{}\n  {}: {}\n", message.name(), name_of(message.severity), message.headline);
+}
+
+}  // namespace etcdmon::cli

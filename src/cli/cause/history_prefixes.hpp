@@ -1,0 +1,14 @@
+// cli/cause/history_prefixes.hpp: prints what fills a database, for `history prefixes`.
+#pragma once
+
+#include <string>
+
+#include <nlohmann/json.hpp>
+
+namespace etcdmon::cli {
+
+/// `page`: an answer of /api/v1/kv/prefixes/history. `format`: simple or csv. The fastest growing
+/// prefixes come first.
+std::string prefixes_text(const nlohmann::json& page, const std::string& format);
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,66 @@
+// cli/cluster/backup/backup.hpp: the subcommands of `backup`.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "app/settings.hpp"
+#include "backup/storage.hpp"
+#include "cli/command/start_up.hpp"
+
+namespace etcdmon::cli {
+
+struct BackupRequest {
+  Loop& loop;
+  const app::Settings& settings;
+  std::vector<const app::ClusterSettings*> clusters{};
+  std::string backup{};  ///< name in the storage, or path of a file; empty: the newest
+  bool json = false;
+  bool verifies = true;  ///< `now`: false leaves that to a later `verify`
+  std::optional<std::uint64_t> bump_revision{};
+  backup::Reason reason = backup::Reason::kNone;  ///< `now`
+  const StartUp* start_up = nullptr;              ///< of the command
+};
+
+/// Errors: kFailedPrecondition: no place for backups is configured.
+Result<std::unique_ptr<backup::BackupStorage>> open_backup_storage(const BackupRequest& request,
+                                                                   const std::string& cluster);
+
+/// A local directory for snapshots that are not encrypted yet: that of the storage may be on
+/// another machine.
+std::string receiving_directory(const BackupRequest& request, const std::string& cluster,
+                                const backup::BackupStorage& storage);
+
+/// Deletes what killed processes have left on this machine: snapshots and restored data.
+void remove_interrupted(const BackupRequest& request, const std::string& cluster,
+                        const backup::BackupStorage& storage);
+
+/// Restores a snapshot file, by default beside it. nullopt: interrupted.
+std::optional<backup::Verification> verify_snapshot(const BackupRequest& request,
+                                                    const app::ClusterSettings& cluster,
+                                                    const backup::BackupRecord& record,
+                                                    std::string file,
+                                                    const std::atomic<bool>& stop);
+
+/// For etcd::UnpackOptions::directory.
+std::string unpack_directory(const app::Settings& settings);
+
+/// Errors: kInvalidArgument: the file is encrypted; the message has the command that decrypts it.
+Result<void> require_decrypted(const std::string& path);
+
+int list_backups(const BackupRequest& request);
+int make_backups(const BackupRequest& request);
+int verify_backups(const BackupRequest& request);
+int print_restore_plan(const BackupRequest& request);
+
+/// Also names why the storage did not work until then.
+Error backup_timed_out(const backup::BackupStorage& storage);
+
+/// Prints an error of `backup`. Returns kUnhealthy.
+int backup_failed(const std::string& cluster, const Error& error);
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,37 @@
+// cli/cluster/backup/plan.hpp: the data and the members of a restore, and how to check them.
+#pragma once
+
+#include <atomic>
+#include <string>
+
+#include "backup/restore/current_members.hpp"
+#include "backup/restore/source.hpp"
+#include "backup/restore_plan.hpp"
+#include "cli/cluster/backup/backup.hpp"
+
+namespace etcdmon::cli {
+
+/// From a member that answers, else from the monitor that runs with
+/// the same configuration file.
+/// Errors: kInvalidArgument.
+Result<backup::CurrentMembers> find_members(const BackupRequest& request,
+                                            const app::ClusterSettings& cluster,
+                                            const std::atomic<bool>& stop);
+
+/// The configuration file of this command, else its flags.
+backup::CheckAccess access_for_check(const StartUp& start, const app::ClusterSettings& cluster);
+
+/// The named backup or file. Without a name: a survivor with newer data than the backups, else the
+/// newest backup that proves to be intact. `directory` gets the snapshot if it is not a plain local
+/// file; empty: the plan downloads it.
+/// Errors: kFailedPrecondition: the user must decide; kNotFound, kDataLoss, kCancelled.
+Result<backup::RestoreSource> choose_restore_source(const BackupRequest& request,
+                                                    const app::ClusterSettings& cluster,
+                                                    const backup::CurrentMembers& current,
+                                                    const std::string& directory,
+                                                    const std::atomic<bool>& stop);
+
+/// `backup fetch`: writes a snapshot to standard output.
+int fetch_backup(const BackupRequest& request);
+
+}  // namespace etcdmon::cli

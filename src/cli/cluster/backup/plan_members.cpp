@@ -1,0 +1,92 @@
+#include <algorithm>
+#include <atomic>
+#include <filesystem>
+
+#include <nlohmann/json.hpp>
+
+#include "async/run_on.hpp"
+#include "cli/cluster/backup/plan.hpp"
+#include "cli/status/check.hpp"
+#include "cli/target/chosen_cluster.hpp"
+#include "cli/target/inspection.hpp"
+#include "cli/target/monitor_client.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+// Empty: the command runs without one.
+std::string config_file_of(const StartUp& start) {
+  const auto& [request, loaded] = start;
+  std::string path(app::kDefaultConfigFile);
+  const auto variable = request.environment.find("ETCD_MONITOR_CONFIG");
+  if (variable != request.environment.end() && !variable->second.empty()) path = variable->second;
+  if (const auto* const flag = loaded.flags.last("config")) path = *flag;
+  const bool was_read = std::ranges::find(loaded.files, path) != loaded.files.end();
+  return was_read ? std::filesystem::absolute(path).string() : std::string();
+}
+
+// With authentication, a member without a quorum may answer nothing, since a login needs one.
+std::optional<backup::Survivor> find_survivor(Loop& loop, const model::ClusterViewPtr& view) {
+  if (!backup::lacks_quorum(view->assessment)) return std::nullopt;
+  if (auto survivor = backup::responding_survivor(*view)) return survivor;
+  net::Resolver resolver(loop.get_executor());
+  for (const auto& server : run_on(loop, find_silent_servers(resolver, view)))
+    if (server.accepts_connections) return backup::Survivor{server.name};
+  return std::nullopt;
+}
+
+// The members as the running monitor last saw them; none if it does not answer.
+std::vector<model::MemberEntry> ask_monitor(const StartUp& start, const std::string& cluster) {
+  // Without the flags of this command: its certificates are for etcd.
+  const auto client =
+      MonitorClient::from({.settings = start.loaded.settings}, start.request.environment);
+  if (!client) return {};
+  const auto page = client->get("/api/v1/cluster/members?cluster=" + url_escape(cluster));
+  if (!page) return {};
+  std::vector<model::MemberEntry> members;
+  for (const auto& member : page->value("members", nlohmann::json::array())) {
+    model::MemberEntry entry{.name = member.value("name", ""),
+                             .peer_urls = member.value("peer_urls", std::vector<std::string>()),
+                             .client_urls = member.value("client_urls", std::vector<std::string>()),
+                             .learner = member.value("role", "") == "learner"};
+    if (!entry.peer_urls.empty()) members.push_back(std::move(entry));
+  }
+  return members;
+}
+
+}  // namespace
+
+Result<backup::CurrentMembers> find_members(const BackupRequest& request,
+                                            const app::ClusterSettings& cluster,
+                                            const std::atomic<bool>& stop) {
+  std::vector<std::string> warnings;
+  const auto view = inspect_cluster(request.settings, as_root(cluster), stop, warnings);
+  auto current =
+      backup::current_members(view ? view->get() : nullptr, cluster.known, cluster.distribution);
+  if (view) current.survivor = find_survivor(request.loop, *view);
+  if (const auto* const list = request.start_up->loaded.flags.last("initial-cluster")) {
+    ETCDMON_TRY(current.wanted, backup::parse_initial_cluster(*list));
+  }
+  // The default address may be that of a monitor for other clusters.
+  if (current.members.empty() && !config_file_of(*request.start_up).empty())
+    current.members = ask_monitor(*request.start_up, cluster.name);
+  return current;
+}
+
+backup::CheckAccess access_for_check(const StartUp& start, const app::ClusterSettings& cluster) {
+  if (auto file = config_file_of(start); !file.empty()) {
+    const bool is_only = start.loaded.settings.clusters.size() == 1;
+    return {.config_file = std::move(file),
+            .cluster = is_only ? "" : cluster.name,
+            .endpoints = cluster.endpoints};
+  }
+  backup::CheckAccess access{.tls = cluster.tls, .user = cluster.user};
+  for (auto* const path : {&access.tls.ca_file, &access.tls.cert_file, &access.tls.key_file})
+    if (!path->empty()) *path = std::filesystem::absolute(*path).string();
+  if (const auto* const file = start.loaded.flags.last("password-file"))
+    access.password_file = std::filesystem::absolute(*file).string();
+  return access;
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,299 @@
+// Fetches and reads the data of `backup restore-plan` and `backup fetch`.
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "async/blocking_pool.hpp"
+#include "async/run_on.hpp"
+#include "backup/encryption.hpp"
+#include "backup/restore_choice.hpp"
+#include "backup/snapshot_directory.hpp"
+#include "backup/work_directory.hpp"
+#include "cli/cluster/backup/plan.hpp"
+#include "cli/command/command.hpp"
+#include "cli/command/interrupt.hpp"
+#include "cli/command/interruptible.hpp"
+#include "cli/target/chosen_cluster.hpp"
+#include "ctl/terminal/transfer_progress.hpp"
+#include "etcd/bolt_file.hpp"
+#include "etcd/kv.hpp"
+#include "etcd/snapshot.hpp"
+#include "launcher/scratch_dir.hpp"
+#include "os/paths.hpp"
+#include "os/terminal.hpp"
+#include "wire/rpc.pb.h"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using backup::BackupRecord;
+using backup::CurrentMembers;
+using backup::DatabaseFile;
+using backup::RestoreSource;
+using launcher::ScratchDir;
+namespace fs = std::filesystem;
+
+// Reads the whole file, so that the plan does not begin with a damaged one. `known`: its record.
+Result<DatabaseFile> inspect_file(const std::string& path, const BackupRecord* known,
+                                  const etcd::UnpackOptions& options = {}) {
+  ETCDMON_TRY(auto found, backup::read_database_file(path, backup::Accept::kAnyDatabase, options));
+  if (known == nullptr) return found;
+  return backup::merge_with_record(std::move(found), *known, path);
+}
+
+Result<RestoreSource> use_file(const std::string& path, const etcd::UnpackOptions& options = {}) {
+  if (const auto plain = require_decrypted(path); !plain) return plain.error();
+  auto record = backup::read_record_beside(path);
+  if (record) record->encryption.reset();  // this file is the decrypted snapshot
+  if (const auto intact = backup::refuse_known_damage(record, path); !intact) return intact.error();
+  ETCDMON_TRY(auto found, inspect_file(path, record ? &*record : nullptr, options));
+  return RestoreSource{.contents = std::move(found),
+                       .file = fs::absolute(path).lexically_normal().string()};
+}
+
+// The backups of one cluster, with a temporary directory for those that are not plain local files.
+class StoredBackups {
+ public:
+  StoredBackups(const BackupRequest& request, backup::BackupStorage& storage,
+                const std::atomic<bool>& stop)
+      : request_(request), storage_(storage), stop_(stop) {}
+
+  /// A backup that proves to be damaged is marked, and the next one chosen. The file is encrypted
+  /// if the record says so. `parent`: of the temporary directory; empty: the usual one.
+  Result<RestoreSource> fetch_best(const std::string& parent) {
+    ETCDMON_TRY(auto backups, wait_for(storage_.list()));
+    while (true) {
+      auto choice = backup::choose_for_restore(backups, request_.backup);
+      if (!choice) return with_context(std::move(choice).error(), storage_.location());
+      ETCDMON_TRY(scratch_, make_scratch(parent));
+      auto source = fetch_and_inspect(choice->backup);
+      if (source) {
+        source->notes = std::move(choice->notes);
+        source->backups = std::move(backups);
+        return source;
+      }
+      if (!backup::mark_if_damaged(backups, choice->backup.name, source.error())) return source;
+    }
+  }
+
+ private:
+  template <class T>
+  Result<T> wait_for(Task<Result<T>> task) {
+    const auto deadline = std::chrono::steady_clock::now() + request_.settings.backup.timeout;
+    auto result = run_interruptible(request_.loop, std::move(task), stop_, deadline);
+    if (result) return *std::move(result);
+    return stop_ ? Error{ErrorCode::kCancelled, "interrupted"} : backup_timed_out(storage_);
+  }
+
+  // After a failure, the disk of the backups may be read-only.
+  Result<ScratchDir> make_scratch(std::string parent) const {
+    if (parent.empty()) parent = request_.settings.backup.scratch_directory;
+    if (parent.empty()) parent = storage_.work_directory();
+    if (backup::make_private_directory(parent)) {
+      if (auto made = ScratchDir::make(parent, ScratchDir::Fate::kRemove)) return made;
+    }
+    return ScratchDir::make({}, ScratchDir::Fate::kRemove);
+  }
+
+  Result<RestoreSource> fetch_and_inspect(const BackupRecord& record) {
+    const auto directory = scratch_->path().string();
+    if (!request_.settings.backup.s3.bucket.empty() && os::is_terminal(os::kStderr))
+      fmt::print(stderr, "Downloading {} to check it.\n", record.name);
+    ETCDMON_TRY(const auto file, wait_for(storage_.fetch(record, directory)));
+    RestoreSource source{.contents = {.record = record},
+                         .file = fs::absolute(file).string(),
+                         .is_copy = file.starts_with(directory)};
+    if (record.encryption) {
+      if (const auto same = backup::check_encrypted_file(record, file); !same) return same.error();
+    } else {
+      ETCDMON_TRY(source.contents, inspect_file(file, &record));
+    }
+    return source;
+  }
+
+  const BackupRequest& request_;
+  backup::BackupStorage& storage_;
+  const std::atomic<bool>& stop_;
+  std::optional<ScratchDir> scratch_;
+};
+
+Result<RestoreSource> use_stored(const BackupRequest& request, const std::string& cluster,
+                                 const std::string& directory, const std::atomic<bool>& stop) {
+  ETCDMON_TRY(const auto storage, open_backup_storage(request, cluster));
+  StoredBackups stored(request, *storage, stop);
+  ETCDMON_TRY(auto source, stored.fetch_best(directory));
+  const auto& record = source.contents.record;
+  const auto delivery = backup::delivery_of(source, directory);
+  if (delivery == backup::Delivery::kInPlace) return source;
+  const auto copy = backup::copy_path(directory, record.name);
+  if (delivery == backup::Delivery::kDownload) {
+    source.download = storage->download_command(record, copy);
+    if (!request.settings.backup.s3.bucket.empty()) {
+      source.notes.emplace_back(
+          "The download requires the bucket's credentials: set S3_KEY, S3_SECRET and, if they "
+          "are temporary, S3_TOKEN.");
+    }
+  } else {
+    std::error_code failure;
+    fs::rename(source.file, copy, failure);
+    if (failure)
+      return Error{ErrorCode::kPermissionDenied, fmt::format("{}: {}", copy, failure.message())};
+  }
+  source.file = copy;
+  return source;
+}
+
+Result<RestoreSource> use_snapshot_directory(const std::string& directory,
+                                             const etcd::UnpackOptions& options) {
+  const auto listing = backup::list_backup_directory(directory);
+  backup::SnapshotSearch search(directory, listing.trouble);
+  for (const auto& file : listing.files) {
+    if (*options.stop) return Error{ErrorCode::kCancelled, "interrupted"};
+    const auto kind = etcd::check_database_file(file.path, options);
+    auto source = kind ? use_file(file.path, options) : kind.error();
+    if (auto chosen = search.consider(file, kind.has_value(), std::move(source)))
+      return *std::move(chosen);
+  }
+  return search.not_found();
+}
+
+Result<RestoreSource> with_unpacked_copy(RestoreSource source, const std::string& directory) {
+  const auto unpacked = std::exchange(source.contents.unpacked, nullptr);
+  if (!unpacked) return source;
+  auto copy = backup::as_unpacked_copy(std::move(source), directory);
+  if (std::error_code failure; !directory.empty() && !fs::copy_file(*unpacked, copy.file, failure))
+    return Error{ErrorCode::kUnavailable, fmt::format("{}: {}", copy.file, failure.message())};
+  return copy;
+}
+
+Result<RestoreSource> find_backup(const BackupRequest& request, const app::ClusterSettings& cluster,
+                                  const std::string& directory, const std::atomic<bool>& stop) {
+  if (os::has_directory(request.backup))
+    return use_file(request.backup, {unpack_directory(request.settings), &stop});
+  auto stored = use_stored(request, cluster.name, directory, stop);
+  if (stop || !backup::needs_fallback(stored, request.backup, cluster.backup_directory))
+    return stored;
+  auto other =
+      use_snapshot_directory(cluster.backup_directory, {unpack_directory(request.settings), &stop});
+  return backup::as_fallback(std::move(other), stored.error());
+}
+
+// The read comes first, so that a login without a quorum fails within seconds.
+Task<Result<etcd::SavedSnapshot>> receive_from_survivor(etcd::ClusterConnection& connection,
+                                                        async::BlockingPool& pool,
+                                                        etcd::SaveSnapshotOptions options) {
+  etcd::Kv kv(connection);
+  etcd::GetOptions any{.range = etcd::KeyRange::one("health"),
+                       .consistency = etcd::Consistency::kSerializable};
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+  const auto read = co_await kv.get(std::move(any), deadline);
+  if (!read) co_return read.error();
+  co_return co_await etcd::save_snapshot(connection, pool, std::move(options));
+}
+
+Result<RestoreSource> save_survivor(const BackupRequest& request, app::ClusterSettings cluster,
+                                    const backup::SourceMember& member,
+                                    const std::string& directory, const std::atomic<bool>& stop) {
+  auto& loop = request.loop;
+  const auto now = SystemClock{}.now();
+  const auto path = directory + "/" + backup::backup_name(cluster.name, now.wall, member.revision);
+  cluster.endpoints = {member.endpoint};
+  ETCDMON_TRY(const auto options, root_connection(cluster));
+  net::Resolver resolver(loop.get_executor());
+  etcd::ClusterConnection connection(loop.get_executor(), resolver, options, Logger{});
+  async::BlockingPool pool({.name = "survivor", .threads = 1});
+  ctl::TransferProgress progress;
+  etcd::SaveSnapshotOptions save{.path = path};
+  if (os::is_terminal(os::kStderr)) save.on_progress = std::ref(progress);
+  const auto saved =
+      run_interruptible(loop, receive_from_survivor(connection, pool, std::move(save)), stop,
+                        now.steady + request.settings.backup.timeout);
+  progress.clear();
+  run_on(loop, pool.close(std::chrono::steady_clock::now() + std::chrono::seconds(10)));
+  run_on(loop, connection.close());
+  if (!saved) return Error{ErrorCode::kDeadlineExceeded, "timed out waiting for the snapshot"};
+  if (!*saved) return saved->error();
+  ETCDMON_TRY(auto source, use_file(path));
+  auto& record = source.contents.record;
+  record.taken_at = now.wall;
+  record.member = member.name;
+  record.etcd_version = member.version;
+  source.is_copy = true;
+  source.is_survivor = true;
+  return source;
+}
+
+Result<RestoreSource> choose_backup_or_survivor(const BackupRequest& request,
+                                                const app::ClusterSettings& cluster,
+                                                const CurrentMembers& current,
+                                                const std::string& directory,
+                                                const std::atomic<bool>& stop) {
+  auto stored = find_backup(request, cluster, directory, stop);
+  ETCDMON_TRY(const bool uses_survivor,
+              backup::prefers_survivor(current.survivor, stored, request.backup, directory));
+  if (!uses_survivor) return stored;
+  const auto& survivor = *current.survivor;
+  auto saved = save_survivor(request, cluster, *survivor.source, directory, stop);
+  ETCDMON_TRY(auto source, backup::accept_survivor(survivor, std::move(saved), stored));
+  std::error_code ignored;
+  if (stored && stored->is_copy && stored->file != source.file) fs::remove(stored->file, ignored);
+  return source;
+}
+
+int write_fetched(const std::string& cluster, const Result<RestoreSource>& source,
+                  const std::atomic<bool>& stop) {
+  if (stop) return kInterrupted;
+  if (!source) return backup_failed(cluster, source.error());
+  const auto& unpacked = source->contents.unpacked;
+  const auto file = etcd::MappedFile::open(unpacked ? *unpacked : source->file);
+  if (!file) return backup_failed(cluster, file.error());
+  constexpr std::size_t kPiece = 1U << 20U;
+  for (auto rest = file->bytes(); !rest.empty() && !stop;) {
+    const auto written = std::fwrite(rest.data(), 1, std::min(rest.size(), kPiece), stdout);
+    if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
+      return backup_failed(cluster, {ErrorCode::kUnavailable, "cannot write to standard output"});
+    rest.remove_prefix(written);
+  }
+  if (stop) return kInterrupted;
+  const auto& record = source->contents.record;
+  fmt::print(stderr, "{}: wrote {}, with revision {} and {} keys\n", cluster,
+             record.encryption ? record.file_name() + ", which is encrypted" : record.name,
+             record.revision, record.keys);
+  for (const auto& note : source->notes) fmt::print(stderr, "- {}\n", note);
+  return kOk;
+}
+
+}  // namespace
+
+Result<RestoreSource> choose_restore_source(const BackupRequest& request,
+                                            const app::ClusterSettings& cluster,
+                                            const CurrentMembers& current,
+                                            const std::string& directory,
+                                            const std::atomic<bool>& stop) {
+  ETCDMON_TRY(auto source, choose_backup_or_survivor(request, cluster, current, directory, stop));
+  return with_unpacked_copy(std::move(source), directory);
+}
+
+int fetch_backup(const BackupRequest& request) {
+  const auto& cluster = request.clusters.front()->name;
+  if (os::is_terminal(os::kStdout)) {
+    fmt::print(stderr,
+               "etcd-monitor backup: `fetch` writes a snapshot to standard output. Redirect "
+               "it to a file, and do not use -t with kubectl or docker.\n");
+    return kUsage;
+  }
+  Interrupt interrupt;
+  const auto& stop = interrupt.stop();
+  if (os::has_directory(request.backup))
+    return write_fetched(
+        "fetch", use_file(request.backup, {unpack_directory(request.settings), &stop}), stop);
+  const auto storage = open_backup_storage(request, cluster);
+  if (!storage) return backup_failed(cluster, storage.error());
+  StoredBackups stored(request, **storage, stop);
+  return write_fetched(cluster, stored.fetch_best({}), stop);
+}
+
+}  // namespace etcdmon::cli

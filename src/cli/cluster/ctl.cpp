@@ -1,0 +1,55 @@
+// `ctl`: runs the commands of etcdctl.
+#include "ctl/ctl.hpp"
+
+#include <cstdio>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "cli/cluster/ctl_backups.hpp"
+#include "cli/cluster/ctl_cluster.hpp"
+#include "cli/command/command.hpp"
+#include "cli/target/default_endpoint.hpp"
+#include "config/loader.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+constexpr std::string_view kCtlClusterHelp =
+    "\nTo use a cluster from etcd-monitor's configuration, with its endpoints, TLS files and "
+    "credentials:\n\n"
+    "      --config file        the configuration file (ETCD_MONITOR_CONFIG, or ./config.yaml)\n"
+    "      --cluster-name text  the cluster, if the file has several\n"
+    "\nTo read the backups of a monitor that has no configuration file:\n\n"
+    "      --backup-directory dir  the monitor's flag of this name\n";
+
+// A pipe may be the input of the command.
+Result<std::string> read_regular_file(const std::string& path) {
+  std::error_code ignored;
+  if (!path.starts_with("/dev/") && std::filesystem::is_regular_file(path, ignored))
+    return config::read_file(path);
+  return Error{ErrorCode::kNotFound, path + " is not a regular file", Cause::kLocal};
+}
+
+}  // namespace
+
+int run_ctl(const std::vector<std::string>& arguments) {
+  const auto call =
+      with_configured_cluster({arguments, config::process_environment()}, config::read_file);
+  if (!call) return report_failure(call.error());
+  const auto& environment = call->environment;
+  const std::vector<std::pair<std::string, std::string>> variables(environment.begin(),
+                                                                   environment.end());
+  let_ctl_read_monitor(*call);
+  ctl::Session session(ctl::Session::Use::kOneCommand);
+  const auto warn = [&environment] {
+    const auto warning = warning_about_configuration(environment, read_regular_file);
+    if (!warning.empty()) fmt::print(stderr, "Warning: {}\n", warning);
+  };
+  const int code = ctl::run_command_line(call->arguments, variables, session, warn);
+  if (arguments == std::vector<std::string>{"options"}) fmt::print("{}", kCtlClusterHelp);
+  return code;
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,100 @@
+#include "cli/cluster/ctl_cluster.hpp"
+
+#include <map>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "cli/target/chosen_cluster.hpp"
+#include "cli/target/target.hpp"
+#include "ctl/command_line/command_line.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using CtlClusterFlags = std::map<std::string, std::string>;
+
+// Words after "--" belong to the command that `lock` or `watch` runs.
+Result<CtlClusterFlags> take_cluster_flags(std::vector<std::string>& arguments) {
+  CtlClusterFlags taken;
+  for (auto word = arguments.begin(); word != arguments.end() && *word != "--";) {
+    const auto equals = word->find('=');
+    const auto name = word->substr(0, equals);
+    if (name != "--config" && name != "--cluster-name" && name != "--backup-directory") {
+      ++word;
+      continue;
+    }
+    const bool has_value = equals != std::string::npos;
+    if (!has_value && word + 1 == arguments.end())
+      return Error{ErrorCode::kInvalidArgument, fmt::format("{} needs a value", name)};
+    taken[name] = has_value ? word->substr(equals + 1) : *(word + 1);
+    word = arguments.erase(word, word + (has_value ? 1 : 2));
+  }
+  return taken;
+}
+
+Result<app::ClusterSettings> load_ctl_cluster(const CtlClusterFlags& taken,
+                                              const config::Environment& environment,
+                                              const config::ReadFile& read_file) {
+  app::LoadRequest request{.arguments = {}, .environment = environment, .read_file = read_file};
+  if (const auto file = taken.find("--config"); file != taken.end())
+    request.arguments.push_back("--config=" + file->second);
+  const auto loaded = app::load_settings(request);
+  if (!loaded.issues.empty())
+    return Error{ErrorCode::kInvalidArgument, config::to_string(loaded.issues.front())};
+  const auto name = taken.find("--cluster-name");
+  ETCDMON_TRY(const auto index,
+              select_cluster(loaded.settings, name == taken.end() ? nullptr : &name->second,
+                             "--cluster-name"));
+  return loaded.settings.clusters[index];
+}
+
+// ctl warns about a variable whose flag is given too, so those are left out.
+void set_ctl_variables(CtlCall& call, const app::ClusterSettings& cluster,
+                       const ctl::FlagValues& given) {
+  const auto set = [&](std::string_view flag, const char* variable, const std::string& value) {
+    call.environment.erase(variable);
+    if (value.empty() || given.is_set(flag)) return;
+    call.environment[variable] = value;
+    call.configured_flags.emplace_back(flag);
+  };
+  const bool names_own = given.is_set("endpoints") || given.is_set("discovery-srv");
+  const auto unless_named = [names_own](const std::string& value) {
+    return names_own ? std::string() : value;
+  };
+  set("endpoints", "ETCDCTL_ENDPOINTS",
+      unless_named(fmt::format("{}", fmt::join(cluster.endpoints, ","))));
+  set("discovery-srv", "ETCDCTL_DISCOVERY_SRV",
+      unless_named(cluster.endpoints.empty() ? cluster.discovery_srv : ""));
+  set("discovery-srv-name", "ETCDCTL_DISCOVERY_SRV_NAME", unless_named(cluster.discovery_srv_name));
+  set("cacert", "ETCDCTL_CACERT", cluster.tls.ca_file);
+  set("cert", "ETCDCTL_CERT", cluster.tls.cert_file);
+  set("key", "ETCDCTL_KEY", cluster.tls.key_file);
+  set("tls-server-name", "ETCDCTL_TLS_SERVER_NAME", cluster.tls.server_name);
+  set("insecure-skip-tls-verify", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY",
+      cluster.tls.insecure_skip_verify ? "true" : "");
+  if (given.is_set("user") || given.is_set("auth-jwt-token")) return;
+  const auto login = root_login(cluster);
+  set("auth-jwt-token", "ETCDCTL_AUTH_JWT_TOKEN", "");
+  set("user", "ETCDCTL_USER", login.user);
+  set("password", "ETCDCTL_PASSWORD", login.password.reveal());
+}
+
+}  // namespace
+
+Result<CtlCall> with_configured_cluster(CtlCall call, const config::ReadFile& read_file) {
+  ETCDMON_TRY(const auto taken, take_cluster_flags(call.arguments));
+  call.monitor_flags = taken;
+  if (taken.empty() || (taken.contains("--backup-directory") && !taken.contains("--config")))
+    return call;
+  const auto line = ctl::parse_command_line(call.arguments, {});
+  // ctl prints the error or the help.
+  if (!line || !line->help.empty()) return call;
+  ETCDMON_TRY(const auto cluster, load_ctl_cluster(taken, call.environment, read_file));
+  set_ctl_variables(call, cluster, line->flags);
+  return call;
+}
+
+}  // namespace etcdmon::cli

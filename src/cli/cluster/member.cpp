@@ -1,0 +1,459 @@
+// `member`: adds, removes or replaces a member, one safe step at a time.
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <iostream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "async/run_on.hpp"
+#include "base/printable_text.hpp"
+#include "cli/cluster/member_output.hpp"
+#include "cli/command/command.hpp"
+#include "cli/command/interrupt.hpp"
+#include "cli/command/start_up.hpp"
+#include "cli/output/json.hpp"
+#include "cli/output/output.hpp"
+#include "cli/target/chosen_cluster.hpp"
+#include "cli/target/connection_hint.hpp"
+#include "cli/target/monitor_or_cluster.hpp"
+#include "collect/url_pattern.hpp"
+#include "config/list.hpp"
+#include "etcd/address_book.hpp"
+#include "etcd/kv.hpp"
+#include "etcd/member_connections.hpp"
+#include "membership/change.hpp"
+#include "os/terminal.hpp"
+#include "wire/rpc.pb.h"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using membership::ChangeRequest;
+using membership::Step;
+
+const Usage& member_usage() {
+  static const Usage kUsage{
+      .line = "etcd-monitor member list|add NAME|remove NAME|replace NAME [flags]",
+      .about =
+          "list: prints the members with their role and state.\n\nadd, remove and replace change "
+          "the members of a cluster one safe step at a time: they print the plan with the "
+          "quorum after each step and the\nflags for the new member, make the changes in etcd, "
+          "wait until the new member has caught up, and promote it.\n\nadd: NAME is the new "
+          "member.\nremove, replace: NAME is the name or the id of a member. A member that is down "
+          "is removed before its replacement is added;\na member that is up is removed last. A "
+          "member counts as down only if the other members confirm it.\n\nRefuses changes that "
+          "could cause quorum loss. If interrupted, run the same command to resume. With "
+          "authentication, the user\nneeds the root role.\n\nExit code 0: done; 1: refused or "
+          "failed; 2: invalid flags or not confirmed; 130: interrupted.",
+      .examples =
+          "  etcd-monitor member list\n"
+          "  etcd-monitor member replace m2 --endpoints=etcd1:2379 --dry-run\n"
+          "  etcd-monitor member replace m2 --endpoints=etcd1:2379              (m2 is down; same "
+          "address)\n"
+          "  etcd-monitor member replace m2 --endpoints=etcd1:2379 --new-name=m4 "
+          "--peer-urls=http://10.0.0.4:2380\n"
+          "  etcd-monitor member add m4 --endpoints=etcd1:2379 --peer-urls=http://10.0.0.4:2380\n"
+          "  etcd-monitor member remove m4 --endpoints=etcd1:2379 --yes\n",
+      .words = {"list", "add", "remove", "replace"},
+      .settings = {"Connection"}};
+  return kUsage;
+}
+
+std::vector<config::FlagSpec> member_flags() {
+  return {{"cluster", "name", "Name of the cluster, if several are configured.", "", "", "Member"},
+          {"peer-urls", "urls",
+           "add, replace: where the other members will reach the new one. Default for replace, if "
+           "the old member is down: its address.",
+           "", "", "Member"},
+          {"client-urls", "urls",
+           "add, replace: where clients will reach the new member. Default: the host of "
+           "--peer-urls, with the port of the other members.",
+           "", "", "Member"},
+          {"new-name", "name",
+           "replace: name of the new member. Default, if the old member is down: its name.", "", "",
+           "Member"},
+          {"wait", "duration", "Maximum time for the new member to start and catch up.", "10m", "",
+           "Member"},
+          {"no-wait", "",
+           "Exit when the new member has to be started. Run the same command afterwards to resume.",
+           "", "", "Member"},
+          {"dry-run", "", "Print the plan only.", "", "", "Member"},
+          {"yes", "", "Do not ask for confirmation.", "", "", "Member"},
+          {"assume-down", "",
+           "remove, replace: continue if no other member can tell whether the member is down. If "
+           "it is still running, the cluster loses a healthy voter and stops if one more fails, so "
+           "use this only if its machine is permanently lost.",
+           "", "", "Member"},
+          output_flag("Member")};
+}
+
+config::Issue member_issue(std::string where, std::string message) {
+  return {{std::move(where), 0}, {}, std::move(message)};
+}
+
+struct MemberRequest {
+  ChangeRequest change;
+  std::vector<config::FlagValue> connection_flags;  ///< how the command reaches the cluster
+  std::string data_dir;                             ///< of the new member
+  const distribution::Distribution* run_by = &distribution::unknown();
+  std::chrono::nanoseconds wait = std::chrono::minutes(10);
+  bool no_wait = false;
+  bool dry_run = false;
+  bool yes = false;
+  bool assume_down = false;
+  bool json = false;
+};
+
+std::vector<std::string> parse_urls(const config::ParsedFlags& flags, std::string_view flag,
+                                    std::uint16_t default_port,
+                                    std::vector<config::Issue>& issues) {
+  std::vector<std::string> urls;
+  const auto* const text = flags.last(flag);
+  if (text == nullptr) return urls;
+  for (const auto& item : config::split_list(*text)) {
+    const auto endpoint = net::parse_endpoint(item, default_port);
+    if (endpoint && endpoint->scheme_given) {
+      urls.push_back(endpoint->url());
+      continue;
+    }
+    issues.push_back(member_issue(
+        fmt::format("--{}", flag),
+        endpoint ? fmt::format("\"{}\" needs a scheme: http://{} or https://{}", item, item, item)
+                 : endpoint.error().message));
+  }
+  if (urls.empty() && issues.empty())
+    issues.push_back(member_issue(fmt::format("--{}", flag), "is empty"));
+  return urls;
+}
+
+std::vector<config::FlagValue> connection_flags(const config::ParsedFlags& flags) {
+  const auto own = member_flags();
+  auto values = flags.values;
+  std::erase_if(values, [&own](const config::FlagValue& value) {
+    return value.name != "cluster" &&
+           std::ranges::find(own, value.name, &config::FlagSpec::name) != own.end();
+  });
+  return values;
+}
+
+std::vector<config::Issue> parse_member_request(const config::ParsedFlags& flags,
+                                                MemberRequest& request) {
+  using Kind = ChangeRequest::Kind;
+  constexpr std::array kKinds{std::pair("add", Kind::kAdd), std::pair("remove", Kind::kRemove),
+                              std::pair("replace", Kind::kReplace)};
+  constexpr std::array kOnlySome{SubcommandFlag{"peer-urls", "add, replace"},
+                                 SubcommandFlag{"client-urls", "add, replace"},
+                                 SubcommandFlag{"new-name", "replace"},
+                                 SubcommandFlag{"no-wait", "add, replace"},
+                                 SubcommandFlag{"wait", "add, replace"},
+                                 SubcommandFlag{"assume-down", "remove, replace"}};
+  const auto& words = flags.arguments;
+  const auto kind = std::ranges::find_if(
+      kKinds, [&words](const auto& each) { return !words.empty() && words[0] == each.first; });
+  if (kind == kKinds.end() || words.size() != 2)
+    return {member_issue("member", "use list, add NAME, remove NAME or replace NAME")};
+  auto issues = ignored_flags(flags, words[0], kOnlySome);
+  request.change.kind = kind->second;
+  request.change.member = words[1];
+  request.connection_flags = connection_flags(flags);
+  auto& joining = request.change.joining;
+  joining.peer_urls = parse_urls(flags, "peer-urls", 2380, issues);
+  joining.client_urls = parse_urls(flags, "client-urls", 2379, issues);
+  if (const auto* const name = flags.last("new-name")) joining.name = *name;
+  if (const auto* const wait = flags.last("wait")) {
+    const auto parsed = parse_duration(*wait);
+    if (!parsed) issues.push_back(member_issue("--wait", parsed.error().message));
+    request.wait = parsed.value_or(request.wait);
+  }
+  for (auto& issue : check_output_flag(flags)) issues.push_back(std::move(issue));
+  request.json = wants_json(flags);
+  request.no_wait = flags.is_on("no-wait");
+  request.dry_run = flags.is_on("dry-run");
+  request.yes = flags.is_on("yes");
+  request.assume_down = flags.is_on("assume-down");
+  return issues;
+}
+
+// Progress goes to standard error if standard output is for JSON.
+void note_progress(const MemberRequest& request, const std::string& text) {
+  auto* const out = request.json ? stderr : stdout;
+  fmt::print(out, "{}\n", text);
+  std::fflush(out);
+}
+
+void note_wait(const MemberRequest& request, const std::string& why) {
+  note_progress(request, fmt::format("      {}", printable_line(why)));
+}
+
+// Where etcd serves /metrics if the configuration names another place than the client URL.
+std::string metrics_url_of(const etcd::MemberState& member, const std::string& pattern) {
+  const auto endpoint = net::parse_endpoint(member.endpoint);
+  if (pattern.empty() || !endpoint) return {};
+  return collect::fill_url_pattern(pattern, *endpoint, member.name, member.id, "/metrics");
+}
+
+/// Connections to a cluster that a command uses from outside the loop.
+class BlockingConnections {
+ public:
+  BlockingConnections(const etcd::ClusterConnectionOptions& options, const MemberRequest& request,
+                      const std::string& metrics_url)
+      : resolver_(loop_.get_executor()),
+        connections_(loop_.get_executor(), resolver_, {.connection = options}, Logger{}),
+        confirm_{.resolver = resolver_, .tls = options.tls, .assume_down = request.assume_down} {
+    confirm_.metrics_url = [metrics_url](const etcd::MemberState& member) {
+      return metrics_url_of(member, metrics_url);
+    };
+    confirm_.on_wait = [&request](const std::string& why) { note_wait(request, why); };
+  }
+  ~BlockingConnections() { run_on(loop_, close()); }
+  BlockingConnections(const BlockingConnections&) = delete;
+  BlockingConnections& operator=(const BlockingConnections&) = delete;
+
+  Result<etcd::ClusterState> read_state() {
+    return run_on(loop_, membership::read_state(connections_));
+  }
+  const distribution::Distribution* find_distribution(const etcd::ClusterState& state) {
+    const auto& urls = state.members.front().peer_urls;
+    const auto* const found = &distribution::find_by_peer_url(urls.empty() ? "" : urls.front());
+    return found->name.empty() ? run_on(loop_, find_by_keys()) : found;
+  }
+  Result<void> confirm_down(const etcd::ClusterState& state, MemberId member) {
+    return run_on(loop_, membership::confirm_down(state, member, confirm_));
+  }
+  Result<void> change(const membership::Goal& goal, const membership::ChangeOptions& options) {
+    return run_on(loop_, membership::change_members(connections_, goal, options, confirm_));
+  }
+
+ private:
+  Task<const distribution::Distribution*> find_by_keys() {
+    etcd::Kv kv(connections_.cluster());
+    for (const auto* const each : distribution::all()) {
+      if (each->key_prefix.empty()) continue;
+      etcd::GetOptions read{.range = etcd::KeyRange::prefix(std::string(each->key_prefix)),
+                            .consistency = etcd::Consistency::kSerializable,
+                            .count_only = true};
+      const auto reply = co_await kv.get(std::move(read), connections_.deadline());
+      if (!reply) break;
+      if (reply->count() > 0) co_return each;
+    }
+    co_return &distribution::unknown();
+  }
+  Task<bool> close() {
+    co_await connections_.close();
+    co_return true;
+  }
+
+  Loop loop_{1};
+  net::Resolver resolver_;
+  etcd::ClusterConnections connections_;
+  membership::ConfirmDownOptions confirm_;
+};
+
+std::string summary_of(const etcd::ClusterState& state) {
+  return etcd::quorum_summary(state.voters(), state.voters_up());
+}
+
+// The configured endpoint may be that of the member that leaves, or a Service that also leads to
+// the learner. It comes last: a published port may be the only way to the new member.
+void use_remaining_members(etcd::ClusterConnectionOptions& options, const etcd::ClusterState& state,
+                           MemberId leaving) {
+  std::vector<net::Endpoint> endpoints;
+  for (const auto& member : state.members) {
+    if (!member.up || member.learner || member.id == leaving) continue;
+    auto endpoint = net::parse_endpoint(member.endpoint);
+    if (!endpoint) continue;
+    if (!endpoint->scheme_given) endpoint->tls = options.endpoints.front().tls;
+    endpoints.push_back(*std::move(endpoint));
+  }
+  for (const auto& configured : options.endpoints) {
+    const auto is_same = [&](const auto& each) { return each.url() == configured.url(); };
+    if (std::ranges::none_of(endpoints, is_same)) endpoints.push_back(configured);
+  }
+  options.endpoints = std::move(endpoints);
+}
+
+bool is_confirmed() {
+  if (!os::is_terminal(os::kStdin)) {
+    fmt::print(stderr,
+               "etcd-monitor member: nothing was changed; pass --yes to confirm the plan\n");
+    return false;
+  }
+  fmt::print(stderr, "Continue? [y/N] ");
+  std::string answer;
+  std::getline(std::cin, answer);
+  return answer == "y" || answer == "Y" || answer == "yes";
+}
+
+int finish(const MemberRequest& request, const MemberReport& report, int exit) {
+  if (request.json) fmt::print("{}", to_json_text(report));
+  if (!report.error.empty())
+    fmt::print(stderr, "etcd-monitor member: {}\n", printable_line(report.error));
+  return exit;
+}
+
+int execute(const MemberRequest& request, const membership::Goal& goal,
+            BlockingConnections& connections, MemberReport& report) {
+  Interrupt interrupt;
+  bool must_start = false;
+  membership::ChangeOptions options{.patience = request.wait};
+  options.on_step = [&](const Step& step, const etcd::ClusterState& state) {
+    ++report.steps_begun;
+    note_progress(request, fmt::format("[{}/{}] {}", report.steps_begun, report.plan.steps.size(),
+                                       printable_line(step.text)));
+    // Afterwards, the cluster no longer knows the address of the old member.
+    if (step.kind == Step::Kind::kRemove && goal.leaving_is_down && goal.joining)
+      note_wait(request, "If this is interrupted, continue with: " +
+                             add_command(*goal.joining, request.connection_flags));
+    if (step.kind != Step::Kind::kStart) return;
+    report.start = membership::join_settings(*goal.joining, state, request.data_dir,
+                                             request.run_by->listens_on_loopback);
+    note_progress(request, "\n" + start_text(report, *request.run_by));
+    must_start = request.no_wait;
+  };
+  options.on_wait = [&](const std::string& why) { note_wait(request, why); };
+  options.should_stop = [&] { return must_start || interrupt.stop(); };
+  const auto changed = connections.change(goal, options);
+  const auto state = connections.read_state();
+  if (state) report.quorum = summary_of(*state);
+  if (changed) {
+    report.done = true;
+    note_progress(request, fmt::format("Done: {}.", report.quorum));
+    return finish(request, report, kOk);
+  }
+  if (must_start) {
+    note_progress(request, "Run the same command again when etcd has started.");
+    return finish(request, report, kOk);
+  }
+  report.error = changed.error().message;
+  const bool removed_first =
+      goal.joining && goal.leaving_is_down && state && state->find(goal.leaving) == nullptr;
+  if (removed_first) {
+    report.error += "; continue with: " + add_command(*goal.joining, request.connection_flags);
+  } else if (report.steps_begun > 0 && changed.error().code != ErrorCode::kAborted) {
+    report.error += "; run the same command to resume";
+  }
+  return finish(request, report, interrupt.stop() ? kInterrupted : kUnhealthy);
+}
+
+struct Inspection {
+  etcd::ClusterState state{};
+  Result<membership::Goal> goal{};
+  std::string refusal{};  ///< the member that leaves does not answer, but works or may work
+};
+
+Result<Inspection> inspect(MemberRequest& request, const app::ClusterSettings& cluster,
+                           const etcd::ClusterConnectionOptions& connection) {
+  BlockingConnections connections(connection, request, cluster.metrics_url);
+  ETCDMON_TRY(auto state, connections.read_state());
+  if (request.run_by->name.empty()) request.run_by = connections.find_distribution(state);
+  auto goal = membership::find_goal(request.change, state);
+  const bool has_quorum = state.voters_up() >= etcd::quorum_of(state.voters());
+  if (!goal || !goal->leaving_is_down || !has_quorum)
+    return Inspection{.state = std::move(state), .goal = std::move(goal)};
+  const auto confirmed = connections.confirm_down(state, goal->leaving);
+  // Meanwhile, the member may answer again, or the others may have elected a leader.
+  ETCDMON_TRY(state, connections.read_state());
+  goal = membership::find_goal(request.change, state);
+  Inspection found{.state = std::move(state), .goal = std::move(goal)};
+  if (!confirmed && found.goal && found.goal->leaving_is_down)
+    found.refusal = confirmed.error().message;
+  return found;
+}
+
+// The configured endpoint may be that of the member that is down. Another cluster may have the
+// remembered addresses by now.
+Result<Inspection> inspect_known_members(MemberRequest& request,
+                                         const app::ClusterSettings& cluster,
+                                         etcd::ClusterConnectionOptions& connection) {
+  auto found = inspect(request, cluster, connection);
+  if (found || cluster.known.members.empty()) return found;
+  auto others = connection;
+  others.endpoints.clear();
+  const etcd::AddressBook book(cluster.known.members);
+  for (const auto& member : book.members()) {
+    for (const auto& url : book.own_addresses(member))
+      if (const auto endpoint = net::parse_endpoint(url)) others.endpoints.push_back(*endpoint);
+  }
+  others.endpoints.insert(others.endpoints.end(), connection.endpoints.begin(),
+                          connection.endpoints.end());
+  auto again = inspect(request, cluster, others);
+  if (!again || again->state.id != cluster.known.id) return found;
+  connection = std::move(others);
+  return again;
+}
+
+int change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
+                   MemberReport& report) {
+  const auto failed = [&](const Error& error, int exit) {
+    report.error = error.message;
+    return finish(request, report, exit);
+  };
+  auto connection = root_connection(cluster);
+  if (!connection) return failed(connection.error(), kUsage);
+  const auto inspection = inspect_known_members(request, cluster, *connection);
+  if (!inspection) {
+    const auto& error = inspection.error();
+    return failed({error.code, with_connection_hint(error.message)}, kUnhealthy);
+  }
+  const auto& [state, goal, refusal] = *inspection;
+  if (!goal) return failed(goal.error(), kUsage);
+  if (!refusal.empty()) {
+    report.plan.refusal = refusal;
+    return failed({ErrorCode::kFailedPrecondition, "refused: " + refusal}, kUnhealthy);
+  }
+  report.quorum = summary_of(state);
+  report.plan = membership::make_plan(*goal, state);
+  if (report.plan.at_start)
+    report.start = membership::join_settings(*goal->joining, *report.plan.at_start,
+                                             request.data_dir, request.run_by->listens_on_loopback);
+  if (report.plan.steps.empty() && report.plan.refusal.empty()) {
+    report.done = true;
+    note_progress(request, fmt::format("Nothing to do: {}.", report.quorum));
+    return finish(request, report, kOk);
+  }
+  note_progress(request, plan_text(report));
+  if (!report.plan.refusal.empty())
+    return failed({ErrorCode::kFailedPrecondition, "refused: " + report.plan.refusal}, kUnhealthy);
+  if (request.dry_run) {
+    if (!report.start.empty()) note_progress(request, start_text(report, *request.run_by));
+    note_progress(request, "Nothing was changed (--dry-run).");
+    return finish(request, report, kOk);
+  }
+  if (!request.yes && !is_confirmed()) return finish(request, report, kUsage);
+  use_remaining_members(*connection, state, goal->leaving);
+  BlockingConnections connections(*connection, request, cluster.metrics_url);
+  // The question may have been open for a long time.
+  const auto current = connections.read_state();
+  const auto valid = current ? membership::check_plan(report.plan, *goal, *current)
+                             : Result<void>(current.error());
+  if (!valid) return failed(with_context(valid.error(), "nothing was changed"), kUnhealthy);
+  return execute(request, *goal, connections, report);
+}
+
+}  // namespace
+
+int run_member(const std::vector<std::string>& arguments) {
+  const auto words = parse_target_flags(arguments).arguments;
+  if (!words.empty() && words.front() == "list") return run_member_list(arguments);
+  MemberRequest request;
+  const auto parse = [&request](const config::ParsedFlags& flags) {
+    return parse_member_request(flags, request);
+  };
+  auto [start, exit] = start_up(arguments, member_usage(), member_flags(), true, parse);
+  if (!start) return exit;
+  const auto& flags = start->loaded.flags;
+  const auto* const cluster = find_cluster(start->loaded.settings, flags.last("cluster"), "member");
+  if (cluster == nullptr) return kUsage;
+  request.data_dir = cluster->data_dir;
+  request.run_by = &distribution::find(cluster->distribution);
+  MemberReport report{.cluster = cluster->name,
+                      .operation = flags.arguments[0],
+                      .member = request.change.member,
+                      .is_data_dir_known = is_data_dir_set(*cluster)};
+  return change_cluster(request, *cluster, report);
+}
+
+}  // namespace etcdmon::cli

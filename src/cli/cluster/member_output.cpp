@@ -1,0 +1,116 @@
+#include "cli/cluster/member_output.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "backup/restore_plan.hpp"
+#include "base/printable_text.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using nlohmann::json;
+
+json text_or_null(const std::string& text) {
+  return text.empty() ? json() : json(text);
+}
+
+json start_json(const std::vector<membership::JoinSetting>& settings) {
+  if (settings.empty()) return {};
+  json flags = json::array();
+  json environment = json::object();
+  for (const auto& setting : settings) {
+    flags.push_back(fmt::format("--{}={}", setting.flag, setting.value));
+    environment[setting.variable()] = setting.value;
+  }
+  return {{"flags", flags}, {"environment", environment}};
+}
+
+}  // namespace
+
+std::string plan_text(const MemberReport& report) {
+  auto text = fmt::format("Now: {}.\n", report.quorum);
+  std::size_t number = 0;
+  for (const auto& planned : report.plan.steps) {
+    text += fmt::format("{}. {}\n   Then: {}.\n", ++number, printable_line(planned.step.text),
+                        planned.quorum);
+  }
+  return text;
+}
+
+std::string start_text(const MemberReport& report, const distribution::Distribution& run_by) {
+  auto settings = report.start;
+  if (!report.is_data_dir_known)
+    std::erase_if(settings, [](const auto& setting) { return setting.flag == "data-dir"; });
+  if (!run_by.join_settings.empty()) {
+    auto flags = fmt::format("{}\n\n", run_by.join_settings);
+    for (const auto& setting : settings)
+      flags += fmt::format("  --{}={}\n", setting.flag, printable_line(setting.value));
+    return flags;
+  }
+  std::string text =
+      "Run on the host of the new member, whose data and WAL directories must be empty:\n\n  etcd";
+  for (const auto& setting : settings)
+    text += fmt::format(" \\\n    --{}={}", setting.flag, backup::shell_word(setting.value));
+  text += "\n\nor set these environment variables:\n\n";
+  for (const auto& setting : settings)
+    text += fmt::format("  {}={}\n", setting.variable(), backup::shell_word(setting.value));
+  const bool has_tls = std::ranges::any_of(settings, [](const membership::JoinSetting& setting) {
+    return setting.value.starts_with("https://");
+  });
+  if (!report.is_data_dir_known) {
+    text +=
+        "\nKeep the --data-dir or ETCD_DATA_DIR of the installation, or add one. Debian's package "
+        "uses /var/lib/etcd/default.\n";
+  }
+  if (has_tls) text += "\nUse the same certificate settings as on the other members.\n";
+  if (!run_by.rejoin.empty())
+    text += fmt::format("\n{} adds members automatically, so prefer `member remove`. {}\n",
+                        run_by.name, run_by.rejoin);
+  return text;
+}
+
+std::string add_command(const membership::NewMember& joining,
+                        const std::vector<config::FlagValue>& flags) {
+  auto command = "etcd-monitor member add " + backup::shell_word(joining.name);
+  const auto add = [&command](std::string_view flag, const std::string& value) {
+    command += fmt::format(" --{}={}", flag, backup::shell_word(value));
+  };
+  add("peer-urls", fmt::format("{}", fmt::join(joining.peer_urls, ",")));
+  if (!joining.client_urls.empty())
+    add("client-urls", fmt::format("{}", fmt::join(joining.client_urls, ",")));
+  for (const auto& flag : flags) {
+    const auto colon = flag.name == "user" ? flag.value.find(':') : std::string::npos;
+    if (flag.name != "password") add(flag.name, flag.value.substr(0, colon));
+    if (flag.name == "password" || colon != std::string::npos) command += " --password-file=FILE";
+  }
+  return command;
+}
+
+std::string to_json_text(const MemberReport& report) {
+  json steps = json::array();
+  for (std::size_t i = 0; i < report.plan.steps.size(); ++i) {
+    const auto& planned = report.plan.steps[i];
+    steps.push_back({{"step", membership::name_of(planned.step.kind)},
+                     {"text", planned.step.text},
+                     {"quorum", planned.quorum},
+                     {"done", report.done || i + 1 < report.steps_begun}});
+  }
+  const json out{{"cluster", report.cluster},
+                 {"operation", report.operation},
+                 {"member", report.member},
+                 {"quorum", text_or_null(report.quorum)},
+                 {"steps", steps},
+                 {"refusal", text_or_null(report.plan.refusal)},
+                 {"start", start_json(report.start)},
+                 {"data_dir_known", report.is_data_dir_known},
+                 {"done", report.done},
+                 {"error", text_or_null(report.error)}};
+  return out.dump(2) + "\n";
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,26 @@
+// cli/command/interrupt.hpp: Ctrl-C for commands that must clean up.
+#pragma once
+
+#include <atomic>
+
+#include "os/signals.hpp"
+
+namespace etcdmon::cli {
+
+/// Exit code after Ctrl-C.
+inline constexpr int kInterrupted = 130;
+
+/// While it exists, the first SIGINT or SIGTERM sets stop(), the second skip_cleanup(), and the
+/// third ends the process. Only one may exist at a time.
+class Interrupt {
+ public:
+  Interrupt();
+
+  std::atomic<bool>& stop();
+  std::atomic<bool>& skip_cleanup();
+
+ private:
+  os::StopRequests requests_;
+};
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,93 @@
+#include "cli/output/incident_text.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "base/rfc3339.hpp"
+
+namespace etcdmon::cli {
+namespace {
+
+using nlohmann::json;
+
+json open_incident() {
+  return json::parse(R"({
+    "id": "7c1f20-1", "cluster": "ledger", "started_at": "2026-12-22T00:48:07Z", "ended_at": null,
+    "headline": {"text": "The database is full.", "impact": "It lasts.", "since": null, "until": null},
+    "acknowledgement": {"by": "ann", "comment": "freeing space", "at": "2026-12-22T00:52:40Z"},
+    "next": {"text": "Free space.", "host": "m1", "command": "df -h\ndu -sh .", "touches": "nothing"},
+    "likely_cause": {"text": "The disk was full.", "certainty": "possible", "evidence": [
+      {"text": "Free disk space of m3", "before": 9.1e9, "now": 0, "unit": "bytes",
+       "at": "2026-12-22T00:20:00Z"}]},
+    "timeline": [
+      {"at": "2026-12-21T23:36:20Z", "kind": "event", "text": "m2 is down.", "by": null},
+      {"at": "2026-12-22T00:52:40Z", "kind": "acknowledgement", "text": "", "by": "ann"},
+      {"at": "2026-12-22T00:55:02Z", "kind": "note", "text": "10 min\u001b[2J more", "by": "ben"}]
+  })");
+}
+
+std::string printed(const json& story) {
+  return incident_text(story, *parse_rfc3339("2026-12-22T00:58:12Z"), TimeZone::utc());
+}
+
+TEST(IncidentText, SaysWhatToDoWhileItIsOpen) {
+  EXPECT_EQ(printed(open_incident()), R"(ledger: The database is full. It lasts.
+ann is working on it: freeing space
+Incident 7c1f20-1, since 2026-12-22 00:48:07.
+
+Next step
+  Free space.
+  Run on m1:
+    df -h
+    du -sh .
+  Changes: nothing
+
+Possible cause
+  The disk was full.
+  Free disk space of m3  9.1 GB -> 0 B  since 00:20:00
+
+Timeline
+  2026-12-21 23:36:20  m2 is down.
+  00:52:40             ann acknowledged it
+  00:55:02             ben: 10 min [2J more
+)");
+}
+
+TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {
+  auto story = open_incident();
+  story["ended_at"] = "2026-12-22T01:42:19Z";
+  story["began_at"] = "2026-12-22T00:47:07Z";
+  story["notified_after_seconds"] = 15;
+  story["acknowledged_after_seconds"] = 273;
+  story["impact_after_seconds"] = 0;
+  story["recovered_after_seconds"] = 1298.2;
+  story["resolved_after_seconds"] = 3312;
+  story["notified"] = {"slack"};
+  story["budget_left_seconds"] = 1200;
+  story["budget_seconds"] = 2592;
+  story["ended_by"] = "m2 answers again.";
+  story["likely_cause"] = nullptr;
+  const auto text = printed(story);
+  EXPECT_THAT(text, testing::HasSubstr(R"(2026-12-22 00:47:07 to 01:42:19.
+
+  alert sent           after 15 s         slack
+  acknowledged         after 4 min 33 s   ann
+  impact began         within 1 s
+  impact ended         after 21 min 38 s
+  all alerts resolved  after 55 min 12 s
+  error budget left    20 of 43 min
+)"));
+  EXPECT_THAT(text, testing::HasSubstr("The cause is not known."));
+  EXPECT_THAT(text, testing::HasSubstr("Resolution\n  m2 answers again."));
+  EXPECT_THAT(text, testing::Not(testing::HasSubstr("Next step")));
+  story["impact_after_seconds"] = nullptr;
+  story["acknowledged_after_seconds"] = nullptr;
+  story["acknowledgement"] = nullptr;
+  EXPECT_THAT(printed(story), testing::HasSubstr(R"(
+  acknowledged         never
+  problem ended        after 21 min 38 s
+)"));
+}
+
+}  // namespace
+}  // namespace etcdmon::cli

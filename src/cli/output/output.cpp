@@ -1,0 +1,64 @@
+#include "cli/output/output.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <optional>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "base/clock.hpp"
+#include "cli/command/command.hpp"
+#include "os/signals.hpp"
+#include "os/terminal.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+std::optional<log::Format> notice_format;
+
+std::string as_log_lines(std::string_view text, log::Format format) {
+  const auto now = to_rfc3339(SystemClock{}.now().wall);
+  std::string lines;
+  while (!text.empty()) {
+    const auto end = std::min(text.find('\n'), text.size());
+    if (end > 0)
+      lines += log::format_line(format, now, log::Level::kInfo, text.substr(0, end), {}, {}) + "\n";
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return lines;
+}
+
+}  // namespace
+
+int output_failed(std::string_view reason) {
+  constexpr int kEndedBySignal = 128;
+  if (os::is_closed_by_reader(os::kStdout)) return kEndedBySignal + os::kSigPipe;
+  // fmt::print() would throw if standard error is closed too.
+  const auto message = fmt::format("etcd-monitor: cannot write to standard output: {}\n", reason);
+  std::fputs(message.c_str(), stderr);
+  return kUnhealthy;
+}
+
+int finish_output(int code) {
+  errno = 0;
+  const bool flushed = std::fflush(stdout) == 0;
+  if (flushed && std::ferror(stdout) == 0) return code;
+  return output_failed(errno == 0 ? "some output was lost" : std::strerror(errno));
+}
+
+void print_notice(std::string_view text) {
+  const auto lines = notice_format ? as_log_lines(text, *notice_format) : std::string(text);
+  std::fwrite(lines.data(), 1, lines.size(), stdout);
+  std::fflush(stdout);
+  std::clearerr(stdout);
+}
+
+void print_notices_as_log(log::Format format) {
+  notice_format = format;
+}
+
+}  // namespace etcdmon::cli

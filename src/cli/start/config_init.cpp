@@ -1,0 +1,315 @@
+// `config init`: tests the connection flags, and writes them to a short configuration.
+#include "cli/start/config_init.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "alert/rules/distance.hpp"
+#include "base/shell_word.hpp"
+#include "cli/command/command.hpp"
+#include "cli/command/start_up.hpp"
+#include "cli/output/json.hpp"
+#include "cli/output/output.hpp"
+#include "cli/status/check.hpp"
+#include "cli/target/inspection.hpp"
+#include "config/describe.hpp"
+#include "config/secret_text.hpp"
+#include "os/temporary_file.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+/// A channel that needs one setting only, which is a secret.
+struct SimpleChannel {
+  const char* name;
+  const char* key;
+  const char* value;
+  const char* doc;
+};
+
+constexpr auto kSimpleChannels = std::to_array<SimpleChannel>({
+    {"slack", "webhook_url", "URL", "Send alerts to this Slack webhook."},
+    {"teams", "webhook_url", "URL", "Send alerts to this Microsoft Teams workflow."},
+    {"discord", "webhook_url", "URL", "Send alerts to this Discord webhook."},
+    {"mattermost", "webhook_url", "URL", "Send alerts to this Mattermost webhook."},
+    {"pagerduty", "routing_key", "key", "Send alerts to PagerDuty, with this integration key."},
+    {"opsgenie", "api_key", "key", "Send alerts to Opsgenie, with this API key."},
+    {"ntfy", "topic", "topic", "Send alerts to this ntfy.sh topic."},
+    {"webhook", "url", "URL", "Post alerts as JSON to this URL."},
+});
+
+constexpr std::string_view kChannelExample = R"(# alerts:
+#   slack:
+#     enabled: true
+#     webhook_url: https://hooks.slack.com/services/...
+)";
+
+const Usage& config_init_usage() {
+  static const Usage kUsage{
+      .line = "etcd-monitor config init [flags]",
+      .about =
+          "Tests the connection to etcd, then writes the connection and channel settings to "
+          "./config.yaml, or to --config. The file\nis readable only by its owner. Channel flags "
+          "also accept @FILE, which keeps the secret in that file.\n\nUnless other endpoints are "
+          "given, it also uses the endpoints, TLS files and login in ETCDCTL_* variables.\n\nExit "
+          "code 0: written; 1: the "
+          "test failed, or the "
+          "file cannot be written; 2: invalid flags.",
+      .examples =
+          "  etcd-monitor config init --endpoints=etcd1:2379 "
+          "--slack=https://hooks.slack.com/services/...\n"
+          "  etcd-monitor config init --endpoints=https://etcd1:2379 --cacert=ca.crt "
+          "--cert=client.crt --key=client.key \\\n"
+          "      --user=etcd-monitor --password-file=password --pagerduty=@routing-key\n",
+      .settings = {"Connection"}};
+  return kUsage;
+}
+
+std::vector<config::FlagSpec> config_init_flags() {
+  std::vector<config::FlagSpec> flags{
+      {"force", "", "Write the file even if it exists, or if the test fails.", "", "", "Init"},
+      output_flag("Init")};
+  for (const auto& channel : kSimpleChannels)
+    flags.push_back({channel.name, channel.value, channel.doc, "", "", "Channels"});
+  return flags;
+}
+
+std::string flag_else_variable(const config::ParsedFlags& flags, const char* flag,
+                               const config::Environment& environment, const char* variable) {
+  if (const auto* const value = flags.last(flag)) return *value;
+  const auto found = environment.find(variable);
+  return found == environment.end() ? std::string() : found->second;
+}
+
+struct EtcdctlSetting {
+  const char* flag;
+  const char* variable;    ///< without ETCDCTL_ or ETCD_MONITOR_
+  std::string_view group;  ///< the settings of a group must come from the same source
+};
+
+constexpr auto kEtcdctlSettings = std::to_array<EtcdctlSetting>({
+    {"endpoints", "ENDPOINTS", "cluster"},
+    {"discovery-srv", "DISCOVERY_SRV", "cluster"},
+    {"discovery-srv-name", "DISCOVERY_SRV_NAME", "service"},
+    {"cacert", "CACERT", "trust"},
+    {"insecure-skip-tls-verify", "INSECURE_SKIP_TLS_VERIFY", "trust"},
+    {"cert", "CERT", "certificate"},
+    {"key", "KEY", "certificate"},
+    {"user", "USER", "login"},
+    {"password", "PASSWORD", "login"},
+});
+
+// Flags for the ETCDCTL_* variables that the monitor's own flags and variables do not override.
+std::vector<std::string> import_etcdctl_variables(const config::ParsedFlags& flags,
+                                                  const config::Environment& environment) {
+  const auto own = [&](const char* flag, const char* variable) {
+    return flag_else_variable(flags, flag, environment,
+                              fmt::format("ETCD_MONITOR_{}", variable).c_str());
+  };
+  const bool has_password_file = !own("password-file", "PASSWORD_FILE").empty();
+  const auto is_overridden = [&](std::string_view group) {
+    return std::ranges::any_of(kEtcdctlSettings, [&](const EtcdctlSetting& each) {
+      return each.group == group && !own(each.flag, each.variable).empty();
+    });
+  };
+  // The credentials of one cluster must not be sent to another.
+  if (flags.is_on("help") || is_overridden("cluster")) return {};
+  std::vector<std::string> words;
+  std::vector<std::string> names;
+  for (const auto& [flag, variable, group] : kEtcdctlSettings) {
+    const auto found = environment.find(fmt::format("ETCDCTL_{}", variable));
+    if (found == environment.end() || found->second.empty() || is_overridden(group) ||
+        (group == "login" && has_password_file))
+      continue;
+    words.push_back(fmt::format("--{}={}", flag, found->second));
+    names.push_back(found->first);
+  }
+  if (!names.empty())
+    fmt::print(stderr, "etcd-monitor config init: using {}\n", fmt::join(names, ", "));
+  return words;
+}
+
+// The monitor may be started in another directory.
+config::Node absolute_path_node(const std::string& path) {
+  std::error_code ignored;
+  return config::Node::text_of(
+      std::filesystem::absolute(path, ignored).lexically_normal().string());
+}
+
+config::Node without_defaults(const config::Node& section, const config::Node& defaults) {
+  auto changed = config::Node::map();
+  for (const auto& option : section.children) {
+    const auto& usual = *defaults.find(option.key);
+    if (option == usual) continue;
+    const bool is_section = option.kind == config::Node::Kind::kMap;
+    changed.set(option.key, is_section                      ? without_defaults(option, usual)
+                            : option.key.ends_with("_file") ? absolute_path_node(option.text)
+                                                            : option);
+  }
+  return changed;
+}
+
+config::Node initial_cluster_section(const StartUp& start) {
+  auto cluster = start.loaded.settings.clusters.front();
+  const auto& flags = start.loaded.flags;
+  const auto file = flag_else_variable(flags, "password-file", start.request.environment,
+                                       "ETCD_MONITOR_PASSWORD_FILE");
+  const auto in_file = file.empty() ? Result<std::string>("") : config::read_file(file);
+  // A password flag overrides the variable, and a pipe cannot be read again.
+  const bool keeps_file =
+      !cluster.password.empty() && in_file && config::decode_secret(*in_file) == cluster.password;
+  if (keeps_file) cluster.password = {};
+  app::ClusterSettings defaults;
+  defaults.name.clear();
+  auto section =
+      without_defaults(config::dump(cluster, config::Secrets::kShown), config::dump(defaults));
+  if (keeps_file) section.set("password_file", absolute_path_node(file));
+  return section;
+}
+
+config::Node initial_channels(const config::ParsedFlags& flags) {
+  auto channels = config::Node::map();
+  for (const auto& channel : kSimpleChannels) {
+    const auto* const value = flags.last(channel.name);
+    if (value == nullptr) continue;
+    auto section = config::Node::map();
+    section.set("enabled", config::Node::boolean(true));
+    if (value->starts_with('@')) {
+      section.set(fmt::format("{}_file", channel.key), absolute_path_node(value->substr(1)));
+    } else {
+      section.set(channel.key, config::Node::text_of(*value));
+    }
+    channels.set(channel.name, std::move(section));
+  }
+  return channels;
+}
+
+std::string initial_configuration(const StartUp& start, const config::Node& channels) {
+  auto clusters = config::Node::list();
+  clusters.add(initial_cluster_section(start));
+  auto root = config::Node::map();
+  root.set("clusters", std::move(clusters));
+  if (!channels.children.empty()) root.set("alerts", channels);
+  return fmt::format("# `etcd-monitor config docs` describes every key.\n{}{}",
+                     config::to_yaml(root), channels.children.empty() ? kChannelExample : "");
+}
+
+// Loads the text as the monitor will, so that the test is one of the file and not of the flags.
+app::Loaded load_initial_configuration(const std::string& text) {
+  auto loaded = app::load_settings(
+      {.arguments = {}, .environment = {}, .read_file = [&text](const std::string& path) {
+         return path == app::kDefaultConfigFile ? Result<std::string>(text)
+                                                : config::read_file(path);
+       }});
+  // The user has typed flags, and has not seen the file.
+  for (auto& issue : loaded.issues) {
+    issue.origin = {};
+    for (const auto& channel : kSimpleChannels) {
+      if (issue.path.starts_with(fmt::format("alerts.{}.", channel.name)))
+        issue.path = fmt::format("--{}", channel.name);
+    }
+  }
+  return loaded;
+}
+
+// A section with a higher latency limit if the members are far apart; otherwise empty.
+std::string thresholds_for_distance(const app::Settings& settings) {
+  const std::atomic<bool> stop{false};
+  std::vector<std::string> warnings;
+  const auto inspected = inspect_cluster(settings, settings.clusters.front(), stop, warnings);
+  if (!inspected) return {};
+  const auto& view = **inspected;
+  const auto usual = settings.monitoring.thresholds.max_latency;
+  const auto limit = alert::limit_for_distance(view.assessment.peers, usual);
+  // etcd's round trips are a mean since its start, which a past overload may have raised.
+  const auto is_slow = [usual](const model::MemberFacts& member) {
+    return member.linearizable_read && member.linearizable_read->rtt() > usual / 2;
+  };
+  if (!limit || std::ranges::none_of(view.observation.members, is_slow)) return {};
+  return fmt::format(
+      "monitoring:\n  thresholds:\n    max_latency: {}ms  # the members are far apart\n",
+      limit->count());
+}
+
+// Replaces a file only with a complete one, which only its owner can read.
+Result<void> write_private_file(const std::string& path, const std::string& text) {
+  const auto error = os::write_atomically(path, text);
+  if (!error) return {};
+  return Error{ErrorCode::kUnavailable, fmt::format("cannot write {}: {}", path, error.message()),
+               Cause::kLocal};
+}
+
+int config_init_failed(std::string_view reason) {
+  std::fflush(stdout);
+  fmt::print(stderr, "etcd-monitor config init: {}\n", reason);
+  return kUnhealthy;
+}
+
+void print_steps_after_init(const std::string& path, const config::Node& channels) {
+  const auto flag = path == app::kDefaultConfigFile ? "" : " --config=" + shell_word(path);
+  fmt::print("\nWrote {}. ", path);
+  if (channels.children.empty()) {
+    fmt::print(
+        "No channel is configured, so alerts are only printed; the file shows how to add one.\n");
+  } else {
+    fmt::print("Send a test message:\n");
+  }
+  for (const auto& channel : channels.children)
+    fmt::print("    etcd-monitor alerts test {}{}\n", channel.key, flag);
+  fmt::print("Start the monitor:\n    etcd-monitor{}\n", flag);
+}
+
+}  // namespace
+
+int run_config_init(const std::vector<std::string>& arguments) {
+  auto known = config_init_flags();
+  std::ranges::move(app::settings_flags(), std::back_inserter(known));
+  const auto given = config::parse_flags(known, arguments);
+  const auto environment = config::process_environment();
+  auto path = flag_else_variable(given, "config", environment, "ETCD_MONITOR_CONFIG");
+  if (path.empty()) path = app::kDefaultConfigFile;
+  auto words = arguments;
+  std::ranges::move(import_etcdctl_variables(given, environment), std::back_inserter(words));
+  // The file is written, not read.
+  words.emplace_back("--config=/dev/null");
+  const auto [start, exit] =
+      start_up(words, config_init_usage(), config_init_flags(), true, &check_output_flag);
+  if (!start) return exit;
+  const auto& flags = start->loaded.flags;
+  if (flags.arguments.size() > 1) return report_subcommand("config", flags.arguments, {"init"});
+  const auto channels = initial_channels(flags);
+  const auto text = initial_configuration(*start, channels);
+  const auto loaded = load_initial_configuration(text);
+  if (!loaded.issues.empty()) {
+    fmt::print(stderr, "{}", config::to_string(loaded.issues));
+    return kUsage;
+  }
+  std::error_code ignored;
+  const auto existing = std::filesystem::status(path, ignored);
+  if (exists(existing) && !is_regular_file(existing))
+    return config_init_failed(fmt::format("--config: {} is not a regular file", path));
+  if (exists(existing) && !flags.is_on("force")) {
+    return config_init_failed(fmt::format(
+        "{} exists; use --force to replace it, or --config=FILE to write a different file", path));
+  }
+  const bool works = check_permissions(loaded.settings, {.json_output = wants_json(flags)}) == kOk;
+  if (!works && !flags.is_on("force")) {
+    return config_init_failed(
+        fmt::format("the test failed, so {} was not written; --force writes it anyway", path));
+  }
+  const auto written =
+      write_private_file(path, works ? text + thresholds_for_distance(loaded.settings) : text);
+  if (written && !wants_json(flags)) print_steps_after_init(path, channels);
+  // Skips the destructors: inspect_cluster() leaves its objects in use.
+  std::_Exit(finish_output(written ? kOk : config_init_failed(written.error().message)));
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,149 @@
+// The default command: the monitor itself.
+#include <cstdio>
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "app/daemon/process.hpp"
+#include "app/settings_check.hpp"
+#include "base/printable_text.hpp"
+#include "base/version.hpp"
+#include "cli/command/command.hpp"
+#include "cli/command/start_up.hpp"
+#include "cli/output/output.hpp"
+#include "net/endpoint.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+const Usage& usage() {
+  static const Usage kUsage{
+      .line = "etcd-monitor run [flags] | etcd-monitor [flags]",
+      .about =
+          "Monitors etcd clusters from the outside: discovers all members from any endpoint, "
+          "reports problems and their causes\nwithin seconds, and serves the results over HTTP.",
+      .examples =
+          "  etcd-monitor --endpoints=localhost:2379\n"
+          "  etcd-monitor --endpoints=https://10.0.0.1:2379 --cacert=ca.pem --cert=client.pem "
+          "--key=client-key.pem\n"
+          "  etcd-monitor --config=/etc/etcd-monitor/config.yaml\n"
+          "  curl -s localhost:8080/api/v1/cluster/status\n"};
+  return kUsage;
+}
+
+// Which clients can use the API.
+std::string exposed(const api::ApiSettings& api) {
+  if (api.auth.enabled)
+    return "clients must log in or use a token; their roles determine what they can do";
+  if (net::is_loopback(api.host)) return "the API is reachable from this machine only";
+  const std::string open_access =
+      "without api.auth, any client that can reach this port can read everything; changes are ";
+  const bool everywhere = api.host.empty() || api.host == "0.0.0.0" || api.host == "::";
+  return open_access + (everywhere ? "accepted from this machine only"
+                                   : "not accepted, because the API is not listening on 127.0.0.1");
+}
+
+void print_addresses(const app::Daemon& daemon) {
+  std::string text;
+  for (const auto& cluster : daemon.settings().clusters) {
+    std::string endpoints;
+    for (const auto& endpoint : cluster.endpoints)
+      endpoints += (endpoints.empty() ? "" : ", ") + endpoint;
+    if (!cluster.discovery_srv.empty())
+      endpoints +=
+          fmt::format("{}SRV records of {}", endpoints.empty() ? "" : ", ", cluster.discovery_srv);
+    text += fmt::format("watching {} ({})\n", cluster.name, endpoints);
+  }
+  const auto url = daemon.api_url();
+  text += fmt::format("API on {}://{}  (dashboard: {}/)\n{}\n", url.substr(0, url.find(':')),
+                      daemon.api_address(), url, exposed(daemon.settings().api));
+  print_notice(text);
+}
+
+// Empty: not all members have answered or failed yet.
+std::string describe_found_cluster(const model::ClusterView& view) {
+  const auto& assessment = view.assessment;
+  const auto& members = view.observation.members;
+  if (!assessment.healthy || !assessment.leader.leader || !view.observation.last_health_check ||
+      view.observation.membership.members.empty())
+    return {};
+  std::set<std::string> names;
+  std::set<std::string> versions;
+  for (const auto& member : view.observation.membership.members)
+    names.insert(member.name.empty() ? to_hex(member.id) : member.name);
+  for (const auto& member : members) {
+    if (member.status) versions.insert(member.status->version);
+  }
+  const auto count = view.observation.membership.members.size();
+  return printable_line(fmt::format(
+      "found {}: {} member{} ({}), leader {}, etcd {}, {}", view.cluster, count,
+      count == 1 ? "" : "s", fmt::join(names, ", "), assessment.leader.name,
+      versions.empty() ? "version unknown" : fmt::format("{}", fmt::join(versions, " and ")),
+      *assessment.healthy ? "healthy" : "not healthy"));
+}
+
+// The alerts for these findings fire only after a minute, too late for a mistyped flag.
+std::string describe_failed_access(const model::ClusterView& view) {
+  if (!view.next) return {};
+  for (const auto& verdict : view.assessment.verdicts) {
+    const bool is_access = verdict.check == model::Check::kEndpointUnusable ||
+                           verdict.check == model::Check::kNotAuthorised;
+    if (!is_access || model::name_of(verdict.check) != view.next->rule) continue;
+    const auto& advice = view.next->advice;
+    return fmt::format("{}\n  Next: {}{}{}", printable_line(verdict.summary), advice.text,
+                       advice.command.empty() ? "" : "\n    ", advice.command);
+  }
+  return {};
+}
+
+// Prints once for each cluster what the monitor has found, and why it cannot connect or log in.
+Task<> report_first_contact(const app::Daemon& daemon) {
+  std::map<std::string, bool> failure_printed;
+  for (const auto& cluster : daemon.settings().clusters) failure_printed[cluster.name] = false;
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  while (!failure_printed.empty() && std::chrono::steady_clock::now() < end) {
+    co_await async::sleep_for(std::chrono::milliseconds(250));
+    for (auto each = failure_printed.begin(); each != failure_printed.end();) {
+      const auto view = daemon.view(each->first);
+      const auto failure = view && !each->second ? describe_failed_access(*view) : std::string();
+      const auto found = view ? describe_found_cluster(*view) : std::string();
+      if (!found.empty()) print_notice(found + "\n");
+      if (!failure.empty()) print_notice(failure + "\n");
+      each->second = each->second || !failure.empty();
+      each = found.empty() ? std::next(each) : failure_printed.erase(each);
+    }
+  }
+}
+
+}  // namespace
+
+int run_daemon(const std::vector<std::string>& arguments) {
+  if (config::parse_flags(app::settings_flags(), arguments).is_on("run-benchmark"))
+    return run_bench(arguments);
+  const auto check = [](const config::ParsedFlags&) { return app::environment_issues(); };
+  auto [start, exit] = start_up(arguments, usage(), {}, false, check);
+  if (!start) return exit;
+  print_notices_as_log(start->loaded.settings.logging.format);
+  for (auto& error : service_errors(start->loaded.settings))
+    start->loaded.warnings.push_back(std::move(error));
+  for (auto& warning : disabled_channel_warnings(start->loaded.settings))
+    start->loaded.warnings.push_back(std::move(warning));
+  const auto logger = make_logger(start->loaded.settings.logging);
+  logger.info("starting etcd-monitor", {{"version", version()}});
+  Loop loop(1);
+  async::TaskScope first_contact(loop.get_executor(), logger);
+  const auto on_started = [&first_contact](const app::Daemon& daemon) {
+    print_addresses(daemon);
+    first_contact.spawn("first contact", report_first_contact(daemon));
+  };
+  app::ProcessOptions options{.request = std::move(start->request),
+                              .loaded = std::move(start->loaded),
+                              .on_started = on_started,
+                              .on_stopped = [&first_contact] { return first_contact.close(); }};
+  return run_process(loop, std::move(options), logger);
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,232 @@
+#include <algorithm>
+#include <cstdio>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "app/cluster_options.hpp"
+#include "base/connection_fix.hpp"
+#include "cli/command/command.hpp"
+#include "cli/status/check.hpp"
+#include "etcd/endpoint_connection.hpp"
+#include "etcd/permissions.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using etcd::Permission;
+using nlohmann::json;
+using Verdict = Permission::Verdict;
+
+constexpr int kRpcWidth = 26;
+
+/// The answers for one login; all logins call the same RPCs.
+struct LoginPermissions {
+  std::string user;
+  bool privileged = false;
+  std::vector<Permission> permissions;
+
+  std::string title() const { return user.empty() ? "no login" : user; }
+  /// The width of its column.
+  std::size_t width() const { return std::max<std::size_t>(9, title().size() + 2); }
+};
+
+/// The answers of one member.
+struct MemberPermissions {
+  std::string endpoint;
+  std::vector<LoginPermissions>
+      logins;               ///< the ordinary login, then the privileged one if there is one
+  bool wants_hash = false;  ///< the hash check is on, and uses the ordinary login
+};
+
+bool any_member_answered(const std::vector<Permission>& permissions) {
+  return std::ranges::any_of(permissions,
+                             [](const auto& p) { return p.verdict != Verdict::kUnknown; });
+}
+
+Task<std::vector<Permission>> ask(etcd::EndpointConnection& link, etcd::LoginToCheck login,
+                                  Deadline deadline) {
+  auto client = link.client_as(login.tokens);
+  co_return co_await etcd::check_permissions(client, std::move(login), deadline);
+}
+
+Task<> ask_first_that_answers(net::Resolver& resolver, const collect::CollectOptions& options,
+                              std::chrono::nanoseconds timeout, MemberPermissions& out,
+                              Loop& loop) {
+  const auto executor = co_await async::this_executor();
+  const bool hash_check = options.monitoring.hash_check_interval.count() > 0;
+  const bool two_logins = !options.privileged.user.empty();
+  for (const auto& url : options.endpoints) {
+    auto endpoint = net::parse_endpoint(url);
+    if (!endpoint) continue;
+    if (!endpoint->scheme_given) endpoint->tls = !options.plain_by_default;
+    out = {endpoint->url(), {}, hash_check && !two_logins};
+    etcd::EndpointConnection link(
+        executor, resolver, {std::move(*endpoint), options.tls, options.dial_timeout, nullptr},
+        Logger{});
+    const auto login_of = [&](const etcd::Credentials& credentials) {
+      return etcd::LoginToCheck{credentials.user, credentials.user.empty()
+                                                      ? nullptr
+                                                      : etcd::make_token_source(credentials)};
+    };
+    auto ordinary = login_of(options.credentials);
+    // The hash check is optional, and not worth the root role for the ordinary login.
+    ordinary.needs_hash = false;
+    auto first =
+        co_await ask(link, std::move(ordinary), std::chrono::steady_clock::now() + timeout);
+    const bool answered = any_member_answered(first);
+    out.logins.push_back({options.credentials.user, false, std::move(first)});
+    if (answered && two_logins) {
+      auto privileged = login_of(options.privileged);
+      privileged.needs_state = false;
+      privileged.needs_hash = hash_check;
+      auto second =
+          co_await ask(link, std::move(privileged), std::chrono::steady_clock::now() + timeout);
+      out.logins.push_back({options.privileged.user, true, std::move(second)});
+    }
+    co_await link.close();
+    if (answered) break;
+  }
+  loop.stop();
+}
+
+std::string_view name_of(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::kAllowed:
+      return "allowed";
+    case Verdict::kDenied:
+      return "denied";
+    case Verdict::kUnknown:
+      return "unknown";
+  }
+  return "unknown";
+}
+
+// Capitals, to mark a refusal of something that the monitor needs.
+std::string_view word_of(const Permission& permission) {
+  return permission.verdict == Verdict::kDenied && permission.needed ? "DENIED"
+                                                                     : name_of(permission.verdict);
+}
+
+int exit_code_of(const MemberPermissions& result) {
+  int code = result.logins.empty() ? kUsage : kOk;
+  for (const auto& login : result.logins) {
+    for (const auto& permission : login.permissions) {
+      if (!permission.needed || permission.verdict == Verdict::kAllowed) continue;
+      code = std::max(code, permission.verdict == Verdict::kDenied ? kUnhealthy : kUsage);
+    }
+  }
+  return code;
+}
+
+void print_row(const MemberPermissions& result, std::size_t row) {
+  const auto& about = result.logins.front().permissions[row];
+  std::string words;
+  for (const auto& login : result.logins)
+    words += fmt::format("{:<{}}", word_of(login.permissions[row]), login.width());
+  fmt::print("  {:<{}} {}{}\n", about.rpc, kRpcWidth, words, about.used_for);
+  for (const auto& login : result.logins) {
+    const auto& permission = login.permissions[row];
+    if (!permission.needed && permission.verdict != Verdict::kUnknown) continue;
+    const auto whose = result.logins.size() > 1 ? login.title() + ": " : std::string{};
+    if (!permission.message.empty())
+      fmt::print("  {:<{}} {}{}\n", "", kRpcWidth, whose, permission.message);
+    if (!permission.remedy.empty())
+      fmt::print("  {:<{}} to allow: {}\n", "", kRpcWidth, permission.remedy);
+  }
+}
+
+// Empty: no flag helps.
+std::string_view fix_for(const MemberPermissions& result) {
+  const auto& login = result.logins.front();
+  for (const auto& permission : login.permissions) {
+    if (!permission.needed) continue;
+    if (permission.verdict == Verdict::kDenied && login.user.empty()) return kLoginRequired;
+    if (const auto fix = connection_fix(permission.message); !fix.empty()) return fix;
+  }
+  return {};
+}
+
+void print_unanswered(const MemberPermissions& result) {
+  const auto fix = fix_for(result);
+  fmt::print("  unknown: {}\n\n  Next: {}\n", result.logins.front().permissions.front().message,
+             fix.empty() ? "Check `--endpoints`, and that etcd is running at that address." : fix);
+}
+
+void print_optional_hash_check(const MemberPermissions& result) {
+  const auto& hash = result.logins.front().permissions.back();
+  if (!result.wants_hash || hash.verdict != Verdict::kDenied || exit_code_of(result) != kOk) return;
+  fmt::print(
+      "  This user is sufficient for monitoring. Hash checks, backups and repairs require a second "
+      "user with the root role\n  (`privileged` in the configuration).\n");
+}
+
+void print_text(const std::string& cluster, const MemberPermissions& result) {
+  if (result.logins.empty()) {
+    fmt::print("{}: no endpoint; set --endpoints\n", cluster);
+    return;
+  }
+  fmt::print("{} ({})\n", cluster, result.endpoint);
+  if (!any_member_answered(result.logins.front().permissions)) return print_unanswered(result);
+  if (result.logins.size() > 1) {
+    fmt::print("  {:<{}} ", "", kRpcWidth);
+    for (const auto& login : result.logins) fmt::print("{:<{}}", login.title(), login.width());
+    fmt::print("\n");
+  }
+  for (std::size_t row = 0; row < result.logins.front().permissions.size(); ++row)
+    print_row(result, row);
+  print_optional_hash_check(result);
+  if (const auto fix = fix_for(result); !fix.empty()) fmt::print("\n  Next: {}\n", fix);
+}
+
+json to_json(const std::string& cluster, const MemberPermissions& result) {
+  json rows = json::array();
+  for (const auto& login : result.logins) {
+    for (const auto& permission : login.permissions) {
+      rows.push_back({{"rpc", permission.rpc},
+                      {"user", login.user},
+                      {"privileged", login.privileged},
+                      {"needed", permission.needed},
+                      {"used_for", permission.used_for},
+                      {"verdict", name_of(permission.verdict)},
+                      {"message", permission.message},
+                      {"remedy", permission.remedy}});
+    }
+  }
+  return {{"cluster", cluster}, {"endpoint", result.endpoint}, {"permissions", rows}};
+}
+
+}  // namespace
+
+int check_permissions(const app::Settings& settings, const CheckOptions& options) {
+  int code = kOk;
+  json all = json::array();
+  for (const auto& cluster : settings.clusters) {
+    std::vector<std::string> warnings;
+    const auto made = cluster_options(settings, cluster, warnings);
+    if (!made) {
+      fmt::print(stderr, "etcd-monitor: {}\n", made.error().message);
+      return kUsage;
+    }
+    Loop loop(1);
+    net::Resolver resolver(loop.get_executor());
+    MemberPermissions result;
+    async::TaskScope scope(loop.get_executor(), Logger{});
+    scope.spawn("permissions",
+                ask_first_that_answers(resolver, made->collect, options.timeout, result, loop));
+    loop.run();
+    loop.restart();
+    loop.poll();
+    code = std::max(code, exit_code_of(result));
+    if (options.json_output) {
+      all.push_back(to_json(cluster.name, result));
+    } else {
+      print_text(cluster.name, result);
+    }
+  }
+  if (options.json_output) fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
+  return code;
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,192 @@
+// `check restore`: the last step of a restore plan. An empty cluster is healthy too, so this
+// compares the data with the backup.
+#include <charconv>
+#include <cstdio>
+
+#include <fmt/format.h>
+
+#include "async/run_on.hpp"
+#include "backup/restore/cluster_check.hpp"
+#include "base/printable_text.hpp"
+#include "cli/command/command.hpp"
+#include "cli/status/check.hpp"
+#include "cli/target/chosen_cluster.hpp"
+#include "etcd/cluster_state.hpp"
+#include "etcd/files/database.hpp"
+#include "etcd/kv.hpp"
+#include "etcd/maintenance.hpp"
+#include "etcd/member_connections.hpp"
+#include "etcd/snapshot_contents.hpp"
+#include "wire/rpc.pb.h"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using backup::KeyCount;
+using backup::RestoreVerdict;
+
+// Counting millions of keys takes seconds.
+constexpr std::chrono::seconds kCountTimeout{60};
+
+// `revision` 0: the current one.
+Task<Result<KeyCount>> count_keys(etcd::ClusterConnection& connection, std::int64_t revision) {
+  etcd::Kv kv(connection);
+  etcd::GetOptions all{.range = etcd::KeyRange::all(), .revision = revision, .count_only = true};
+  const auto reply =
+      co_await kv.get(std::move(all), std::chrono::steady_clock::now() + kCountTimeout);
+  if (!reply) co_return reply.error();
+  co_return KeyCount{.cluster_id = ClusterId{reply->header().cluster_id()},
+                     .revision = reply->header().revision(),
+                     .keys = reply->count()};
+}
+
+// Each member was restored separately, so each is asked.
+Task<Result<RestoreVerdict>> compare_hashes(etcd::MemberConnections& connections,
+                                            const etcd::ClusterState& state,
+                                            const RestoredState& expected) {
+  const auto file = etcd::map_database(expected.snapshot);
+  if (!file) co_return backup::hash_not_compared(file.error().message);
+  const auto contents = etcd::read_snapshot(file->mapping.bytes());
+  if (!contents) co_return backup::hash_not_compared(contents.error().message);
+  if (auto verdict = backup::judge_hash_revision(contents->revision(), expected.revision))
+    co_return *std::move(verdict);
+  for (const auto& member : state.members) {
+    if (member.learner) continue;
+    const auto connection = connections.connect_to_member(member.endpoint);
+    if (!connection) co_return connection.error();
+    etcd::Maintenance maintenance(**connection);
+    const auto deadline = std::chrono::steady_clock::now() + kCountTimeout;
+    const auto reply = co_await maintenance.hash_kv(expected.revision, deadline);
+    if (!reply) co_return backup::judge_hash_error(reply.error());
+    const auto hash =
+        etcd::kv_hash(file->mapping.bytes(), expected.revision, reply->compact_revision());
+    if (auto verdict = backup::judge_member_hash(member, reply->hash(), hash))
+      co_return *std::move(verdict);
+  }
+  co_return RestoreVerdict{.text = "Every member's hash matches the backup."};
+}
+
+// etcd checks the quota for both branches of a transaction, so this one writes nothing.
+Task<Result<wire::TxnResponse>> try_quota(etcd::ClusterConnection& connection, Deadline deadline) {
+  wire::TxnRequest request;
+  *request.add_failure() = etcd::operation(etcd::PutOptions{.key = "health"});
+  etcd::Kv kv(connection);
+  co_return co_await kv.idempotent_txn(std::move(request), deadline);
+}
+
+Task<Result<RestoreVerdict>> disarm_old_alarms(etcd::MemberConnections& connections,
+                                               const etcd::ClusterState& state) {
+  const auto alarms = backup::alarms_from_backup(state);
+  etcd::Maintenance maintenance(connections.cluster());
+  for (const auto& alarm : alarms) {
+    const auto disarmed = co_await maintenance.disarm(alarm, connections.deadline());
+    if (!disarmed) co_return disarmed.error();
+  }
+  const auto tried = co_await try_quota(connections.cluster(), connections.deadline());
+  const auto write = tried ? Result<void>() : Result<void>(tried.error());
+  co_return backup::judge_quota(write, !alarms.empty());
+}
+
+// Errors: it is too early to tell.
+Task<Result<RestoreVerdict>> compare_keys(etcd::MemberConnections& connections,
+                                          const etcd::ClusterState& state,
+                                          const backup::ExpectedCluster& expected) {
+  const auto now = co_await count_keys(connections.cluster(), 0);
+  if (!now) co_return now.error();
+  if (auto verdict = backup::judge_identity(expected, *now)) co_return *std::move(verdict);
+  if (const auto up = backup::require_all_voters(state); !up) co_return up.error();
+  const auto then = co_await count_keys(connections.cluster(), expected.revision);
+  co_return backup::judge_key_count(expected, *now, then);
+}
+
+Task<Result<RestoreVerdict>> compare_with_backup(etcd::MemberConnections& connections,
+                                                 const RestoredState& expected) {
+  const auto state = co_await etcd::read_cluster_state(connections);
+  if (!state) co_return state.error();
+  const backup::ExpectedCluster cluster{
+      .revision = expected.revision, .keys = expected.keys, .cluster_id = expected.cluster_id};
+  auto result = co_await compare_keys(connections, *state, cluster);
+  if (!result || result->has_failed()) co_return result;
+  if (!expected.snapshot.empty()) {
+    auto hashes = co_await compare_hashes(connections, *state, expected);
+    if (!hashes || hashes->has_failed()) co_return hashes;
+    result->add(*hashes);
+  }
+  if (expected.disarms) {
+    auto alarms = co_await disarm_old_alarms(connections, *state);
+    if (!alarms) co_return alarms;
+    result->add(*alarms);
+  }
+  co_return result;
+}
+
+Task<RestoreVerdict> wait_and_compare(etcd::ClusterConnections& connections, RestoredState expected,
+                                      Deadline deadline) {
+  std::string reported;
+  auto result = co_await compare_with_backup(connections, expected);
+  while (!result && backup::is_worth_waiting(result.error()) &&
+         std::chrono::steady_clock::now() < deadline) {
+    if (std::exchange(reported, result.error().message) != result.error().message)
+      fmt::print(stderr, "etcd-monitor check: waiting: {}\n", printable_line(reported));
+    co_await async::sleep_for(std::chrono::milliseconds(500));
+    result = co_await compare_with_backup(connections, expected);
+  }
+  co_await connections.close();
+  if (result) co_return *std::move(result);
+  co_return backup::judge_last_error(result.error());
+}
+
+int exit_code_of(const RestoreVerdict& verdict) {
+  if (verdict.outcome == RestoreVerdict::Outcome::kPassed) return kOk;
+  return verdict.has_failed() ? kUnhealthy : kUsage;
+}
+
+Result<std::int64_t> required_number(const config::ParsedFlags& flags, std::string_view name) {
+  const auto* const text = flags.last(name);
+  if (text == nullptr) {
+    return Error{
+        ErrorCode::kInvalidArgument,
+        fmt::format("--{} is missing; `backup restore-plan` prints the full command", name)};
+  }
+  std::int64_t number = 0;
+  const auto* const end = text->data() + text->size();
+  const auto parsed = std::from_chars(text->data(), end, number);
+  if (parsed.ec == std::errc() && parsed.ptr == end && number >= 0) return number;
+  return Error{ErrorCode::kInvalidArgument,
+               fmt::format("--{}: \"{}\" is not a number", name, *text)};
+}
+
+}  // namespace
+
+Result<RestoredState> parse_restored_state(const config::ParsedFlags& flags) {
+  RestoredState state;
+  ETCDMON_TRY(state.revision, required_number(flags, "revision"));
+  ETCDMON_TRY(state.keys, required_number(flags, "keys"));
+  if (const auto* const text = flags.last("cluster-id")) {
+    const auto id = parse_hex(*text);
+    if (!id) {
+      return Error{ErrorCode::kInvalidArgument,
+                   fmt::format("--cluster-id: \"{}\" is not a hexadecimal id", *text)};
+    }
+    state.cluster_id = ClusterId{*id};
+  }
+  if (const auto* const path = flags.last("snapshot")) state.snapshot = *path;
+  state.disarms = flags.is_on("disarm");
+  return state;
+}
+
+RestoreResult check_restore(const app::ClusterSettings& cluster, const RestoredState& expected,
+                            std::chrono::nanoseconds timeout) {
+  auto options = root_connection(cluster);
+  if (!options) return {kUsage, options.error().message};
+  Loop loop(1);
+  net::Resolver resolver(loop.get_executor());
+  etcd::ClusterConnections connections(loop.get_executor(), resolver,
+                                       {.connection = *std::move(options)}, Logger{});
+  const auto verdict = run_on(
+      loop, wait_and_compare(connections, expected, std::chrono::steady_clock::now() + timeout));
+  return {exit_code_of(verdict), verdict.text};
+}
+
+}  // namespace etcdmon::cli

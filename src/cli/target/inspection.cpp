@@ -1,0 +1,84 @@
+#include "cli/target/inspection.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "app/cluster_options.hpp"
+#include "async/run_on.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// A request rate needs two scrapes of /metrics.
+constexpr app::Milliseconds kScrapeInterval{400};
+constexpr app::Milliseconds kInspectionTimeout{5'000};
+
+bool is_complete(const model::ClusterView& view) {
+  if (!view.assessment.healthy || !view.observation.last_health_check) return false;
+  // One slow response must not make the benchmark refuse the cluster.
+  const bool timed_out =
+      std::ranges::any_of(view.observation.members, [](const model::MemberFacts& member) {
+        return member.scrape && member.scrape->error &&
+               member.scrape->error->cause == Cause::kTimeout;
+      });
+  return std::ranges::all_of(view.members, [timed_out](const model::MemberView& member) {
+    return member.scrapes >= 2 || member.scrape_failures >= (timed_out ? 4U : 1U);
+  });
+}
+
+Task<model::ClusterViewPtr> observe(app::ClusterMonitor& cluster, const std::atomic<bool>& stop) {
+  const auto deadline = std::chrono::steady_clock::now() + kInspectionTimeout;
+  cluster.start({});
+  while (!stop && std::chrono::steady_clock::now() < deadline && !is_complete(*cluster.view()))
+    co_await async::sleep_for(50ms);
+  auto view = cluster.view();
+  co_await cluster.stop();
+  co_return view;
+}
+
+}  // namespace
+
+Result<model::ClusterViewPtr> inspect_cluster(const app::Settings& settings,
+                                              const app::ClusterSettings& cluster,
+                                              const std::atomic<bool>& stop,
+                                              std::vector<std::string>& warnings) {
+  ETCDMON_TRY(auto options, cluster_options(settings, cluster, warnings));
+  options.collect.monitoring.pulse_interval = kScrapeInterval;
+  options.collect.monitoring.metrics_interval = kScrapeInterval;
+  options.collect.monitoring.hash_check_interval = app::Milliseconds(0);
+  options.collect.monitoring.write_probe = false;
+  options.collect.monitoring.latency_probe = false;
+  // Not deleted: calls may still be in progress, and the process ends after the benchmark.
+  auto& loop = *new Loop(1);
+  auto& resolver = *new net::Resolver(loop.get_executor());
+  auto& schedule = *new collect::Schedule(loop.get_executor());
+  auto& scope = *new async::TaskScope(loop.get_executor(), Logger{});
+  auto& context =
+      *new app::ClusterMonitor(loop.get_executor(), resolver, schedule, options, Logger{});
+  scope.spawn("schedule", schedule.run());
+  auto view = run_on(loop, observe(context, stop));
+  if (stop) return Error{ErrorCode::kCancelled, "interrupted"};
+  return view;
+}
+
+Result<void> set_connection(bench::RunSpec& spec, const app::ClusterSettings& cluster,
+                            const model::ClusterView& view) {
+  auto selected = cluster;
+  if (spec.target != bench::LoadTarget::kAll || cluster.endpoints.empty()) {
+    selected.endpoints.clear();
+    for (const auto& member : view.observation.members) {
+      if (!member.endpoint.empty()) selected.endpoints.push_back(member.endpoint);
+    }
+  }
+  ETCDMON_TRY(spec.endpoints, endpoints_of(selected));
+  spec.user = cluster.user;
+  spec.password = cluster.password;
+  spec.dial_timeout = cluster.dial_timeout;
+  if (std::ranges::any_of(spec.endpoints, &net::Endpoint::tls)) spec.tls = cluster.tls;
+  return {};
+}
+
+}  // namespace etcdmon::cli

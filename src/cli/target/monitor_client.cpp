@@ -1,0 +1,270 @@
+#include "cli/target/monitor_client.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "async/run_on.hpp"
+#include "base/printable_text.hpp"
+#include "base/units.hpp"
+#include "cli/output/json.hpp"
+#include "cli/target/target.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using nlohmann::json;
+
+constexpr std::size_t kLargestAnswer = 64 << 20;
+constexpr std::string_view kClustersPath = "/api/v1/clusters";
+
+// Where the ids that may follow `route` are listed.
+struct IdList {
+  std::string_view route;
+  std::string_view path;
+  const char* list;
+  const char* id;  // a JSON pointer into each entry
+};
+// The API takes the key of an incident, with which its id begins, for the newest one with that key.
+constexpr std::array kIdLists{
+    IdList{"/api/v1/alerts/", "/api/v1/alerts", "alerts", "/id"},
+    IdList{"/api/v1/alerts/", "/api/v1/alerts/history?limit=1000", "history", "/alert/id"},
+    IdList{"/api/v1/incidents/", "/api/v1/incidents?limit=1000", "incidents", "/key"},
+    IdList{"/api/v1/silences/", "/api/v1/silences", "silences", "/id"},
+    IdList{"/api/v1/repairs/", "/api/v1/repairs", "repairs", "/id"}};
+
+ErrorCode code_of(int status) {
+  switch (status) {
+    case 400:
+      return ErrorCode::kInvalidArgument;
+    case 401:
+    case 403:
+      return ErrorCode::kPermissionDenied;
+    case 404:
+      return ErrorCode::kNotFound;
+    default:
+      return ErrorCode::kInternal;
+  }
+}
+
+}  // namespace
+
+std::vector<config::FlagSpec> monitor_client_flags() {
+  return {{"server", "URL",
+           "URL of the monitor. Default: the address in the configuration, otherwise the one saved "
+           "by `etcd-monitor login`.",
+           "", std::string(kServerVariable), "Server"},
+          {"token", "token",
+           "API token from `etcd-monitor token create`, if authentication is on. Prefer the "
+           "environment variable: flags are visible to other users of the machine.",
+           "", std::string(kTokenVariable), "Server"},
+          {"cacert", "file",
+           "CA bundle for verifying the monitor's certificate (PEM). Default: the system CAs.", "",
+           std::string(kAuthorityVariable), "Server"},
+          {"cert", "file", "Client certificate for the monitor (PEM).", "", "", "Server"},
+          {"key", "file", "Private key of the client certificate (PEM).", "", "", "Server"},
+          {"insecure-skip-tls-verify", "",
+           "Do not verify the monitor's certificate. For testing only.", "", "", "Server"},
+          {"timeout", "duration", "Timeout for each request.", "10s", "", "Server"}};
+}
+
+Result<MonitorClient> MonitorClient::at(MonitorAddress address, config::ParsedFlags flags) {
+  std::chrono::nanoseconds timeout = std::chrono::seconds(10);
+  if (const auto* given = flags.last("timeout")) {
+    const auto parsed = parse_duration(*given);
+    if (!parsed || *parsed <= std::chrono::nanoseconds(0)) {
+      return Error{
+          ErrorCode::kInvalidArgument,
+          fmt::format("--timeout: \"{}\" is not a duration; use a value such as 10s", *given),
+          Cause::kLocal};
+    }
+    timeout = *parsed;
+  }
+  return MonitorClient(std::move(address), std::move(flags), timeout);
+}
+
+Result<MonitorClient> MonitorClient::from(const app::Loaded& loaded,
+                                          const config::Environment& environment) {
+  ETCDMON_TRY(auto target, resolve_target(loaded, environment));
+  ETCDMON_TRY(auto client, at(std::move(target.address), loaded.flags));
+  const auto* const wanted = loaded.flags.last("cluster");
+  if (wanted == nullptr) return client;
+  const auto names = client.clusters();
+  // A role may allow the command's own request without allowing this one.
+  if (!names && names.error().cause == Cause::kNone) return client;
+  if (!names) return names.error();
+  if (const auto index = select_cluster(*names, wanted); !index) return index.error();
+  return client;
+}
+
+std::string MonitorClient::shown_url() const {
+  return net::redacted_url(Secret(address_.url));
+}
+
+Result<net::HttpReply> MonitorClient::exchange(std::string method, std::string_view path,
+                                               std::string body) const {
+  Loop loop(1);
+  net::OutboundTransport outbound(loop.get_executor());
+  net::HttpClient http(outbound);
+  net::HttpRequest request{.method = std::move(method),
+                           .url = Secret(fmt::format("{}{}", address_.url, path)),
+                           .body = std::move(body),
+                           .tls = address_.tls,
+                           .max_response_body = kLargestAnswer};
+  if (!request.body.empty()) request.headers.emplace_back("Content-Type", "application/json");
+  if (!address_.token.empty())
+    request.headers.emplace_back("Authorization", Secret("Bearer " + address_.token.reveal()));
+  auto reply =
+      run_on(loop, http.send(std::move(request), std::chrono::steady_clock::now() + timeout_));
+  if (!reply) {
+    const auto* const hint =
+        reply.error().cause == Cause::kTls
+            ? "Use --cacert=FILE if its certificate is signed by a private CA"
+            : "Is it running? For another address, use --server=URL or `etcd-monitor login URL`";
+    return Error{ErrorCode::kUnavailable,
+                 fmt::format("cannot reach the monitor at {}: {}. {}", shown_url(),
+                             reply.error().message, hint),
+                 Cause::kLocal};
+  }
+  return reply;
+}
+
+Error MonitorClient::other_program(int status) const {
+  return {ErrorCode::kInternal,
+          fmt::format("the response from {} (HTTP status {}) is not from etcd-monitor; specify the "
+                      "monitor with --server=URL",
+                      shown_url(), status),
+          Cause::kLocal};
+}
+
+Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply) const {
+  const auto problem = json::parse(reply.body, nullptr, false);
+  const auto title = json_text_of(problem, "title");
+  if ((title == "Unknown cluster" || title == "Cluster required") && path != kClustersPath) {
+    if (const auto names = clusters()) {
+      const auto index = select_cluster(*names, flags_.last("cluster"));
+      if (!index) return index.error();
+    }
+  }
+  auto detail = json_text_of(problem, "detail");
+  if (detail.empty()) detail = title.empty() ? fmt::format("HTTP status {}", reply.status) : title;
+  if (reply.status == 401 && address_.token.empty())
+    detail = fmt::format(
+        "the monitor requires a token: run `etcd-monitor login {}`, or set ETCD_MONITOR_TOKEN. To "
+        "create a token, run `etcd-monitor token create NAME --role=operator` on the monitor's "
+        "machine",
+        shown_url());
+  else if (reply.status == 401)
+    detail += ": the token may have expired or been revoked";
+  return {code_of(reply.status), in_command_line_terms(std::move(detail), flags_)};
+}
+
+Result<std::string> MonitorClient::with_whole_id(std::string_view path) const {
+  for (const auto& [route, list_path, list, pointer] : kIdLists) {
+    if (!path.starts_with(route)) continue;
+    const auto rest = path.substr(route.size());
+    const auto given = rest.substr(0, rest.find_first_of("/?"));
+    if (given.find_first_not_of("0123456789abcdef-") != std::string_view::npos) break;
+    const auto answer = get(list_path);
+    if (!answer || !answer->is_object()) continue;
+    std::vector<std::string> ids;
+    for (const auto& entry : answer->value(list, json::array()))
+      ids.push_back(entry.value(json::json_pointer(pointer), ""));
+    ETCDMON_TRY(const auto id, find_abbreviated_id(std::move(ids), given));
+    if (id == given) break;
+    if (!id.empty()) return fmt::format("{}{}{}", route, url_escape(id), rest.substr(given.size()));
+  }
+  return std::string();
+}
+
+Result<json> MonitorClient::ask(const std::string& method, std::string_view path,
+                                const std::string& body) const {
+  ETCDMON_TRY(auto reply, exchange(method, path, body));
+  if (reply.status == 404) {
+    ETCDMON_TRY(const auto whole, with_whole_id(path));
+    if (!whole.empty()) {
+      ETCDMON_TRY(reply, exchange(method, whole, body));
+    }
+  }
+  auto document = json::parse(reply.body, nullptr, false);
+  if (document.is_discarded()) return other_program(reply.status);
+  if (reply.status >= 400) return refusal(path, reply);
+  return document;
+}
+
+Result<std::string> MonitorClient::text(std::string_view path) const {
+  ETCDMON_TRY(auto reply, exchange("GET", path, {}));
+  if (reply.status >= 400) return refusal(path, reply);
+  return std::move(reply.body);
+}
+
+Result<std::vector<std::string>> MonitorClient::clusters() const {
+  ETCDMON_TRY(const auto answer, get(kClustersPath));
+  if (!answer.contains("clusters")) return other_program(200);
+  std::vector<std::string> names;
+  for (const auto& cluster : answer["clusters"]) names.push_back(json_text_of(cluster, "name"));
+  return names;
+}
+
+std::string in_command_line_terms(std::string message, const config::ParsedFlags& flags) {
+  using Term = std::pair<std::string_view, std::string_view>;
+  constexpr std::array kTerms{
+      Term{"/api/v1/rules lists", "`etcd-monitor rules list` lists"},
+      Term{"/api/v1/repairs lists", "`etcd-monitor repair list` lists"},
+      Term{"/api/v1/maintenance lists them", "see `etcd-monitor maintenance status`"},
+      Term{"be before \"to\"", "be before --to"}, Term{"be after \"to\"", "be after --to"}};
+  for (const auto& [api, command_line] : kTerms) {
+    if (const auto at = message.find(api); at != std::string::npos)
+      message.replace(at, api.size(), command_line);
+  }
+  // The API begins a message with the name of the parameter or field, which is that of the flag.
+  constexpr std::array kOtherNames{Term{"duration", "for"}, Term{"members", "member"},
+                                   Term{"text", "comment"}, Term{"created_by", "by"}};
+  const auto end = message.find(": ");
+  if (end == std::string::npos) return message;
+  auto name = message.substr(0, end);
+  if (const auto* const other = std::ranges::find(kOtherNames, name, &Term::first);
+      other != kOtherNames.end())
+    name = other->second;
+  if (flags.last(name) == nullptr && name != "from") return message;
+  return fmt::format("--{}{}", name == "reason" ? "comment" : name, message.substr(end));
+}
+
+Result<std::string> find_abbreviated_id(std::vector<std::string> ids, std::string_view prefix) {
+  constexpr std::size_t kShortestPrefix = 4;
+  constexpr std::size_t kMostShown = 5;
+  if (prefix.size() < kShortestPrefix) return std::string();
+  std::erase_if(ids, [prefix](const std::string& id) { return !id.starts_with(prefix); });
+  std::ranges::sort(ids);
+  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
+  if (ids.empty()) return std::string();
+  if (ids.size() == 1 || ids.front() == prefix) return ids.front();
+  if (ids.size() > kMostShown) {
+    ids.resize(kMostShown);
+    ids.emplace_back("…");
+  }
+  return Error{
+      ErrorCode::kInvalidArgument,
+      printable_line(fmt::format("the id \"{}\" is ambiguous: {}", prefix, fmt::join(ids, ", ")))};
+}
+
+std::string url_escape(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+                       std::string_view("-._~").find(c) != std::string_view::npos;
+    if (plain) {
+      out += c;
+    } else {
+      fmt::format_to(std::back_inserter(out), "%{:02X}", static_cast<unsigned char>(c));
+    }
+  }
+  return out;
+}
+
+}  // namespace etcdmon::cli

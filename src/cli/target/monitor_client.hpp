@@ -1,0 +1,83 @@
+// cli/target/monitor_client.hpp: sends requests to a running monitor.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <nlohmann/json.hpp>
+
+#include "app/load_settings.hpp"
+#include "base/result.hpp"
+#include "cli/target/saved_login.hpp"
+#include "config/flags.hpp"
+#include "net/http_client.hpp"
+
+namespace etcdmon::cli {
+
+/// --server, --token, --timeout, and the TLS files for the connection to the monitor.
+std::vector<config::FlagSpec> monitor_client_flags();
+
+/// The REST API of a running monitor. All calls block.
+///
+/// The id of an alert, incident, silence or repair in a path may be abbreviated.
+class MonitorClient {
+ public:
+  /// For the monitor of resolve_target(). If --cluster is given, asks whether the monitor has it.
+  /// Errors: kInvalidArgument: a flag is invalid; those of get().
+  static Result<MonitorClient> from(const app::Loaded& loaded,
+                                    const config::Environment& environment);
+  /// Sends no request. Errors: kInvalidArgument.
+  static Result<MonitorClient> at(MonitorAddress address, config::ParsedFlags flags);
+
+  /// Errors: those of the API, in terms of flags and commands, and without a cause; with a cause if
+  /// no monitor answers.
+  Result<nlohmann::json> get(std::string_view path) const { return ask("GET", path, {}); }
+  Result<nlohmann::json> post(std::string_view path, const nlohmann::json& body) const {
+    return ask("POST", path, body.dump());
+  }
+  Result<nlohmann::json> patch(std::string_view path, const nlohmann::json& body) const {
+    return ask("PATCH", path, body.dump());
+  }
+  Result<nlohmann::json> remove(std::string_view path) const { return ask("DELETE", path, {}); }
+
+  /// For answers that are not JSON. Errors: the same.
+  Result<std::string> text(std::string_view path) const;
+
+  /// The names of its clusters.
+  Result<std::vector<std::string>> clusters() const;
+
+  /// Scheme, host and port, for messages.
+  std::string shown_url() const;
+
+ private:
+  MonitorClient(MonitorAddress address, config::ParsedFlags flags, std::chrono::nanoseconds timeout)
+      : address_(std::move(address)), flags_(std::move(flags)), timeout_(timeout) {}
+
+  Result<nlohmann::json> ask(const std::string& method, std::string_view path,
+                             const std::string& body) const;
+  Result<net::HttpReply> exchange(std::string method, std::string_view path,
+                                  std::string body) const;
+  /// `path` with the whole id; empty if its id is not an abbreviation. Errors: it is ambiguous.
+  Result<std::string> with_whole_id(std::string_view path) const;
+  Error refusal(std::string_view path, const net::HttpReply& reply) const;
+  Error other_program(int status) const;
+
+  MonitorAddress address_;
+  config::ParsedFlags flags_;  ///< of the command
+  std::chrono::nanoseconds timeout_;
+};
+
+/// A message of the API, with the command's flags instead of parameters, and commands instead of
+/// routes.
+std::string in_command_line_terms(std::string message, const config::ParsedFlags& flags);
+
+/// The only one of `ids` that begins with `prefix`; empty: none does, or `prefix` has fewer than
+/// four characters. Errors: kInvalidArgument: several do.
+Result<std::string> find_abbreviated_id(std::vector<std::string> ids, std::string_view prefix);
+
+/// Encodes a text for a path or a query.
+std::string url_escape(std::string_view text);
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,123 @@
+#include "cli/target/target.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/printable_text.hpp"
+#include "config/secret_text.hpp"
+#include "net/tls_server.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+std::string flag_or_variable(const config::ParsedFlags& flags,
+                             const config::Environment& environment, const char* flag,
+                             std::string_view variable = {}) {
+  if (const auto* value = flags.last(flag)) return *value;
+  const auto found = environment.find(std::string(variable));
+  return found != environment.end() ? found->second : std::string();
+}
+
+// Whether a file, a variable or a flag describes a monitor on this machine.
+bool has_local_configuration(const app::Loaded& loaded, const config::Environment& environment) {
+  const auto is_given = [&](const char* flag, std::string_view variable) {
+    return !flag_or_variable(loaded.flags, environment, flag, variable).empty();
+  };
+  return is_given("config", "ETCD_MONITOR_CONFIG") ||
+         is_given("api-host", "ETCD_MONITOR_API_HOST") ||
+         is_given("api-port", "ETCD_MONITOR_API_PORT") ||
+         is_given("api-cert", "ETCD_MONITOR_API_CERT") || !loaded.has_default_endpoint ||
+         std::ranges::find(loaded.files, app::kDefaultConfigFile) != loaded.files.end();
+}
+
+// The address from the settings, as seen from the same machine.
+Result<MonitorAddress> local_monitor_address(const api::ApiSettings& api) {
+  std::string host = api.host;
+  if (host.empty() || host == "0.0.0.0") host = "127.0.0.1";
+  if (host == "::") host = "::1";
+  if (host.find(':') != std::string::npos && !host.starts_with('[')) host = "[" + host + "]";
+  const auto address = fmt::format("{}:{}", host, api.port);
+  if (api.tls.cert_file.empty()) return MonitorAddress{.url = "http://" + address};
+  // The monitor's own certificate is the only authority, so the name must be one that it contains.
+  ETCDMON_TRY(const auto certificate, net::read_certificate(api.tls.cert_file));
+  auto name = certificate.names.empty() ? host : certificate.names.front();
+  if (name.starts_with('*')) name.replace(0, 1, "monitor");
+  return MonitorAddress{.url = "https://" + address,
+                        .tls = {.ca_file = api.tls.cert_file, .server_name = std::move(name)}};
+}
+
+}  // namespace
+
+Result<MonitorTarget> resolve_target(const app::Loaded& loaded,
+                                     const config::Environment& environment,
+                                     const config::ReadFile& read_file) {
+  const auto server = flag_or_variable(loaded.flags, environment, "server", kServerVariable);
+  const auto login = read_saved_login(environment, read_file);
+  const bool may_use_login = server.empty() && !has_local_configuration(loaded, environment);
+  if (may_use_login && !login) return login.error();
+  const auto saved = login.value_or(std::optional<MonitorAddress>());
+  MonitorTarget target{.address = {}, .is_named = true};
+  if (!server.empty()) {
+    target.address.url = normalised_url(server);
+  } else if (may_use_login && saved) {
+    target.address.url = saved->url;
+  } else {
+    ETCDMON_TRY(target.address, local_monitor_address(loaded.settings.api));
+    target.is_named = false;
+  }
+  if (saved && saved->url == target.address.url) target.address = *saved;
+  target.address = with_given_credentials(std::move(target.address), loaded.flags, environment);
+  return target;
+}
+
+MonitorAddress with_given_credentials(MonitorAddress monitor, const config::ParsedFlags& flags,
+                                      const config::Environment& environment) {
+  const auto replace = [&](std::string& value, const char* flag, std::string_view variable) {
+    if (auto given = flag_or_variable(flags, environment, flag, variable); !given.empty())
+      value = std::move(given);
+  };
+  auto token = monitor.token.reveal();
+  replace(token, "token", kTokenVariable);
+  monitor.token = config::decode_secret(token);
+  replace(monitor.tls.ca_file, "cacert", kAuthorityVariable);
+  replace(monitor.tls.cert_file, "cert", {});
+  replace(monitor.tls.key_file, "key", {});
+  if (flags.last("insecure-skip-tls-verify") != nullptr)
+    monitor.tls.insecure_skip_verify = flags.is_on("insecure-skip-tls-verify");
+  return monitor;
+}
+
+std::string normalised_url(std::string url) {
+  if (url.find("://") == std::string::npos) url.insert(0, "http://");
+  while (url.ends_with('/')) url.pop_back();
+  return url;
+}
+
+bool names_members(const config::ParsedFlags& flags) {
+  return flags.last("endpoints") != nullptr || flags.last("discovery-srv") != nullptr;
+}
+
+Result<std::size_t> select_cluster(const std::vector<std::string>& names, const std::string* wanted,
+                                   std::string_view flag) {
+  if (wanted == nullptr && names.size() == 1) return std::size_t{0};
+  const auto found = wanted == nullptr ? names.end() : std::ranges::find(names, *wanted);
+  if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
+  const auto fault = wanted == nullptr ? fmt::format("choose a cluster with {}", flag)
+                                       : fmt::format("unknown cluster \"{}\"", *wanted);
+  const auto known = names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", "));
+  return Error{ErrorCode::kInvalidArgument,
+               printable_line(fmt::format("{}; known clusters: {}", fault, known))};
+}
+
+Result<std::size_t> select_cluster(const app::Settings& settings, const std::string* wanted,
+                                   std::string_view flag) {
+  std::vector<std::string> names;
+  for (const auto& cluster : settings.clusters) names.push_back(cluster.name);
+  return select_cluster(names, wanted, flag);
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,50 @@
+// cli/target/target.hpp: which monitor and which cluster a command works on. docs/cli.md has the
+// order.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "app/load_settings.hpp"
+#include "base/result.hpp"
+#include "cli/target/saved_login.hpp"
+
+namespace etcdmon::cli {
+
+inline constexpr std::string_view kServerVariable = "ETCD_MONITOR_SERVER";
+inline constexpr std::string_view kTokenVariable = "ETCD_MONITOR_TOKEN";
+inline constexpr std::string_view kAuthorityVariable = "ETCD_MONITOR_SERVER_CACERT";
+
+struct MonitorTarget {
+  MonitorAddress address;
+  /// By --server, its variable or a login. Otherwise it is only where a local monitor would listen.
+  bool is_named = false;
+};
+
+/// Takes the first of: --server, its variable, the configuration, the saved login, the default
+/// port. The credentials of the login are only used for its own URL.
+/// Errors: the login is damaged, or the configured certificate of the API cannot be read.
+Result<MonitorTarget> resolve_target(const app::Loaded& loaded,
+                                     const config::Environment& environment,
+                                     const config::ReadFile& read_file = config::read_file);
+
+/// `monitor` with the token and the TLS files of the flags and variables.
+MonitorAddress with_given_credentials(MonitorAddress monitor, const config::ParsedFlags& flags,
+                                      const config::Environment& environment);
+
+/// With a scheme, and without a slash at the end.
+std::string normalised_url(std::string url);
+
+/// Whether the flags name members, so that the command connects to etcd and not to a monitor.
+bool names_members(const config::ParsedFlags& flags);
+
+/// The index of `wanted` in `names`; for nullptr that of the only cluster. `flag` selects one.
+/// Errors: kInvalidArgument.
+Result<std::size_t> select_cluster(const std::vector<std::string>& names, const std::string* wanted,
+                                   std::string_view flag = "--cluster");
+Result<std::size_t> select_cluster(const app::Settings& settings, const std::string* wanted,
+                                   std::string_view flag = "--cluster");
+
+}  // namespace etcdmon::cli
