@@ -58,6 +58,17 @@ def help_page(text):
     return out
 
 
+def command_page(program: str, command: str) -> list[str]:
+    """The page of a command, with what the help of each subcommand adds to it."""
+    text = output(program, "help", command)
+    out: list[str] = help_page(text)
+    listed = text.partition("\nCommands:\n")[2].split("\n\n")[0]
+    for name in re.findall(r"^  ([a-z-]+(?: [a-z-]+)*) ", listed, re.M):
+        own = [part for part in output(program, "help", command, *name.split()).split("\n\n") if part not in text]
+        out += [f".SH {roff(name.upper())}", *(".PP" if line.startswith(".SH") else line for line in help_page("\n\n".join(own)))]
+    return out
+
+
 def ctl_page(program):
     """The page of `ctl`, with the help of each of its commands."""
     title, usage, text = output(program, "ctl", "--help").split("\n\n", 2)
@@ -100,7 +111,7 @@ def main():
     commands = dict(re.findall(r"^  (\S+) +(.+)$", overview.split("Examples:\n")[0], re.M))
     del commands["help"], commands["version"]
     for command, summary in commands.items():
-        lines = ctl_page(program) if command == "ctl" else help_page(output(program, "help", command))
+        lines = ctl_page(program) if command == "ctl" else command_page(program, command)
         write(f"etcd-monitor-{command}", 1, summary, lines, [("etcd-monitor", 1), ("etcd-monitor", 5)])
     # The groups of flags of the monitor itself follow its examples.
     text = overview.strip() + "\n\n" + output(program, "run", "--help").split("Examples:\n")[1].split("\n\n", 1)[1]

@@ -206,18 +206,8 @@ std::vector<config::FlagSpec> settings_flags() {
 
 Loaded load_settings(const LoadRequest& request) {
   Loaded loaded;
-  auto known = request.extra_flags;
-  append(known, settings_flags());
-  loaded.flags = config::parse_flags(known, request.arguments);
-  loaded.wants_help = loaded.flags.is_on("help");
-  loaded.wants_version = loaded.flags.is_on("version");
-  if (loaded.wants_help || loaded.wants_version) return loaded;
-
+  loaded.flags = config::parse_flags(settings_flags(), request.arguments);
   auto flags = loaded.flags.values;
-  std::erase_if(flags, [&request](const config::FlagValue& flag) {
-    return std::ranges::find(request.extra_flags, flag.name, &config::FlagSpec::name) !=
-           request.extra_flags.end();
-  });
   split_user_flag(flags);
   auto environment = request.environment;
   split_user_variable(environment);
@@ -231,15 +221,8 @@ Loaded load_settings(const LoadRequest& request) {
 
   append(loaded.issues, loader.issues());
   append(loaded.issues, loaded.flags.issues);
-  if (!request.takes_arguments) {
-    for (const auto& argument : loaded.flags.arguments) {
-      loaded.issues.push_back(
-          config::Issue{{argument, 0},
-                        {},
-                        "unexpected argument; put the command first, and start flags with --"});
-    }
-  }
-  if (request.check_flags) append(loaded.issues, request.check_flags(loaded.flags));
+  for (const auto& argument : loaded.flags.arguments)
+    loaded.issues.push_back({{argument, 0}, {}, "unexpected argument"});
   append(loaded.files, loader.files());
   loaded.warnings = loader.warnings();
   append(loaded.warnings, notify::channel_warnings(loaded.settings.alerts));

@@ -1,7 +1,6 @@
 // app/load_settings.hpp: loads the settings from flags, environment variables and a file.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -22,13 +21,6 @@ struct LoadRequest {
   std::vector<std::string> arguments;  ///< without the program and the command
   config::Environment environment;
   config::ReadFile read_file = config::read_file;
-  /// Flags of the command itself, whose values are in Loaded::flags. They replace flags of the
-  /// settings with the same name.
-  std::vector<config::FlagSpec> extra_flags = {};
-  bool takes_arguments = false;  ///< false: an argument that is not a flag is an issue
-  /// Returns errors in the command's own flags and arguments, which are reported with all others.
-  /// Optional.
-  std::function<std::vector<config::Issue>(const config::ParsedFlags&)> check_flags = {};
 };
 
 struct Loaded {
@@ -39,8 +31,6 @@ struct Loaded {
   std::vector<std::string>
       files;  ///< configuration and secret files; a change of one needs a reload
   bool has_default_endpoint = false;  ///< no flag, variable or file names a cluster
-  bool wants_help = false;            ///< --help or --version was given; nothing else was read
-  bool wants_version = false;
 };
 
 /// Pure except for `read_file`. A reload repeats the request and compares the settings with

@@ -202,28 +202,7 @@ TEST(LoadSettings, FileFlagsAndVariablesFailTogether) {
           "config.yaml:1: api.prot: unknown key; did you mean `port`?",
           "ETCD_MONITOR_METRICS_INTERVAL: 10 has no unit; use 10s for seconds, or 10ms, 10m, 10h",
           "--pulse-interval: must be 0 (off) or at least 100ms, not 50ms",
-          "--endpoint: unknown flag; did you mean --endpoints?",
-          "extra: unexpected argument; put the command first, and start flags with --"));
-}
-
-TEST(LoadSettings, HelpAndVersionComeBeforeErrors) {
-  const auto help = load({"--nonsense", "--help"}, {{"config.yaml", "broken: ["}});
-  EXPECT_TRUE(help.wants_help);
-  EXPECT_THAT(help.issues, IsEmpty());
-  EXPECT_TRUE(load({"-version"}).wants_version);
-}
-
-TEST(LoadSettings, CommandsBringTheirOwnFlags) {
-  LoadRequest request{.arguments = {"permissions", "-w", "json", "--endpoints=h:1"},
-                      .environment = {},
-                      .read_file = files_of({})};
-  request.extra_flags = {{"w", "format", "Output format.", "simple", "", "Output"}};
-  request.takes_arguments = true;
-  const auto loaded = load_settings(request);
-  EXPECT_THAT(loaded.issues, IsEmpty());
-  EXPECT_THAT(loaded.flags.arguments, ElementsAre("permissions"));
-  ASSERT_NE(loaded.flags.last("w"), nullptr);
-  EXPECT_EQ(*loaded.flags.last("w"), "json");
+          "--endpoint: unknown flag; did you mean --endpoints?", "extra: unexpected argument"));
 }
 
 TEST(LoadSettings, ConnectionFlagsNeedOneCluster) {

@@ -1,6 +1,6 @@
 #include <cstdlib>
 
-#include "cli/command/command.hpp"
+#include "cli/program.hpp"
 #include "os/process.hpp"
 
 int main(int argc, char** argv) {

@@ -243,7 +243,7 @@ TEST_F(Access, CommandsExplainErrors) {
   } table[] = {
       {{"user", "add", "ann"}, "--role=viewer"},
       {{"user", "add", "ann", "--role=viewr"}, "did you mean viewer?"},
-      {{"user", "add", "--role=viewer"}, "requires one name"},
+      {{"user", "add", "--role=viewer"}, "requires NAME"},
       {{"user", "add", "a:b", "--role=viewer"}, "without colons"},
       {{"user", "remove", "ann"}, "unknown user ann"},
       {{"token", "mint"}, "--help"},

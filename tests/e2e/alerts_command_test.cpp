@@ -112,9 +112,12 @@ TEST_F(AlertsCommand, ExplainsErrors) {
     const char* message;
   } rows[] = {
       {{"lst"}, 2, "did you mean \"list\""},
-      {{"list", "now"}, 2, "does not take \"now\""},
+      {{"list", "now"}, 2, "now: unexpected argument"},
       {{"ack"}, 2, "requires ID"},
       {{"list", "--severity=worst"}, 2, "is not one of info"},
+      {{"list", "--fail-on=error"}, 2, "info, warning, critical"},
+      {{"list", "--state=resolved"}, 2, "pending, firing"},
+      {{"silence", "add"}, 2, "requires a MATCHER"},
       {{"list", "--cluster=nowhere"}, 2, "unknown cluster \"nowhere\""},
   };
   for (const auto& row : rows) {

@@ -203,7 +203,7 @@ class Case(unittest.TestCase):
         self.assertLessEqual(len(overview.splitlines()), 24)
         self.assertLessEqual(max(map(len, overview.splitlines())), 80)
         grouped = [name for names in re.findall(r"^  [A-Z][a-z ]+?  +(.+)$", overview, re.M) for name in names.split(", ")]
-        self.assertCountEqual(grouped, self.commands(), "see kCommandGroups")
+        self.assertCountEqual(grouped, self.commands())
         for command in self.commands():
             self.assertEqual(self.output(f"{command} -h"), self.output(f"{command} --help"))
         self.assertCountEqual(re.findall(r"^  ([a-z-]+)  +\S", self.output("help").split("Examples:")[0], re.M), self.commands())

@@ -64,7 +64,7 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         Ignored{"RoleOfPasswd",
                 {"user", "passwd", "ann", "--role=admin"},
-                "--role: has no effect on `passwd`, only on: add, create"},
+                "--role: has no effect on `passwd`, only on: add"},
         Ignored{"ExpiryOfRevoke", {"token", "revoke", "ci", "--expires=1h"}, "--expires: has no"},
         Ignored{"MemberOfEvents", {"history", "events", "--member=m1"}, "--member: has no effect"},
         Ignored{"SeverityOfHistory",
@@ -74,7 +74,7 @@ INSTANTIATE_TEST_SUITE_P(
             "ServerOfTest", {"alerts", "test", "slack", "--server=x"}, "--server: has no effect"},
         Ignored{"EndpointsOfAlerts",
                 {"alerts", "list", "--endpoints=127.0.0.1:1"},
-                "--endpoints: has no effect on `etcd-monitor alerts`"},
+                "--endpoints: has no effect on `etcd-monitor alerts list`"},
         Ignored{"EndpointsOfDemo", {"demo", "--endpoints=127.0.0.1:1"}, "--endpoints: has no"},
         Ignored{"StorageOfCheck",
                 {"check", "--endpoints=127.0.0.1:1", "--storage-directory=x"},
@@ -86,7 +86,7 @@ INSTANTIATE_TEST_SUITE_P(
         Ignored{"SubcommandOfAlerts", {"alerts", "hsitory"}, "did you mean \"history\"?"},
         Ignored{"NoSubcommandOfSilence",
                 {"alerts", "silence"},
-                "alerts silence: a subcommand is required: add MATCHER..., list, expire ID..."},
+                "alerts silence: a subcommand is required: add [MATCHER...], list, expire ID..."},
         Ignored{"SubcommandOfSilence", {"alerts", "silence", "lsit"}, "did you mean \"list\"?"}),
     testing::PrintToStringParamName());
 

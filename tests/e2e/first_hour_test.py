@@ -144,7 +144,7 @@ class Demo(Terminal):
             self.type(resume[1])
         self.type("etcd-monitor check")
         for line in ('etcd-monitor demo kill m9  # exit code 2: "the members are m1, m2, m3"',
-                     'etcd-monitor demo kill  # exit code 2: "write kill MEMBER"',
+                     'etcd-monitor demo kill  # exit code 2: "requires MEMBER"',
                      'etcd-monitor demo log m1 --lines=0  # exit code 2: "from 1 to 10000"',
                      'etcd-monitor demo fill --members=5  # exit code 2: "--members: has no effect"',
                      'etcd-monitor demo kill m1 --api-port=1  # exit code 1: "no demo is running"'):

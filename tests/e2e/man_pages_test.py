@@ -29,6 +29,10 @@ class ManPages(unittest.TestCase):
             for flag in flags:
                 self.assertIn(rf"\fB{flag}\fR", self.pages[f"etcd-monitor-{command}.1"])
 
+    def test_have_the_flags_of_subcommands(self):
+        for command, flag in (("backup", "--bump-revision"), ("alerts", "--member"), ("config", "--slack")):
+            self.assertIn(rf"\fB{flag}\fR", self.pages[f"etcd-monitor-{command}.1"])
+
     def test_have_the_flags_of_the_monitor(self):
         flags = re.findall(r"^  (--\S+)", output("run", "--help"), re.M)
         self.assertIn("--endpoints", flags)

@@ -1,12 +1,18 @@
-// The list of alerts and the story of one alert, as text.
+#include "cli/alerts/alert_text.hpp"
+
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 
 #include "alert/runbook_reference.hpp"
-#include "cli/alerts/alerts_subcommands.hpp"
+#include "cli/output/json.hpp"
+#include "cli/output/style.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::cli {
+
+using nlohmann::json;
 
 std::string alerts_text(const nlohmann::json& alerts, WallTime now) {
   if (alerts.empty()) return "no alerts are pending or firing\n";
@@ -71,6 +77,26 @@ std::string story_text(const nlohmann::json& story, WallTime now, const TimeZone
       rows, {}, [](const auto& row) { return row.front().substr(0, row.front().find('Z')); });
   for (auto& row : rows) row.front() = timeline_time(row.front(), zone);
   return out + "\n" + columns(rows);
+}
+
+void add_handling(json& alerts, const json& acknowledged, const json& silences) {
+  std::map<std::string, std::string> acknowledged_by;
+  for (const auto& each : acknowledged.value("acknowledgements", json::array()))
+    acknowledged_by[json_text_of(each, "alert_id")] = json_text_of(each, "by");
+  std::map<std::string, std::vector<promql::LabelMatcher>> active;
+  for (const auto& silence : silences.value("silences", json::array())) {
+    auto matchers = promql::parse_matchers(silence.value("matchers", std::vector<std::string>()));
+    if (json_text_of(silence, "state") == "active" && matchers)
+      active.emplace(json_text_of(silence, "id"), *std::move(matchers));
+  }
+  for (auto& one : alerts) {
+    const auto user = acknowledged_by.find(json_text_of(one, "id"));
+    one["acknowledged_by"] = user == acknowledged_by.end() ? json() : json(user->second);
+    const auto labels = one.value("labels", promql::Labels());
+    const auto silence = std::ranges::find_if(
+        active, [&](const auto& entry) { return promql::all_match(entry.second, labels); });
+    one["silenced_by"] = silence == active.end() ? json() : json(silence->first);
+  }
 }
 
 }  // namespace etcdmon::cli

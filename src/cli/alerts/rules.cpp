@@ -10,11 +10,10 @@
 #include "alert/rule_tables.hpp"
 #include "alert/runbooks.hpp"
 #include "cli/alerts/rules_test_command.hpp"
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
-#include "cli/target/monitor_client.hpp"
+#include "cli/target/monitor_options.hpp"
 #include "config/suggest.hpp"
 
 namespace etcdmon::cli {
@@ -23,34 +22,18 @@ namespace {
 
 using nlohmann::json;
 
-const Usage& rules_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor rules list|show NAME...|docs|test FILE... [flags]",
-      .about =
-          "list: prints every rule of a running monitor with its state, its worst value, the "
-          "threshold, and whether its data is\navailable.\nshow: prints the runbook of an alert: "
-          "its meaning and the next steps. Works without a monitor.\ndocs: prints all built-in "
-          "rules with their defaults, as Markdown. Works without a monitor.\ntest: runs unit tests "
-          "for rules, from the same files as `promtool test rules`. Does not need a monitor, etcd "
-          "or\na configuration.\n\nExit code 0: done, or all tests passed; 1: failed; 2: invalid "
-          "flags, arguments or files.",
-      .examples =
-          "  etcd-monitor rules list --cluster=prod\n"
-          "  etcd-monitor rules show QuorumLost --distribution=kubeadm\n"
-          "  etcd-monitor rules docs\n"
-          "  etcd-monitor rules test tests/*.yml\n"
-          "  etcd-monitor rules test own_rules.yml -w json\n",
-      .words = {"list", "show", "docs", "test"},
-      .settings = {"API server"}};
-  return kUsage;
-}
+struct RuleListOptions : QueryOptions {
+  ClusterFlag cluster{*this};
+};
 
-config::FlagSpec distribution_flag() {
-  return {"distribution", "name", "show: how etcd is run, for the commands in the runbook.", "", "",
-          "Rules"};
-}
+struct RunbookOptions : PrintOptions {
+  Flag<const distribution::Distribution*> run_by{
+      *this,
+      {"distribution", "name", "How etcd is run, for the commands in the runbook."},
+      known_distribution};
+};
 
-std::string number_in(const json& rule, const char* name) {
+std::string rule_number(const json& rule, const char* name) {
   const auto value = rule.value(name, json());
   if (!value.is_number()) return "-";
   const auto unit = json_text_of(rule, "unit");
@@ -74,42 +57,26 @@ std::string data_of(const json& rule) {
   return rule.value("has_data", true) ? "yes" : "none";
 }
 
-int list(const StartUp& start) {
-  const auto monitor = MonitorClient::from(start.loaded, start.request.environment);
-  if (!monitor) return report_failure(monitor.error());
-  const auto* cluster = start.loaded.flags.last("cluster");
-  const auto answer = monitor->get(
-      cluster != nullptr ? "/api/v1/rules?cluster=" + url_escape(*cluster) : "/api/v1/rules");
-  if (!answer) return report_failure(answer.error());
-  if (wants_json(start.loaded.flags)) {
-    fmt::print("{}\n", answer->dump(2));
-    return kOk;
+Result<Exit> list_rules(const MonitorClient& monitor, const RuleListOptions& options) {
+  ETCDMON_TRY(const auto answer, monitor.get(with_parameters("/api/v1/rules", {&options.cluster})));
+  if (options.output.is_json()) {
+    fmt::print("{}\n", answer.dump(2));
+    return Exit::kOk;
   }
   std::vector<std::vector<std::string>> rows = {
       {"CLUSTER", "RULE", "STATE", "VALUE", "THRESHOLD", "SUBJECT", "DATA"}};
   std::string faults;
-  for (const auto& rule : answer->value("rules", json::array())) {
+  for (const auto& rule : answer.value("rules", json::array())) {
     const auto name =
         json_text_of(rule, "name") + (json_text_of(rule, "kind") == "own" ? " (custom)" : "");
     rows.push_back({json_text_of(rule, "cluster"), name, json_text_of(rule, "state"),
-                    number_in(rule, "value"), number_in(rule, "threshold"),
+                    rule_number(rule, "value"), rule_number(rule, "threshold"),
                     json_text_of(rule, "subject"), data_of(rule)});
     if (const auto fault = json_text_of(rule, "fault"); !fault.empty())
       faults += fmt::format("{}: {}\n", name, fault);
   }
   fmt::print("{}{}", columns(rows), faults.empty() ? "" : "\n" + faults);
-  return kOk;
-}
-
-// Without settings, so that a test does not depend on a configuration file.
-int run_test(const std::vector<std::string>& arguments) {
-  const auto [flags, exit] = start_without_settings(
-      arguments, rules_usage(), {output_flag("Rules")}, true, &check_output_flag);
-  if (!flags) return exit;
-  if (flags->arguments.empty())
-    return report_flag_issues({{{"etcd-monitor rules test", 0}, {}, "specify at least one file"}},
-                              {});
-  return test_rules(flags->arguments, wants_json(*flags));
+  return Exit::kOk;
 }
 
 // The runbook of this name, or those of all rules that the name stands for.
@@ -122,67 +89,61 @@ std::vector<const alert::Runbook*> pages_of(std::string_view name) {
   return pages;
 }
 
-int show(const std::vector<std::string>& arguments) {
-  const auto [given, exit] =
-      start_without_settings(arguments, rules_usage(), {distribution_flag(), output_flag("Rules")},
-                             true, &check_output_flag);
-  if (!given) return exit;
-  const auto& flags = *given;
-  const auto& names = flags.arguments;
-  std::string wrong;
-  const auto* const wanted = flags.last("distribution");
-  const auto& run_by = distribution::find(wanted == nullptr ? "" : *wanted);
-  if (wanted != nullptr && run_by.name.empty())
-    wrong += fmt::format("--distribution: {}\n", distribution::describe_unknown(*wanted));
-  if (names.empty()) wrong += "specify an alert, for example: etcd-monitor rules show QuorumLost\n";
+Result<Exit> show_runbooks(const RunbookOptions& options) {
+  const auto& names = options.arguments;
+  const auto& run_by = *options.run_by.value_or(&distribution::unknown());
   std::vector<std::string> known;
   for (const auto& page : alert::runbooks()) known.emplace_back(page.name);
   for (const auto& alias : alert::aliases()) known.emplace_back(alias.name);
   for (const auto& name : names) {
     if (!pages_of(name).empty()) continue;
     const auto meant = config::closest(name, known);
-    wrong += fmt::format("unknown runbook \"{}\"; {}\n", name,
-                         meant.empty() ? "`etcd-monitor rules docs` lists all rules"
-                                       : fmt::format("did you mean {}?", meant));
-  }
-  if (!wrong.empty()) {
-    fmt::print(stderr, "{}", wrong);
-    return kUsage;
+    return usage_error("unknown runbook \"{}\"; {}", name,
+                       meant.empty() ? "`etcd-monitor rules docs` lists all rules"
+                                     : fmt::format("did you mean {}?", meant));
   }
   json all = json::array();
   for (const auto& name : names) {
     for (const auto* page : pages_of(name)) {
       const auto text = alert::runbook_for(*page, run_by);
       all.push_back({{"rule", page->name}, {"markdown", text}});
-      if (!wants_json(flags)) fmt::print("{}\n", text);
+      if (!options.output.is_json()) fmt::print("{}\n", text);
     }
   }
-  if (wants_json(flags)) print_as_json({{"runbooks", all}});
-  return kOk;
+  if (options.output.is_json()) print_as_json({{"runbooks", all}});
+  return Exit::kOk;
+}
+
+Result<Exit> print_rule_tables(const Options&) {
+  fmt::print("{}\n{}", alert::rule_table(), alert::precedence_table());
+  return Exit::kOk;
 }
 
 }  // namespace
 
-int run_rules(const std::vector<std::string>& arguments) {
-  const bool helps = asks_for_help(arguments);
-  if (!helps && !arguments.empty() && arguments[0] == "test")
-    return run_test({arguments.begin() + 1, arguments.end()});
-  if (!helps && !arguments.empty() && arguments[0] == "show")
-    return show({arguments.begin() + 1, arguments.end()});
-  if (!helps && arguments == std::vector<std::string>{"docs"}) {
-    fmt::print("{}\n{}", alert::rule_table(), alert::precedence_table());
-    return kOk;
-  }
-  std::vector known{output_flag("Rules")};
-  if (helps) known.push_back(distribution_flag());
-  known.push_back({"cluster", "name", "list: only this cluster.", "", "", "Rules"});
-  for (auto& flag : monitor_client_flags()) known.push_back(std::move(flag));
-  auto [start, exit] =
-      start_up(arguments, rules_usage(), std::move(known), true, &check_output_flag);
-  if (!start) return exit;
-  if (start->loaded.flags.arguments == std::vector<std::string>{"list"}) return list(*start);
-  return report_subcommand("rules", start->loaded.flags.arguments,
-                           {"list", "show NAME...", "docs", "test FILE..."});
+Command rules_command() {
+  return {
+      .name = "rules",
+      .summary = "list rules, print runbooks, test your own rules",
+      .notes =
+          "Only `rules list` needs a monitor and a configuration.\n\nExit code 0: done, or all "
+          "tests passed; 1: failed; 2: invalid flags, arguments or files.",
+      .examples =
+          "  etcd-monitor rules list --cluster=prod\n"
+          "  etcd-monitor rules show QuorumLost --distribution=kubeadm\n"
+          "  etcd-monitor rules docs\n"
+          "  etcd-monitor rules test tests/*.yml\n"
+          "  etcd-monitor rules test own_rules.yml -w json\n",
+      .subcommands = {
+          {"list", "",
+           "print each rule's state, worst value and threshold, and whether it has data",
+           on_monitor(list_rules)},
+          {"show", "NAME...", "print the runbook of an alert: its meaning and the next steps",
+           show_runbooks},
+          {"docs", "", "print all built-in rules with their defaults, as Markdown",
+           print_rule_tables},
+          {"test", "FILE...",
+           "run unit tests for rules, from the same files as `promtool test rules`", test_rules}}};
 }
 
 }  // namespace etcdmon::cli

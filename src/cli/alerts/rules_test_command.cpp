@@ -22,7 +22,6 @@ namespace {
 using alert::scenario::Difference;
 using alert::scenario::TestFile;
 using nlohmann::json;
-using Issues = std::vector<config::Issue>;
 
 struct Tested {
   Issues issues;
@@ -87,7 +86,7 @@ std::string indented(std::string text) {
 }
 
 void print(const std::string& name, const Tested& result) {
-  fmt::print(stderr, "{}", config::to_string(result.issues));
+  print_issues(result.issues);
   if (!result.issues.empty()) return;
   if (result.differences.empty()) {
     fmt::print("{}: {} cases passed\n", name, result.cases);
@@ -118,15 +117,16 @@ json to_json(const std::string& name, const Tested& result) {
 
 }  // namespace
 
-int test_rules(std::span<const std::string> files, bool as_json) {
-  int exit = kOk;
+Result<Exit> test_rules(const PrintOptions& options) {
+  const bool as_json = options.output.is_json();
+  auto exit = Exit::kOk;
   json all = json::array();
-  for (const auto& name : files) {
+  for (const auto& name : options.arguments) {
     const auto result = tested(name);
     if (!result.issues.empty())
-      exit = kUsage;
+      exit = Exit::kUsage;
     else if (!result.differences.empty())
-      exit = std::max(exit, kUnhealthy);
+      exit = std::max(exit, Exit::kFailed);
     if (as_json)
       all.push_back(to_json(name, result));
     else

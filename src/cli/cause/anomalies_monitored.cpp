@@ -10,10 +10,10 @@
 
 #include "base/units.hpp"
 #include "cli/cause/anomalies.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/command/command.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
-#include "cli/target/monitor_client.hpp"
+#include "cli/target/monitor_options.hpp"
 
 namespace etcdmon::cli {
 
@@ -23,16 +23,18 @@ using nlohmann::json;
 
 constexpr std::string_view kAnomaliesPath = "/api/v1/anomalies";
 
-std::string anomalies_query(const config::ParsedFlags& flags, bool with_time) {
-  std::string query;
-  const auto add = [&](const char* name) {
-    if (const auto* value = flags.last(name))
-      query += fmt::format("{}{}={}", query.empty() ? '?' : '&', name, url_escape(*value));
-  };
-  add("cluster");
-  if (with_time) add("from");
-  return query;
-}
+// Released scripts may pass each of these flags to every subcommand.
+struct AnomalyOptions : QueryOptions {
+  ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
+  TextFlag from{
+      *this,
+      {"from", "time",
+       "For list: start time, as a timestamp (2026-12-20T03:00Z) or a duration before now (24h)."}};
+  TextFlag member{*this,
+                  {"member", "name", "For mute and unmute: only the series of this member."}};
+  TextFlag length{
+      *this, {"for", "duration", "For mute: how long, for example 30d. Default: indefinitely."}};
+};
 
 // "11 series; 2 are muted; 9 still learn what is usual (ready in 31 h)"
 void print_series(const json& page) {
@@ -69,66 +71,31 @@ void print_findings(const json& page) {
   }
 }
 
-int list_anomalies(const MonitorClient& monitor, const config::ParsedFlags& flags) {
-  const auto page = monitor.get(fmt::format("{}{}", kAnomaliesPath, anomalies_query(flags, true)));
-  if (!page) return report_failure(page.error());
-  if (wants_json(flags))
-    fmt::print("{}\n", page->dump(2));
-  else
-    print_findings(*page);
-  return kOk;
+Result<Exit> list_anomalies(const MonitorClient& monitor, const AnomalyOptions& options) {
+  const auto path = with_parameters(std::string(kAnomaliesPath), {&options.cluster, &options.from});
+  ETCDMON_TRY(const auto page, monitor.get(path));
+  return print_answer(options.output, page, print_findings);
 }
 
-int change_mute(const MonitorClient& monitor, const config::ParsedFlags& flags) {
-  const auto& words = flags.arguments;
-  json body{{"metric", words[1]}};
-  if (const auto* member = flags.last("member")) body["member"] = *member;
-  const auto* duration = flags.last("for");
-  if (duration != nullptr && words[0] == "mute") body["duration"] = *duration;
-  const auto page = monitor.post(
-      fmt::format("{}/{}{}", kAnomaliesPath, words[0], anomalies_query(flags, false)), body);
-  if (!page) return report_failure(page.error());
-  if (wants_json(flags))
-    fmt::print("{}\n", page->dump(2));
-  else
-    print_series(*page);
-  return kOk;
+Result<Exit> change_mute(const MonitorClient& monitor, const AnomalyOptions& options) {
+  json body{{"metric", options.arguments[0]}};
+  if (options.member) body["member"] = *options.member;
+  if (options.length && options.command == "mute") body["duration"] = *options.length;
+  const auto path = fmt::format("{}/{}", kAnomaliesPath, options.command);
+  ETCDMON_TRY(const auto page, monitor.post(with_parameters(path, {&options.cluster}), body));
+  return print_answer(options.output, page, print_series);
 }
 
 }  // namespace
 
-std::vector<config::FlagSpec> monitored_anomalies_flags() {
-  std::vector<config::FlagSpec> flags{
-      {"cluster", "name", "list, mute, unmute: the cluster. Default: the only one.", "", "",
-       "Anomalies"},
-      {"from", "time",
-       "list: start time, as a timestamp (2026-12-20T03:00Z) or a duration before now (24h).", "",
-       "", "Anomalies"},
-      {"member", "name", "mute, unmute: only the series of this member.", "", "", "Anomalies"},
-      {"for", "duration", "mute: how long to mute, for example 30d. Default: indefinitely.", "", "",
-       "Anomalies"}};
-  for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
-  return flags;
-}
-
-int run_monitored_anomalies(const std::vector<std::string>& arguments, const Usage& usage) {
-  auto specs = monitored_anomalies_flags();
-  specs.push_back(output_flag("Anomalies"));
-  auto [start, exit] = start_up(arguments, usage, specs, true, &check_output_flag);
-  if (!start) return exit;
-  const auto& flags = start->loaded.flags;
-  const auto& words = flags.arguments;
-  const bool lists = words.size() == 1 && words[0] == "list";
-  if (!lists && words.size() != 2) {
-    fmt::print(
-        stderr,
-        "etcd-monitor anomalies: expected list, mute METRIC or unmute METRIC; see etcd-monitor "
-        "anomalies --help\n");
-    return kUsage;
-  }
-  const auto monitor = MonitorClient::from(start->loaded, start->request.environment);
-  if (!monitor) return report_failure(monitor.error());
-  return lists ? list_anomalies(*monitor, flags) : change_mute(*monitor, flags);
+std::vector<Command> monitored_anomalies_commands() {
+  return {
+      {"list", "",
+       "print the unusual values that a running monitor has found, with the expected range",
+       on_monitor(list_anomalies)},
+      {"mute", "METRIC", "stop reporting unusual values of a metric, on all members or on one",
+       on_monitor(change_mute)},
+      {"unmute", "METRIC", "resume reporting unusual values of a metric", on_monitor(change_mute)}};
 }
 
 }  // namespace etcdmon::cli

@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 
 #include "base/printable_text.hpp"
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
-#include "cli/target/monitor_client.hpp"
+#include "cli/commands.hpp"
+#include "cli/output/json.hpp"
+#include "cli/target/monitor_options.hpp"
 
 namespace etcdmon::cli {
 
@@ -17,48 +17,13 @@ namespace {
 
 using nlohmann::json;
 
-const Usage& explain_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor explain [--at=TIME] [flags]",
-      .about =
-          "Prints what happened before a cluster failure: unusual values, events, alerts and "
-          "changes in chronological order, and\nthe root cause if known. The data comes from "
-          "the history of a running monitor, which compares the half hour\nbefore --at with the "
-          "preceding hours. Times are in UTC, as in notifications.\n\nExit code 0: done, even if "
-          "nothing "
-          "unusual was found; 1: failed; 2: invalid flags or arguments.",
-      .examples =
-          "  etcd-monitor explain --at=03:12\n"
-          "  etcd-monitor explain --at=2026-12-20T03:12Z --cluster=prod\n"
-          "  etcd-monitor explain --at=-2h --server=http://monitor:8080 -w json\n",
-      .settings = {"API server"}};
-  return kUsage;
-}
-
-std::vector<config::FlagSpec> explain_flags() {
-  std::vector<config::FlagSpec> flags{
-      {"at", "time",
-       "Time of the failure: 03:12 (its most recent occurrence), 2026-12-20T03:12Z, or a duration "
-       "before now (2h). Default: now.",
-       "", "", "Explain"},
-      {"cluster", "name", "Name of the cluster. Default: the only one.", "", "", "Explain"},
-      {"w", "format", "Output format: simple or json.", "simple", "", "Explain"},
-      {"write-out", "format", "Same as -w.", "simple", "", "Explain"}};
-  for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
-  return flags;
-}
-
-std::string explain_format(const config::ParsedFlags& flags) {
-  const auto* format = flags.last("w");
-  if (format == nullptr) format = flags.last("write-out");
-  return format == nullptr ? "simple" : *format;
-}
-
-std::vector<config::Issue> check_explain_flags(const config::ParsedFlags& flags) {
-  const auto format = explain_format(flags);
-  if (format == "simple" || format == "json") return {};
-  return {{{"-w", 0}, {}, fmt::format("unknown format \"{}\"; use simple or json", format)}};
-}
+struct ExplainOptions : QueryOptions {
+  TextFlag at{*this,
+              {"at", "time",
+               "Time of the failure: 03:12 (its most recent occurrence), 2026-12-20T03:12Z, or a "
+               "duration before now (2h). Default: now."}};
+  ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
+};
 
 std::string explain_text(const json& object, const char* name) {
   const auto text = object.value(name, json());
@@ -94,30 +59,28 @@ void print_explanation(const json& page) {
   if (!missing.empty()) fmt::print("\nOnly events were searched: {}.\n", missing);
 }
 
-int explain_failed(const Error& error) {
-  fmt::print(stderr, "etcd-monitor explain: {}\n", error.message);
-  return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
+Result<Exit> explain(const MonitorClient& monitor, const ExplainOptions& options) {
+  const auto path = with_parameter("/api/v1/explain", "at", options.at.value_or("0s"));
+  ETCDMON_TRY(const auto page, monitor.get(with_parameters(path, {&options.cluster})));
+  return print_answer(options.output, page, print_explanation);
 }
 
 }  // namespace
 
-int run_explain(const std::vector<std::string>& arguments) {
-  auto [start, exit] =
-      start_up(arguments, explain_usage(), explain_flags(), false, check_explain_flags);
-  if (!start) return exit;
-  const auto& flags = start->loaded.flags;
-  const auto monitor = MonitorClient::from(start->loaded, start->request.environment);
-  if (!monitor) return explain_failed(monitor.error());
-  const auto* at = flags.last("at");
-  auto path = "/api/v1/explain?at=" + url_escape(at == nullptr ? "0s" : *at);
-  if (const auto* cluster = flags.last("cluster")) path += "&cluster=" + url_escape(*cluster);
-  const auto page = monitor->get(path);
-  if (!page) return explain_failed(page.error());
-  if (explain_format(flags) == "json")
-    fmt::print("{}\n", page->dump(2));
-  else
-    print_explanation(*page);
-  return kOk;
+Command explain_command() {
+  return {.name = "explain",
+          .summary = "show what happened before a cluster failure",
+          .action = on_monitor(explain),
+          .about =
+              "Prints what happened before a cluster failure: unusual values, events, alerts and "
+              "changes in chronological order, and\nthe root cause if known. The data comes from "
+              "the history of a running monitor, which compares the half hour\nbefore --at with "
+              "the preceding hours. Times are in UTC, as in notifications.\n\nExit code 0: done, "
+              "even if nothing unusual was found; 1: failed; 2: invalid flags or arguments.",
+          .examples =
+              "  etcd-monitor explain --at=03:12\n"
+              "  etcd-monitor explain --at=2026-12-20T03:12Z --cluster=prod\n"
+              "  etcd-monitor explain --at=-2h --server=http://monitor:8080 -w json\n"};
 }
 
 }  // namespace etcdmon::cli

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/units.hpp"
+#include "cli/command/exit.hpp"
 #include "etcdlog/line.hpp"
 #include "etcdlog/matcher.hpp"
 
@@ -183,7 +184,7 @@ void print_unknown_message(const std::string& line, bool as_json) {
     fmt::print("{}\n", json{{"findings", json::array()}, {"similar", std::move(names)}}.dump(2));
     return;
   }
-  fmt::print(stderr, "etcd-monitor explain-log: unknown message: {}\n", etcdlog::message_of(line));
+  print_warning("unknown message: {}", etcdlog::message_of(line));
   for (const auto* const message : similar)
     fmt::print(stderr, "  Similar: \"{}\": {}\n", message->name(), message->headline);
   fmt::print(stderr, "etcd-monitor explain-log --list prints all known messages.\n");

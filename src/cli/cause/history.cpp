@@ -12,99 +12,50 @@
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
 #include "cli/cause/history_prefixes.hpp"
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/commands.hpp"
 #include "cli/output/style.hpp"
-#include "cli/target/monitor_client.hpp"
+#include "cli/target/monitor_options.hpp"
 
 namespace etcdmon::cli {
 
 namespace {
 
 using nlohmann::json;
-using std::chrono::nanoseconds;
 
-const Usage& history_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor history events|export METRIC...|prefixes [PREFIX]|status [flags]",
-      .about =
-          "events: prints elections, restarts, alarms, alerts with their notifications, and "
-          "benchmarks, newest first.\nexport: prints metrics over time as CSV or JSON, with "
-          "any --step and number of points.\nprefixes: prints which prefixes or "
-          "Kubernetes resources grew, fastest first.\nstatus: prints where the history is "
-          "stored, and whether writes are succeeding.\n\nExit code 0: done; 1: failed; 2: invalid "
-          "flags or arguments.",
-      .examples =
-          "  etcd-monitor history events --from=2026-03-03T03:10:00Z --to=2026-03-03T03:15:00Z\n"
-          "  etcd-monitor history events --from=24h --type=leader_changed,member_down -w csv\n"
-          "  etcd-monitor history export db_size_bytes wal_fsync_p99_seconds --from=24h --step=10s "
-          "> day.csv\n"
-          "  etcd-monitor history prefixes --from=7d\n",
-      .words = {"events", "export", "prefixes", "status"},
-      .settings = {"API server"}};
-  return kUsage;
-}
+struct HistoryOptions : MonitorOptions {
+  HistoryOptions(ClusterFlag::Default clusters, const char* period)
+      : cluster(*this, clusters),
+        from(*this,
+             {"from", "time",
+              "Start time, as a timestamp (2026-03-02T15:00:00Z) or a duration before now (24h).",
+              period}) {}
 
-std::vector<config::FlagSpec> history_flags() {
-  std::vector<config::FlagSpec> flags = {
-      {"from", "time",
-       "events, export, prefixes: start time, as a timestamp (2026-03-02T15:00:00Z) or a duration "
-       "before now (24h). For "
-       "prefixes, the default is 7d.",
-       "1h", "", "History"},
-      {"to", "time", "events, export: end time, in the same format. Default: now.", "", "",
-       "History"},
-      {"cluster", "name",
-       "events, export, prefixes: the cluster. export and prefixes require it if there are "
-       "several.",
-       "", "", "History"},
-      {"type", "types", "events: only these types, separated by commas.", "", "", "History"},
-      {"step", "duration", "export: interval between points. Default: about 300 points.", "", "",
-       "History"},
-      {"member", "name", "export: only this member; \"cluster\" for cluster-wide values.", "", "",
-       "History"},
-      {"w", "format", "Output format: simple, csv or json.", "simple", "", "History"}};
-  for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
-  return flags;
-}
+  OutputFlag output{*this, {"simple", "csv", "json"}};
+  ClusterFlag cluster;
+  TextFlag from;
+};
 
-std::string format_of(const config::ParsedFlags& flags) {
-  const auto* format = flags.last("w");
-  return format == nullptr ? "simple" : *format;
-}
+struct EventOptions : HistoryOptions {
+  EventOptions() : HistoryOptions(ClusterFlag::Default::kAll, "1h") {}
 
-constexpr std::array kHistorySubcommandFlags = {
-    SubcommandFlag{"cluster", "events, export, prefixes"},
-    SubcommandFlag{"from", "events, export, prefixes"},
-    SubcommandFlag{"member", "export"},
-    SubcommandFlag{"step", "export"},
-    SubcommandFlag{"to", "events, export"},
-    SubcommandFlag{"type", "events"}};
+  TextFlag to{*this, {"to", "time", "End time, in the same format. Default: now."}};
+  TextFlag type{*this, {"type", "types", "Only these types, separated by commas."}};
+};
 
-std::vector<config::Issue> check_history_flags(const config::ParsedFlags& flags) {
-  const std::string subcommand = flags.arguments.empty() ? "" : flags.arguments[0];
-  auto issues = subcommand.empty() ? std::vector<config::Issue>{}
-                                   : ignored_flags(flags, subcommand, kHistorySubcommandFlags);
-  const auto format = format_of(flags);
-  const bool known =
-      format == "simple" || format == "json" || (format == "csv" && subcommand != "status");
-  if (!known)
-    issues.push_back(
-        {{"-w", 0},
-         {},
-         fmt::format("unknown format \"{}\"; use simple, csv (not for status) or json", format)});
-  return issues;
-}
+struct ExportOptions : HistoryOptions {
+  ExportOptions() : HistoryOptions(ClusterFlag::Default::kOnlyOne, "1h") {}
 
-// "&from=24h&to=…", for the given flags.
-std::string question(const config::ParsedFlags& flags, std::initializer_list<const char*> names) {
-  std::string out;
-  for (const auto* name : names) {
-    if (const auto* value = flags.last(name))
-      out += fmt::format("&{}={}", name, url_escape(*value));
-  }
-  return out;
-}
+  TextFlag to{*this, {"to", "time", "End time, in the same format. Default: now."}};
+  Flag<Duration> step{*this,
+                      {"step", "duration", "Interval between points. Default: about 300 points."},
+                      positive_duration};
+  TextFlag member{*this,
+                  {"member", "name", "Only this member; \"cluster\" for cluster-wide values."}};
+};
+
+struct PrefixOptions : HistoryOptions {
+  PrefixOptions() : HistoryOptions(ClusterFlag::Default::kOnlyOne, "7d") {}
+};
 
 std::string text_of(const json& object, const char* name, const char* without) {
   const auto text = object.value(name, json());
@@ -131,83 +82,73 @@ void print_event(const json& event, const std::string& format) {
 }
 
 // Requests page by page, so that memory use does not depend on the period.
-int print_events(const MonitorClient& monitor, const config::ParsedFlags& flags) {
-  const auto format = format_of(flags);
-  auto asked = "/api/v1/events?limit=1000" + question(flags, {"cluster", "type", "to"});
-  const auto* from = flags.last("from");
-  asked += "&from=" + url_escape(from == nullptr ? "1h" : *from);
+Result<Exit> print_events(const MonitorClient& monitor, const EventOptions& options) {
+  const auto& format = *options.output;
+  const auto asked = with_parameters("/api/v1/events?limit=1000",
+                                     {&options.cluster, &options.type, &options.to, &options.from});
   if (format == "csv") fmt::print("at,type,severity,cluster,member_id,subject,text\r\n");
   std::string cursor;
   while (true) {
-    const auto page = monitor.get(asked + cursor);
-    if (!page) return report_failure(page.error());
-    for (const auto& event : page->value("events", json::array())) print_event(event, format);
+    ETCDMON_TRY(const auto page, monitor.get(asked + cursor));
+    for (const auto& event : page.value("events", json::array())) print_event(event, format);
     // Says so on standard error, since an empty output could mean a failure.
-    const auto missing = text_of(*page, "missing", "");
+    const auto missing = text_of(page, "missing", "");
     if (!missing.empty())
-      return report_failure(
-          {ErrorCode::kUnavailable, "only the most recent events are available: " + missing});
-    const auto next = page->value("next_cursor", json());
-    if (!next.is_string()) return kOk;
+      return command_error("{}", "only the most recent events are available: " + missing);
+    const auto next = page.value("next_cursor", json());
+    if (!next.is_string()) return Exit::kOk;
     cursor = "&cursor=" + next.get<std::string>();
   }
 }
 
-Result<WallTime> time_of(const config::ParsedFlags& flags, const char* name, WallTime now,
-                         nanoseconds usual_ago) {
-  const auto* text = flags.last(name);
-  if (text == nullptr) return now - usual_ago;
-  if (const auto ago = parse_duration(*text)) return now - *ago;
-  if (auto time = parse_rfc3339(*text)) return time;
-  return Error{
-      ErrorCode::kInvalidArgument,
-      fmt::format("--{}: use a timestamp such as 2026-03-02T15:00:00Z, or a duration such as 24h",
-                  name)};
+Result<WallTime> time_of(const TextFlag& flag, WallTime now) {
+  if (!flag) return now;
+  if (const auto ago = parse_duration(*flag)) return now - *ago;
+  if (auto time = parse_rfc3339(*flag)) return time;
+  return usage_error(
+      "--{}: use a timestamp such as 2026-03-02T15:00:00Z, or a duration such as 24h", flag.name());
 }
 
 // The API limits the points of an answer, so fine steps need several requests.
-Result<std::vector<std::string>> pieces(const config::ParsedFlags& flags) {
+Result<std::vector<std::string>> pieces(const ExportOptions& options) {
   const auto now = SystemClock{}.now().wall;
-  ETCDMON_TRY(const auto from, time_of(flags, "from", now, std::chrono::hours(1)));
-  ETCDMON_TRY(const auto to, time_of(flags, "to", now, nanoseconds(0)));
+  ETCDMON_TRY(const auto from, time_of(options.from, now));
+  ETCDMON_TRY(const auto to, time_of(options.to, now));
   const auto asked = [](WallTime begin, WallTime end) {
     return fmt::format("&from={}&to={}", to_rfc3339(begin), to_rfc3339(end));
   };
-  const auto* text = flags.last("step");
-  if (text == nullptr) return std::vector<std::string>{asked(from, to)};
-  const auto step = parse_duration(*text);
-  if (!step || *step < std::chrono::milliseconds(1))
+  const auto& step = options.step;
+  if (!step) return std::vector<std::string>{asked(from, to)};
+  if (*step < std::chrono::milliseconds(1))
     return Error{ErrorCode::kInvalidArgument, "--step: use a duration such as 10s"};
   // Requests are aligned to the step.
   const auto span = *step * static_cast<std::int64_t>(store::kMaxMetricsPoints / 2);
   std::vector<std::string> all;
   for (auto begin = from; begin < to;) {
     const auto end = std::min(to, WallTime((begin.time_since_epoch() / span + 1) * span));
-    all.push_back(asked(begin, end) + "&step=" + url_escape(*text));
+    all.push_back(asked(begin, end) + "&step=" + url_escape(step.text()));
     begin = end;
   }
   return all;
 }
 
-int export_metrics(const MonitorClient& monitor, const config::ParsedFlags& flags) {
-  const bool as_json = format_of(flags) == "json";
-  const auto parts = pieces(flags);
-  if (!parts) return report_failure(parts.error());
-  const std::string more = question(flags, {"cluster", "member"});
+Result<Exit> export_metrics(const MonitorClient& monitor, const ExportOptions& options) {
+  const bool as_json = options.output.is_json();
+  ETCDMON_TRY(const auto parts, pieces(options));
+
   bool first = true;
-  for (std::size_t i = 1; i < flags.arguments.size(); ++i) {
-    const auto& metric = flags.arguments[i];
-    for (const auto& part : *parts) {
-      const auto path = fmt::format("/api/v1/metrics/history?metric={}{}{}&format={}",
-                                    url_escape(metric), more, part, as_json ? "json" : "csv");
-      const auto answer = monitor.text(path);
-      if (!answer) return report_failure(answer.error());
+  for (const auto& metric : options.arguments) {
+    for (const auto& part : parts) {
+      const auto path = fmt::format("/api/v1/metrics/history?metric={}{}&format={}",
+                                    url_escape(metric), part, as_json ? "json" : "csv");
+      ETCDMON_TRY(const auto answer,
+                  monitor.text(with_parameters(path, {&options.cluster, &options.member})));
       if (as_json) {
-        fmt::print("{}", *answer);
+        fmt::print("{}", answer);
         continue;
       }
       // One table for all metrics.
-      std::string_view rest = *answer;
+      std::string_view rest = answer;
       for (bool heading = true; !rest.empty(); heading = false) {
         const auto line = rest.substr(0, rest.find('\n') + 1);
         rest.remove_prefix(line.size());
@@ -216,31 +157,27 @@ int export_metrics(const MonitorClient& monitor, const config::ParsedFlags& flag
       first = false;
     }
   }
-  return kOk;
+  return Exit::kOk;
 }
 
-int print_prefixes(const MonitorClient& monitor, const config::ParsedFlags& flags) {
-  const auto* from = flags.last("from");
-  auto path = fmt::format("/api/v1/kv/prefixes/history?from={}{}",
-                          url_escape(from == nullptr ? "7d" : *from), question(flags, {"cluster"}));
-  if (flags.arguments.size() > 1) path += "&under=" + url_escape(flags.arguments[1]);
-  const auto page = monitor.get(path);
-  if (!page) return report_failure(page.error());
-  const auto format = format_of(flags);
-  fmt::print("{}", format == "json" ? page->dump(2) + "\n" : prefixes_text(*page, format));
-  return kOk;
+Result<Exit> print_prefixes(const MonitorClient& monitor, const PrefixOptions& options) {
+  auto path = with_parameters("/api/v1/kv/prefixes/history", {&options.from, &options.cluster});
+  if (!options.arguments.empty()) path = with_parameter(path, "under", options.arguments[0]);
+  ETCDMON_TRY(const auto page, monitor.get(path));
+  const auto& format = *options.output;
+  fmt::print("{}", format == "json" ? page.dump(2) + "\n" : prefixes_text(page, format));
+  return Exit::kOk;
 }
 
-int print_status(const MonitorClient& monitor, const config::ParsedFlags& flags) {
-  const auto status = monitor.get("/api/v1/history");
-  if (!status) return report_failure(status.error());
-  if (format_of(flags) == "json") {
-    fmt::print("{}\n", status->dump(2));
-    return kOk;
+Result<Exit> print_history_status(const MonitorClient& monitor, const QueryOptions& options) {
+  ETCDMON_TRY(const auto status, monitor.get("/api/v1/history"));
+  if (options.output.is_json()) {
+    fmt::print("{}\n", status.dump(2));
+    return Exit::kOk;
   }
-  if (!status->value("kept", false)) {
+  if (!status.value("kept", false)) {
     fmt::print("This monitor keeps no history.\n");
-    return kOk;
+    return Exit::kOk;
   }
   constexpr std::array<std::pair<const char*, const char*>, 11> kLabels{
       {{"type", "Database"},
@@ -256,31 +193,40 @@ int print_status(const MonitorClient& monitor, const config::ParsedFlags& flags)
        {"dropped", "Rows dropped"}}};
   std::vector<std::vector<std::string>> rows;
   for (const auto& [field, label] : kLabels) {
-    const auto value = status->find(field);
-    if (value == status->end() || value->is_null()) continue;
+    const auto value = status.find(field);
+    if (value == status.end() || value->is_null()) continue;
     rows.push_back(
         {label, value->is_string() ? relative_time(value->get<std::string>()) : value->dump()});
   }
   fmt::print("{}", columns(rows));
-  return kOk;
+  return Exit::kOk;
 }
 
 }  // namespace
 
-int run_history(const std::vector<std::string>& arguments) {
-  auto [start, exit] =
-      start_up(arguments, history_usage(), history_flags(), true, check_history_flags);
-  if (!start) return exit;
-  const auto& flags = start->loaded.flags;
-  const auto monitor = MonitorClient::from(start->loaded, start->request.environment);
-  if (!monitor) return report_failure(monitor.error());
-  const std::string what = flags.arguments.empty() ? "" : flags.arguments[0];
-  if (what == "events" && flags.arguments.size() == 1) return print_events(*monitor, flags);
-  if (what == "status" && flags.arguments.size() == 1) return print_status(*monitor, flags);
-  if (what == "prefixes" && flags.arguments.size() <= 2) return print_prefixes(*monitor, flags);
-  if (what == "export" && flags.arguments.size() > 1) return export_metrics(*monitor, flags);
-  return report_subcommand("history", flags.arguments,
-                           {"events", "export METRIC...", "prefixes [PREFIX]", "status"});
+Command history_command() {
+  return {
+      .name = "history",
+      .summary = "print events and metrics over time from a running monitor",
+      .notes = "Exit code 0: done; 1: failed; 2: invalid flags or arguments.",
+      .examples =
+          "  etcd-monitor history events --from=2026-03-03T03:10:00Z --to=2026-03-03T03:15:00Z\n"
+          "  etcd-monitor history events --from=24h --type=leader_changed,member_down -w csv\n"
+          "  etcd-monitor history export db_size_bytes wal_fsync_p99_seconds --from=24h --step=10s "
+          "> day.csv\n"
+          "  etcd-monitor history prefixes --from=7d\n",
+      .subcommands = {
+          {"events", "",
+           "print elections, restarts, alarms, alerts, notifications and benchmarks, newest first",
+           on_monitor(print_events)},
+          {"export", "METRIC...",
+           "print metrics over time as CSV or JSON, with any --step and number of points",
+           on_monitor(export_metrics)},
+          {"prefixes", "[PREFIX]",
+           "print which prefixes or Kubernetes resources grew, fastest first",
+           on_monitor(print_prefixes)},
+          {"status", "", "print where the history is stored, and whether writes are succeeding",
+           on_monitor(print_history_status)}}};
 }
 
 }  // namespace etcdmon::cli

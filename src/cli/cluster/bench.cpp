@@ -10,10 +10,8 @@
 #include "bench/benchmark.hpp"
 #include "bench/report/preset.hpp"
 #include "cli/cluster/bench_output.hpp"
-#include "cli/command/command.hpp"
 #include "cli/command/interrupt.hpp"
-#include "cli/command/start_up.hpp"
-#include "cli/output/output.hpp"
+#include "cli/commands.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/inspection.hpp"
 
@@ -21,110 +19,46 @@ namespace etcdmon::cli {
 
 namespace {
 
-// Exit codes besides kOk, kUnhealthy (an SLO was missed, a regression) and kUsage.
-constexpr int kRefused = 3;
-constexpr int kAborted = 4;
-
-std::string workload_list() {
-  std::string text;
-  for (const auto& workload : bench::workloads())
-    text += fmt::format("  {:<16} {}\n", workload.name, workload.about);
-  return text;
+Result<const bench::Preset*> known_preset(const std::string& name) {
+  if (const auto* const preset = bench::find_preset(name)) return preset;
+  return usage_error("\"{}\" is not one of s, m, l, xl", name);
 }
 
-std::vector<std::string> completions() {
-  std::vector<std::string> words{"compare"};
-  for (const auto& workload : bench::workloads()) words.emplace_back(workload.name);
-  return words;
-}
-
-const Usage& bench_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor bench [workload] [flags] | etcd-monitor bench compare A.json B.json",
-      .about = fmt::format(
-          "Measures the throughput and latency of a cluster. Refuses to run if the cluster is "
-          "unhealthy, near its\nquota or busy, unless --force is given. All keys are under "
-          "--prefix and are deleted "
-          "afterwards. Ctrl-C\n"
-          "stops the run, deletes the keys and prints the results so far.\n\n"
-          "Workloads:\n{}\n"
-          "Exit code 0: done; 1: a configured SLO was missed, a preset failed, or the result is "
-          "worse than the baseline; 2: invalid\n"
-          "flags; 3: refused, or could not start; 4: stopped by an abort limit; 130: interrupted.",
-          workload_list()),
-      .examples =
-          "  etcd-monitor bench --endpoints=localhost:2379\n"
-          "  etcd-monitor bench write --clients=100 --duration=60s --warm-up=5s\n"
-          "  etcd-monitor bench read --rate=20000 --duration=60s --slo-p99=20ms   (open loop; exit "
-          "code 1 if missed)\n"
-          "  etcd-monitor bench mixed --search --search-p99=50ms                  (the highest "
-          "rate with this P99)\n"
-          "  etcd-monitor bench --preset=m                                        (the load of "
-          "etcdctl check perf)\n"
-          "  etcd-monitor bench write --duration=60s --save=before.json --html=before.html\n"
-          "  etcd-monitor bench write --duration=60s --baseline=before.json       (exit code 1 if "
-          "worse)\n",
-      .words = completions(),
-      .settings = {"Connection", "Monitoring", "Benchmark", "run-benchmark"}};
-  return kUsage;
-}
-
-std::vector<config::FlagSpec> bench_flags() {
-  auto flags = output_flags();
-  flags.push_back({"preset", "s|m|l|xl",
-                   "Use the load and the pass criteria of etcdctl's `check perf`. Other flags "
-                   "override the preset.",
-                   "", "", "Load"});
-  flags.push_back(
-      {"cluster", "name", "Name of the cluster, if several are configured.", "", "", "Connection"});
-  for (auto& flag : bench::option_flags()) flags.push_back(std::move(flag));
-  return flags;
-}
-
-// The options of this command. Those of the connection are in the settings.
-struct Request {
+struct BenchOptions : OutputOptions {
+  SettingsFlags connection{*this, {"Connection", "Monitoring", "Benchmark", "run-benchmark"}};
+  ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
+  Flag<const bench::Preset*> preset{*this,
+                                    {"preset", "s|m|l|xl",
+                                     "Use the load and the pass criteria of etcdctl's `check "
+                                     "perf`. Other flags override the preset."},
+                                    known_preset};
+  bench::Options load;   // its schema declares the other flags
   std::string workload;  // empty: the configured one
-  bench::Options options;
-  const bench::Preset* preset = nullptr;
-  OutputOptions output;
-};
 
-config::Issue bench_issue(std::string where, std::string message) {
-  return config::Issue{{std::move(where), 0}, {}, std::move(message)};
-}
-
-void parse_workload(const std::vector<std::string>& arguments, Request& request,
-                    std::vector<config::Issue>& issues) {
-  if (arguments.empty()) return;
-  if (arguments.size() > 1)
-    issues.push_back(bench_issue(arguments[1], "unexpected argument; specify only one workload"));
-  request.workload = arguments[0];
-  if (auto error = bench::workload_error(request.workload, {"compare"}))
-    issues.push_back(bench_issue("bench", *std::move(error)));
-}
-
-std::vector<config::Issue> parse_request(const config::ParsedFlags& flags, Request& request) {
-  std::vector<config::Issue> issues;
-  parse_workload(flags.arguments, request, issues);
-  if (const auto* name = flags.last("preset")) {
-    request.preset = bench::find_preset(*name);
-    if (request.preset == nullptr) {
-      issues.push_back(
-          bench_issue("--preset", fmt::format("\"{}\" is not one of s, m, l, xl", *name)));
-    } else {
-      bench::apply_preset(request.options, *request.preset);
-      if (!request.workload.empty() && request.workload != "write") {
-        issues.push_back(bench_issue(
-            "--preset", "a preset always uses the write workload; omit the workload argument"));
-      }
-      request.workload = "write";
-    }
+  std::vector<config::FlagSpec> own_flags() const override {
+    auto specs = OutputOptions::own_flags();
+    std::ranges::move(bench::option_flags(), std::back_inserter(specs));
+    return specs;
   }
-  for (auto& issue : bench::apply_flags(request.options, flags.values))
-    issues.push_back(std::move(issue));
-  for (auto& issue : parse_output_flags(flags, request.output)) issues.push_back(std::move(issue));
-  return issues;
-}
+
+  void check(Issues& issues) override {
+    if (command != "bench") {
+      workload = command;
+    } else if (!arguments.empty()) {
+      workload = arguments[0];
+      if (auto error = bench::workload_error(workload, {"compare"}))
+        issues.push_back({{"bench", 0}, {}, *std::move(error)});
+    }
+    if (preset) {
+      bench::apply_preset(load, **preset);
+      if (!workload.empty() && workload != "write")
+        issues.push_back(
+            preset.issue("a preset always uses the write workload; omit the workload argument"));
+      workload = "write";
+    }
+    std::ranges::move(bench::apply_flags(load, given.values), std::back_inserter(issues));
+  }
+};
 
 // Checks the rules between options, which their schema cannot express, before any connection.
 bool is_valid(bench::RunSpec spec, const app::ClusterSettings& cluster) {
@@ -139,25 +73,23 @@ bool is_valid(bench::RunSpec spec, const app::ClusterSettings& cluster) {
   spec.user = cluster.user;
   spec.password = cluster.password;
   const auto errors = bench::validation_errors(spec);
-  for (const auto& error : errors) fmt::print(stderr, "etcd-monitor bench: {}\n", error);
+  for (const auto& error : errors) print_warning("{}", error);
   return errors.empty();
 }
 
-int exit_code_of(const bench::report::BenchmarkRecord& record, bool is_regression) {
+Exit exit_code_of(const bench::report::BenchmarkRecord& record, bool is_regression) {
   const auto& result = record.result;
-  if (result.end == bench::RunResult::End::kStopped) return kInterrupted;
-  if (result.end == bench::RunResult::End::kAborted) return kAborted;
-  if (result.succeeded == 0) return kRefused;
+  if (result.end == bench::RunResult::End::kStopped) return Exit::kInterrupted;
+  if (result.end == bench::RunResult::End::kAborted) return Exit::kAborted;
+  if (result.succeeded == 0) return Exit::kRefused;
   const bool failed = bench::report::failed(record.targets) ||
                       (record.preset && !record.preset->passed) || is_regression;
-  return failed ? kUnhealthy : kOk;
+  return failed ? Exit::kFailed : Exit::kOk;
 }
 
 void print_messages(const bench::BenchmarkMessages& messages) {
-  for (const auto& warning : messages.warnings)
-    fmt::print(stderr, "etcd-monitor bench: warning: {}\n", warning);
-  for (const auto& objection : messages.objections)
-    fmt::print(stderr, "etcd-monitor bench: {}\n", objection);
+  for (const auto& warning : messages.warnings) print_warning("warning: {}", warning);
+  for (const auto& objection : messages.objections) print_warning("{}", objection);
 }
 
 // Empty: no flag helps.
@@ -187,10 +119,10 @@ Result<bench::report::BenchmarkRecord> inspect_and_run(const app::Settings& sett
   return error;
 }
 
-int measure(const app::Settings& settings, const app::ClusterSettings& cluster,
-            const Request& request, bench::BenchmarkPlan plan) {
+Exit measure(const app::Settings& settings, const app::ClusterSettings& cluster,
+             const BenchOptions& options, bench::BenchmarkPlan plan) {
   Interrupt interrupt;
-  ProgressWriter progress(request.output.progress, interrupt);
+  ProgressWriter progress(*options.progress, interrupt);
   const bench::BenchmarkHooks hooks{
       .on_progress = [&progress](const bench::Progress& now) { progress.show(now); },
       .stop = interrupt.stop(),
@@ -202,51 +134,74 @@ int measure(const app::Settings& settings, const app::ClusterSettings& cluster,
   progress.clear();
   print_messages(messages);
   if (!record) {
-    fmt::print(stderr, "etcd-monitor bench: {}\n", record.error().message);
-    if (interrupt.stop()) return kInterrupted;
-    return record.error().code == ErrorCode::kAborted ? kAborted : kRefused;
+    print_error(record.error());
+    if (interrupt.stop()) return Exit::kInterrupted;
+    return record.error().code == ErrorCode::kAborted ? Exit::kAborted : Exit::kRefused;
   }
   if (interrupt.skip_cleanup()) {
-    fmt::print(
-        stderr,
-        "etcd-monitor bench: the keys under {} were not deleted; --clear-prefix deletes them "
-        "before the next run\n",
+    print_warning(
+        "the keys under {} were not deleted; --clear-prefix deletes them "
+        "before the next run",
         prefix);
   }
   record->targets = bench::report::judge(record->result, offered, settings.benchmark.targets);
-  if (request.preset != nullptr)
-    record->preset = bench::report::check_preset(record->result, *request.preset);
-  const auto change = write_reports(*record, request.output);
+  if (options.preset)
+    record->preset = bench::report::check_preset(record->result, **options.preset);
+  const auto change = write_reports(*record, options);
   if (!change) {
-    fmt::print(stderr, "etcd-monitor bench: {}\n", change.error().message);
-    return kRefused;
+    print_error(change.error());
+    return Exit::kRefused;
   }
   return exit_code_of(*record, *change == bench::report::Change::kWorse);
 }
 
+Result<Exit> run_bench(const BenchOptions& options) {
+  const auto& settings = options.settings();
+  ETCDMON_TRY(const auto* const cluster, find_cluster(settings, options.chosen_cluster()));
+  const auto workload = options.workload.empty() ? settings.benchmark.type : options.workload;
+  bench::BenchmarkPlan plan{.cluster = nullptr,
+                            .options = options.load,
+                            .spec = bench::spec_of(options.load, workload, settings.benchmark.ops)};
+  if (!is_valid(plan.spec, *cluster)) return Exit::kUsage;
+  return measure(settings, *cluster, options, std::move(plan));
+}
+
 }  // namespace
 
-int run_bench(const std::vector<std::string>& arguments) {
-  if (!arguments.empty() && arguments.front() == "compare")
-    return run_bench_compare({arguments.begin() + 1, arguments.end()});
-  Request request;
-  const auto check = [&request](const config::ParsedFlags& flags) {
-    return parse_request(flags, request);
-  };
-  auto [start, exit] = start_up(arguments, bench_usage(), bench_flags(), true, check);
-  if (!start) return exit;
-  const auto& settings = start->loaded.settings;
-  const auto* cluster = find_cluster(settings, start->loaded.flags.last("cluster"), "bench");
-  if (cluster == nullptr) return kUsage;
-  const auto workload = request.workload.empty() ? settings.benchmark.type : request.workload;
-  bench::BenchmarkPlan plan{
-      .cluster = nullptr,
-      .options = request.options,
-      .spec = bench::spec_of(request.options, workload, settings.benchmark.ops)};
-  if (!is_valid(plan.spec, *cluster)) return kUsage;
-  const int code = measure(settings, *cluster, request, std::move(plan));
-  // Skips the destructors: inspect_cluster() leaves its objects in use.
-  std::_Exit(finish_output(code));
+Command bench_command() {
+  Command command{
+      .name = "bench",
+      .arguments = "[WORKLOAD]",
+      .summary = "benchmark a cluster; compare two results",
+      .action = run_bench,
+      .about = "Measures the throughput and latency of a cluster.",
+      .notes =
+          "Refuses to run if the cluster is unhealthy, near its quota or busy, unless --force is "
+          "given. All keys are under\n--prefix and are deleted afterwards. Ctrl-C stops the run, "
+          "deletes the keys and prints the results so far.\n\nExit code 0: done; 1: a configured "
+          "SLO was missed, a preset failed, or the result is worse than the baseline; 2: "
+          "invalid\nflags; 3: refused, or could not start; 4: stopped by an abort limit; 130: "
+          "interrupted.",
+      .examples =
+          "  etcd-monitor bench --endpoints=localhost:2379\n"
+          "  etcd-monitor bench write --clients=100 --duration=60s --warm-up=5s\n"
+          "  etcd-monitor bench read --rate=20000 --duration=60s --slo-p99=20ms   (open loop; exit "
+          "code 1 if missed)\n"
+          "  etcd-monitor bench mixed --search --search-p99=50ms                  (the highest "
+          "rate with this P99)\n"
+          "  etcd-monitor bench --preset=m                                        (the load of "
+          "etcdctl check perf)\n"
+          "  etcd-monitor bench write --duration=60s --save=before.json --html=before.html\n"
+          "  etcd-monitor bench write --duration=60s --baseline=before.json       (exit code 1 if "
+          "worse)\n",
+      .skips_destructors = true};
+  for (const auto& workload : bench::workloads())
+    command.subcommands.push_back({.name = std::string(workload.name),
+                                   .summary = std::string(workload.about),
+                                   .action = run_bench,
+                                   .skips_destructors = true});
+  command.subcommands.push_back(bench_compare_command());
+  return command;
 }
 
 }  // namespace etcdmon::cli

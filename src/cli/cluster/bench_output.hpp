@@ -10,41 +10,57 @@
 #include "bench/report/compare.hpp"
 #include "bench/report/record.hpp"
 #include "bench/run.hpp"
+#include "cli/command/command.hpp"
 #include "cli/command/interrupt.hpp"
-#include "config/flags.hpp"
 
 namespace etcdmon::cli {
 
 enum class ProgressFormat : std::uint8_t { kNone, kBar, kJson };
-enum class ReportFormat : std::uint8_t { kSimple, kJson, kCsv, kEtcd };
 
-struct OutputOptions {
-  ReportFormat format = ReportFormat::kSimple;
-  ProgressFormat progress = ProgressFormat::kNone;
-  std::string save;  ///< file for the result as JSON; empty: none
-  std::string html;
-  std::vector<bench::report::ComparedRun> baseline;  ///< empty: no comparison
-  double margin = 0.05;
+/// Reads saved runs from a comma-separated list of files.
+Result<std::vector<bench::report::ComparedRun>> read_runs(const std::string& files);
+
+/// Opens the file, so that a wrong path is an error before the run and not after it.
+Result<std::string> writable_file(const std::string& path);
+Result<ProgressFormat> parse_progress(const std::string& name);
+
+struct MarginOptions : Options {
+  Flag<double> margin{
+      *this,
+      {"margin", "share", "Ignore differences below this fraction; 0.05 is 5 %.", "0.05"},
+      number_in(0.0, 1.0)};
 };
 
-/// Reads -w, --write-out and --format.
-void parse_format(const config::ParsedFlags& flags, ReportFormat& format,
-                  std::vector<config::Issue>& issues);
-void parse_margin(const config::ParsedFlags& flags, double& margin,
-                  std::vector<config::Issue>& issues);
-
-std::vector<config::FlagSpec> output_flags();
-/// Also reads the baseline and opens the output files, so that errors appear before the run.
-std::vector<config::Issue> parse_output_flags(const config::ParsedFlags& flags,
-                                              OutputOptions& options);
+struct OutputOptions : MarginOptions {
+  TextFlag format{
+      *this,
+      {"w", "format",
+       "Output format: simple, json, csv, or etcd (the format of etcd's own benchmark tool).",
+       "simple"},
+      one_of("format", {"simple", "json", "csv", "etcd"})};
+  TextFlag save{
+      *this,
+      {"save", "file", "Also write the result to this file as JSON, as a baseline for later runs."},
+      writable_file};
+  TextFlag html{
+      *this, {"html", "file", "Also write an HTML page with charts to this file."}, writable_file};
+  Flag<std::vector<bench::report::ComparedRun>> baseline{
+      *this,
+      {"baseline", "files",
+       "Compare with saved results, separated by commas; exit code 1 if worse."},
+      read_runs};
+  Flag<ProgressFormat> progress{*this,
+                                {"progress", "format",
+                                 "Progress on standard error: bar, json (one object per line) or "
+                                 "none; auto: a bar on a terminal.",
+                                 "auto"},
+                                parse_progress};
+};
 
 /// Prints the record, writes the files and compares with the baseline. Returns the result of the
 /// comparison; kNone without a baseline.
 Result<bench::report::Change> write_reports(const bench::report::BenchmarkRecord& record,
                                             const OutputOptions& options);
-
-/// Reads saved runs from a comma-separated list of files.
-Result<std::vector<bench::report::ComparedRun>> read_runs(const std::string& files);
 
 /// Writes progress to standard error: a bar on a terminal, or JSON lines. The run ends when the
 /// reader of the JSON lines closes its end.
@@ -63,6 +79,6 @@ class ProgressWriter {
   bool shown_ = false;
 };
 
-int run_bench_compare(const std::vector<std::string>& arguments);
+Command bench_compare_command();
 
 }  // namespace etcdmon::cli

@@ -8,7 +8,7 @@
 
 #include "cli/cluster/ctl_backups.hpp"
 #include "cli/cluster/ctl_cluster.hpp"
-#include "cli/command/command.hpp"
+#include "cli/commands.hpp"
 #include "cli/target/default_endpoint.hpp"
 #include "config/loader.hpp"
 
@@ -32,24 +32,31 @@ Result<std::string> read_regular_file(const std::string& path) {
   return Error{ErrorCode::kNotFound, path + " is not a regular file", Cause::kLocal};
 }
 
-}  // namespace
-
-int run_ctl(const std::vector<std::string>& arguments) {
-  const auto call =
-      with_configured_cluster({arguments, config::process_environment()}, config::read_file);
-  if (!call) return report_failure(call.error());
-  const auto& environment = call->environment;
+Result<Exit> run_ctl(const Options& options) {
+  const auto& arguments = options.arguments;
+  ETCDMON_TRY(const auto call, with_configured_cluster({arguments, config::process_environment()},
+                                                       config::read_file));
+  const auto& environment = call.environment;
   const std::vector<std::pair<std::string, std::string>> variables(environment.begin(),
                                                                    environment.end());
-  let_ctl_read_monitor(*call);
+  let_ctl_read_monitor(call);
   ctl::Session session(ctl::Session::Use::kOneCommand);
   const auto warn = [&environment] {
     const auto warning = warning_about_configuration(environment, read_regular_file);
     if (!warning.empty()) fmt::print(stderr, "Warning: {}\n", warning);
   };
-  const int code = ctl::run_command_line(call->arguments, variables, session, warn);
+  const int code = ctl::run_command_line(call.arguments, variables, session, warn);
   if (arguments == std::vector<std::string>{"options"}) fmt::print("{}", kCtlClusterHelp);
-  return code;
+  return Exit{code};
+}
+
+}  // namespace
+
+Command ctl_command() {
+  return {.name = "ctl",
+          .summary = "etcdctl's commands, flags, outputs and exit codes",
+          .action = run_ctl,
+          .takes_rest = true};
 }
 
 }  // namespace etcdmon::cli

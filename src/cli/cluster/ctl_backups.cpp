@@ -203,11 +203,10 @@ Result<std::vector<ctl::RevisionTimes::Interval>> revision_intervals_in(
   return Error{ErrorCode::kInternal, error.what()};
 }
 
-Result<ctl::RevisionTimes> read_revision_times(BackupLookup lookup) {
-  lookup.load.extra_flags = monitor_client_flags();
-  lookup.load.arguments.emplace_back("--timeout=3s");
+Result<ctl::RevisionTimes> read_revision_times(const BackupLookup& lookup) {
   const auto loaded = app::load_settings(lookup.load);
-  ETCDMON_TRY(const auto monitor, MonitorClient::from(loaded, lookup.load.environment));
+  ETCDMON_TRY(const auto monitor, MonitorClient::from({.timeout = std::chrono::seconds(3)}, loaded,
+                                                      lookup.load.environment));
   const auto clusters = lookup.clusters_in(loaded.settings);
   ctl::RevisionTimes times(SystemClock{}.now().wall);
   if (clusters.size() != 1) return times;

@@ -13,12 +13,12 @@
 #include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
-#include "cli/alerts/alerts_subcommands.hpp"
-#include "cli/command/command.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/command/login_name.hpp"
-#include "cli/command/start_up.hpp"
-#include "cli/target/monitor_client.hpp"
+#include "cli/commands.hpp"
+#include "cli/output/json.hpp"
+#include "cli/output/style.hpp"
+#include "cli/target/monitor_options.hpp"
 #include "cli/target/target.hpp"
 #include "model/headline.hpp"
 
@@ -30,111 +30,66 @@ using nlohmann::json;
 using std::chrono::steady_clock;
 
 constexpr std::string_view kMaintenancePath = "/api/v1/maintenance";
-constexpr std::string_view kDefaultLength = "1h";
-constexpr std::string_view kDefaultWait = "30m";
+constexpr const char* kDefaultLength = "1h";
 constexpr std::chrono::milliseconds kPollMaintenance{500};
 // The monitor asks each member once a second: before that, it may not know of the last restart.
 constexpr std::chrono::milliseconds kSafeFor{2'500};
-// Exit code of --wait-safe after its time limit.
-constexpr int kNotSafe = 3;
 
-const Usage& maintenance_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor maintenance start|status|extend|end [flags]",
-      .about =
-          "start: begins planned work on a cluster. Alerts caused by the work are suppressed; "
-          "quorum loss, data corruption, and members\nthat were not selected or that go down out "
-          "of turn are still reported.\n"
-          "status: prints whether it is safe to stop the next member now, and if not, why.\n"
-          "extend: extends the maintenance by --for.\n"
-          "end: ends the maintenance and sends any alerts that are still firing. A maintenance "
-          "also expires automatically.\n\n"
-          "With --wait-safe, start and status return when it is safe to stop the next member: all "
-          "others "
-          "are up and have caught up.\n\n"
-          "Exit code 0: done, or safe; 1: failed; 2: invalid flags or arguments; 3: not safe "
-          "within "
-          "--wait-timeout.",
-      .examples =
-          "  etcd-monitor maintenance start --for=1h --reason='etcd 3.6.13'\n"
-          "  etcd-monitor maintenance start --member=m1 --for=20m --dry-run\n"
-          "  etcd-monitor maintenance status --wait-safe && ssh m2 systemctl restart etcd\n"
-          "  etcd-monitor maintenance status --cluster=prod -w json\n"
-          "  etcd-monitor maintenance extend --for=30m\n"
-          "  etcd-monitor maintenance end --wait-safe --after=m3\n",
-      .words = {"start", "status", "extend", "end"},
-      .settings = {"API server"}};
-  return kUsage;
-}
+struct MaintenanceOptions : QueryOptions {
+  ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
+};
 
-std::vector<config::FlagSpec> maintenance_flags() {
-  std::vector<config::FlagSpec> flags{
-      {"w", "format", "Output format: simple or json.", "simple", "", "Maintenance"},
-      {"write-out", "format", "Same as -w.", "simple", "", "Maintenance"},
-      {"cluster", "name", "Name of the cluster, if there are several.", "", "", "Maintenance"},
-      {"member", "list",
-       "start: names or ids of the members to be stopped. Default: all. Can be repeated.", "", "",
-       "Maintenance"},
-      {"for", "duration",
-       "start: the maintenance expires after this time. extend: the time to add.",
-       std::string(kDefaultLength), "", "Maintenance"},
-      {"reason", "text", "start: shown to others, for example the new version.", "", "",
-       "Maintenance"},
-      {"dry-run", "", "start: only print whether it is safe, and which alerts would be suppressed.",
-       "", "", "Maintenance"},
-      {"wait-safe", "",
-       "Wait until it is safe to stop the next member; for end, until all members are working "
-       "again.",
-       "", "", "Maintenance"},
-      {"after", "list", "With --wait-safe: also wait until these members have been restarted.", "",
-       "", "Maintenance"},
-      {"wait-timeout", "duration", "Maximum time to wait; 0: check without waiting.",
-       std::string(kDefaultWait), "", "Maintenance"}};
-  for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
-  return flags;
-}
+struct WaitOptions : MaintenanceOptions {
+  Switch wait_safe{*this, "wait-safe",
+                   "Wait until it is safe to stop the next member; for end, until all members are "
+                   "working again."};
+  Flag<Duration> wait_timeout{
+      *this,
+      {"wait-timeout", "duration", "Maximum time to wait; 0: check without waiting.", "30m"},
+      parse_duration};
 
-constexpr std::array kMaintenanceSubcommandFlags = {
-    SubcommandFlag{"member", "start"},
-    SubcommandFlag{"reason", "start"},
-    SubcommandFlag{"dry-run", "start"},
-    SubcommandFlag{"for", "start, extend"},
-    SubcommandFlag{"wait-safe", "start, status, end"},
-    SubcommandFlag{"after", "status, end"},
-    SubcommandFlag{"wait-timeout", "start, status, end"}};
+  void check(Issues& issues) override { require_wait(wait_timeout, issues); }
 
-std::vector<config::Issue> check_maintenance_flags(const config::ParsedFlags& flags) {
-  std::vector<config::Issue> issues;
-  for (const auto* name : {"w", "write-out"}) {
-    const auto* const format = flags.last(name);
-    if (format != nullptr && *format != "json" && *format != "simple")
-      issues.push_back({{fmt::format("--{}", name), 0},
-                        {},
-                        fmt::format("unknown format \"{}\"; use simple or json", *format)});
+  void require_wait(const AnyFlag& flag, Issues& issues) const {
+    if (flag.is_given() && !wait_safe)
+      issues.push_back(flag.issue("has no effect without --wait-safe"));
   }
-  for (const auto* name : {"for", "wait-timeout"}) {
-    const auto* const value = flags.last(name);
-    if (value == nullptr) continue;
-    const auto parsed = parse_duration(*value);
-    const bool may_be_zero = std::string_view(name) == "wait-timeout";
-    if (!parsed || (parsed->count() == 0 && !may_be_zero))
-      issues.push_back({{fmt::format("--{}", name), 0},
-                        {},
-                        fmt::format("\"{}\" is not a duration; use a value such as 1h", *value)});
+};
+
+struct MaintenanceStartOptions : WaitOptions {
+  TextFlag member{*this,
+                  {"member", "list",
+                   "Names or ids of the members to be stopped. Default: all. Can be repeated."}};
+  Flag<Duration> length{
+      *this,
+      {"for", "duration", "The maintenance expires after this time.", kDefaultLength},
+      positive_duration};
+  TextFlag reason{*this, {"reason", "text", "Shown to others, for example the new version."}};
+  Switch dry_run{*this, "dry-run",
+                 "Only print whether it is safe, and which alerts would be suppressed."};
+
+  void check(Issues& issues) override {
+    WaitOptions::check(issues);
+    if (dry_run && wait_safe)
+      issues.push_back(dry_run.issue("does not start anything, so there is nothing to wait for"));
   }
-  for (const auto* name : {"after", "wait-timeout"}) {
-    if (flags.last(name) != nullptr && !flags.is_on("wait-safe"))
-      issues.push_back({{fmt::format("--{}", name), 0}, {}, "has no effect without --wait-safe"});
+};
+
+struct WaitAfterOptions : WaitOptions {
+  TextFlag after{
+      *this,
+      {"after", "list", "With --wait-safe: also wait until these members have been restarted."}};
+
+  void check(Issues& issues) override {
+    WaitOptions::check(issues);
+    require_wait(after, issues);
   }
-  if (flags.is_on("dry-run") && flags.is_on("wait-safe"))
-    issues.push_back(
-        {{"--dry-run", 0}, {}, "does not start anything, so there is nothing to wait for"});
-  if (flags.arguments.size() == 1) {
-    for (auto& issue : ignored_flags(flags, flags.arguments[0], kMaintenanceSubcommandFlags))
-      issues.push_back(std::move(issue));
-  }
-  return issues;
-}
+};
+
+struct ExtendOptions : MaintenanceOptions {
+  Flag<Duration> length{
+      *this, {"for", "duration", "The time to add.", kDefaultLength}, positive_duration};
+};
 
 std::string maintenance_text(const json& object, const char* name) {
   const auto text = object.value(name, json());
@@ -155,13 +110,8 @@ std::string moment_text(const json& object, const char* name) {
                            SystemClock{}.now().wall);
 }
 
-int maintenance_failed(const Error& error) {
-  fmt::print(stderr, "etcd-monitor maintenance: {}\n", error.message);
-  return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
-}
-
 // "Stop no other member. m1 has not caught up yet. About 20 s left."
-std::string headline_text(const json& maintenance) {
+std::string maintenance_headline(const json& maintenance) {
   const auto headline = maintenance.value("headline", json::object());
   const model::Headline times{.text = {},
                               .impact = {},
@@ -217,7 +167,7 @@ void print_maintenance(const json& maintenance) {
   const auto reason = maintenance_text(maintenance, "reason");
   const bool has_ended = maintenance_text(maintenance, "state") == "ended";
   fmt::print("{}\nMaintenance of {} by {} {} {}{}. {} of {} members done.\n\n{}",
-             headline_text(maintenance), maintenance_text(maintenance, "cluster"),
+             maintenance_headline(maintenance), maintenance_text(maintenance, "cluster"),
              maintenance_text(maintenance, "by"), has_ended ? "ended at" : "until",
              moment_text(maintenance, has_ended ? "ended_at" : "until"),
              reason.empty() ? "" : fmt::format(": {}", reason), maintenance.value("done", 0),
@@ -249,18 +199,9 @@ void print_plan_of_maintenance(const json& plan) {
       plan.value("notifications_7d", 0), plan.value("critical_7d", 0));
 }
 
-int print_result(const config::ParsedFlags& flags, const json& answer,
-                 void (*print)(const json&) = &print_maintenance) {
-  if (wants_json(flags))
-    fmt::print("{}\n", answer.dump(2));
-  else
-    print(answer);
-  return kOk;
-}
-
 // The cluster of --cluster, or the only one.
-Result<std::string> chosen_name(const MonitorClient& monitor, const config::ParsedFlags& flags) {
-  if (const auto* const name = flags.last("cluster")) return *name;
+Result<std::string> chosen_name(const MonitorClient& monitor, const MaintenanceOptions& options) {
+  if (options.cluster) return *options.cluster;
   ETCDMON_TRY(const auto names, monitor.clusters());
   ETCDMON_TRY(const auto only, select_cluster(names, nullptr));
   return names[only];
@@ -276,11 +217,14 @@ Result<json> find_maintenance(const MonitorClient& monitor, const std::string& c
   return all.empty() ? json() : std::move(all.front());
 }
 
+std::string path_of_maintenance(const json& maintenance) {
+  return fmt::format("{}/{}", kMaintenancePath, maintenance_text(maintenance, "id"));
+}
+
 // The values of a flag that may be repeated, and have several names each.
-std::vector<std::string> names_in_flag(const config::ParsedFlags& flags, std::string_view flag) {
+std::vector<std::string> names_in_flag(const TextFlag& flag) {
   std::vector<std::string> names;
-  for (const auto& [name, value] : flags.values) {
-    if (name != flag) continue;
+  for (const auto& value : flag.all()) {
     for (std::size_t at = 0; at <= value.size();) {
       const auto end = std::min(value.find(',', at), value.size());
       names.push_back(value.substr(at, end - at));
@@ -293,15 +237,14 @@ std::vector<std::string> names_in_flag(const config::ParsedFlags& flags, std::st
 // Waits until the next member may be stopped, and prints each reason why it may not.
 class SafetyWait {
  public:
-  SafetyWait(const MonitorClient& monitor, const config::ParsedFlags& flags, json maintenance)
+  SafetyWait(const MonitorClient& monitor, json maintenance, Words after, Duration limit)
       : monitor_(monitor),
         maintenance_(std::move(maintenance)),
-        path_(fmt::format("{}/{}", kMaintenancePath, maintenance_text(maintenance_, "id"))),
-        after_(names_in_flag(flags, "after")),
-        ends_(steady_clock::now() + limit_in(flags)) {}
+        path_(path_of_maintenance(maintenance_)),
+        after_(std::move(after)),
+        ends_(steady_clock::now() + limit) {}
 
-  /// The exit code.
-  int run() {
+  Result<Exit> run() {
     Interrupt interrupt;
     std::optional<SteadyTime> safe_since;
     while (true) {
@@ -310,25 +253,18 @@ class SafetyWait {
         safe_since.reset();
       else if (!safe_since)
         safe_since = now;
-      if (safe_since && now - *safe_since >= kSafeFor) return kOk;
-      if (const auto why = reason_to_give_up(); !why.empty())
-        return maintenance_failed({ErrorCode::kFailedPrecondition, why});
+      if (safe_since && now - *safe_since >= kSafeFor) return Exit::kOk;
+      if (const auto why = reason_to_give_up(); !why.empty()) return command_error("{}", why);
       if (now >= ends_ && !safe_since) return report_timeout();
       if (!safe_since) print_progress();
       std::this_thread::sleep_for(kPollMaintenance);
-      if (interrupt.stop()) return kInterrupted;
-      if (auto updated = update(); !updated) return maintenance_failed(updated.error());
+      if (interrupt.stop()) return Exit::kInterrupted;
+      if (auto updated = update(); !updated) return updated.error();
     }
   }
   const json& maintenance() const { return maintenance_; }
 
  private:
-  // Its syntax was checked before.
-  static std::chrono::nanoseconds limit_in(const config::ParsedFlags& flags) {
-    const auto* const given = flags.last("wait-timeout");
-    return parse_duration(given == nullptr ? kDefaultWait : std::string_view(*given)).value();
-  }
-
   json safe() const { return maintenance_.value("safe", json::object()); }
   bool is_safe() const {
     return !is_unreachable_ && safe().value("now", false) && awaited_restart().empty();
@@ -373,7 +309,7 @@ class SafetyWait {
   std::string present_reason() const {
     if (is_unreachable_) return "The monitor is not responding.";
     const auto awaited = awaited_restart();
-    if (!safe().value("now", false) || awaited.empty()) return headline_text(maintenance_);
+    if (!safe().value("now", false) || awaited.empty()) return maintenance_headline(maintenance_);
     return maintenance_text(find_member(awaited), "stopped_at").empty()
                ? fmt::format("{} has not been restarted yet.", awaited)
                : fmt::format("{} was restarted, but is still running the old version.", awaited);
@@ -386,9 +322,9 @@ class SafetyWait {
     }
   }
 
-  int report_timeout() const {
-    fmt::print(stderr, "etcd-monitor maintenance: not safe yet: {}\n", present_reason());
-    return kNotSafe;
+  Exit report_timeout() const {
+    print_warning("not safe yet: {}", present_reason());
+    return Exit::kNotSafe;
   }
 
   const MonitorClient& monitor_;
@@ -401,85 +337,99 @@ class SafetyWait {
 };
 
 // Prints the maintenance, after the wait that --wait-safe asks for.
-int wait_and_print(const MonitorClient& monitor, const config::ParsedFlags& flags,
-                   json maintenance) {
-  if (!flags.is_on("wait-safe")) return print_result(flags, maintenance);
-  SafetyWait wait(monitor, flags, std::move(maintenance));
-  const int code = wait.run();
-  if (code == kOk) print_result(flags, wait.maintenance());
-  return code;
+Result<Exit> wait_and_print(const MonitorClient& monitor, const WaitOptions& options,
+                            json maintenance, Words after) {
+  if (!options.wait_safe) return print_answer(options.output, maintenance, print_maintenance);
+  SafetyWait wait(monitor, std::move(maintenance), std::move(after), *options.wait_timeout);
+  ETCDMON_TRY(const auto exit, wait.run());
+  return exit == Exit::kOk ? print_answer(options.output, wait.maintenance(), print_maintenance)
+                           : exit;
 }
 
-int start_maintenance(const MonitorClient& monitor, const config::ParsedFlags& flags,
-                      const std::string& cluster) {
-  const auto* const length = flags.last("for");
-  json body{{"cluster", cluster},
-            {"for", length == nullptr ? std::string(kDefaultLength) : *length},
-            {"by", login_name()}};
-  if (auto members = names_in_flag(flags, "member"); !members.empty())
-    body["members"] = std::move(members);
-  if (const auto* const reason = flags.last("reason")) body["reason"] = *reason;
-  const bool is_dry_run = flags.is_on("dry-run");
-  auto answer =
-      monitor.post(fmt::format("{}{}", kMaintenancePath, is_dry_run ? "?dry_run=true" : ""), body);
-  if (!answer) return maintenance_failed(answer.error());
-  if (is_dry_run) return print_result(flags, *answer, &print_plan_of_maintenance);
-  return wait_and_print(monitor, flags, *std::move(answer));
+bool is_open(const json& maintenance) {
+  return maintenance.is_object() && maintenance_text(maintenance, "state") != "ended";
 }
 
-int extend_maintenance(const MonitorClient& monitor, const config::ParsedFlags& flags,
-                       const json& maintenance) {
-  const auto* const length = flags.last("for");
-  const auto more = parse_duration(length == nullptr ? kDefaultLength : std::string_view(*length));
-  const auto until = maintenance_time(maintenance, "until").value_or(WallTime()) + more.value();
-  const auto answer =
-      monitor.patch(fmt::format("{}/{}", kMaintenancePath, maintenance_text(maintenance, "id")),
-                    {{"until", to_rfc3339(until)}});
-  return answer ? print_result(flags, *answer) : maintenance_failed(answer.error());
+Error no_maintenance(const std::string& cluster) {
+  return command_error(
+      "{} is not under maintenance; to begin, run `etcd-monitor maintenance start`", cluster);
 }
 
-int end_maintenance(const MonitorClient& monitor, const config::ParsedFlags& flags,
-                    json maintenance) {
-  const auto id = maintenance_text(maintenance, "id");
-  if (flags.is_on("wait-safe")) {
-    SafetyWait wait(monitor, flags, std::move(maintenance));
-    if (const int code = wait.run(); code != kOk) return code;
+Result<Exit> start_maintenance(const MonitorClient& monitor,
+                               const MaintenanceStartOptions& options) {
+  ETCDMON_TRY(const auto cluster, chosen_name(monitor, options));
+  json body{{"cluster", cluster}, {"for", options.length.text()}, {"by", login_name()}};
+  if (options.member) body["members"] = names_in_flag(options.member);
+  if (options.reason) body["reason"] = *options.reason;
+  const auto path = fmt::format("{}{}", kMaintenancePath, options.dry_run ? "?dry_run=true" : "");
+  ETCDMON_TRY(auto answer, monitor.post(path, body));
+  if (options.dry_run) return print_answer(options.output, answer, print_plan_of_maintenance);
+  return wait_and_print(monitor, options, std::move(answer), {});
+}
+
+Result<Exit> show_maintenance(const MonitorClient& monitor, const WaitAfterOptions& options) {
+  ETCDMON_TRY(const auto cluster, chosen_name(monitor, options));
+  ETCDMON_TRY(const auto found, find_maintenance(monitor, cluster));
+  if (options.wait_safe && !is_open(found)) return no_maintenance(cluster);
+  if (found.is_object())
+    return wait_and_print(monitor, options, found, names_in_flag(options.after));
+  print_error(no_maintenance(cluster));
+  return Exit::kOk;
+}
+
+Result<Exit> extend_maintenance(const MonitorClient& monitor, const ExtendOptions& options) {
+  ETCDMON_TRY(const auto cluster, chosen_name(monitor, options));
+  ETCDMON_TRY(const auto found, find_maintenance(monitor, cluster));
+  if (!is_open(found)) return no_maintenance(cluster);
+  const auto until = maintenance_time(found, "until").value_or(WallTime()) + *options.length;
+  ETCDMON_TRY(const auto answer,
+              monitor.patch(path_of_maintenance(found), {{"until", to_rfc3339(until)}}));
+  return print_answer(options.output, answer, print_maintenance);
+}
+
+Result<Exit> end_maintenance(const MonitorClient& monitor, const WaitAfterOptions& options) {
+  ETCDMON_TRY(const auto cluster, chosen_name(monitor, options));
+  ETCDMON_TRY(const auto found, find_maintenance(monitor, cluster));
+  if (!is_open(found)) {
+    print_error(no_maintenance(cluster));
+    return Exit::kOk;  // scripts may end it twice
   }
-  const auto answer = monitor.remove(fmt::format("{}/{}", kMaintenancePath, id));
-  return answer ? print_result(flags, *answer) : maintenance_failed(answer.error());
+  if (options.wait_safe) {
+    SafetyWait wait(monitor, found, names_in_flag(options.after), *options.wait_timeout);
+    ETCDMON_TRY(const auto exit, wait.run());
+    if (exit != Exit::kOk) return exit;
+  }
+  ETCDMON_TRY(const auto answer, monitor.remove(path_of_maintenance(found)));
+  return print_answer(options.output, answer, print_maintenance);
 }
 
 }  // namespace
 
-int run_maintenance(const std::vector<std::string>& arguments) {
-  auto [start, exit] =
-      start_up(arguments, maintenance_usage(), maintenance_flags(), true, check_maintenance_flags);
-  if (!start) return exit;
-  const auto& flags = start->loaded.flags;
-  const auto& known = maintenance_usage().words;
-  if (flags.arguments.size() != 1 || std::ranges::find(known, flags.arguments[0]) == known.end())
-    return report_subcommand("maintenance", flags.arguments, {known.begin(), known.end()});
-  const auto& command = flags.arguments[0];
-  const auto monitor = MonitorClient::from(start->loaded, start->request.environment);
-  if (!monitor) return maintenance_failed(monitor.error());
-  const auto cluster = chosen_name(*monitor, flags);
-  if (!cluster) return maintenance_failed(cluster.error());
-  if (command == "start") return start_maintenance(*monitor, flags, *cluster);
-  auto found = find_maintenance(*monitor, *cluster);
-  if (!found) return maintenance_failed(found.error());
-  const bool is_open = found->is_object() && maintenance_text(*found, "state") != "ended";
-  const bool waits = flags.is_on("wait-safe");
-  if (command == "status" && found->is_object() && (is_open || !waits))
-    return wait_and_print(*monitor, flags, *std::move(found));
-  if (!is_open) {
-    fmt::print(stderr,
-               "{} is not under maintenance; to begin, run `etcd-monitor maintenance start`\n",
-               *cluster);
-    // Scripts may end it twice.
-    return command == "end" || (command == "status" && !waits) ? kOk : kUnhealthy;
-  }
-  if (command == "extend") return extend_maintenance(*monitor, flags, *found);
-  return end_maintenance(*monitor, flags, *std::move(found));
+Command maintenance_command() {
+  return {
+      .name = "maintenance",
+      .summary = "restart members safely, without false alerts",
+      .notes =
+          "Alerts caused by the work are suppressed; quorum loss, data corruption, and members "
+          "that were not selected or that\ngo down out of turn are still reported. A maintenance "
+          "also expires automatically.\n\nWith --wait-safe, start and status return when it is "
+          "safe to stop the next member: all others are up and have caught up.\n\nExit code 0: "
+          "done, or safe; 1: failed; 2: invalid flags or arguments; 3: not safe within "
+          "--wait-timeout.",
+      .examples =
+          "  etcd-monitor maintenance start --for=1h --reason='etcd 3.6.13'\n"
+          "  etcd-monitor maintenance start --member=m1 --for=20m --dry-run\n"
+          "  etcd-monitor maintenance status --wait-safe && ssh m2 systemctl restart etcd\n"
+          "  etcd-monitor maintenance status --cluster=prod -w json\n"
+          "  etcd-monitor maintenance extend --for=30m\n"
+          "  etcd-monitor maintenance end --wait-safe --after=m3\n",
+      .subcommands = {
+          {"start", "", "begin planned work on a cluster", on_monitor(start_maintenance)},
+          {"status", "", "print whether it is safe to stop the next member now, and if not, why",
+           on_monitor(show_maintenance)},
+          {"extend", "", "extend the maintenance by --for", on_monitor(extend_maintenance)},
+          {"end", "", "end the maintenance, and send any alerts that are still firing",
+           on_monitor(end_maintenance)}}};
 }
 
 }  // namespace etcdmon::cli

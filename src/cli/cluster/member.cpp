@@ -9,15 +9,14 @@
 
 #include "async/run_on.hpp"
 #include "base/printable_text.hpp"
+#include "base/units.hpp"
+#include "cli/cluster/member_list.hpp"
 #include "cli/cluster/member_output.hpp"
-#include "cli/command/command.hpp"
 #include "cli/command/interrupt.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/commands.hpp"
 #include "cli/output/json.hpp"
-#include "cli/output/output.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/connection_hint.hpp"
-#include "cli/target/monitor_or_cluster.hpp"
 #include "collect/url_pattern.hpp"
 #include "config/list.hpp"
 #include "etcd/address_book.hpp"
@@ -34,148 +33,75 @@ namespace {
 using membership::ChangeRequest;
 using membership::Step;
 
-const Usage& member_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor member list|add NAME|remove NAME|replace NAME [flags]",
-      .about =
-          "list: prints the members with their role and state.\n\nadd, remove and replace change "
-          "the members of a cluster one safe step at a time: they print the plan with the "
-          "quorum after each step and the\nflags for the new member, make the changes in etcd, "
-          "wait until the new member has caught up, and promote it.\n\nadd: NAME is the new "
-          "member.\nremove, replace: NAME is the name or the id of a member. A member that is down "
-          "is removed before its replacement is added;\na member that is up is removed last. A "
-          "member counts as down only if the other members confirm it.\n\nRefuses changes that "
-          "could cause quorum loss. If interrupted, run the same command to resume. With "
-          "authentication, the user\nneeds the root role.\n\nExit code 0: done; 1: refused or "
-          "failed; 2: invalid flags or not confirmed; 130: interrupted.",
-      .examples =
-          "  etcd-monitor member list\n"
-          "  etcd-monitor member replace m2 --endpoints=etcd1:2379 --dry-run\n"
-          "  etcd-monitor member replace m2 --endpoints=etcd1:2379              (m2 is down; same "
-          "address)\n"
-          "  etcd-monitor member replace m2 --endpoints=etcd1:2379 --new-name=m4 "
-          "--peer-urls=http://10.0.0.4:2380\n"
-          "  etcd-monitor member add m4 --endpoints=etcd1:2379 --peer-urls=http://10.0.0.4:2380\n"
-          "  etcd-monitor member remove m4 --endpoints=etcd1:2379 --yes\n",
-      .words = {"list", "add", "remove", "replace"},
-      .settings = {"Connection"}};
-  return kUsage;
+template <std::uint16_t DefaultPort>
+Result<Words> parse_urls(const std::string& text) {
+  Words urls;
+  for (const auto& item : config::split_list(text)) {
+    ETCDMON_TRY(const auto endpoint, net::parse_endpoint(item, DefaultPort));
+    if (!endpoint.scheme_given)
+      return usage_error("\"{0}\" needs a scheme: http://{0} or https://{0}", item);
+    urls.push_back(endpoint.url());
+  }
+  if (urls.empty()) return usage_error("is empty");
+  return urls;
 }
 
-std::vector<config::FlagSpec> member_flags() {
-  return {{"cluster", "name", "Name of the cluster, if several are configured.", "", "", "Member"},
-          {"peer-urls", "urls",
-           "add, replace: where the other members will reach the new one. Default for replace, if "
-           "the old member is down: its address.",
-           "", "", "Member"},
-          {"client-urls", "urls",
-           "add, replace: where clients will reach the new member. Default: the host of "
-           "--peer-urls, with the port of the other members.",
-           "", "", "Member"},
-          {"new-name", "name",
-           "replace: name of the new member. Default, if the old member is down: its name.", "", "",
-           "Member"},
-          {"wait", "duration", "Maximum time for the new member to start and catch up.", "10m", "",
-           "Member"},
-          {"no-wait", "",
-           "Exit when the new member has to be started. Run the same command afterwards to resume.",
-           "", "", "Member"},
-          {"dry-run", "", "Print the plan only.", "", "", "Member"},
-          {"yes", "", "Do not ask for confirmation.", "", "", "Member"},
-          {"assume-down", "",
-           "remove, replace: continue if no other member can tell whether the member is down. If "
-           "it is still running, the cluster loses a healthy voter and stops if one more fails, so "
-           "use this only if its machine is permanently lost.",
-           "", "", "Member"},
-          output_flag("Member")};
-}
+constexpr std::chrono::minutes kJoinTimeout{10};
+constexpr const char* kAssumeDownDoc =
+    "Continue if no other member can tell whether the member is down. If it is still running, the "
+    "cluster loses a healthy voter and stops if one more fails, so use this only if its machine is "
+    "permanently lost.";
 
-config::Issue member_issue(std::string where, std::string message) {
-  return {{std::move(where), 0}, {}, std::move(message)};
-}
+struct MemberOptions : PrintOptions {
+  SettingsFlags connection{*this, {"Connection"}};
+  ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
+  Switch dry_run{*this, "dry-run", "Print the plan only."};
+  Switch yes{*this, "yes", "Do not ask for confirmation."};
+};
+
+struct RemoveOptions : MemberOptions {
+  Switch assume_down{*this, "assume-down", kAssumeDownDoc};
+};
+
+struct JoinOptions : MemberOptions {
+  Flag<Words> peer_urls{*this,
+                        {"peer-urls", "urls",
+                         "Where the other members will reach the new one. Default for replace, if "
+                         "the old member is down: its address."},
+                        parse_urls<2380>};
+  Flag<Words> client_urls{*this,
+                          {"client-urls", "urls",
+                           "Where clients will reach the new member. Default: the host of "
+                           "--peer-urls, with the port of the other members."},
+                          parse_urls<2379>};
+  Flag<Duration> wait{*this,
+                      {"wait", "duration", "Maximum time for the new member to start and catch up.",
+                       format_duration(kJoinTimeout)},
+                      parse_duration};
+  Switch no_wait{
+      *this, "no-wait",
+      "Exit when the new member has to be started. Run the same command afterwards to resume."};
+};
+
+struct ReplaceOptions : JoinOptions {
+  TextFlag new_name{*this,
+                    {"new-name", "name",
+                     "Name of the new member. Default, if the old member is down: its name."}};
+  Switch assume_down{*this, "assume-down", kAssumeDownDoc};
+};
 
 struct MemberRequest {
   ChangeRequest change;
   std::vector<config::FlagValue> connection_flags;  ///< how the command reaches the cluster
   std::string data_dir;                             ///< of the new member
   const distribution::Distribution* run_by = &distribution::unknown();
-  std::chrono::nanoseconds wait = std::chrono::minutes(10);
+  std::chrono::nanoseconds wait = kJoinTimeout;
   bool no_wait = false;
   bool dry_run = false;
   bool yes = false;
   bool assume_down = false;
   bool json = false;
 };
-
-std::vector<std::string> parse_urls(const config::ParsedFlags& flags, std::string_view flag,
-                                    std::uint16_t default_port,
-                                    std::vector<config::Issue>& issues) {
-  std::vector<std::string> urls;
-  const auto* const text = flags.last(flag);
-  if (text == nullptr) return urls;
-  for (const auto& item : config::split_list(*text)) {
-    const auto endpoint = net::parse_endpoint(item, default_port);
-    if (endpoint && endpoint->scheme_given) {
-      urls.push_back(endpoint->url());
-      continue;
-    }
-    issues.push_back(member_issue(
-        fmt::format("--{}", flag),
-        endpoint ? fmt::format("\"{}\" needs a scheme: http://{} or https://{}", item, item, item)
-                 : endpoint.error().message));
-  }
-  if (urls.empty() && issues.empty())
-    issues.push_back(member_issue(fmt::format("--{}", flag), "is empty"));
-  return urls;
-}
-
-std::vector<config::FlagValue> connection_flags(const config::ParsedFlags& flags) {
-  const auto own = member_flags();
-  auto values = flags.values;
-  std::erase_if(values, [&own](const config::FlagValue& value) {
-    return value.name != "cluster" &&
-           std::ranges::find(own, value.name, &config::FlagSpec::name) != own.end();
-  });
-  return values;
-}
-
-std::vector<config::Issue> parse_member_request(const config::ParsedFlags& flags,
-                                                MemberRequest& request) {
-  using Kind = ChangeRequest::Kind;
-  constexpr std::array kKinds{std::pair("add", Kind::kAdd), std::pair("remove", Kind::kRemove),
-                              std::pair("replace", Kind::kReplace)};
-  constexpr std::array kOnlySome{SubcommandFlag{"peer-urls", "add, replace"},
-                                 SubcommandFlag{"client-urls", "add, replace"},
-                                 SubcommandFlag{"new-name", "replace"},
-                                 SubcommandFlag{"no-wait", "add, replace"},
-                                 SubcommandFlag{"wait", "add, replace"},
-                                 SubcommandFlag{"assume-down", "remove, replace"}};
-  const auto& words = flags.arguments;
-  const auto kind = std::ranges::find_if(
-      kKinds, [&words](const auto& each) { return !words.empty() && words[0] == each.first; });
-  if (kind == kKinds.end() || words.size() != 2)
-    return {member_issue("member", "use list, add NAME, remove NAME or replace NAME")};
-  auto issues = ignored_flags(flags, words[0], kOnlySome);
-  request.change.kind = kind->second;
-  request.change.member = words[1];
-  request.connection_flags = connection_flags(flags);
-  auto& joining = request.change.joining;
-  joining.peer_urls = parse_urls(flags, "peer-urls", 2380, issues);
-  joining.client_urls = parse_urls(flags, "client-urls", 2379, issues);
-  if (const auto* const name = flags.last("new-name")) joining.name = *name;
-  if (const auto* const wait = flags.last("wait")) {
-    const auto parsed = parse_duration(*wait);
-    if (!parsed) issues.push_back(member_issue("--wait", parsed.error().message));
-    request.wait = parsed.value_or(request.wait);
-  }
-  for (auto& issue : check_output_flag(flags)) issues.push_back(std::move(issue));
-  request.json = wants_json(flags);
-  request.no_wait = flags.is_on("no-wait");
-  request.dry_run = flags.is_on("dry-run");
-  request.yes = flags.is_on("yes");
-  request.assume_down = flags.is_on("assume-down");
-  return issues;
-}
 
 // Progress goes to standard error if standard output is for JSON.
 void note_progress(const MemberRequest& request, const std::string& text) {
@@ -277,8 +203,7 @@ void use_remaining_members(etcd::ClusterConnectionOptions& options, const etcd::
 
 bool is_confirmed() {
   if (!os::is_terminal(os::kStdin)) {
-    fmt::print(stderr,
-               "etcd-monitor member: nothing was changed; pass --yes to confirm the plan\n");
+    print_warning("nothing was changed; pass --yes to confirm the plan");
     return false;
   }
   fmt::print(stderr, "Continue? [y/N] ");
@@ -287,15 +212,14 @@ bool is_confirmed() {
   return answer == "y" || answer == "Y" || answer == "yes";
 }
 
-int finish(const MemberRequest& request, const MemberReport& report, int exit) {
+Exit finish(const MemberRequest& request, const MemberReport& report, Exit exit) {
   if (request.json) fmt::print("{}", to_json_text(report));
-  if (!report.error.empty())
-    fmt::print(stderr, "etcd-monitor member: {}\n", printable_line(report.error));
+  if (!report.error.empty()) print_warning("{}", printable_line(report.error));
   return exit;
 }
 
-int execute(const MemberRequest& request, const membership::Goal& goal,
-            BlockingConnections& connections, MemberReport& report) {
+Exit execute_plan(const MemberRequest& request, const membership::Goal& goal,
+                  BlockingConnections& connections, MemberReport& report) {
   Interrupt interrupt;
   bool must_start = false;
   membership::ChangeOptions options{.patience = request.wait};
@@ -321,11 +245,11 @@ int execute(const MemberRequest& request, const membership::Goal& goal,
   if (changed) {
     report.done = true;
     note_progress(request, fmt::format("Done: {}.", report.quorum));
-    return finish(request, report, kOk);
+    return finish(request, report, Exit::kOk);
   }
   if (must_start) {
     note_progress(request, "Run the same command again when etcd has started.");
-    return finish(request, report, kOk);
+    return finish(request, report, Exit::kOk);
   }
   report.error = changed.error().message;
   const bool removed_first =
@@ -335,7 +259,7 @@ int execute(const MemberRequest& request, const membership::Goal& goal,
   } else if (report.steps_begun > 0 && changed.error().code != ErrorCode::kAborted) {
     report.error += "; run the same command to resume";
   }
-  return finish(request, report, interrupt.stop() ? kInterrupted : kUnhealthy);
+  return finish(request, report, interrupt.stop() ? Exit::kInterrupted : Exit::kFailed);
 }
 
 struct Inspection {
@@ -385,24 +309,24 @@ Result<Inspection> inspect_known_members(MemberRequest& request,
   return again;
 }
 
-int change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
-                   MemberReport& report) {
-  const auto failed = [&](const Error& error, int exit) {
+Exit change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
+                    MemberReport& report) {
+  const auto failed = [&](const Error& error, Exit exit) {
     report.error = error.message;
     return finish(request, report, exit);
   };
   auto connection = root_connection(cluster);
-  if (!connection) return failed(connection.error(), kUsage);
+  if (!connection) return failed(connection.error(), Exit::kUsage);
   const auto inspection = inspect_known_members(request, cluster, *connection);
   if (!inspection) {
     const auto& error = inspection.error();
-    return failed({error.code, with_connection_hint(error.message)}, kUnhealthy);
+    return failed({error.code, with_connection_hint(error.message)}, Exit::kFailed);
   }
   const auto& [state, goal, refusal] = *inspection;
-  if (!goal) return failed(goal.error(), kUsage);
+  if (!goal) return failed(goal.error(), Exit::kUsage);
   if (!refusal.empty()) {
     report.plan.refusal = refusal;
-    return failed({ErrorCode::kFailedPrecondition, "refused: " + refusal}, kUnhealthy);
+    return failed({ErrorCode::kFailedPrecondition, "refused: " + refusal}, Exit::kFailed);
   }
   report.quorum = summary_of(state);
   report.plan = membership::make_plan(*goal, state);
@@ -412,48 +336,105 @@ int change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
   if (report.plan.steps.empty() && report.plan.refusal.empty()) {
     report.done = true;
     note_progress(request, fmt::format("Nothing to do: {}.", report.quorum));
-    return finish(request, report, kOk);
+    return finish(request, report, Exit::kOk);
   }
   note_progress(request, plan_text(report));
   if (!report.plan.refusal.empty())
-    return failed({ErrorCode::kFailedPrecondition, "refused: " + report.plan.refusal}, kUnhealthy);
+    return failed({ErrorCode::kFailedPrecondition, "refused: " + report.plan.refusal},
+                  Exit::kFailed);
   if (request.dry_run) {
     if (!report.start.empty()) note_progress(request, start_text(report, *request.run_by));
     note_progress(request, "Nothing was changed (--dry-run).");
-    return finish(request, report, kOk);
+    return finish(request, report, Exit::kOk);
   }
-  if (!request.yes && !is_confirmed()) return finish(request, report, kUsage);
+  if (!request.yes && !is_confirmed()) return finish(request, report, Exit::kUsage);
   use_remaining_members(*connection, state, goal->leaving);
   BlockingConnections connections(*connection, request, cluster.metrics_url);
   // The question may have been open for a long time.
   const auto current = connections.read_state();
   const auto valid = current ? membership::check_plan(report.plan, *goal, *current)
                              : Result<void>(current.error());
-  if (!valid) return failed(with_context(valid.error(), "nothing was changed"), kUnhealthy);
-  return execute(request, *goal, connections, report);
+  if (!valid) return failed(with_context(valid.error(), "nothing was changed"), Exit::kFailed);
+  return execute_plan(request, *goal, connections, report);
+}
+
+Result<Exit> change_member(const MemberOptions& options, ChangeRequest::Kind kind,
+                           MemberRequest request) {
+  ETCDMON_TRY(const auto* const cluster,
+              find_cluster(options.settings(), options.chosen_cluster()));
+  request.change.kind = kind;
+  request.change.member = options.arguments[0];
+  request.connection_flags = options.start.loaded.flags.values;
+  if (options.cluster)
+    request.connection_flags.push_back({options.cluster.name(), *options.cluster});
+  request.data_dir = cluster->data_dir;
+  request.run_by = &distribution::find(cluster->distribution);
+  request.dry_run = options.dry_run;
+  request.yes = options.yes;
+  request.json = options.output.is_json();
+  MemberReport report{.cluster = cluster->name,
+                      .operation = options.command,
+                      .member = request.change.member,
+                      .is_data_dir_known = is_data_dir_set(*cluster)};
+  return change_cluster(request, *cluster, report);
+}
+
+MemberRequest request_to_join(const JoinOptions& options) {
+  MemberRequest request;
+  request.change.joining.peer_urls = options.peer_urls.value_or(Words());
+  request.change.joining.client_urls = options.client_urls.value_or(Words());
+  request.wait = *options.wait;
+  request.no_wait = options.no_wait;
+  return request;
+}
+
+Result<Exit> add_member(const JoinOptions& options) {
+  return change_member(options, ChangeRequest::Kind::kAdd, request_to_join(options));
+}
+
+Result<Exit> remove_member(const RemoveOptions& options) {
+  MemberRequest request;
+  request.assume_down = options.assume_down;
+  return change_member(options, ChangeRequest::Kind::kRemove, std::move(request));
+}
+
+Result<Exit> replace_member(const ReplaceOptions& options) {
+  auto request = request_to_join(options);
+  request.change.joining.name = options.new_name.text();
+  request.assume_down = options.assume_down;
+  return change_member(options, ChangeRequest::Kind::kReplace, std::move(request));
 }
 
 }  // namespace
 
-int run_member(const std::vector<std::string>& arguments) {
-  const auto words = parse_target_flags(arguments).arguments;
-  if (!words.empty() && words.front() == "list") return run_member_list(arguments);
-  MemberRequest request;
-  const auto parse = [&request](const config::ParsedFlags& flags) {
-    return parse_member_request(flags, request);
-  };
-  auto [start, exit] = start_up(arguments, member_usage(), member_flags(), true, parse);
-  if (!start) return exit;
-  const auto& flags = start->loaded.flags;
-  const auto* const cluster = find_cluster(start->loaded.settings, flags.last("cluster"), "member");
-  if (cluster == nullptr) return kUsage;
-  request.data_dir = cluster->data_dir;
-  request.run_by = &distribution::find(cluster->distribution);
-  MemberReport report{.cluster = cluster->name,
-                      .operation = flags.arguments[0],
-                      .member = request.change.member,
-                      .is_data_dir_known = is_data_dir_set(*cluster)};
-  return change_cluster(request, *cluster, report);
+Command member_command() {
+  Command command{
+      .name = "member",
+      .summary = "list members; add, remove or replace one, step by step",
+      .examples =
+          "  etcd-monitor member list\n"
+          "  etcd-monitor member replace m2 --endpoints=etcd1:2379 --dry-run\n"
+          "  etcd-monitor member replace m2 --endpoints=etcd1:2379              (m2 is down; same "
+          "address)\n"
+          "  etcd-monitor member replace m2 --endpoints=etcd1:2379 --new-name=m4 "
+          "--peer-urls=http://10.0.0.4:2380\n"
+          "  etcd-monitor member add m4 --endpoints=etcd1:2379 --peer-urls=http://10.0.0.4:2380\n"
+          "  etcd-monitor member remove m4 --endpoints=etcd1:2379 --yes\n",
+      .subcommands = {
+          {"add", "NAME", "add a member with this name", add_member},
+          {"remove", "NAME", "remove the member with this name or id", remove_member},
+          {"replace", "NAME", "replace the member with this name or id", replace_member}}};
+  for (auto& each : command.subcommands)
+    each.notes =
+        "Prints the plan with the quorum after each step and the flags for a new member, makes the "
+        "changes in etcd one safe\nstep at a time, waits until the new member has caught up, and "
+        "promotes it.\n\nA member that is down is removed before its replacement is added; a "
+        "member that is up is removed last. A member\ncounts as down only if the other members "
+        "confirm it.\n\nRefuses changes that could cause quorum loss. If interrupted, run the same "
+        "command to resume. With authentication, the user\nneeds the root role.\n\nExit code 0: "
+        "done; 1: refused or failed; 2: invalid flags or not confirmed; 130: interrupted.";
+  command.subcommands.insert(command.subcommands.begin(), member_list_command());
+  return command;
 }
 
 }  // namespace etcdmon::cli

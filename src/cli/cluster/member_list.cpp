@@ -1,4 +1,6 @@
 // `member list`: the members as a running monitor sees them, or as they answer now.
+#include "cli/cluster/member_list.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
@@ -10,7 +12,6 @@
 #include "cli/command/command.hpp"
 #include "cli/output/incident_text.hpp"
 #include "cli/output/json.hpp"
-#include "cli/output/output.hpp"
 #include "cli/output/status_text.hpp"
 #include "cli/target/monitor_or_cluster.hpp"
 #include "cli/target/target.hpp"
@@ -22,25 +23,18 @@ namespace {
 
 using nlohmann::json;
 
-Usage member_list_usage() {
-  return {.line = "etcd-monitor member list [flags]",
-          .about =
-              "Lists the members with their role and state, as a running monitor sees them. With "
-              "--endpoints, or if\nno monitor is specified and none is running on this machine, it "
-              "queries the members directly, using the connection\nflags of `check`. It also works "
-              "without "
-              "quorum.\n\nExit code 0: done; 1: the members are unknown; 2: invalid flags.",
-          .examples =
-              "  etcd-monitor member list --cluster=prod\n"
-              "  etcd-monitor member list --endpoints=localhost:2379 -o json\n",
-          .settings = {"Connection"}};
-}
+struct DirectListOptions : PrintOptions {
+  SettingsFlags connection{*this, {"Connection"}};
+  ClusterFlag cluster{*this};
+  Flag<Duration> timeout{
+      *this, {"timeout", "duration", "Maximum time to wait for members.", "6s"}, parse_duration};
+};
 
 // An empty list would look like a cluster without members.
-Result<int> print_member_pages(const top::FetchPage& fetch,
-                               const std::vector<std::string>& clusters,
-                               const config::ParsedFlags& flags) {
-  int code = kOk;
+Result<Exit> print_member_pages(const top::FetchPage& fetch,
+                                const std::vector<std::string>& clusters,
+                                const OutputFlag& output) {
+  auto code = Exit::kOk;
   json pages = json::array();
   for (const auto& cluster : clusters) {
     ETCDMON_TRY(auto page, fetch({.page = "cluster/members", .cluster = cluster}));
@@ -53,27 +47,27 @@ Result<int> print_member_pages(const top::FetchPage& fetch,
       const auto why = verdicts.empty() ? cli::headline_text(status, SystemClock{}.now().wall)
                                         : json_text_of(verdicts.front(), "summary");
       const auto next = json_text_of(status.value("next", json()), "text");
-      code = report_failure(
-          {ErrorCode::kUnavailable, fmt::format("the members of {} are unknown. {}{}{}", cluster,
-                                                why, next.empty() ? "" : "\n", next)});
+      print_warning("the members of {} are unknown. {}{}{}", cluster, why, next.empty() ? "" : "\n",
+                    next);
+      code = Exit::kFailed;
     }
     pages.push_back(std::move(page));
   }
-  if (wants_json(flags))
+  if (output.is_json())
     print_as_json(pages.size() == 1 ? pages[0] : pages);
-  else if (code == kOk || pages.size() > 1)
+  else if (code == Exit::kOk || pages.size() > 1)
     fmt::print("{}", member_table_text(pages));
   return code;
 }
 
-Result<int> list_members_of_monitor(const MonitorClient& monitor,
-                                    const std::vector<std::string>& clusters,
-                                    const config::ParsedFlags& flags) {
+Result<Exit> list_members_of_monitor(const MonitorClient& monitor,
+                                     const std::vector<std::string>& clusters,
+                                     const OutputFlag& output) {
   const top::FetchPage fetch = [&monitor](const top::PageRequest& request) {
     return monitor.get(
         fmt::format("/api/v1/{}?cluster={}", request.page, url_escape(request.cluster)));
   };
-  return print_member_pages(fetch, clusters, flags);
+  return print_member_pages(fetch, clusters, output);
 }
 
 void await_first_health_check(const top::FetchPage& fetch, const std::string& cluster,
@@ -87,45 +81,51 @@ void await_first_health_check(const top::FetchPage& fetch, const std::string& cl
   }
 }
 
-Result<int> list_members_of_settings(app::Loaded& loaded) {
-  auto& settings = loaded.settings;
-  const auto* const given = loaded.flags.last("timeout");
-  const auto timeout = parse_duration(given == nullptr ? "6s" : *given);
-  if (!timeout) return with_context(timeout.error(), "--timeout");
-  if (const auto* const wanted = loaded.flags.last("cluster")) {
+Result<Exit> list_members_of_settings(DirectListOptions& options) {
+  auto& settings = options.start.loaded.settings;
+  if (const auto* const wanted = options.chosen_cluster()) {
     ETCDMON_TRY(const auto index, select_cluster(settings, wanted));
     settings.clusters = std::vector{settings.clusters[index]};
   }
   settings.monitoring.latency_probe = false;
   ETCDMON_TRY(const auto fetch, top::monitor_endpoints(settings, Logger()));
-  const auto deadline = std::chrono::steady_clock::now() + *timeout;
+  const auto deadline = std::chrono::steady_clock::now() + *options.timeout;
   std::vector<std::string> names;
   for (const auto& cluster : settings.clusters) {
     await_first_health_check(fetch, cluster.name, deadline);
     names.push_back(cluster.name);
   }
-  return print_member_pages(fetch, names, loaded.flags);
+  return print_member_pages(fetch, names, options.output);
 }
 
-int list_members_directly(const std::vector<std::string>& arguments) {
-  auto flags = cluster_and_output_flags();
-  flags.push_back({"timeout", "duration", "Maximum time to wait for members.", "6s", "", "Output"});
-  auto [start, exit] =
-      start_up(arguments, member_list_usage(), std::move(flags), true, &check_output_flag);
-  if (!start) return exit;
-  const auto code = list_members_of_settings(start->loaded);
-  // The thread of monitor_endpoints() is still running.
-  std::_Exit(finish_output(code ? *code : report_failure(code.error())));
+Command direct_list_command() {
+  auto command = member_list_command();
+  command.action = list_members_of_settings;
+  command.skips_destructors = true;
+  return command;
+}
+
+Result<Exit> list_members(const EitherQueryOptions& options) {
+  auto direct = direct_list_command();
+  direct.name = "member list";
+  return ask_either(options, list_members_of_monitor, direct);
 }
 
 }  // namespace
 
-int run_member_list(const std::vector<std::string>& arguments) {
-  return run_with_monitor_or_cluster({.usage = member_list_usage(),
-                                      .arguments = 1,
-                                      .ask_monitor = &list_members_of_monitor,
-                                      .ask_cluster = &list_members_directly},
-                                     arguments);
+Command member_list_command() {
+  return {.name = "list",
+          .summary = "print the members with their role and state",
+          .action = list_members,
+          .about =
+              "Lists the members with their role and state, as a running monitor sees them. With "
+              "--endpoints, or if\nno monitor is specified and none is running on this machine, it "
+              "queries the members directly, using the connection\nflags of `check`. It also works "
+              "without quorum.\n\nExit code 0: done; 1: the members are unknown; 2: invalid flags.",
+          .examples =
+              "  etcd-monitor member list --cluster=prod\n"
+              "  etcd-monitor member list --endpoints=localhost:2379 -o json\n",
+          .variant = with_endpoints<direct_list_command>};
 }
 
 }  // namespace etcdmon::cli

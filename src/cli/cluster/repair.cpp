@@ -12,11 +12,11 @@
 
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
-#include "cli/alerts/alerts_subcommands.hpp"
-#include "cli/command/command.hpp"
 #include "cli/command/interrupt.hpp"
-#include "cli/command/start_up.hpp"
-#include "cli/target/monitor_client.hpp"
+#include "cli/commands.hpp"
+#include "cli/output/json.hpp"
+#include "cli/output/style.hpp"
+#include "cli/target/monitor_options.hpp"
 
 namespace etcdmon::cli {
 
@@ -29,84 +29,23 @@ constexpr std::chrono::seconds kMaxMove{180};
 constexpr std::chrono::seconds kMaxApproval{15};
 constexpr std::chrono::milliseconds kPollRepair{500};
 
-const Usage& repair_usage() {
-  static const Usage kUsage{
-      .line =
-          "etcd-monitor repair list|plan|approve ID|reject ID|resume|stop-all|start-all|"
-          "move-leader MEMBER [flags]",
-      .about =
-          "list: prints the repairs of a running monitor with their steps, and what each cluster "
-          "is waiting for.\nplan: prints what would be repaired now, with the steps and the "
-          "reason, or "
-          "why not.\napprove: starts a proposed repair.\nreject: rejects a repair, or "
-          "stops it after its current step.\nresume: ends the pause after a repair that failed, "
-          "was "
-          "rejected or has ended.\nstop-all: stops repairs on all clusters after their current "
-          "steps, including on monitors that share a Redis server, until\nstart-all allows them "
-          "again.\nmove-leader: moves leadership off a member before you restart it, and waits for "
-          "the transfer. Interrupting the command withdraws the request.\n\nRepairs are enabled by "
-          "a cluster's `remediation` setting. If authentication is off, subcommands other than "
-          "list and plan work only on the\nmonitor's own machine.\n\nExit code 0: done; 1: failed; "
-          "2: invalid flags "
-          "or arguments; 130: interrupted.",
-      .examples =
-          "  etcd-monitor repair list\n"
-          "  etcd-monitor repair list --cluster=prod -w json\n"
-          "  etcd-monitor repair plan --cluster=prod\n"
-          "  etcd-monitor repair approve 5f3b9a10\n"
-          "  etcd-monitor repair reject 5f3b9a10 --reason='a backup is running until 04:00'\n"
-          "  etcd-monitor repair resume --cluster=prod --reason='keys were deleted'\n"
-          "  etcd-monitor repair stop-all --reason='network maintenance'\n"
-          "  etcd-monitor repair move-leader m1 && systemctl restart etcd\n",
-      .words = {"list", "plan", "approve", "reject", "resume", "stop-all", "start-all",
-                "move-leader"},
-      .settings = {"API server"}};
-  return kUsage;
-}
+// Released scripts may pass these flags to every subcommand.
+struct RepairOptions : QueryOptions {
+  ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
+  TextFlag reason{*this, {"reason", "text", "For a decision: shown in the list of repairs."}};
 
-std::vector<config::FlagSpec> repair_flags() {
-  std::vector<config::FlagSpec> flags{
-      {"w", "format", "Output format: simple or json.", "simple", "", "Repairs"},
-      {"write-out", "format", "Same as -w.", "simple", "", "Repairs"},
-      {"cluster", "name",
-       "list, plan: only this cluster. resume, move-leader: the cluster, if there are several.", "",
-       "", "Repairs"},
-      {"reason", "text",
-       "approve, reject, resume, stop-all, start-all: shown in the list of repairs.", "", "",
-       "Repairs"}};
-  for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
-  return flags;
-}
-
-std::vector<config::Issue> check_repair_flags(const config::ParsedFlags& flags) {
-  std::vector<config::Issue> issues;
-  for (const auto* name : {"w", "write-out"}) {
-    const auto* value = flags.last(name);
-    if (value != nullptr && *value != "json" && *value != "simple")
-      issues.push_back({{fmt::format("--{}", name), 0},
-                        {},
-                        fmt::format("unknown format \"{}\"; use simple or json", *value)});
+  void check(Issues& issues) override {
+    if (cluster && (command == "stop-all" || command == "start-all"))
+      issues.push_back(
+          cluster.issue(fmt::format("`{}` applies to all clusters; to stop repairs on one cluster, "
+                                    "set its `remediation.mode` to off",
+                                    command)));
   }
-  const auto& words = flags.arguments;
-  const bool concerns_all = !words.empty() && (words[0] == "stop-all" || words[0] == "start-all");
-  if (concerns_all && flags.last("cluster") != nullptr)
-    issues.push_back(
-        {{"--cluster", 0},
-         {},
-         fmt::format("`{}` applies to all clusters; to stop repairs on one cluster, set its "
-                     "`remediation.mode` to off",
-                     words[0])});
-  return issues;
-}
+};
 
 std::string repair_text(const json& object, const char* name) {
   const auto text = object.value(name, json());
   return text.is_string() ? printable_line(text.get<std::string>()) : std::string();
-}
-
-int repair_failed(const Error& error) {
-  fmt::print(stderr, "etcd-monitor repair: {}\n", error.message);
-  return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
 }
 
 void print_repair(const json& repair) {
@@ -183,11 +122,11 @@ void keep_cluster(json& list, const std::string& cluster) {
 }
 
 // Reads a page with `clusters`, and keeps the one of --cluster.
-Result<json> read_clusters(const MonitorClient& monitor, const config::ParsedFlags& flags,
+Result<json> read_clusters(const MonitorClient& monitor, const RepairOptions& options,
                            std::string_view path) {
   ETCDMON_TRY(auto answer, monitor.get(path));
-  const auto* const cluster = flags.last("cluster");
-  if (cluster == nullptr) return answer;
+  const auto& cluster = options.cluster;
+  if (!cluster) return answer;
   for (const auto* const list : {"clusters", "repairs"})
     if (answer.contains(list)) keep_cluster(answer[list], *cluster);
   if (answer["clusters"].empty())
@@ -210,37 +149,32 @@ void print_preview(const json& repair, std::string_view mode) {
     fmt::print("    - {}\n", printable_line(step.get<std::string>()));
 }
 
-int print_plan(const MonitorClient& monitor, const config::ParsedFlags& flags) {
-  const auto answer = read_clusters(monitor, flags, fmt::format("{}/plan", kRepairsPath));
-  if (!answer) return repair_failed(answer.error());
-  if (wants_json(flags)) {
-    fmt::print("{}\n", answer->dump(2));
-    return kOk;
+Result<Exit> print_repair_plan(const MonitorClient& monitor, const RepairOptions& options) {
+  ETCDMON_TRY(const auto answer,
+              read_clusters(monitor, options, fmt::format("{}/plan", kRepairsPath)));
+  if (options.output.is_json()) {
+    fmt::print("{}\n", answer.dump(2));
+    return Exit::kOk;
   }
-  for (const auto& cluster : (*answer)["clusters"]) {
+  for (const auto& cluster : answer["clusters"]) {
     const auto mode = repair_text(cluster, "mode");
     fmt::print("{}: mode {}\n", repair_text(cluster, "cluster"), mode);
     const auto repairs = cluster.value("repairs", json::array());
     if (repairs.empty()) fmt::print("  The monitor has not checked this cluster yet.\n");
     for (const auto& repair : repairs) print_preview(repair, mode);
   }
-  return kOk;
+  return Exit::kOk;
 }
 
-// Sends `body` with --reason, and prints the answer with `print`.
-int post_decision(const MonitorClient& monitor, const config::ParsedFlags& flags,
-                  std::string_view path, void (*print)(const json& answer)) {
+// The subcommand is named as its route.
+template <void (*Print)(const json& answer)>
+Result<Exit> post_decision(const MonitorClient& monitor, const RepairOptions& options) {
   json body = json::object();
-  if (const auto* reason = flags.last("reason")) body["reason"] = *reason;
-  const auto* const cluster = flags.last("cluster");
-  if (cluster != nullptr && path == "resume") body["cluster"] = *cluster;
-  const auto answer = monitor.post(fmt::format("{}/{}", kRepairsPath, path), body);
-  if (!answer) return repair_failed(answer.error());
-  if (wants_json(flags))
-    fmt::print("{}\n", answer->dump(2));
-  else
-    print(*answer);
-  return kOk;
+  if (options.reason) body["reason"] = *options.reason;
+  if (options.cluster) body["cluster"] = *options.cluster;
+  ETCDMON_TRY(const auto answer,
+              monitor.post(fmt::format("{}/{}", kRepairsPath, options.command), body));
+  return print_answer(options.output, answer, Print);
 }
 
 void print_stop_or_start(const json& answer) {
@@ -258,30 +192,21 @@ bool can_be_approved(const json& clusters, const json& repair) {
          });
 }
 
-int list_repairs(const MonitorClient& monitor, const config::ParsedFlags& flags) {
-  const auto answer = read_clusters(monitor, flags, kRepairsPath);
-  if (!answer) return repair_failed(answer.error());
-  if (wants_json(flags)) {
-    fmt::print("{}\n", answer->dump(2));
-    return kOk;
+Result<Exit> list_repairs(const MonitorClient& monitor, const RepairOptions& options) {
+  ETCDMON_TRY(const auto answer, read_clusters(monitor, options, kRepairsPath));
+  if (options.output.is_json()) {
+    fmt::print("{}\n", answer.dump(2));
+    return Exit::kOk;
   }
-  print_stop(*answer);
-  for (const auto& cluster : (*answer)["clusters"]) print_cluster(cluster);
-  for (const auto& repair : (*answer)["repairs"]) {
+  print_stop(answer);
+  for (const auto& cluster : answer["clusters"]) print_cluster(cluster);
+  for (const auto& repair : answer["repairs"]) {
     fmt::print("\n");
     print_repair(repair);
-    if (can_be_approved((*answer)["clusters"], repair))
+    if (can_be_approved(answer["clusters"], repair))
       fmt::print("  to approve: etcd-monitor repair approve {}\n", repair_text(repair, "id"));
   }
-  return kOk;
-}
-
-int print_answer(const config::ParsedFlags& flags, const json& repair) {
-  if (wants_json(flags))
-    fmt::print("{}\n", repair.dump(2));
-  else
-    print_repair(repair);
-  return kOk;
+  return Exit::kOk;
 }
 
 // nullopt: the monitor does not know it, or not yet.
@@ -346,26 +271,25 @@ class RepairWatch {
   std::string reason_;
 };
 
-int decide_repair(const MonitorClient& monitor, const config::ParsedFlags& flags,
-                  const std::string& id, std::string_view decision) {
+Result<Exit> decide_repair(const MonitorClient& monitor, const RepairOptions& options) {
+  const auto& id = options.arguments[0];
+  const auto& decision = options.command;
   json body = json::object();
-  if (const auto* reason = flags.last("reason")) body["reason"] = *reason;
-  const auto answer =
-      monitor.post(fmt::format("{}/{}/{}", kRepairsPath, url_escape(id), decision), body);
-  if (!answer) return repair_failed(answer.error());
+  if (options.reason) body["reason"] = *options.reason;
+  ETCDMON_TRY(const auto answer,
+              monitor.post(fmt::format("{}/{}/{}", kRepairsPath, url_escape(id), decision), body));
   const auto is_begun = [](const json& repair) {
     return repair_text(repair, "state") != "proposed";
   };
-  if (decision != "approve" || is_begun(*answer)) return print_answer(flags, *answer);
+  if (decision != "approve" || is_begun(answer))
+    return print_answer(options.output, answer, print_repair);
   // Another monitor repairs the cluster.
-  const auto begun = RepairWatch(monitor, *answer).wait(kMaxApproval, is_begun);
-  if (!begun) return repair_failed(begun.error());
-  if (*begun) return print_answer(flags, **begun);
-  return repair_failed(
-      {ErrorCode::kDeadlineExceeded,
-       fmt::format("the monitor that repairs {} did not start repair {} within {}; see its log for "
-                   "the reason",
-                   repair_text(*answer, "cluster"), id, human_duration(kMaxApproval))});
+  ETCDMON_TRY(const auto begun, RepairWatch(monitor, answer).wait(kMaxApproval, is_begun));
+  if (begun) return print_answer(options.output, *begun, print_repair);
+  return command_error(
+      "the monitor that repairs {} did not start repair {} within {}; see its log for "
+      "the reason",
+      repair_text(answer, "cluster"), id, human_duration(kMaxApproval));
 }
 
 // The leader must not move at a time when nobody expects it any more.
@@ -380,10 +304,8 @@ void withdraw_request(const MonitorClient& monitor, const std::string& id) {
     answer = monitor.post(path, body);
   }
   if (!answer)
-    fmt::print(
-        stderr,
-        "etcd-monitor repair: cannot withdraw the request, so it will expire on its own: {}\n",
-        answer.error().message);
+    print_warning("cannot withdraw the request, so it will expire on its own: {}",
+                  answer.error().message);
   else if (answer->value("steps", json::array()).empty())
     fmt::print(stderr, "The request was withdrawn.\n");
   else
@@ -391,55 +313,67 @@ void withdraw_request(const MonitorClient& monitor, const std::string& id) {
                "The move has already started; `etcd-monitor repair list` shows its result.\n");
 }
 
-int move_leader_off(const MonitorClient& monitor, const config::ParsedFlags& flags,
-                    const std::string& member) {
+Result<Exit> move_leader_off(const MonitorClient& monitor, const RepairOptions& options) {
+  const auto& member = options.arguments[0];
   json body{{"kind", "move_leader"}, {"member", member}};
-  if (const auto* cluster = flags.last("cluster")) body["cluster"] = *cluster;
+  if (options.cluster) body["cluster"] = *options.cluster;
   Interrupt interrupt;
-  const auto answer = monitor.post(fmt::format("{}?keep_alive=true", kRepairsPath), body);
-  if (!answer) return repair_failed(answer.error());
-  RepairWatch watch(monitor, *answer, &interrupt.stop());
+  ETCDMON_TRY(const auto answer,
+              monitor.post(fmt::format("{}?keep_alive=true", kRepairsPath), body));
+  RepairWatch watch(monitor, answer, &interrupt.stop());
   // The monitor gives up before.
   const auto ended = watch.wait(
       kMaxMove, [](const json& repair) { return !repair_text(repair, "ended_at").empty(); });
   if (ended && *ended) {
-    print_answer(flags, **ended);
-    return repair_text(**ended, "state") == "done" ? kOk : kUnhealthy;
+    print_answer(options.output, **ended, print_repair);
+    return repair_text(**ended, "state") == "done" ? Exit::kOk : Exit::kFailed;
   }
-  withdraw_request(monitor, repair_text(*answer, "id"));
-  if (interrupt.stop()) return kInterrupted;
-  if (!ended) return repair_failed(ended.error());
+  withdraw_request(monitor, repair_text(answer, "id"));
+  if (interrupt.stop()) return Exit::kInterrupted;
+  if (!ended) return ended.error();
   const auto& reason = watch.reason();
-  return repair_failed({ErrorCode::kDeadlineExceeded,
-                        fmt::format("leadership was not moved off {}: {}", member,
-                                    reason.empty() ? "the monitors did not respond" : reason)});
+  return command_error("leadership was not moved off {}: {}", member,
+                       reason.empty() ? "the monitors did not respond" : reason);
 }
 
 }  // namespace
 
-int run_repair(const std::vector<std::string>& arguments) {
-  auto [start, exit] =
-      start_up(arguments, repair_usage(), repair_flags(), true, check_repair_flags);
-  if (!start) return exit;
-  const auto& flags = start->loaded.flags;
-  const auto& words = flags.arguments;
-  const std::string_view alone = words.size() == 1 ? std::string_view(words[0]) : "";
-  const bool is_known = alone == "list" || alone == "plan" || alone == "resume" ||
-                        alone == "stop-all" || alone == "start-all";
-  const bool decides = words.size() == 2 && (words[0] == "approve" || words[0] == "reject");
-  const bool moves = words.size() == 2 && words[0] == "move-leader";
-  if (!is_known && !decides && !moves)
-    return report_subcommand("repair", words,
-                             {"list", "plan", "approve ID", "reject ID", "resume", "stop-all",
-                              "start-all", "move-leader MEMBER"});
-  const auto monitor = MonitorClient::from(start->loaded, start->request.environment);
-  if (!monitor) return repair_failed(monitor.error());
-  if (alone == "list") return list_repairs(*monitor, flags);
-  if (alone == "plan") return print_plan(*monitor, flags);
-  if (alone == "resume") return post_decision(*monitor, flags, alone, &print_cluster);
-  if (!alone.empty()) return post_decision(*monitor, flags, alone, &print_stop_or_start);
-  return moves ? move_leader_off(*monitor, flags, words[1])
-               : decide_repair(*monitor, flags, words[1], words[0]);
+Command repair_command() {
+  return {
+      .name = "repair",
+      .summary = "list, approve and reject cluster repairs",
+      .notes =
+          "Repairs are enabled by a cluster's `remediation` setting. If authentication is off, "
+          "subcommands other than list and plan\nwork only on the monitor's own machine.\n\nExit "
+          "code 0: done; 1: failed; 2: invalid flags or arguments; 130: interrupted.",
+      .examples =
+          "  etcd-monitor repair list\n"
+          "  etcd-monitor repair list --cluster=prod -w json\n"
+          "  etcd-monitor repair plan --cluster=prod\n"
+          "  etcd-monitor repair approve 5f3b9a10\n"
+          "  etcd-monitor repair reject 5f3b9a10 --reason='a backup is running until 04:00'\n"
+          "  etcd-monitor repair resume --cluster=prod --reason='keys were deleted'\n"
+          "  etcd-monitor repair stop-all --reason='network maintenance'\n"
+          "  etcd-monitor repair move-leader m1 && systemctl restart etcd\n",
+      .subcommands = {
+          {"list", "", "print the repairs with their steps, and what each cluster is waiting for",
+           on_monitor(list_repairs)},
+          {"plan", "",
+           "print what would be repaired now, with the steps and the reason, or why not",
+           on_monitor(print_repair_plan)},
+          {"approve", "ID", "start a proposed repair", on_monitor(decide_repair)},
+          {"reject", "ID", "reject a repair, or stop it after its current step",
+           on_monitor(decide_repair)},
+          {"resume", "", "end the pause after a repair that failed, was rejected or has ended",
+           on_monitor(post_decision<print_cluster>)},
+          {"stop-all", "",
+           "stop all repairs after their current steps, also on monitors that share a Redis server",
+           on_monitor(post_decision<print_stop_or_start>)},
+          {"start-all", "", "allow repairs again after stop-all",
+           on_monitor(post_decision<print_stop_or_start>)},
+          {"move-leader", "MEMBER",
+           "move leadership off a member, and wait for that; Ctrl-C withdraws the request",
+           on_monitor(move_leader_off)}}};
 }
 
 }  // namespace etcdmon::cli

@@ -1,77 +1,70 @@
-// cli/command/command.hpp: the program's commands and their exit codes.
+// cli/command/command.hpp: the declaration of a command, and how it is run.
 #pragma once
 
-#include <span>
+#include <functional>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
-#include "base/error.hpp"
+#include "cli/command/options.hpp"
 
 namespace etcdmon::cli {
 
-/// Exit codes of all commands; docs/cli.md has the table.
-inline constexpr int kOk = 0;
-inline constexpr int kUnhealthy =
-    1;                            ///< check: the cluster is unhealthy; others: the command failed
-inline constexpr int kUsage = 2;  ///< invalid flags or configuration; check: unknown
+/// The function of a command. The type of its parameter declares the flags.
+struct Action {
+  Action() = default;
+  template <class Own>
+  Action(Result<Exit> (*function)(Own&))  // NOLINT(google-explicit-constructor)
+      : Action(std::type_identity<std::remove_const_t<Own>>(), function) {}
+  template <class Own, class Function>
+  Action(std::type_identity<Own>, Function function)
+      : make_options([] { return std::unique_ptr<Options>(new Own); }),
+        run([function](Options& options) { return function(static_cast<Own&>(options)); }) {}
 
-struct Command {
-  std::string_view name;     ///< empty: runs if no command is given
-  std::string_view summary;  ///< one line for the list of commands; empty: not listed
-  int (*run)(const std::vector<std::string>& arguments);
+  std::unique_ptr<Options> (*make_options)() = [] { return std::make_unique<Options>(); };
+  std::function<Result<Exit>(Options&)> run;  ///< empty: a subcommand is required
 };
 
-std::span<const Command> commands();
+struct Command {
+  std::string name;
+  /// Their number is checked: "NAME" is one, "[NAME]" is optional, "NAME..." may be repeated.
+  std::string arguments{};
+  std::string summary{};  ///< one line for lists; empty: not listed
+  Action action{};
+  Words aliases{};
+  std::string about{};     ///< for its help, instead of the summary
+  std::string notes{};     ///< also for subcommands without their own
+  std::string examples{};  ///< indented lines; a subcommand shows those that name it
+  std::vector<Command> subcommands{};
+  /// Another command to run instead, if these flags ask for it.
+  std::optional<Command> (*variant)(const config::ParsedFlags& given) = nullptr;
+  Exit on_error = Exit::kFailed;   ///< see exit_of()
+  bool takes_rest = false;         ///< all words after its name are arguments, flags too
+  bool skips_destructors = false;  ///< it leaves threads or calls running, so it ends the process
+};
 
-/// Prints an error with the command that was probably meant. Returns kUsage.
-int report_unknown_command(std::string_view name);
+/// By name or alias; null if there is none.
+const Command* find_command(const std::vector<Command>& commands, std::string_view word);
 
-/// Prints why `words` are no subcommand of the command, and what to write. `forms`: the
-/// subcommands with their arguments, as "show NAME...". Returns kUsage.
-int report_subcommand(std::string_view command, const std::vector<std::string>& words,
-                      const std::vector<std::string_view>& forms);
+/// A command, followed by the subcommands that a command line names.
+using CommandPath = std::vector<const Command*>;
+CommandPath find_path(const Command& command, const Words& words);
+/// "etcd-monitor silence add".
+std::string full_name(const CommandPath& path);
+/// "add NAME".
+std::string form_of(const Command& command);
 
-/// Prints the error with the name of the running command. Returns kUsage for kInvalidArgument, else
-/// kUnhealthy.
-int report_failure(const Error& error);
+struct Runnable {
+  std::string parents;  ///< "silence ", for `add` below `alerts`
+  const Command* command;
+};
+/// All subcommands that have an action, at any depth.
+std::vector<Runnable> runnable_below(const Command& command);
 
-/// Runs the command. Never throws.
-int run(int argc, char** argv);
-
-int run_daemon(const std::vector<std::string>& arguments);
-int run_alerts(const std::vector<std::string>& arguments);
-int run_anomalies(const std::vector<std::string>& arguments);
-int run_backup(const std::vector<std::string>& arguments);
-int run_bench(const std::vector<std::string>& arguments);
-int run_bundle(const std::vector<std::string>& arguments);
-int run_check(const std::vector<std::string>& arguments);
-int run_complete(const std::vector<std::string>& arguments);
-int run_completion(const std::vector<std::string>& arguments);
-int run_config(const std::vector<std::string>& arguments);
-int run_ctl(const std::vector<std::string>& arguments);
-int run_demo(const std::vector<std::string>& arguments);
-int run_explain(const std::vector<std::string>& arguments);
-int run_explain_log(const std::vector<std::string>& arguments);
-int run_health(const std::vector<std::string>& arguments);
-int run_fleet(const std::vector<std::string>& arguments);
-int run_history(const std::vector<std::string>& arguments);
-int run_incident(const std::vector<std::string>& arguments);
-int run_login(const std::vector<std::string>& arguments);
-int run_logout(const std::vector<std::string>& arguments);
-int run_maintenance(const std::vector<std::string>& arguments);
-int run_member(const std::vector<std::string>& arguments);
-int run_member_list(const std::vector<std::string>& arguments);
-int run_repair(const std::vector<std::string>& arguments);
-int run_report(const std::vector<std::string>& arguments);
-int run_rules(const std::vector<std::string>& arguments);
-int run_silence(const std::vector<std::string>& arguments);
-int run_status(const std::vector<std::string>& arguments);
-int run_token(const std::vector<std::string>& arguments);
-int run_top(const std::vector<std::string>& arguments);
-int run_user(const std::vector<std::string>& arguments);
-int run_state(const std::vector<std::string>& arguments);
-int run_version(const std::vector<std::string>& arguments);
-int run_help(const std::vector<std::string>& arguments);
+/// Parses the words after the command's name, runs it, and prints its help or its errors.
+Exit execute(const Command& command, Words words);
 
 }  // namespace etcdmon::cli

@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 
+#include "cli/command/exit.hpp"
 #include "os/signals.hpp"
 
 namespace etcdmon::cli {
@@ -14,7 +15,7 @@ std::atomic<bool> skip_asked{false};
 static_assert(std::atomic<bool>::is_always_lock_free);
 
 void on_interrupt(int /*signal*/, int /*count*/) {
-  if (skip_asked.load()) std::_Exit(kInterrupted);
+  if (skip_asked.load()) std::_Exit(static_cast<int>(Exit::kInterrupted));
   if (stop_asked.exchange(true)) skip_asked.store(true);
 }
 

@@ -7,9 +7,6 @@
 
 namespace etcdmon::cli {
 
-/// Exit code after Ctrl-C.
-inline constexpr int kInterrupted = 130;
-
 /// While it exists, the first SIGINT or SIGTERM sets stop(), the second skip_cleanup(), and the
 /// third ends the process. Only one may exist at a time.
 class Interrupt {

@@ -13,10 +13,9 @@
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "base/version.hpp"
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/commands.hpp"
 #include "cli/output/json.hpp"
-#include "cli/target/monitor_client.hpp"
+#include "cli/target/monitor_options.hpp"
 #include "config/yaml.hpp"
 #include "model/metric.hpp"
 #include "net/http_get_client.hpp"
@@ -32,51 +31,23 @@ constexpr std::size_t kMetricsInOneRequest = 16;  // the limit of the API
 constexpr std::chrono::hours kMaxBundlePeriod{30 * 24};
 constexpr std::chrono::seconds kBundleScrapeTimeout{5};
 
-const Usage& bundle_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor bundle [flags]",
-      .about =
-          "Writes a support archive for a maintainer or vendor: versions, configuration, status, "
-          "alerts, "
-          "incidents, events and\nmetrics history of a running monitor, and each member's "
-          "/metrics. It does not contain secrets, keys or values:\nany text that could quote one "
-          "is redacted. It does contain the names and addresses of clusters and "
-          "members.\n\nAnything that cannot be read is listed in manifest.json. Exit code 0: "
-          "written; 1: failed; 2: invalid flags.",
-      .examples =
-          "  etcd-monitor bundle\n"
-          "  etcd-monitor bundle --cluster=prod --from=24h --file=prod.tar.gz\n",
-      .settings = {"api-host", "api-port"}};
-  return kUsage;
+Result<Duration> bundle_period(const std::string& text) {
+  const auto period = parse_duration(text);
+  if (period && *period >= std::chrono::minutes(1) && *period <= kMaxBundlePeriod) return *period;
+  return usage_error("\"{}\" is not a duration from 1m to 30d", text);
 }
 
-std::vector<config::FlagSpec> bundle_flags() {
-  std::vector<config::FlagSpec> flags{
-      {"file", "path", "Path of the archive to create. Default: etcd-monitor-bundle-TIME.tar.gz.",
-       "", "", "Bundle"},
-      {"cluster", "name", "Only this cluster. Default: all.", "", "", "Bundle"},
-      {"from", "duration", "How far back to include events and metrics, at most 30d.", "6h", "",
-       "Bundle"},
-      output_flag("Bundle")};
-  std::ranges::move(monitor_client_flags(), std::back_inserter(flags));
-  return flags;
-}
-
-std::vector<config::Issue> check_bundle_flags(const config::ParsedFlags& flags) {
-  auto issues = check_output_flag(flags);
-  for (const auto& [name, value] : flags.values) {
-    std::string_view expected;
-    if (name == "from") {
-      const auto period = parse_duration(value);
-      if (!period || *period < std::chrono::minutes(1) || *period > kMaxBundlePeriod)
-        expected = "a duration from 1m to 30d";
-    }
-    if (name == "file" && value.empty()) expected = "a path";
-    if (!expected.empty())
-      issues.push_back({{"--" + name, 0}, {}, fmt::format("\"{}\" is not {}", value, expected)});
-  }
-  return issues;
-}
+struct BundleOptions : QueryOptions {
+  TextFlag file{
+      *this,
+      {"file", "path", "Path of the archive to create. Default: etcd-monitor-bundle-TIME.tar.gz."},
+      nonempty_text};
+  ClusterFlag cluster{*this};
+  Flag<Duration> from{
+      *this,
+      {"from", "duration", "How far back to include events and metrics, at most 30d.", "6h"},
+      bundle_period};
+};
 
 // Names come from the monitor and the members, and must not lead out of the archive's folder.
 std::string bundle_file_name(std::string name) {
@@ -263,31 +234,18 @@ class BundleWriter {
   json missing_ = json::array();
 };
 
-Result<std::vector<std::string>> bundled_clusters(const MonitorClient& monitor,
-                                                  const std::string* chosen) {
+Result<Exit> write_bundle(const MonitorClient& monitor, const BundleOptions& options) {
   ETCDMON_TRY(auto clusters, monitor.clusters());
-  if (chosen == nullptr) return clusters;
-  if (std::ranges::count(clusters, *chosen) > 0) return std::vector{*chosen};
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("unknown cluster \"{}\"; configured clusters: {}", *chosen,
-                           fmt::join(clusters, ", "))};
-}
-
-// Returns the manifest, with the path of the archive as `file`.
-Result<json> write_bundle(const StartUp& start) {
-  const auto& flags = start.loaded.flags;
-  ETCDMON_TRY(const auto monitor, MonitorClient::from(start.loaded, start.request.environment));
-  ETCDMON_TRY(const auto clusters, bundled_clusters(monitor, flags.last("cluster")));
+  if (options.cluster) clusters = {*options.cluster};
   const auto now = SystemClock{}.now().wall;
   auto time = to_rfc3339(std::chrono::floor<std::chrono::seconds>(now)).substr(0, 19);
   std::erase_if(time, [](char c) { return c == '-' || c == ':'; });
   const auto folder = fmt::format("etcd-monitor-bundle-{}Z", time);
-  const auto path = flags.last("file") != nullptr ? *flags.last("file") : folder + ".tar.gz";
+  const auto path = options.file.value_or(folder + ".tar.gz");
   TarArchive archive(path, now);
   if (const auto created = archive.create(); !created)
     return Error{created.error().code, created.error().message + "; choose a path with --file"};
-  BundleWriter writer(monitor, start.loaded.settings, archive, folder,
-                      flags.last("from") != nullptr ? *flags.last("from") : "6h");
+  BundleWriter writer(monitor, options.settings(), archive, folder, options.from.text());
   writer.add_monitor(clusters);
   for (const auto& cluster : clusters) {
     fmt::print(stderr, "reading {}\n", printable_line(cluster));
@@ -296,32 +254,31 @@ Result<json> write_bundle(const StartUp& start) {
   auto manifest = writer.add_manifest(now);
   if (const auto finished = archive.finish(); !finished) return finished.error();
   manifest["file"] = path;
-  return manifest;
+  const auto missing = manifest["missing"].size();
+  return print_answer(
+      options.output, manifest,
+      fmt::format("Wrote {} ({} files{}).\nIt contains the names and addresses of clusters and "
+                  "members, but no secrets, keys or values.\n",
+                  path, manifest["files"].size() + 1,
+                  missing == 0 ? "" : fmt::format("; {} could not be read", missing)));
 }
 
 }  // namespace
 
-int run_bundle(const std::vector<std::string>& arguments) {
-  const auto [start, exit] =
-      start_up(arguments, bundle_usage(), bundle_flags(), false, &check_bundle_flags);
-  if (!start) return exit;
-  const auto manifest = write_bundle(*start);
-  if (!manifest) {
-    fmt::print(stderr, "etcd-monitor bundle: {}\n", manifest.error().message);
-    return manifest.error().code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
-  }
-  const auto& flags = start->loaded.flags;
-  if (wants_json(flags)) {
-    fmt::print("{}\n", manifest->dump(2, ' ', false, json::error_handler_t::replace));
-    return kOk;
-  }
-  const auto missing = manifest->at("missing").size();
-  fmt::print(
-      "Wrote {} ({} files{}).\nIt contains the names and addresses of clusters and members, but no "
-      "secrets, keys or values.\n",
-      bundle_text(*manifest, "file"), manifest->at("files").size() + 1,
-      missing == 0 ? "" : fmt::format("; {} could not be read", missing));
-  return kOk;
+Command bundle_command() {
+  return {.name = "bundle",
+          .summary = "write a support archive, without secrets or keys",
+          .action = on_monitor(write_bundle),
+          .about =
+              "Writes a support archive for a maintainer or vendor: versions, configuration, "
+              "status, alerts, incidents, events and\nmetrics history of a running monitor, and "
+              "each member's /metrics. It does not contain secrets, keys or values:\nany text that "
+              "could quote one is redacted. It does contain the names and addresses of clusters "
+              "and members.\n\nAnything that cannot be read is listed in manifest.json. Exit code "
+              "0: written; 1: failed; 2: invalid flags.",
+          .examples =
+              "  etcd-monitor bundle\n"
+              "  etcd-monitor bundle --cluster=prod --from=24h --file=prod.tar.gz\n"};
 }
 
 }  // namespace etcdmon::cli

@@ -13,9 +13,8 @@
 #include "async/timeout.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
-#include "cli/alerts/alerts_subcommands.hpp"
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/commands.hpp"
+#include "cli/output/style.hpp"
 #include "store/fleet/owner_table.hpp"
 #include "store/fleet/state_copy.hpp"
 
@@ -31,24 +30,17 @@ constexpr std::chrono::milliseconds kPollFleetEvery{200};
 constexpr std::chrono::seconds kHandOverWithin{20};
 constexpr std::chrono::seconds kStoredInFleetWithin{4};
 
-const Usage& fleet_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor fleet status|hand-over [flags]",
-      .about =
-          "status: prints which monitor is active, and which ones can take over.\n"
-          "hand-over: lets a standby take over, and waits until it has the lease. The active "
-          "monitor becomes a standby.\n\n"
-          "Both use PostgreSQL, so they work on any machine that has the configuration.\n\n"
-          "Exit code 0: one monitor is active and a standby can take over, or the hand-over "
-          "succeeded; 1: otherwise; 2: invalid flags or arguments.",
-      .examples =
-          "  etcd-monitor fleet status --config=/etc/etcd-monitor/config.yaml\n"
-          "  etcd-monitor fleet status -w json\n"
-          "  etcd-monitor fleet hand-over\n",
-      .words = {"status", "hand-over"},
-      .settings = {"History"}};
-  return kUsage;
-}
+struct FleetOptions : PrintOptions {
+  SettingsFlags history{*this, {"History"}};
+
+  void check(Issues& issues) override {
+    if (issues.empty() && settings().storage.type != store::StorageType::kPostgres)
+      issues.push_back({{},
+                        {},
+                        "PostgreSQL is not configured: set storage.type and fleet.enabled, or "
+                        "specify the configuration file with --config"});
+  }
+};
 
 double seconds(std::chrono::milliseconds time) {
   return std::chrono::duration<double>(time).count();
@@ -85,12 +77,6 @@ void print_json(const std::vector<FleetMember>& members) {
                          2, ' ', false, nlohmann::json::error_handler_t::replace));
 }
 
-std::vector<config::Issue> check_format(const config::ParsedFlags& flags) {
-  const auto* const format = flags.last("w");
-  if (format == nullptr || *format == "simple" || *format == "json") return {};
-  return {{{"-w", 0}, {}, fmt::format("unknown format \"{}\"; use simple or json", *format)}};
-}
-
 template <class T>
 Task<T> close_table_after(store::OwnerTable& table, Task<T> work) {
   auto result = co_await std::move(work);
@@ -106,21 +92,11 @@ auto with_fleet_table(const app::Settings& settings, const Work& work) {
   return run_on(loop, close_table_after(table, work(table)));
 }
 
-int fleet_failed(const Error& error) {
-  fmt::print(stderr, "etcd-monitor fleet: {}\n", printable_line(error.message));
-  return kUnhealthy;
-}
-
-bool prints_fleet_json(const StartUp& start) {
-  const auto* const format = start.loaded.flags.last("w");
-  return format != nullptr && *format == "json";
-}
-
-int print_status(const StartUp& start) {
-  const auto members = with_fleet_table(start.loaded.settings,
+Result<Exit> print_fleet(const FleetOptions& options) {
+  const auto members = with_fleet_table(options.settings(),
                                         [](store::OwnerTable& table) { return table.members(); });
-  if (!members) return fleet_failed(members.error());
-  if (prints_fleet_json(start))
+  if (!members) return command_error("{}", printable_line(members.error().message));
+  if (options.output.is_json())
     print_json(*members);
   else if (members->empty())
     fmt::print(
@@ -131,7 +107,7 @@ int print_status(const StartUp& start) {
   const auto has = [&](std::string_view state) {
     return std::ranges::find(*members, state, &FleetMember::state) != members->end();
   };
-  return has("active") && has("standby") ? kOk : kUnhealthy;
+  return has("active") && has("standby") ? Exit::kOk : Exit::kFailed;
 }
 
 struct HandOver {
@@ -190,15 +166,15 @@ Task<Result<HandOver>> request_hand_over(store::OwnerTable& table) {
                   human_duration(kHandOverWithin)));
 }
 
-int hand_over_fleet(const StartUp& start) {
-  const auto done = with_fleet_table(start.loaded.settings, request_hand_over);
-  if (!done) return fleet_failed(done.error());
-  if (prints_fleet_json(start))
+Result<Exit> hand_over_fleet(const FleetOptions& options) {
+  const auto done = with_fleet_table(options.settings(), request_hand_over);
+  if (!done) return command_error("{}", printable_line(done.error().message));
+  if (options.output.is_json())
     fmt::print("{}\n", nlohmann::json{{"from", done->from.host}, {"to", done->to.host}}.dump(2));
   else
     fmt::print("{} has taken over from {}.\n", printable_line(done->to.host),
                printable_line(done->from.host));
-  return kOk;
+  return Exit::kOk;
 }
 
 Task<Result<bool>> wait_for_audit_entry(store::OwnerTable& table, WallTime at) {
@@ -229,22 +205,24 @@ void warn_if_provisional(const app::Settings& settings, WallTime at) {
              why);
 }
 
-int run_fleet(const std::vector<std::string>& arguments) {
-  auto [start, exit] =
-      start_up(arguments, fleet_usage(),
-               {{"w", "format", "Output format: simple or json.", "simple", "", "Fleet"}}, true,
-               check_format);
-  if (!start) return exit;
-  const auto& words = start->loaded.flags.arguments;
-  if (words.size() != 1 || (words[0] != "status" && words[0] != "hand-over"))
-    return report_subcommand("fleet", words, {"status", "hand-over"});
-  if (start->loaded.settings.storage.type != store::StorageType::kPostgres) {
-    fmt::print(stderr,
-               "etcd-monitor fleet: PostgreSQL is not configured: set storage.type and "
-               "fleet.enabled, or specify the configuration file with --config\n");
-    return kUsage;
-  }
-  return words[0] == "status" ? print_status(*start) : hand_over_fleet(*start);
+Command fleet_command() {
+  return {
+      .name = "fleet",
+      .summary = "print which monitor is active, and which ones can take over",
+      .notes =
+          "Uses PostgreSQL, so it works on any machine that has the configuration.\n\nExit code 0: "
+          "one monitor is active and a standby can take over, or the hand-over succeeded; 1: "
+          "otherwise; 2: invalid flags or arguments.",
+      .examples =
+          "  etcd-monitor fleet status --config=/etc/etcd-monitor/config.yaml\n"
+          "  etcd-monitor fleet status -w json\n"
+          "  etcd-monitor fleet hand-over\n",
+      .subcommands = {
+          {"status", "", "print which monitor is active, and which ones can take over",
+           print_fleet},
+          {"hand-over", "",
+           "let a standby take over, and wait until it has; the active monitor becomes a standby",
+           hand_over_fleet}}};
 }
 
 }  // namespace etcdmon::cli

@@ -6,10 +6,9 @@
 
 #include <fmt/format.h>
 
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/commands.hpp"
 #include "cli/output/json.hpp"
-#include "cli/target/monitor_client.hpp"
+#include "cli/target/monitor_options.hpp"
 #include "os/platform.hpp"
 
 namespace etcdmon::cli {
@@ -18,68 +17,55 @@ namespace {
 
 using nlohmann::json;
 
-const Usage& health_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor health [flags]",
-      .about =
-          "Checks that the monitor is running, for container probes. It does not check the health "
-          "of etcd: for that, see `etcd-monitor status`.\n\nExit code 0: the monitor responds; 1: "
-          "it does not; 2: invalid flags.",
-      .examples =
-          "  etcd-monitor health\n"
-          "  etcd-monitor health --ready --server=http://etcd-monitor:8080\n",
-      .settings = {"API server"}};
-  return kUsage;
-}
+struct HealthOptions : QueryOptions {
+  Switch ready{*this, "ready", "Fail until the first health check of every cluster has finished."};
+  Flag<std::int64_t> pid{*this,
+                         {"pid", "number",
+                          "Process id of the monitor, whose flags are read to find its address. It "
+                          "is 1 in a container."},
+                         number_in<std::int64_t>(0)};
 
-std::vector<config::FlagSpec> health_flags() {
-  std::vector<config::FlagSpec> flags = {
-      {"ready", "", "Fail until the first health check of every cluster has finished.", "", "",
-       "Health"},
-      {"pid", "number",
-       "Process id of the monitor, whose flags are read to find its address. It is 1 in a "
-       "container.",
-       "", "", "Health"},
-      output_flag("Health")};
-  for (auto& flag : monitor_client_flags()) flags.push_back(std::move(flag));
-  return flags;
-}
+  void adjust(app::LoadRequest& request) const override {
+    request.arguments.emplace_back(kNoConfigFile);
+  }
 
-std::vector<config::Issue> check_health_flags(const config::ParsedFlags& flags) {
-  const auto* const pid = flags.last("pid");
-  if (pid != nullptr && !os::supports(os::kFlagsOfProcess))
-    return {{{}, {}, os::refusal(os::kFlagsOfProcess)}};
-  if (pid == nullptr || (!pid->empty() && pid->find_first_not_of("0123456789") == pid->npos))
-    return check_output_flag(flags);
-  return {{{"--pid", 0}, {}, fmt::format("\"{}\" is not a process id", *pid)}};
-}
+  void check(Issues& issues) override {
+    if (pid && !os::supports(os::kFlagsOfProcess))
+      issues.push_back({{}, {}, os::refusal(os::kFlagsOfProcess)});
+  }
+};
 
 // A monitor continues to run when its configuration file becomes invalid, so errors in the file do
 // not matter: the settings that can be read say where it listens.
-Result<app::Loaded> settings_of_monitor(const std::vector<std::string>& own, const StartUp& start) {
-  std::vector<std::string> arguments;
-  if (const auto* const pid = start.loaded.flags.last("pid")) {
-    ETCDMON_TRY(const auto line, config::read_file(fmt::format("/proc/{}/cmdline", *pid)));
-    arguments = monitor_arguments(line);
-  }
-  arguments.insert(arguments.end(), own.begin(), own.end());
-  return app::load_settings({.arguments = std::move(arguments),
-                             .environment = start.request.environment,
-                             .extra_flags = health_flags()});
+Result<app::Loaded> settings_of_monitor(const HealthOptions& options) {
+  auto request = options.start.request;
+  request.arguments.pop_back();  // kNoConfigFile
+  if (!options.pid) return app::load_settings(request);
+  ETCDMON_TRY(const auto line, config::read_file(fmt::format("/proc/{}/cmdline", *options.pid)));
+  const auto its = monitor_arguments(line);
+  request.arguments.insert(request.arguments.begin(), its.begin(), its.end());
+  auto loaded = app::load_settings(request);
+  // These include --config, which keeps a saved login from replacing the address.
+  loaded.flags = options.start.loaded.flags;
+  return loaded;
 }
 
-int report_health(const json& health, const config::ParsedFlags& flags) {
-  const bool passes = !flags.is_on("ready") || health.value("ready", false);
-  if (wants_json(flags)) {
+Result<Exit> report_health(const HealthOptions& options) {
+  ETCDMON_TRY(const auto loaded, settings_of_monitor(options));
+  ETCDMON_TRY(const auto monitor,
+              MonitorClient::from(options.choice(), loaded, options.start.request.environment));
+  ETCDMON_TRY(const auto health, monitor.get("/health"));
+  const bool passes = !options.ready || health.value("ready", false);
+  if (options.output.is_json()) {
     print_as_json(health);
-    return passes ? kOk : kUnhealthy;
+    return passes ? Exit::kOk : Exit::kFailed;
   }
   fmt::print("{}\n", health.value("status", "unknown"));
   for (const auto& problem : health.value("problems", json::array()))
     fmt::print("{}\n", problem.get<std::string>());
-  if (passes) return kOk;
+  if (passes) return Exit::kOk;
   fmt::print("not ready: the first health check of a cluster has not finished\n");
-  return kUnhealthy;
+  return Exit::kFailed;
 }
 
 }  // namespace
@@ -97,22 +83,17 @@ std::vector<std::string> monitor_arguments(std::string_view command_line) {
   return arguments;
 }
 
-int run_health(const std::vector<std::string>& arguments) {
-  auto flags_only = arguments;
-  flags_only.emplace_back("--config=/dev/null");
-  auto [start, exit] =
-      start_up(flags_only, health_usage(), health_flags(), false, check_health_flags);
-  if (!start) return exit;
-  auto loaded = settings_of_monitor(arguments, *start);
-  if (!loaded) return report_failure(loaded.error());
-  // The TLS flags of the process are those for etcd. The --config of `flags_only` also keeps a
-  // saved login from replacing its address.
-  if (start->loaded.flags.last("pid") != nullptr) loaded->flags = start->loaded.flags;
-  const auto monitor = MonitorClient::from(*loaded, start->request.environment);
-  if (!monitor) return report_failure(monitor.error());
-  const auto health = monitor->get("/health");
-  if (!health) return report_failure(health.error());
-  return report_health(*health, start->loaded.flags);
+Command health_command() {
+  return {.name = "health",
+          .summary = "check that the monitor is running, for container probes",
+          .action = report_health,
+          .about =
+              "Checks that the monitor is running, for container probes. It does not check the "
+              "health of etcd: for that, see `etcd-monitor status`.\n\nExit code 0: the monitor "
+              "responds; 1: it does not; 2: invalid flags.",
+          .examples =
+              "  etcd-monitor health\n"
+              "  etcd-monitor health --ready --server=http://etcd-monitor:8080\n"};
 }
 
 }  // namespace etcdmon::cli

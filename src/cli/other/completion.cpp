@@ -8,8 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/commands.hpp"
 #include "config/flag_aliases.hpp"
 #include "ctl/shell/completer.hpp"
 #include "ctl/shell/completion_script.hpp"
@@ -19,31 +18,17 @@ namespace etcdmon::cli {
 
 namespace {
 
-// For every path that begins with `typed`: its next word.
-void add_next(std::set<std::string>& out, const std::vector<std::string>& paths,
-              const std::string& typed) {
-  for (const auto& path : paths) {
-    if (!path.starts_with(typed)) continue;
-    const auto rest = std::string_view(path).substr(typed.size());
-    out.emplace(rest.substr(0, rest.find(' ')));
-  }
-}
-
 void add_commands(std::set<std::string>& out) {
-  for (const auto& command : commands()) {
-    if (!command.name.empty() && !command.summary.empty()) out.emplace(command.name);
-  }
+  for (const auto& family : command_families())
+    for (auto& name : listed_names(family)) out.insert(std::move(name));
 }
 
-void add_words_of(std::set<std::string>& out, const Command& command,
-                  const std::vector<std::string>& before, const std::string& word) {
-  if (command.name == "completion") {
-    out = {"bash", "fish", "zsh"};
-    return;
-  }
-  const auto known = known_words(command);
+void add_words_of(std::set<std::string>& out, const Command& command, Words before,
+                  const std::string& word) {
+  std::erase_if(before, [](const std::string& each) { return each.starts_with('-'); });
+  const auto path = find_path(command, before);
   if (word.starts_with('-')) {
-    for (const auto& flag : known.flags)
+    for (const auto& flag : path.back()->action.make_options()->flags())
       out.insert(fmt::format("--{}{}", flag.name, flag.value.empty() ? "" : "="));
     for (const auto& [alias, flag] : config::kFlagAliases) {
       const bool is_common = alias == "output" || alias == "comment";
@@ -52,11 +37,19 @@ void add_words_of(std::set<std::string>& out, const Command& command,
     }
     return;
   }
-  std::string typed;
-  for (const auto& one : before) {
-    if (!one.starts_with('-')) typed += one + " ";
-  }
-  add_next(out, known.paths, typed);
+  if (path.size() <= before.size()) return;
+  for (const auto& each : path.back()->subcommands) out.insert(each.name);
+}
+
+Result<Exit> print_completion_script(const Options& options) {
+  fmt::print("{}", ctl::completion_script(options.command).value());
+  return Exit::kOk;
+}
+
+Result<Exit> print_completions(const Options& options) {
+  if (options.arguments.size() != 1) return usage_error("requires a command line as one argument");
+  for (const auto& word : completions_of(options.arguments[0])) fmt::print("{}\n", word);
+  return Exit::kOk;
 }
 
 }  // namespace
@@ -74,14 +67,13 @@ std::vector<std::string> completions_of(std::string_view line) {
     return ctl::completions(std::move(before), word, no_keys);
   }
   const bool named = !before.empty() && !before.front().starts_with('-');
-  const std::string name = named ? before.front() : "";
+  const std::string name = named ? before.front() : "run";
   if (named) before.erase(before.begin());
   std::set<std::string> possible;
   if (!named && before.empty() && !word.starts_with('-')) {
     add_commands(possible);
-  } else if (const auto command = std::ranges::find(commands(), name, &Command::name);
-             command != commands().end()) {
-    add_words_of(possible, *command, before, word);
+  } else if (const auto command = command_named(name)) {
+    add_words_of(possible, **command, before, word);
   }
   std::vector<std::string> out;
   for (const auto& one : possible) {
@@ -90,27 +82,21 @@ std::vector<std::string> completions_of(std::string_view line) {
   return out;
 }
 
-int run_completion(const std::vector<std::string>& arguments) {
-  const auto script = arguments.size() == 1 ? ctl::completion_script(arguments.front())
-                                            : std::optional<std::string_view>{};
-  if (script) {
-    fmt::print("{}", *script);
-    return kOk;
-  }
-  const bool helps = asks_for_help(arguments);
-  fmt::print(helps ? stdout : stderr,
-             "Usage: etcd-monitor completion bash|zsh|fish\n\nPrints the shell completion script. "
-             "To load it:\n\n"
-             "  bash: source <(etcd-monitor completion bash)\n"
-             "  zsh:  source <(etcd-monitor completion zsh)\n"
-             "  fish: etcd-monitor completion fish | source\n");
-  return helps ? kOk : kUsage;
+Command completion_command() {
+  Command command{.name = "completion",
+                  .summary = "print the completion script for bash, zsh or fish",
+                  .examples =
+                      "  source <(etcd-monitor completion bash)\n"
+                      "  source <(etcd-monitor completion zsh)\n"
+                      "  etcd-monitor completion fish | source\n"};
+  for (const std::string shell : {"bash", "zsh", "fish"})
+    command.subcommands.push_back(
+        {shell, "", "print the script for " + shell, print_completion_script});
+  return command;
 }
 
-int run_complete(const std::vector<std::string>& arguments) {
-  if (arguments.size() != 1) return kUsage;
-  for (const auto& word : completions_of(arguments.front())) fmt::print("{}\n", word);
-  return kOk;
+Command complete_command() {
+  return {.name = "complete", .action = print_completions, .takes_rest = true};
 }
 
 }  // namespace etcdmon::cli

@@ -15,7 +15,7 @@
 #include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
-#include "cli/alerts/alerts_subcommands.hpp"
+#include "cli/output/style.hpp"
 #include "model/diagnosis.hpp"
 #include "model/headline.hpp"
 

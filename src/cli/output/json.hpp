@@ -1,22 +1,22 @@
-// cli/output/json.hpp: -o for commands that print text or JSON.
+// cli/output/json.hpp: prints and reads JSON documents.
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include <nlohmann/json.hpp>
 
-#include "config/flags.hpp"
+#include "cli/command/options.hpp"
 
 namespace etcdmon::cli {
-
-/// Its name is "w"; config/flag_aliases.hpp has the others. `group`: the heading in the help.
-config::FlagSpec output_flag(std::string group);
-std::vector<config::Issue> check_output_flag(const config::ParsedFlags& flags);
-bool wants_json(const config::ParsedFlags& flags);
 
 void print_as_json(const nlohmann::json& document);
 /// The text of a member on one line; empty if it is missing or null.
 std::string json_text_of(const nlohmann::json& object, const char* name);
+
+/// Prints `document` for -o json, and else the text. Returns kOk.
+Exit print_answer(const OutputFlag& output, const nlohmann::json& document,
+                  const std::string& text);
+Exit print_answer(const OutputFlag& output, const nlohmann::json& document,
+                  void (*print_text)(const nlohmann::json& document));
 
 }  // namespace etcdmon::cli

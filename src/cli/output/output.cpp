@@ -10,7 +10,6 @@
 #include <fmt/format.h>
 
 #include "base/clock.hpp"
-#include "cli/command/command.hpp"
 #include "os/signals.hpp"
 #include "os/terminal.hpp"
 
@@ -34,20 +33,18 @@ std::string as_log_lines(std::string_view text, log::Format format) {
 
 }  // namespace
 
-int output_failed(std::string_view reason) {
-  constexpr int kEndedBySignal = 128;
-  if (os::is_closed_by_reader(os::kStdout)) return kEndedBySignal + os::kSigPipe;
-  // fmt::print() would throw if standard error is closed too.
-  const auto message = fmt::format("etcd-monitor: cannot write to standard output: {}\n", reason);
-  std::fputs(message.c_str(), stderr);
-  return kUnhealthy;
+Exit output_failed(std::string_view reason) {
+  if (os::is_closed_by_reader(os::kStdout)) return ended_by_signal(os::kSigPipe);
+  print_error(command_error("cannot write to standard output: {}", reason));
+  return Exit::kFailed;
 }
 
-int finish_output(int code) {
+int finish_output(Exit code) {
   errno = 0;
   const bool flushed = std::fflush(stdout) == 0;
-  if (flushed && std::ferror(stdout) == 0) return code;
-  return output_failed(errno == 0 ? "some output was lost" : std::strerror(errno));
+  if (flushed && std::ferror(stdout) == 0) return static_cast<int>(code);
+  return static_cast<int>(
+      output_failed(errno == 0 ? "some output was lost" : std::strerror(errno)));
 }
 
 void print_notice(std::string_view text) {

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <list>
 #include <utility>
 
 #include <fmt/format.h>
@@ -14,9 +15,7 @@
 #include "alert/rules/distance.hpp"
 #include "base/shell_word.hpp"
 #include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
 #include "cli/output/json.hpp"
-#include "cli/output/output.hpp"
 #include "cli/status/check.hpp"
 #include "cli/target/inspection.hpp"
 #include "config/describe.hpp"
@@ -51,36 +50,6 @@ constexpr std::string_view kChannelExample = R"(# alerts:
 #     enabled: true
 #     webhook_url: https://hooks.slack.com/services/...
 )";
-
-const Usage& config_init_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor config init [flags]",
-      .about =
-          "Tests the connection to etcd, then writes the connection and channel settings to "
-          "./config.yaml, or to --config. The file\nis readable only by its owner. Channel flags "
-          "also accept @FILE, which keeps the secret in that file.\n\nUnless other endpoints are "
-          "given, it also uses the endpoints, TLS files and login in ETCDCTL_* variables.\n\nExit "
-          "code 0: written; 1: the "
-          "test failed, or the "
-          "file cannot be written; 2: invalid flags.",
-      .examples =
-          "  etcd-monitor config init --endpoints=etcd1:2379 "
-          "--slack=https://hooks.slack.com/services/...\n"
-          "  etcd-monitor config init --endpoints=https://etcd1:2379 --cacert=ca.crt "
-          "--cert=client.crt --key=client.key \\\n"
-          "      --user=etcd-monitor --password-file=password --pagerduty=@routing-key\n",
-      .settings = {"Connection"}};
-  return kUsage;
-}
-
-std::vector<config::FlagSpec> config_init_flags() {
-  std::vector<config::FlagSpec> flags{
-      {"force", "", "Write the file even if it exists, or if the test fails.", "", "", "Init"},
-      output_flag("Init")};
-  for (const auto& channel : kSimpleChannels)
-    flags.push_back({channel.name, channel.value, channel.doc, "", "", "Channels"});
-  return flags;
-}
 
 std::string flag_else_variable(const config::ParsedFlags& flags, const char* flag,
                                const config::Environment& environment, const char* variable) {
@@ -121,7 +90,7 @@ std::vector<std::string> import_etcdctl_variables(const config::ParsedFlags& fla
     });
   };
   // The credentials of one cluster must not be sent to another.
-  if (flags.is_on("help") || is_overridden("cluster")) return {};
+  if (is_overridden("cluster")) return {};
   std::vector<std::string> words;
   std::vector<std::string> names;
   for (const auto& [flag, variable, group] : kEtcdctlSettings) {
@@ -132,10 +101,32 @@ std::vector<std::string> import_etcdctl_variables(const config::ParsedFlags& fla
     words.push_back(fmt::format("--{}={}", flag, found->second));
     names.push_back(found->first);
   }
-  if (!names.empty())
-    fmt::print(stderr, "etcd-monitor config init: using {}\n", fmt::join(names, ", "));
+  if (!names.empty()) print_warning("using {}", fmt::join(names, ", "));
   return words;
 }
+
+struct InitOptions : PrintOptions {
+  struct ChannelFlag : TextFlag {
+    ChannelFlag(Options& owner, const SimpleChannel& simple)
+        : TextFlag(owner, {simple.name, simple.value, simple.doc, "", "", "Channels"}),
+          channel(simple) {}
+    SimpleChannel channel;
+  };
+
+  SettingsFlags connection{*this, {"Connection"}};
+  Switch force{*this, "force", "Write the file even if it exists, or if the test fails."};
+  std::list<ChannelFlag> channels;
+
+  InitOptions() {
+    for (const auto& channel : kSimpleChannels) channels.emplace_back(*this, channel);
+  }
+
+  void adjust(app::LoadRequest& request) const override {
+    std::ranges::move(import_etcdctl_variables(given, request.environment),
+                      std::back_inserter(request.arguments));
+    request.arguments.emplace_back(kNoConfigFile);  // it is written, not read
+  }
+};
 
 // The monitor may be started in another directory.
 config::Node absolute_path_node(const std::string& path) {
@@ -175,11 +166,11 @@ config::Node initial_cluster_section(const StartUp& start) {
   return section;
 }
 
-config::Node initial_channels(const config::ParsedFlags& flags) {
+config::Node initial_channels(const InitOptions& options) {
   auto channels = config::Node::map();
-  for (const auto& channel : kSimpleChannels) {
-    const auto* const value = flags.last(channel.name);
-    if (value == nullptr) continue;
+  for (const auto& value : options.channels) {
+    if (!value) continue;
+    const auto& channel = value.channel;
     auto section = config::Node::map();
     section.set("enabled", config::Node::boolean(true));
     if (value->starts_with('@')) {
@@ -247,12 +238,6 @@ Result<void> write_private_file(const std::string& path, const std::string& text
                Cause::kLocal};
 }
 
-int config_init_failed(std::string_view reason) {
-  std::fflush(stdout);
-  fmt::print(stderr, "etcd-monitor config init: {}\n", reason);
-  return kUnhealthy;
-}
-
 void print_steps_after_init(const std::string& path, const config::Node& channels) {
   const auto flag = path == app::kDefaultConfigFile ? "" : " --config=" + shell_word(path);
   fmt::print("\nWrote {}. ", path);
@@ -267,49 +252,58 @@ void print_steps_after_init(const std::string& path, const config::Node& channel
   fmt::print("Start the monitor:\n    etcd-monitor{}\n", flag);
 }
 
-}  // namespace
-
-int run_config_init(const std::vector<std::string>& arguments) {
-  auto known = config_init_flags();
-  std::ranges::move(app::settings_flags(), std::back_inserter(known));
-  const auto given = config::parse_flags(known, arguments);
-  const auto environment = config::process_environment();
-  auto path = flag_else_variable(given, "config", environment, "ETCD_MONITOR_CONFIG");
+Result<Exit> write_initial_configuration(const InitOptions& options) {
+  auto path = flag_else_variable(options.given, "config", options.start.request.environment,
+                                 "ETCD_MONITOR_CONFIG");
   if (path.empty()) path = app::kDefaultConfigFile;
-  auto words = arguments;
-  std::ranges::move(import_etcdctl_variables(given, environment), std::back_inserter(words));
-  // The file is written, not read.
-  words.emplace_back("--config=/dev/null");
-  const auto [start, exit] =
-      start_up(words, config_init_usage(), config_init_flags(), true, &check_output_flag);
-  if (!start) return exit;
-  const auto& flags = start->loaded.flags;
-  if (flags.arguments.size() > 1) return report_subcommand("config", flags.arguments, {"init"});
-  const auto channels = initial_channels(flags);
-  const auto text = initial_configuration(*start, channels);
+  const auto channels = initial_channels(options);
+  const auto text = initial_configuration(options.start, channels);
   const auto loaded = load_initial_configuration(text);
   if (!loaded.issues.empty()) {
-    fmt::print(stderr, "{}", config::to_string(loaded.issues));
-    return kUsage;
+    print_issues(loaded.issues);
+    return Exit::kUsage;
   }
   std::error_code ignored;
   const auto existing = std::filesystem::status(path, ignored);
   if (exists(existing) && !is_regular_file(existing))
-    return config_init_failed(fmt::format("--config: {} is not a regular file", path));
-  if (exists(existing) && !flags.is_on("force")) {
-    return config_init_failed(fmt::format(
-        "{} exists; use --force to replace it, or --config=FILE to write a different file", path));
+    return command_error("--config: {} is not a regular file", path);
+  if (exists(existing) && !options.force) {
+    return command_error(
+        "{} exists; use --force to replace it, or --config=FILE to write a different file", path);
   }
-  const bool works = check_permissions(loaded.settings, {.json_output = wants_json(flags)}) == kOk;
-  if (!works && !flags.is_on("force")) {
-    return config_init_failed(
-        fmt::format("the test failed, so {} was not written; --force writes it anyway", path));
+  const auto tested = check_permissions(loaded.settings, kCheckTimeout, options.output.is_json());
+  if (!tested) print_error(tested.error());
+  const bool works = tested && *tested == Exit::kOk;
+  if (!works && !options.force) {
+    return command_error("the test failed, so {} was not written; --force writes it anyway", path);
   }
   const auto written =
       write_private_file(path, works ? text + thresholds_for_distance(loaded.settings) : text);
-  if (written && !wants_json(flags)) print_steps_after_init(path, channels);
-  // Skips the destructors: inspect_cluster() leaves its objects in use.
-  std::_Exit(finish_output(written ? kOk : config_init_failed(written.error().message)));
+  if (!written) return written.error();
+  if (!options.output.is_json()) print_steps_after_init(path, channels);
+  return Exit::kOk;
+}
+
+}  // namespace
+
+Command config_init_command() {
+  return {
+      .name = "init",
+      .summary = "test the connection flags, and write a short configuration with a channel",
+      .action = write_initial_configuration,
+      .about =
+          "Tests the connection to etcd, then writes the connection and channel settings to "
+          "./config.yaml, or to --config. The file\nis readable only by its owner. Channel flags "
+          "also accept @FILE, which keeps the secret in that file.\n\nUnless other endpoints are "
+          "given, it also uses the endpoints, TLS files and login in ETCDCTL_* variables.\n\nExit "
+          "code 0: written; 1: the test failed, or the file cannot be written; 2: invalid flags.",
+      .examples =
+          "  etcd-monitor config init --endpoints=etcd1:2379 "
+          "--slack=https://hooks.slack.com/services/...\n"
+          "  etcd-monitor config init --endpoints=https://etcd1:2379 --cacert=ca.crt "
+          "--cert=client.crt --key=client.key \\\n"
+          "      --user=etcd-monitor --password-file=password --pagerduty=@routing-key\n",
+      .skips_destructors = true};
 }
 
 }  // namespace etcdmon::cli

@@ -1,12 +1,10 @@
 // cli/start/config_init.hpp: `config init`.
 #pragma once
 
-#include <string>
-#include <vector>
+#include "cli/command/command.hpp"
 
 namespace etcdmon::cli {
 
-/// `arguments` include the word "init". Returns the exit code.
-int run_config_init(const std::vector<std::string>& arguments);
+Command config_init_command();
 
 }  // namespace etcdmon::cli

@@ -22,8 +22,7 @@
 #include "app/daemon/process.hpp"
 #include "async/run_on.hpp"
 #include "base/shell_word.hpp"
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/commands.hpp"
 #include "cli/output/output.hpp"
 #include "os/platform.hpp"
 #include "os/process.hpp"
@@ -36,71 +35,41 @@ using std::chrono::steady_clock;
 
 constexpr int kMaxDemoLogLines = 10'000;
 
-const Usage& demo_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor demo [kill|hang|start|log MEMBER | fill | ctl COMMAND | env] [flags]",
-      .about =
-          "Starts three etcd members and a small workload in a temporary directory, and monitors "
-          "them with history, backups,\na benchmark, repairs and the key browser. Ctrl-C removes "
-          "everything. "
-          "Needs etcd on PATH, or its path in ETCD_BIN. Does not\nread ./config.yaml.\n\n"
-          "In another terminal:\n"
-          "  kill MEMBER   kill the member's process\n"
-          "  hang MEMBER   suspend it\n"
-          "  start MEMBER  start or resume it\n"
-          "  log MEMBER    print the end of its log\n"
-          "  fill          write until the database is full\n"
-          "  ctl COMMAND   run `etcd-monitor ctl COMMAND` on the demo's cluster\n"
-          "  env           print shell commands that point the other commands at the demo\n\n"
-          "If several demos are running, --api-port selects one.",
-      .examples =
-          "  etcd-monitor demo\n"
-          "  etcd-monitor demo --members=5 --api-port=9090\n"
-          "  etcd-monitor demo kill m3\n"
-          "  etcd-monitor demo ctl get --prefix /shop/config/\n"
-          "  eval \"$(etcd-monitor demo env)\"\n",
-      .words = {"kill", "hang", "start", "log", "fill", "ctl", "env"},
-      .settings = {"Monitoring", "Alert thresholds", "API server", "Storage", "Benchmark",
-                   "Logging"}};
-  return kUsage;
-}
+struct DemoOptions : Options {
+  SettingsFlags port{*this, {"api-port"}};
 
-std::vector<config::FlagSpec> demo_flags() {
-  return {{"members", "number", "Number of members, 1 to 7.", "3", "", "Demo"},
-          {"keep", "", "Keep the members' data and logs.", "false", "", "Demo"},
-          {"idle", "",
-           "For your own benchmarks: no workload, benchmark or backups, and etcd's default quota.",
-           "false", "", "Demo"},
-          {"lines", "number", "log: number of lines, 1 to 10000.", "20", "", "Demo"}};
-}
-
-std::vector<config::Issue> check_demo_flags(const config::ParsedFlags& flags) {
-  const auto action = flags.arguments.empty() ? std::string("demo") : flags.arguments[0];
-  constexpr std::array kOnlyLog{SubcommandFlag{"lines", "log"}};
-  auto issues = ignored_flags(flags, action, kOnlyLog);
-  for (const auto& [name, value] : flags.values) {
-    if (flags.arguments.empty() || name == "config" || name == "api-port" || name == "lines")
-      continue;
-    issues.push_back({{"--" + name, 0}, {}, fmt::format("has no effect on `demo {}`", action)});
+  // ./config.yaml may contain other clusters and channels, which must not be notified of the demo.
+  void adjust(app::LoadRequest& request) const override {
+    request.arguments.emplace(request.arguments.begin(), kNoConfigFile);
   }
-  return issues;
-}
 
-int demo_failed(const Error& error) {
-  fmt::print(stderr, "etcd-monitor demo: {}\n", error.message);
-  return error.code == ErrorCode::kInvalidArgument ? kUsage : kUnhealthy;
-}
+  void check(Issues& issues) override {
+    if (!os::supports(os::kDemo)) issues.push_back({{}, {}, os::refusal(os::kDemo)});
+  }
 
-Result<int> demo_number(const config::ParsedFlags& flags, const char* name, int usual, int most) {
-  const auto* const text = flags.last(name);
-  if (text == nullptr) return usual;
-  int number = 0;
-  const auto* const end = text->data() + text->size();
-  if (std::from_chars(text->data(), end, number).ptr == end && number >= 1 && number <= most)
-    return number;
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("--{} must be a number from 1 to {}, not \"{}\"", name, most, *text)};
-}
+  Result<DemoReply> ask(const DemoRequest& request) const {
+    const bool has_port = given.last("api-port") != nullptr;
+    return ask_demo(request, has_port ? std::optional(settings().api.port) : std::nullopt);
+  }
+};
+
+struct DemoStartOptions : DemoOptions {
+  SettingsFlags monitor{
+      *this, {"Monitoring", "Alert thresholds", "API server", "Storage", "Benchmark", "Logging"}};
+  Flag<std::size_t> members{*this,
+                            {"members", "number", "Number of members, 1 to 7.", "3"},
+                            number_in<std::size_t>(1, 7)};
+  Switch keep{*this, "keep", "Keep the members' data and logs."};
+  Switch idle{
+      *this, "idle",
+      "For your own benchmarks: no workload, benchmark or backups, and etcd's default quota."};
+};
+
+struct DemoLogOptions : DemoOptions {
+  Flag<int> lines{*this,
+                  {"lines", "number", "Number of lines, 1 to 10000.", "20"},
+                  number_in(1, kMaxDemoLogLines)};
+};
 
 // The address of the dashboard comes first: it shows the rest.
 void print_suggestions(launcher::LocalEtcd& etcd, const app::Daemon& daemon) {
@@ -214,16 +183,17 @@ Result<void> write_demo_configuration(const app::Settings& settings, const std::
   return Error{ErrorCode::kUnavailable, "cannot write to " + folder, Cause::kLocal};
 }
 
-int monitor_demo(Loop& loop, std::unique_ptr<launcher::LocalEtcd> etcd, app::Loaded loaded) {
-  const bool is_idle = loaded.flags.is_on("idle");
-  const auto logger = make_logger(loaded.settings.logging);
+Result<Exit> monitor_demo(Loop& loop, std::unique_ptr<launcher::LocalEtcd> etcd, app::Loaded loaded,
+                          bool is_idle) {
+  const auto& logging = loaded.settings.logging;
+  const Logger logger(log::stderr_sink(logging.level, logging.format));
   DemoParts parts(loop.get_executor(), std::move(etcd), logger);
   auto prepared = write_demo_configuration(loaded.settings, parts.etcd->directory());
   // Before the monitor starts, so that its first backup has keys.
   if (prepared && !is_idle) prepared = run_on(loop, seed_demo_keys(parts.application));
   if (!prepared) {
     run_on(loop, remove_demo(parts));
-    return demo_failed(prepared.error());
+    return prepared.error();
   }
   const auto on_started = [&](const app::Daemon& daemon) {
     if (!is_idle) parts.scope.spawn("demo workload", run_demo_workload(parts.application));
@@ -240,19 +210,17 @@ int monitor_demo(Loop& loop, std::unique_ptr<launcher::LocalEtcd> etcd, app::Loa
                               .loaded = std::move(loaded),
                               .on_started = on_started,
                               .on_stopped = [&parts] { return remove_demo(parts); }};
-  return run_process(loop, std::move(process), logger);
+  return Exit{run_process(loop, std::move(process), logger)};
 }
 
-int start_demo(app::Loaded loaded) {
-  const auto members = demo_number(loaded.flags, "members", 3, 7);
-  if (!members) return demo_failed(members.error());
+Result<Exit> start_demo(DemoStartOptions& demo) {
+  auto& loaded = demo.start.loaded;
   Loop loop(1);
   auto binary = run_on(loop, launcher::find_etcd(steady_clock::now() + std::chrono::seconds(10)));
-  if (!binary) return demo_failed({ErrorCode::kInvalidArgument, binary.error().message});
-  const bool is_idle = loaded.flags.is_on("idle");
-  launcher::LocalEtcd::Options options{.binary = std::move(*binary),
-                                       .members = static_cast<std::size_t>(*members),
-                                       .keep = loaded.flags.is_on("keep")};
+  if (!binary) return usage_error("{}", binary.error().message);
+  const bool is_idle = demo.idle;
+  launcher::LocalEtcd::Options options{
+      .binary = std::move(*binary), .members = *demo.members, .keep = demo.keep};
   if (!is_idle) {
     options.quota_bytes = kDemoQuota;
     // Only the extensive metrics have the latency of requests.
@@ -262,33 +230,34 @@ int start_demo(app::Loaded loaded) {
   auto etcd = std::make_unique<launcher::LocalEtcd>(loop.get_executor(), options);
   const auto started = run_on(loop, etcd->start(steady_clock::now() + std::chrono::seconds(30)));
   if (!started) {
-    return demo_failed({ErrorCode::kUnavailable, "cannot start etcd: " + started.error().message});
+    return command_error("{}", "cannot start etcd: " + started.error().message);
   }
-  const auto data_dir = link_demo_data(*etcd);
-  if (!data_dir) return demo_failed(data_dir.error());
+  ETCDMON_TRY(const auto data_dir, link_demo_data(*etcd));
   auto& settings = loaded.settings;
   settings.clusters.resize(1);
-  settings.clusters[0].data_dir = *data_dir;
+  settings.clusters[0].data_dir = data_dir;
   settings.clusters[0].name = "demo";
   settings.clusters[0].distribution = "demo";
   settings.clusters[0].endpoints = etcd->endpoints();
   if (!is_idle) show_all_features(settings, etcd->directory(), options.binary.etcd);
-  return monitor_demo(loop, std::move(etcd), std::move(loaded));
+  return monitor_demo(loop, std::move(etcd), std::move(loaded), is_idle);
 }
 
 // Other variables would override the demo's configuration. ETCDCTL_ENDPOINTS is not set, because
 // etcdctl then refuses the --endpoints of a next step.
-int print_demo_environment(const DemoReply& demo) {
+Result<Exit> print_demo_environment(const DemoOptions& options) {
+  ETCDMON_TRY(const auto demo, options.ask({"describe"}));
   for (const auto& [name, value] : config::process_environment()) {
     if (name.starts_with(config::kEnvironmentPrefix)) fmt::print("unset {}\n", shell_word(name));
   }
   fmt::print("export ETCD_MONITOR_CONFIG={}\nexport ETCD_MONITOR_SERVER={}\nexport PATH={}:$PATH\n",
              shell_word(fmt::format("{}/{}", demo.directory, kDemoConfigFile)),
              shell_word(demo.monitor_url), shell_word(os::program_path().parent_path().string()));
-  return kOk;
+  return Exit::kOk;
 }
 
-int fill_demo(const DemoReply& demo) {
+Result<Exit> fill_demo(const DemoOptions& options) {
+  ETCDMON_TRY(const auto demo, options.ask({"describe"}));
   print_notice("Writing to /shop/cache/catalog until the database is full...\n");
   Loop loop(1);
   net::Resolver resolver(loop.get_executor());
@@ -296,63 +265,68 @@ int fill_demo(const DemoReply& demo) {
                                      Logger{});
   const auto filled = run_on(loop, fill_demo_database(connection));
   run_on(loop, connection.close());
-  if (!filled) return demo_failed(filled.error());
+  if (!filled) return filled.error();
   fmt::print("etcd now refuses writes. The dashboard and `etcd-monitor check` show what to do.\n");
-  return kOk;
+  return Exit::kOk;
 }
 
-// `command`: the words after `ctl`.
-int run_demo_action(const app::Loaded& loaded, std::vector<std::string> command) {
-  const auto& words = loaded.flags.arguments;
-  const auto& action = words[0];
-  const bool needs_member = action != "fill" && action != "ctl" && action != "env";
-  if (std::ranges::count(demo_usage().words, action) == 0 ||
-      words.size() != (needs_member ? 2U : 1U)) {
-    return report_subcommand(
-        "demo", words,
-        {"kill MEMBER", "hang MEMBER", "start MEMBER", "log MEMBER", "fill", "ctl COMMAND", "env"});
-  }
-  const auto lines = demo_number(loaded.flags, "lines", 20, kMaxDemoLogLines);
-  if (!lines) return demo_failed(lines.error());
-  const auto port = loaded.flags.last("api-port") != nullptr
-                        ? std::optional(loaded.settings.api.port)
-                        : std::nullopt;
-  const auto demo = ask_demo(
-      needs_member ? DemoRequest{action, words[1], *lines} : DemoRequest{"describe"}, port);
-  if (!demo) return demo_failed(demo.error());
-  if (action == "env") return print_demo_environment(*demo);
-  if (action == "fill") return fill_demo(*demo);
-  if (action == "ctl") {
-    command.insert(command.begin(), fmt::format("--endpoints={}", fmt::join(demo->endpoints, ",")));
-    // As after `demo env`, so that `ctl` finds the demo's backups and its monitor.
-    for (const auto& [name, value] : config::process_environment())
-      if (name.starts_with(config::kEnvironmentPrefix)) os::set_variable(name.c_str(), nullptr);
-    os::set_variable("ETCD_MONITOR_SERVER", demo->monitor_url.c_str());
-    command.insert(command.begin(),
-                   fmt::format("--config={}/{}", demo->directory, kDemoConfigFile));
-    return run_ctl(command);
-  }
-  fmt::print("{}", demo->text);
+Result<Exit> run_ctl_on_demo(const DemoOptions& options) {
+  ETCDMON_TRY(const auto demo, options.ask({"describe"}));
+  // As after `demo env`, so that `ctl` finds the demo's backups and its monitor.
+  for (const auto& [name, value] : config::process_environment())
+    if (name.starts_with(config::kEnvironmentPrefix)) os::set_variable(name.c_str(), nullptr);
+  os::set_variable("ETCD_MONITOR_SERVER", demo.monitor_url.c_str());
+  Words words{fmt::format("--config={}/{}", demo.directory, kDemoConfigFile),
+              fmt::format("--endpoints={}", fmt::join(demo.endpoints, ","))};
+  words.insert(words.end(), options.arguments.begin(), options.arguments.end());
+  return execute(ctl_command(), std::move(words));
+}
+
+Result<Exit> control_demo_member(const DemoOptions& options) {
+  ETCDMON_TRY(const auto demo, options.ask({options.command, options.arguments[0]}));
+  fmt::print("{}", demo.text);
+  return Exit::kOk;
+}
+
+Result<Exit> print_demo_log(const DemoLogOptions& options) {
+  ETCDMON_TRY(const auto demo, options.ask({"log", options.arguments[0], *options.lines}));
+  fmt::print("{}", demo.text);
   (void)std::fflush(stdout);
-  fmt::print(stderr, "{}", demo->note);
-  return kOk;
+  fmt::print(stderr, "{}", demo.note);
+  return Exit::kOk;
 }
 
 }  // namespace
 
-int run_demo(const std::vector<std::string>& arguments) {
-  if (!os::supports(os::kDemo))
-    return report_failure({ErrorCode::kInvalidArgument, os::refusal(os::kDemo)});
-  // ./config.yaml may contain other clusters and channels, which must not be notified of the demo.
-  std::vector<std::string> words{"--config=/dev/null"};
-  auto end = std::ranges::find(arguments, "ctl");
-  if (end != arguments.end()) ++end;
-  const bool asks_for_help = end != arguments.end() && *end == "--help";
-  words.insert(words.end(), arguments.begin(), asks_for_help ? arguments.end() : end);
-  auto [start, exit] = start_up(words, demo_usage(), demo_flags(), true, &check_demo_flags);
-  if (!start) return exit;
-  if (start->loaded.flags.arguments.empty()) return start_demo(std::move(start->loaded));
-  return run_demo_action(start->loaded, {end, arguments.end()});
+Command demo_command() {
+  return {
+      .name = "demo",
+      .summary = "start three local etcd members and monitor them",
+      .action = start_demo,
+      .about =
+          "Starts three etcd members and a small workload in a temporary directory, and monitors "
+          "them with history, backups,\na benchmark, repairs and the key browser. Ctrl-C removes "
+          "everything. Needs etcd on PATH, or its path in ETCD_BIN. Does not\nread ./config.yaml. "
+          "Run the subcommands in another terminal.",
+      .notes = "If several demos are running, --api-port selects one.",
+      .examples =
+          "  etcd-monitor demo\n"
+          "  etcd-monitor demo --members=5 --api-port=9090\n"
+          "  etcd-monitor demo kill m3\n"
+          "  etcd-monitor demo ctl get --prefix /shop/config/\n"
+          "  eval \"$(etcd-monitor demo env)\"\n",
+      .subcommands = {{"kill", "MEMBER", "kill the member's process", control_demo_member},
+                      {"hang", "MEMBER", "suspend the member's process", control_demo_member},
+                      {"start", "MEMBER", "start or resume the member", control_demo_member},
+                      {"log", "MEMBER", "print the end of the member's log", print_demo_log},
+                      {"fill", "", "write until the database is full", fill_demo},
+                      {.name = "ctl",
+                       .arguments = "[COMMAND...]",
+                       .summary = "run `etcd-monitor ctl COMMAND` on the demo's cluster",
+                       .action = run_ctl_on_demo,
+                       .takes_rest = true},
+                      {"env", "", "print shell commands that point the other commands at the demo",
+                       print_demo_environment}}};
 }
 
 }  // namespace etcdmon::cli

@@ -10,8 +10,7 @@
 #include "app/settings_check.hpp"
 #include "base/printable_text.hpp"
 #include "base/version.hpp"
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/commands.hpp"
 #include "cli/output/output.hpp"
 #include "net/endpoint.hpp"
 
@@ -19,20 +18,13 @@ namespace etcdmon::cli {
 
 namespace {
 
-const Usage& usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor run [flags] | etcd-monitor [flags]",
-      .about =
-          "Monitors etcd clusters from the outside: discovers all members from any endpoint, "
-          "reports problems and their causes\nwithin seconds, and serves the results over HTTP.",
-      .examples =
-          "  etcd-monitor --endpoints=localhost:2379\n"
-          "  etcd-monitor --endpoints=https://10.0.0.1:2379 --cacert=ca.pem --cert=client.pem "
-          "--key=client-key.pem\n"
-          "  etcd-monitor --config=/etc/etcd-monitor/config.yaml\n"
-          "  curl -s localhost:8080/api/v1/cluster/status\n"};
-  return kUsage;
-}
+struct RunOptions : Options {
+  SettingsFlags all{*this, {kAllSettings}};
+
+  void check(Issues& issues) override {
+    std::ranges::move(app::environment_issues(), std::back_inserter(issues));
+  }
+};
 
 // Which clients can use the API.
 std::string exposed(const api::ApiSettings& api) {
@@ -118,20 +110,14 @@ Task<> report_first_contact(const app::Daemon& daemon) {
   }
 }
 
-}  // namespace
-
-int run_daemon(const std::vector<std::string>& arguments) {
-  if (config::parse_flags(app::settings_flags(), arguments).is_on("run-benchmark"))
-    return run_bench(arguments);
-  const auto check = [](const config::ParsedFlags&) { return app::environment_issues(); };
-  auto [start, exit] = start_up(arguments, usage(), {}, false, check);
-  if (!start) return exit;
-  print_notices_as_log(start->loaded.settings.logging.format);
-  for (auto& error : service_errors(start->loaded.settings))
-    start->loaded.warnings.push_back(std::move(error));
-  for (auto& warning : disabled_channel_warnings(start->loaded.settings))
-    start->loaded.warnings.push_back(std::move(warning));
-  const auto logger = make_logger(start->loaded.settings.logging);
+Result<Exit> run_daemon(RunOptions& options) {
+  auto& [request, loaded] = options.start;
+  print_notices_as_log(loaded.settings.logging.format);
+  for (auto& error : service_errors(loaded.settings)) loaded.warnings.push_back(std::move(error));
+  for (auto& warning : disabled_channel_warnings(loaded.settings))
+    loaded.warnings.push_back(std::move(warning));
+  const auto& logging = loaded.settings.logging;
+  const Logger logger(log::stderr_sink(logging.level, logging.format));
   logger.info("starting etcd-monitor", {{"version", version()}});
   Loop loop(1);
   async::TaskScope first_contact(loop.get_executor(), logger);
@@ -139,11 +125,34 @@ int run_daemon(const std::vector<std::string>& arguments) {
     print_addresses(daemon);
     first_contact.spawn("first contact", report_first_contact(daemon));
   };
-  app::ProcessOptions options{.request = std::move(start->request),
-                              .loaded = std::move(start->loaded),
+  app::ProcessOptions process{.request = std::move(request),
+                              .loaded = std::move(loaded),
                               .on_started = on_started,
                               .on_stopped = [&first_contact] { return first_contact.close(); }};
-  return run_process(loop, std::move(options), logger);
+  return Exit{run_process(loop, std::move(process), logger)};
+}
+
+std::optional<Command> benchmark_instead(const config::ParsedFlags& given) {
+  return given.is_on("run-benchmark") ? std::optional(bench_command()) : std::nullopt;
+}
+
+}  // namespace
+
+Command run_command() {
+  return {
+      .name = "run",
+      .summary = "monitor clusters and serve the API (the default)",
+      .action = run_daemon,
+      .about =
+          "Monitors etcd clusters from the outside: discovers all members from any endpoint, "
+          "reports problems and their causes\nwithin seconds, and serves the results over HTTP.",
+      .examples =
+          "  etcd-monitor --endpoints=localhost:2379\n"
+          "  etcd-monitor --endpoints=https://10.0.0.1:2379 --cacert=ca.pem --cert=client.pem "
+          "--key=client-key.pem\n"
+          "  etcd-monitor --config=/etc/etcd-monitor/config.yaml\n"
+          "  curl -s localhost:8080/api/v1/cluster/status\n",
+      .variant = benchmark_instead};
 }
 
 }  // namespace etcdmon::cli

@@ -17,9 +17,8 @@
 #include "app/cluster_options.hpp"
 #include "async/when_all.hpp"
 #include "base/printable_text.hpp"
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
-#include "cli/output/output.hpp"
+#include "base/units.hpp"
+#include "cli/commands.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "config/list.hpp"
@@ -34,55 +33,45 @@ namespace {
 using nlohmann::json;
 using std::chrono::steady_clock;
 
-const Usage& check_usage() {
-  static const Usage kUsage{
-      .line = "etcd-monitor check [permissions|restore|upgrade] [flags]",
-      .about =
-          "Checks each configured cluster once and prints the result.\n\npermissions: calls every "
-          "RPC that the monitor uses, and prints which ones its etcd users are allowed to call and "
-          "how to allow the others.\nrestore: the last step of `backup restore-plan`. Waits for "
-          "all members, and "
-          "compares the revision and keys with the backup before the usual check.\nupgrade: prints "
-          "anything that blocks an etcd upgrade or puts it at risk, and how to fix it.\n\nExit "
-          "code 0: healthy (--down: writes would work; permissions: all are allowed; "
-          "upgrade: ready); 1: otherwise; 2: unknown.",
-      .examples =
-          "  etcd-monitor check --endpoints=localhost:2379\n"
-          "  etcd-monitor check --endpoints=localhost:2379 -w json\n"
-          "  etcd-monitor check --endpoints=localhost:2379 --down=m2,m3\n"
-          "  etcd-monitor check upgrade --endpoints=localhost:2379 --to=3.6\n"
-          "  etcd-monitor check permissions --endpoints=localhost:2379 --user=monitor "
-          "--password-file=/run/secret\n",
-      .words = {"permissions", "restore", "upgrade"},
-      .settings = {"Connection", "Monitoring", "Alert thresholds", "Logging"}};
-  return kUsage;
+Result<Words> names_of_members(const std::string& text) {
+  auto names = config::split_list(text);
+  if (names.empty()) return usage_error("is empty; specify the members, for example --down=m2,m3");
+  return names;
 }
 
-std::vector<config::FlagSpec> check_flags() {
-  return {
-      {"w", "format", "Output format: simple or json.", "simple", "", "Check"},
-      {"write-out", "format", "Same as -w.", "simple", "", "Check"},
-      {"timeout", "duration", "Maximum time for the check. restore: 5m.", "15s", "", "Check"},
-      {"cluster", "name", "Only this cluster. Default: all configured clusters.", "", "", "Check"},
-      {"down", "members",
-       "Without a subcommand: print what would still work if these members were down (names or "
-       "ids, separated by commas).",
-       "", "", "Check"},
-      {"revision", "number", "restore: the revision at which the restored cluster started.", "", "",
-       "Check"},
-      {"keys", "number", "restore: the number of keys in the backup.", "", "", "Check"},
-      {"cluster-id", "id", "restore: the id of the restored cluster.", "", "", "Check"},
-      {"new-endpoints", "urls",
-       "restore: where the restored cluster is, if not at the configured endpoints.", "", "",
-       "Check"},
-      {"disarm", "", "restore: disarm the alarms carried over from the backup.", "", "", "Check"},
-      {"to", "release", "upgrade: the release to upgrade to, such as 3.6 or 3.6.14.", "", "",
-       "Check"},
-      {"snapshot", "file",
-       "upgrade: a snapshot of the cluster, which is searched for removed members. Default: the "
-       "newest backup. restore: the restored file, whose hash the members must match.",
-       "", "", "Check"}};
+Result<ClusterId> hexadecimal_id(const std::string& text) {
+  if (const auto id = parse_hex(text)) return ClusterId{*id};
+  return usage_error("\"{}\" is not a hexadecimal id", text);
 }
+
+struct CheckHealthOptions : CheckOptions {
+  Flag<Words> down{*this,
+                   {"down", "members",
+                    "Print what would still work if these members were down (names or ids, "
+                    "separated by commas)."},
+                   names_of_members};
+};
+
+struct CheckRestoreOptions : CheckOptions {
+  // A kubelet may need minutes to start etcd.
+  CheckRestoreOptions() : CheckOptions(std::chrono::minutes(5)) {}
+
+  Flag<std::int64_t> revision{
+      *this,
+      {"revision", "number", "The revision at which the restored cluster started."},
+      number_in<std::int64_t>(0)};
+  Flag<std::int64_t> keys{
+      *this, {"keys", "number", "The number of keys in the backup."}, number_in<std::int64_t>(0)};
+  Flag<ClusterId> cluster_id{
+      *this, {"cluster-id", "id", "The id of the restored cluster."}, hexadecimal_id};
+  Flag<Words> new_endpoints{*this,
+                            {"new-endpoints", "urls",
+                             "Where the restored cluster is, if not at the configured endpoints."},
+                            config::split_list};
+  TextFlag snapshot{*this,
+                    {"snapshot", "file", "The restored file, whose hash the members must match."}};
+  Switch disarm{*this, "disarm", "Disarm the alarms carried over from the backup."};
+};
 
 // What only a running monitor can know.
 constexpr std::array kNotChecked{"data", "history", "links"};
@@ -248,9 +237,9 @@ void print(const model::ClusterView& view, const std::vector<SilentServer>& sile
   if (view.next) print(*view.next);
 }
 
-int exit_code_of(const model::ClusterView& view) {
-  if (!view.assessment.healthy) return kUsage;
-  return *view.assessment.healthy ? kOk : kUnhealthy;
+Exit exit_code_of(const model::ClusterView& view) {
+  if (!view.assessment.healthy) return Exit::kUnknown;
+  return *view.assessment.healthy ? Exit::kOk : Exit::kFailed;
 }
 
 // Every endpoint refuses connections or is not etcd, so waiting would not help.
@@ -350,169 +339,140 @@ Task<> check_all(CheckedClusters& checked, Loop& loop, const app::Settings& sett
 }
 
 json to_json(const RestoreResult& result) {
-  return {{"succeeded", result.exit == kUsage ? json() : json(result.exit == kOk)},
+  return {{"succeeded", result.exit == Exit::kUnknown ? json() : json(result.exit == Exit::kOk)},
           {"text", result.text}};
 }
 
 // `restore`: becomes a field of the JSON output.
-int check_clusters(const app::Settings& settings, const CheckOptions& options, const Logger& logger,
-                   const RestoreResult* restore = nullptr) {
+Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& options,
+                            const Words& down, const RestoreResult* restore = nullptr) {
+  const bool is_verbose = options.given.last("log-level") != nullptr;
+  const Logger logger(log::stderr_sink(is_verbose ? settings.logging.level : log::Level::kError,
+                                       settings.logging.format));
   const auto started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   Loop loop(1);
   // Not stopped properly, since the process ends now.
   auto& checked = *new CheckedClusters(loop, logger);
   for (const auto& cluster : settings.clusters) {
     std::vector<std::string> warnings;
-    auto made = cluster_options(settings, cluster, warnings);
-    if (!made) {
-      fmt::print(stderr, "etcd-monitor: {}\n", made.error().message);
-      return kUsage;
-    }
-    auto& monitoring = made->collect.monitoring;
+    ETCDMON_TRY(auto made, cluster_options(settings, cluster, warnings));
+    auto& monitoring = made.collect.monitoring;
     monitoring.latency_probe = false;
     // A failed read must be repeated before the timeout.
     monitoring.health_check_interval =
         std::min(monitoring.health_check_interval, app::Milliseconds(5'000));
     checked.clusters.push_back(std::make_unique<app::ClusterMonitor>(
-        loop.get_executor(), checked.resolver, checked.schedule, std::move(*made), logger));
+        loop.get_executor(), checked.resolver, checked.schedule, std::move(made), logger));
   }
-  checked.scope.spawn("check", check_all(checked, loop, settings, options.timeout));
+  checked.scope.spawn("check", check_all(checked, loop, settings, *options.timeout));
   loop.run();
-  int code = kOk;
+  auto code = Exit::kOk;
   json all = json::array();
   for (std::size_t i = 0; i < checked.clusters.size(); ++i) {
     const auto& view = checked.results[i];
-    if (!options.down.empty()) {
-      const auto outlook = print_outlook(view, options.down, options.json_output);
+    if (!down.empty()) {
+      const auto outlook = print_outlook(view, down, options.output.is_json());
       code = std::max(code, outlook.exit);
       if (!outlook.json.empty()) all.push_back(json::parse(outlook.json));
       continue;
     }
     code = std::max(code, exit_code_of(view));
-    if (options.json_output) {
+    if (options.output.is_json()) {
       all.push_back(to_json(view, checked.silent[i], started));
       if (restore != nullptr) all.back()["restore"] = to_json(*restore);
     } else {
       print(view, checked.silent[i], started);
     }
   }
-  if (options.json_output && !all.empty())
+  if (options.output.is_json() && !all.empty())
     fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
   return code;
 }
 
 // A cluster with the wrong data is not called healthy.
-int check_restored_cluster(const app::Settings& settings, const CheckOptions& options,
-                           const Logger& logger) {
-  const auto* const cluster = find_cluster(settings, nullptr, "check");
-  if (cluster == nullptr) return kUsage;
-  const auto result = check_restore(*cluster, *options.restored, options.timeout);
-  if (!options.json_output) fmt::print("{}: {}\n", cluster->name, printable_line(result.text));
-  if (result.exit != kUnhealthy) {
-    const int health = check_clusters(settings, options, logger, &result);
-    return health == kOk ? result.exit : health;
+Result<Exit> check_restored_cluster(const CheckRestoreOptions& options) {
+  for (const auto* const flag : {&options.revision, &options.keys})
+    if (!flag->is_given())
+      return usage_error("--{} is missing; `backup restore-plan` prints the full command",
+                         flag->name());
+  RestoredState expected{.revision = *options.revision,
+                         .keys = *options.keys,
+                         .snapshot = options.snapshot.text(),
+                         .disarms = options.disarm};
+  if (options.cluster_id) expected.cluster_id = *options.cluster_id;
+  auto settings = options.checked_settings();
+  ETCDMON_TRY(const auto* const cluster, find_cluster(settings, nullptr));
+  if (options.new_endpoints) {
+    auto& moved = settings.clusters.front();
+    moved.endpoints = *options.new_endpoints;
+    moved.discovery_srv.clear();
+    moved.known = {};
   }
-  if (options.json_output)
+  const auto result = check_restore(*cluster, expected, *options.timeout);
+  if (!options.output.is_json()) fmt::print("{}: {}\n", cluster->name, printable_line(result.text));
+  if (result.exit != Exit::kFailed) {
+    ETCDMON_TRY(const auto health, check_clusters(settings, options, {}, &result));
+    return health == Exit::kOk ? result.exit : health;
+  }
+  if (options.output.is_json())
     fmt::print("{}\n", json{{"cluster", cluster->name}, {"restore", to_json(result)}}.dump(2));
-  return kUnhealthy;
+  return Exit::kFailed;
 }
 
-std::vector<config::Issue> check_subcommand_flags(const config::ParsedFlags& flags) {
-  constexpr std::array kOnlySome{SubcommandFlag{"down", "check"},
-                                 SubcommandFlag{"to", "upgrade"},
-                                 SubcommandFlag{"snapshot", "upgrade, restore"},
-                                 SubcommandFlag{"disarm", "restore"},
-                                 SubcommandFlag{"new-endpoints", "restore"},
-                                 SubcommandFlag{"revision", "restore"},
-                                 SubcommandFlag{"keys", "restore"},
-                                 SubcommandFlag{"cluster-id", "restore"}};
-  return ignored_flags(flags, flags.arguments.empty() ? "check" : flags.arguments[0], kOnlySome);
+Result<Exit> check_health(const CheckHealthOptions& options) {
+  return check_clusters(options.checked_settings(), options, options.down.value_or(Words()));
 }
 
-// Prints an error and returns nullopt if a value is invalid.
-std::optional<CheckOptions> parse_check_options(const config::ParsedFlags& flags) {
-  CheckOptions options;
-  const auto* format = flags.last("w") != nullptr ? flags.last("w") : flags.last("write-out");
-  if (format != nullptr && *format != "simple" && *format != "json") {
-    fmt::print(stderr, "etcd-monitor check: -o: unknown format \"{}\"; use simple or json\n",
-               *format);
-    return std::nullopt;
-  }
-  options.json_output = format != nullptr && *format == "json";
-  if (!flags.arguments.empty() && flags.arguments[0] == "restore") {
-    const auto restored = parse_restored_state(flags);
-    if (!restored) {
-      fmt::print(stderr, "etcd-monitor check: {}\n", restored.error().message);
-      return std::nullopt;
-    }
-    options.restored = *restored;
-    // A kubelet may need minutes to start etcd.
-    options.timeout = std::chrono::minutes(5);
-  }
-  if (const auto* timeout = flags.last("timeout")) {
-    const auto parsed = parse_duration(*timeout);
-    if (!parsed || parsed->count() <= 0) {
-      fmt::print(stderr, "etcd-monitor check: --timeout: {}\n",
-                 parsed ? "must be greater than 0" : parsed.error().message);
-      return std::nullopt;
-    }
-    options.timeout = *parsed;
-  }
-  if (const auto* down = flags.last("down")) {
-    options.down = config::split_list(*down);
-    if (options.down.empty()) {
-      fmt::print(
-          stderr,
-          "etcd-monitor check: --down: is empty; specify the members, for example --down=m2,m3\n");
-      return std::nullopt;
-    }
-  }
-  if (const auto* to = flags.last("to")) options.to = *to;
-  if (const auto* snapshot = flags.last("snapshot")) options.snapshot = *snapshot;
-  return options;
+Result<Exit> check_logins(const CheckOptions& options) {
+  return check_permissions(options.checked_settings(), *options.timeout, options.output.is_json());
 }
 
 }  // namespace
 
-int run_check(const std::vector<std::string>& arguments) {
-  auto [start, exit] =
-      start_up(arguments, check_usage(), check_flags(), true, &check_subcommand_flags);
-  if (!start) return exit;
-  const auto& flags = start->loaded.flags;
-  const auto options = parse_check_options(flags);
-  if (!options) return kUsage;
-  const auto& words = flags.arguments;
-  const auto subcommand = words.empty() ? std::string() : words[0];
-  const bool is_known = words.empty() || std::ranges::count(check_usage().words, subcommand) > 0;
-  if (words.size() > 1 || !is_known) {
-    fmt::print(stderr,
-               "etcd-monitor check: unknown argument \"{}\"; use `check`, `check permissions`, "
-               "`check restore` or "
-               "`check upgrade`\n",
-               words.back());
-    return kUsage;
+CheckOptions::CheckOptions(Duration usual_timeout)
+    : timeout(
+          *this,
+          {"timeout", "duration", "Maximum time for the check.", format_duration(usual_timeout)},
+          positive_duration) {}
+
+app::Settings CheckOptions::checked_settings() const {
+  auto checked = settings();
+  if (cluster)
+    std::erase_if(checked.clusters, [this](const auto& each) { return each.name != *cluster; });
+  return checked;
+}
+
+Command check_command() {
+  Command command{.name = "check",
+                  .summary = "check once; exit code 0 healthy, 1 unhealthy, 2 unknown",
+                  .action = check_health,
+                  .about = "Checks each configured cluster once and prints the result.",
+                  .notes =
+                      "Exit code 0: healthy (--down: writes would work; permissions: all are "
+                      "allowed; upgrade: ready); 1: otherwise; 2: unknown.",
+                  .examples =
+                      "  etcd-monitor check --endpoints=localhost:2379\n"
+                      "  etcd-monitor check --endpoints=localhost:2379 -w json\n"
+                      "  etcd-monitor check --endpoints=localhost:2379 --down=m2,m3\n"
+                      "  etcd-monitor check upgrade --endpoints=localhost:2379 --to=3.6\n"
+                      "  etcd-monitor check permissions --endpoints=localhost:2379 --user=monitor "
+                      "--password-file=/run/secret\n",
+                  .subcommands = {{"permissions", "",
+                                   "print which of the monitor's RPCs its etcd users may call, and "
+                                   "how to allow the others",
+                                   check_logins},
+                                  {"restore", "",
+                                   "wait for all members, compare the revision and keys with the "
+                                   "backup, then check as usual",
+                                   check_restored_cluster},
+                                  check_upgrade_command()},
+                  .on_error = Exit::kUnknown,
+                  .skips_destructors = true};
+  for (auto& each : command.subcommands) {
+    each.on_error = command.on_error;
+    each.skips_destructors = command.skips_destructors;
   }
-  auto& settings = start->loaded.settings;
-  if (const auto* const name = flags.last("cluster")) {
-    const auto* const chosen = find_cluster(settings, name, "check");
-    if (chosen == nullptr) return kUsage;
-    settings.clusters = std::vector{*chosen};
-  }
-  if (const auto* const endpoints = flags.last("new-endpoints")) {
-    for (auto& cluster : settings.clusters) {
-      cluster.endpoints = config::split_list(*endpoints);
-      cluster.discovery_srv.clear();
-      cluster.known = {};
-    }
-  }
-  const auto level =
-      flags.last("log-level") == nullptr ? log::Level::kError : settings.logging.level;
-  const auto logger = Logger(log::stderr_sink(level, settings.logging.format));
-  const int code = subcommand == "permissions" ? check_permissions(settings, *options)
-                   : subcommand == "restore"   ? check_restored_cluster(settings, *options, logger)
-                   : subcommand == "upgrade"   ? check_upgrade(settings, *options)
-                                               : check_clusters(settings, *options, logger);
-  std::_Exit(finish_output(code));
+  return command;
 }
 
 }  // namespace etcdmon::cli

@@ -9,7 +9,7 @@
 
 #include "app/settings.hpp"
 #include "async/task.hpp"
-#include "config/flags.hpp"
+#include "cli/command/command.hpp"
 #include "model/cluster_view.hpp"
 #include "net/resolver.hpp"
 
@@ -24,39 +24,38 @@ struct RestoredState {
   bool disarms = false;                   ///< the alarms that came with the backup
 };
 
-/// The flags of `check`.
-struct CheckOptions {
-  bool json_output = false;
-  std::chrono::nanoseconds timeout = std::chrono::seconds(15);
-  std::vector<std::string> down{};          ///< names of members
-  std::string to{};                         ///< upgrade: the release
-  std::string snapshot{};                   ///< upgrade: path of a snapshot
-  std::optional<RestoredState> restored{};  ///< restore
+inline constexpr std::chrono::seconds kCheckTimeout{15};
+
+/// What `check` and all its subcommands have.
+struct CheckOptions : PrintOptions {
+  explicit CheckOptions(Duration usual_timeout = kCheckTimeout);
+
+  SettingsFlags connection{*this, {"Connection", "Monitoring", "Alert thresholds", "Logging"}};
+  ClusterFlag cluster{*this};
+  Flag<Duration> timeout;
+
+  /// Without the clusters that --cluster leaves out.
+  app::Settings checked_settings() const;
 };
 
 struct RestoreResult {
-  int exit = 0;        ///< 0: as expected; 1: not; 2: unknown
+  Exit exit = Exit::kOk;
   std::string text{};  ///< a sentence
 };
 /// `check restore`: waits until all voters answer, and compares the cluster with `expected`.
 RestoreResult check_restore(const app::ClusterSettings& cluster, const RestoredState& expected,
                             std::chrono::nanoseconds timeout);
-/// Errors: kInvalidArgument: --revision or --keys is missing, or a value is not a number.
-Result<RestoredState> parse_restored_state(const config::ParsedFlags& flags);
 
-/// `check permissions`: prints the permissions of each login, for each cluster. Returns the exit
-/// code.
-int check_permissions(const app::Settings& settings, const CheckOptions& options);
+/// Prints the permissions of each login, for each cluster.
+Result<Exit> check_permissions(const app::Settings& settings, Duration timeout, bool as_json);
 
-/// `check upgrade`: prints what prevents or endangers the upgrade of each cluster. Returns the exit
-/// code: 0: nothing; 1: something does; 2: unknown.
-int check_upgrade(const app::Settings& settings, const CheckOptions& options);
+Command check_upgrade_command();
 
 /// The answer of `check --down=m2,m3` for one cluster: what would still work if these members were
 /// down.
 struct PrintedOutlook {
-  int exit = 0;      ///< 0: writes would work; 1: they would not; 2: unknown
-  std::string json;  ///< the API's page; empty: `exit` is 2, and the error was printed
+  Exit exit = Exit::kOk;  ///< kFailed: writes would not work
+  std::string json;       ///< the API's page; empty: `exit` is kUnknown, and the error was printed
 };
 /// Prints the answer, unless the output is JSON.
 PrintedOutlook print_outlook(const model::ClusterView& view, const std::vector<std::string>& down,

@@ -38,11 +38,11 @@ PrintedOutlook print_outlook(const model::ClusterView& view, const std::vector<s
                              bool json_output) {
   const auto outlook = membership::what_if(view, down);
   if (!outlook) {
-    fmt::print(stderr, "etcd-monitor check: --down: {}\n", printable_line(outlook.error().message));
-    return {.exit = kUsage, .json = {}};
+    print_warning("--down: {}", printable_line(outlook.error().message));
+    return {.exit = Exit::kUnknown, .json = {}};
   }
   if (!json_output) print_text(*outlook);
-  return {.exit = outlook->writes ? kOk : kUnhealthy,
+  return {.exit = outlook->writes ? Exit::kOk : Exit::kFailed,
           .json = api::rest::what_if_page(view, *outlook)};
 }
 

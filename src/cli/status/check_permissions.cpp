@@ -109,12 +109,13 @@ std::string_view word_of(const Permission& permission) {
                                                                      : name_of(permission.verdict);
 }
 
-int exit_code_of(const MemberPermissions& result) {
-  int code = result.logins.empty() ? kUsage : kOk;
+Exit exit_code_of(const MemberPermissions& result) {
+  auto code = result.logins.empty() ? Exit::kUnknown : Exit::kOk;
   for (const auto& login : result.logins) {
     for (const auto& permission : login.permissions) {
       if (!permission.needed || permission.verdict == Verdict::kAllowed) continue;
-      code = std::max(code, permission.verdict == Verdict::kDenied ? kUnhealthy : kUsage);
+      code =
+          std::max(code, permission.verdict == Verdict::kDenied ? Exit::kFailed : Exit::kUnknown);
     }
   }
   return code;
@@ -156,7 +157,8 @@ void print_unanswered(const MemberPermissions& result) {
 
 void print_optional_hash_check(const MemberPermissions& result) {
   const auto& hash = result.logins.front().permissions.back();
-  if (!result.wants_hash || hash.verdict != Verdict::kDenied || exit_code_of(result) != kOk) return;
+  if (!result.wants_hash || hash.verdict != Verdict::kDenied || exit_code_of(result) != Exit::kOk)
+    return;
   fmt::print(
       "  This user is sufficient for monitoring. Hash checks, backups and repairs require a second "
       "user with the root role\n  (`privileged` in the configuration).\n");
@@ -199,33 +201,29 @@ json to_json(const std::string& cluster, const MemberPermissions& result) {
 
 }  // namespace
 
-int check_permissions(const app::Settings& settings, const CheckOptions& options) {
-  int code = kOk;
+Result<Exit> check_permissions(const app::Settings& settings, Duration timeout, bool as_json) {
+  auto code = Exit::kOk;
   json all = json::array();
   for (const auto& cluster : settings.clusters) {
     std::vector<std::string> warnings;
-    const auto made = cluster_options(settings, cluster, warnings);
-    if (!made) {
-      fmt::print(stderr, "etcd-monitor: {}\n", made.error().message);
-      return kUsage;
-    }
+    ETCDMON_TRY(const auto made, cluster_options(settings, cluster, warnings));
     Loop loop(1);
     net::Resolver resolver(loop.get_executor());
     MemberPermissions result;
     async::TaskScope scope(loop.get_executor(), Logger{});
     scope.spawn("permissions",
-                ask_first_that_answers(resolver, made->collect, options.timeout, result, loop));
+                ask_first_that_answers(resolver, made.collect, timeout, result, loop));
     loop.run();
     loop.restart();
     loop.poll();
     code = std::max(code, exit_code_of(result));
-    if (options.json_output) {
+    if (as_json) {
       all.push_back(to_json(cluster.name, result));
     } else {
       print_text(cluster.name, result);
     }
   }
-  if (options.json_output) fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
+  if (as_json) fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
   return code;
 }
 

@@ -1,6 +1,5 @@
 // `check restore`: the last step of a restore plan. An empty cluster is healthy too, so this
 // compares the data with the backup.
-#include <charconv>
 #include <cstdio>
 
 #include <fmt/format.h>
@@ -128,7 +127,7 @@ Task<RestoreVerdict> wait_and_compare(etcd::ClusterConnections& connections, Res
   while (!result && backup::is_worth_waiting(result.error()) &&
          std::chrono::steady_clock::now() < deadline) {
     if (std::exchange(reported, result.error().message) != result.error().message)
-      fmt::print(stderr, "etcd-monitor check: waiting: {}\n", printable_line(reported));
+      print_warning("waiting: {}", printable_line(reported));
     co_await async::sleep_for(std::chrono::milliseconds(500));
     result = co_await compare_with_backup(connections, expected);
   }
@@ -137,49 +136,17 @@ Task<RestoreVerdict> wait_and_compare(etcd::ClusterConnections& connections, Res
   co_return backup::judge_last_error(result.error());
 }
 
-int exit_code_of(const RestoreVerdict& verdict) {
-  if (verdict.outcome == RestoreVerdict::Outcome::kPassed) return kOk;
-  return verdict.has_failed() ? kUnhealthy : kUsage;
-}
-
-Result<std::int64_t> required_number(const config::ParsedFlags& flags, std::string_view name) {
-  const auto* const text = flags.last(name);
-  if (text == nullptr) {
-    return Error{
-        ErrorCode::kInvalidArgument,
-        fmt::format("--{} is missing; `backup restore-plan` prints the full command", name)};
-  }
-  std::int64_t number = 0;
-  const auto* const end = text->data() + text->size();
-  const auto parsed = std::from_chars(text->data(), end, number);
-  if (parsed.ec == std::errc() && parsed.ptr == end && number >= 0) return number;
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("--{}: \"{}\" is not a number", name, *text)};
+Exit exit_code_of(const RestoreVerdict& verdict) {
+  if (verdict.outcome == RestoreVerdict::Outcome::kPassed) return Exit::kOk;
+  return verdict.has_failed() ? Exit::kFailed : Exit::kUnknown;
 }
 
 }  // namespace
 
-Result<RestoredState> parse_restored_state(const config::ParsedFlags& flags) {
-  RestoredState state;
-  ETCDMON_TRY(state.revision, required_number(flags, "revision"));
-  ETCDMON_TRY(state.keys, required_number(flags, "keys"));
-  if (const auto* const text = flags.last("cluster-id")) {
-    const auto id = parse_hex(*text);
-    if (!id) {
-      return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("--cluster-id: \"{}\" is not a hexadecimal id", *text)};
-    }
-    state.cluster_id = ClusterId{*id};
-  }
-  if (const auto* const path = flags.last("snapshot")) state.snapshot = *path;
-  state.disarms = flags.is_on("disarm");
-  return state;
-}
-
 RestoreResult check_restore(const app::ClusterSettings& cluster, const RestoredState& expected,
                             std::chrono::nanoseconds timeout) {
   auto options = root_connection(cluster);
-  if (!options) return {kUsage, options.error().message};
+  if (!options) return {Exit::kUnknown, options.error().message};
   Loop loop(1);
   net::Resolver resolver(loop.get_executor());
   etcd::ClusterConnections connections(loop.get_executor(), resolver,

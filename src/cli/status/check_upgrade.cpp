@@ -58,6 +58,14 @@ Result<std::vector<membership::MemberSettings>> read_settings(const app::Cluster
                 read_all(resolver, std::move(members), std::chrono::steady_clock::now() + timeout));
 }
 
+struct UpgradeOptions : CheckOptions {
+  TextFlag to{*this, {"to", "release", "The release to upgrade to, such as 3.6 or 3.6.14."}};
+  TextFlag snapshot{*this,
+                    {"snapshot", "file",
+                     "A snapshot of the cluster, which is searched for removed members. Default: "
+                     "the newest backup."}};
+};
+
 struct KnownSnapshot {
   std::optional<WallTime> taken{};
   std::optional<std::vector<model::MemberEntry>> members{};
@@ -113,7 +121,7 @@ struct UpgradeReport {
 
 Result<UpgradeReport> inspect_upgrade(const app::Settings& settings,
                                       const app::ClusterSettings& cluster,
-                                      const CheckOptions& options, model::Release target) {
+                                      const UpgradeOptions& options, model::Release target) {
   const std::atomic<bool> stop = false;
   std::vector<std::string> warnings;
   ETCDMON_TRY(const auto view, inspect_cluster(settings, cluster, stop, warnings));
@@ -134,8 +142,8 @@ Result<UpgradeReport> inspect_upgrade(const app::Settings& settings,
   if (report.running.empty())
     return Error{ErrorCode::kUnavailable,
                  "no member responded, so the cluster's version is unknown"};
-  ETCDMON_TRY(auto members, read_settings(cluster, *view, options.timeout));
-  ETCDMON_TRY(auto snapshot, find_snapshot(settings, cluster, options.snapshot));
+  ETCDMON_TRY(auto members, read_settings(cluster, *view, *options.timeout));
+  ETCDMON_TRY(auto snapshot, find_snapshot(settings, cluster, options.snapshot.text()));
   report.issues = membership::check_upgrade(
       {.view = *view,
        .target = target,
@@ -179,38 +187,43 @@ json to_json(const UpgradeReport& report) {
           {"findings", issues}};
 }
 
-}  // namespace
-
-int check_upgrade(const app::Settings& settings, const CheckOptions& options) {
-  const auto target = model::parse_release(options.to);
+Result<Exit> check_upgrade(const UpgradeOptions& options) {
+  const auto settings = options.checked_settings();
+  const auto target = model::parse_release(options.to.text());
   if (!target || target->major != 3) {
-    fmt::print(
-        stderr,
-        "etcd-monitor check upgrade: --to: {}; specify an etcd release, such as --to=3.6 or "
-        "--to=3.6.14\n",
-        options.to.empty() ? "is missing" : fmt::format("unknown release \"{}\"", options.to));
-    return kUsage;
+    return usage_error(
+        "--to: {}; specify an etcd release, such as --to=3.6 or "
+        "--to=3.6.14",
+        options.to.text().empty() ? "is missing"
+                                  : fmt::format("unknown release \"{}\"", options.to.text()));
   }
-  int code = kOk;
+  auto code = Exit::kOk;
   json all = json::array();
   for (const auto& cluster : settings.clusters) {
     const auto report = inspect_upgrade(settings, cluster, options, *target);
     if (!report) {
-      fmt::print(stderr, "etcd-monitor check upgrade: {}: {}\n", cluster.name,
-                 printable_line(report.error().message));
-      code = kUsage;
+      print_warning("{}: {}", cluster.name, printable_line(report.error().message));
+      code = Exit::kUnknown;
       continue;
     }
-    code = std::max(code, report->is_ready() ? kOk : kUnhealthy);
-    if (options.json_output) {
+    code = std::max(code, report->is_ready() ? Exit::kOk : Exit::kFailed);
+    if (options.output.is_json()) {
       all.push_back(to_json(*report));
     } else {
       print_report(*report);
     }
   }
-  if (options.json_output && !all.empty())
+  if (options.output.is_json() && !all.empty())
     fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
   return code;
+}
+
+}  // namespace
+
+Command check_upgrade_command() {
+  return {"upgrade", "",
+          "print anything that blocks an etcd upgrade or puts it at risk, and how to fix it",
+          check_upgrade};
 }
 
 }  // namespace etcdmon::cli

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/shell_word.hpp"
-#include "cli/command/command.hpp"
+#include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/status_text.hpp"
 #include "cli/target/monitor_or_cluster.hpp"
@@ -15,23 +15,9 @@ namespace {
 
 using nlohmann::json;
 
-Usage status_usage() {
-  return {
-      .line = "etcd-monitor status [flags]",
-      .about =
-          "Prints each cluster's state, cause, next step and members, as a running monitor "
-          "sees them.\nWith --endpoints, or if no monitor is specified and none is running on this "
-          "machine, it runs `check` instead\nand takes the flags of `check`.\n\nExit code 0: "
-          "healthy; 1: unhealthy; 2: unknown, or invalid flags.",
-      .examples =
-          "  etcd-monitor status\n"
-          "  etcd-monitor status --cluster=prod -o json\n"
-          "  etcd-monitor status --endpoints=localhost:2379\n"};
-}
-
-int exit_code_of_status(const json& status) {
+Exit exit_code_of_status(const json& status) {
   const auto state = json_text_of(status, "state");
-  return state == "healthy" ? kOk : state == "unhealthy" ? kUnhealthy : kUsage;
+  return state == "healthy" ? Exit::kOk : state == "unhealthy" ? Exit::kFailed : Exit::kUnknown;
 }
 
 // Alerts about trends and backups also fire while a cluster is healthy.
@@ -44,17 +30,17 @@ void print_firing_count(const json& summaries, const std::string& cluster) {
   }
 }
 
-Result<int> print_monitor_status(const MonitorClient& monitor,
-                                 const std::vector<std::string>& clusters,
-                                 const config::ParsedFlags& flags) {
-  int code = kOk;
+Result<Exit> print_monitor_status(const MonitorClient& monitor,
+                                  const std::vector<std::string>& clusters,
+                                  const OutputFlag& output) {
+  auto code = Exit::kOk;
   json all = json::array();
   for (const auto& cluster : clusters) {
     ETCDMON_TRY(auto status, monitor.get("/api/v1/cluster/status?cluster=" + url_escape(cluster)));
     code = std::max(code, exit_code_of_status(status));
     all.push_back(std::move(status));
   }
-  if (wants_json(flags)) {
+  if (output.is_json()) {
     print_as_json(all.size() == 1 ? all[0] : all);
     return code;
   }
@@ -73,14 +59,27 @@ Result<int> print_monitor_status(const MonitorClient& monitor,
   return code;
 }
 
+Result<Exit> print_status(const EitherQueryOptions& options) {
+  return ask_either(options, print_monitor_status, check_command());
+}
+
 }  // namespace
 
-int run_status(const std::vector<std::string>& arguments) {
-  return run_with_monitor_or_cluster({.usage = status_usage(),
-                                      .no_answer = kUsage,
-                                      .ask_monitor = &print_monitor_status,
-                                      .ask_cluster = &run_check},
-                                     arguments);
+Command status_command() {
+  return {.name = "status",
+          .summary = "print the state, its cause and the next step",
+          .action = print_status,
+          .about =
+              "Prints each cluster's state, cause, next step and members, as a running monitor "
+              "sees them.\nWith --endpoints, or if no monitor is specified and none is running on "
+              "this machine, it runs `check` instead\nand takes the flags of `check`.\n\nExit code "
+              "0: healthy; 1: unhealthy; 2: unknown, or invalid flags.",
+          .examples =
+              "  etcd-monitor status\n"
+              "  etcd-monitor status --cluster=prod -o json\n"
+              "  etcd-monitor status --endpoints=localhost:2379\n",
+          .variant = with_endpoints<check_command>,
+          .on_error = Exit::kUnknown};
 }
 
 }  // namespace etcdmon::cli

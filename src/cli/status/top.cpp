@@ -7,9 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "cli/command/command.hpp"
-#include "cli/command/start_up.hpp"
-#include "cli/output/output.hpp"
+#include "cli/commands.hpp"
 #include "cli/target/monitor_client.hpp"
 #include "cli/target/monitor_or_cluster.hpp"
 #include "cli/target/target.hpp"
@@ -28,51 +26,13 @@ constexpr std::chrono::seconds kFirstHealthCheckTimeout{5};
 constexpr std::chrono::seconds kRemoteInterval{2};
 constexpr std::chrono::seconds kLocalInterval{1};
 
-constexpr const char* kTopExamples =
-    "  etcd-monitor top\n"
-    "  etcd-monitor top --server=http://monitor:8080 --cluster=prod\n"
-    "  etcd-monitor top --endpoints=localhost:2379\n"
-    "  etcd-monitor top --endpoints=localhost:2379 | cat      # one frame\n";
+struct DirectTopOptions : Options {
+  SettingsFlags connection{*this, {"Connection", "Monitoring", "Alert thresholds"}};
+  ClusterFlag cluster{*this};
+};
 
-Usage top_usage(std::vector<std::string> settings) {
-  return {.line = "etcd-monitor top [flags]",
-          .about =
-              "Shows whether a cluster is healthy, what to do next, its members, the last hour, "
-              "alerts and events in the\nterminal. The data comes from a running monitor, or with "
-              "--endpoints directly from the members: in that case it\ntakes the connection flags "
-              "of `check`. Press ? for the key bindings; none of them changes anything.\nPrints "
-              "one frame if "
-              "the output is not a terminal; for JSON, use `status -o json`.\n\nExit code 0: done; "
-              "1: the monitor is unreachable; "
-              "2: invalid flags.",
-          .examples = kTopExamples,
-          .settings = std::move(settings)};
-}
-
-config::FlagSpec cluster_flag() {
-  return {"cluster", "name", "Name of the cluster. Default: the only one, or a list of all.",
-          "",        "",     "Top"};
-}
-
-std::vector<config::Issue> refuse_server(const config::ParsedFlags& flags) {
-  if (flags.last("server") == nullptr) return {};
-  return {{{"--server", 0}, {}, "use either --server or --endpoints"}};
-}
-
-// --cacert, --cert, --key and --timeout concern the monitor in one case, and etcd in the other.
-StartUpResult start_top(const std::vector<std::string>& arguments, bool local) {
-  if (local) {
-    return start_up(arguments, top_usage({"Connection", "Monitoring", "Alert thresholds"}),
-                    {cluster_flag(), monitor_client_flags().front()}, false, &refuse_server);
-  }
-  auto flags = monitor_client_flags();
-  flags.insert(flags.begin(), cluster_flag());
-  return start_up(arguments, top_usage({"API server", "endpoints", "discovery-srv"}),
-                  std::move(flags));
-}
-
-Result<top::FetchPage> fetch_from_monitor(const StartUp& start) {
-  ETCDMON_TRY(auto client, MonitorClient::from(start.loaded, start.request.environment));
+Result<top::FetchPage> fetch_from_monitor(const EitherOptions& options) {
+  ETCDMON_TRY(auto client, options.connect());
   const auto monitor = std::make_shared<const MonitorClient>(std::move(client));
   return top::FetchPage([monitor](const top::PageRequest& request) {
     const auto cluster =
@@ -97,51 +57,77 @@ std::size_t size_from(const char* variable, std::size_t otherwise) {
   return value == 0 ? otherwise : std::min<std::size_t>(value, 1'000);
 }
 
-int print_frame(const top::Answers& answers, const top::State& state) {
+Exit print_frame(const top::Answers& answers, const top::State& state) {
   const top::Size size{size_from("COLUMNS", 80), size_from("LINES", 24)};
   const top::FrameOptions options{.ascii = !os::use_terminal_locale(), .interactive = false};
   for (const auto& row :
        top::frame(top::scene_of(answers, SystemClock{}.now()), state, size, options))
     fmt::print("{}\n", row.text());
-  return kOk;
+  return Exit::kOk;
 }
 
-int show_top(top::Poller& poller, const top::State& state) {
+Exit show_top(top::Poller& poller, const top::State& state) {
   const bool interactive = os::is_terminal(os::kStdin) && os::is_terminal(os::kStdout);
   auto screen = interactive ? top::Screen::open() : nullptr;
   if (!screen) return print_frame(poller.latest(), state);
   poller.start();
   const int signal = top::run_live(*screen, poller, state, !os::use_terminal_locale());
-  return signal == 0 ? kOk : 128 + signal;
+  return signal == 0 ? Exit::kOk : ended_by_signal(signal);
+}
+
+Result<Exit> run_top(top::FetchPage fetch, const std::string& cluster, bool local) {
+  // Not destroyed, since its thread may wait for an answer when the process ends.
+  auto& poller = *new top::Poller(std::move(fetch), local ? kLocalInterval : kRemoteInterval);
+  top::State state;
+  state.cluster = cluster;
+  // Without the history of a monitor, the charts begin now.
+  if (local) state.range = 0;
+  poller.choose(state.cluster, top::kChartRanges[state.range].length);
+  if (const auto answered = first_answers(poller, local); !answered)
+    return as_failure(answered.error());
+  const auto clusters = poller.latest().pages->clusters.value("clusters", nlohmann::json::array());
+  if (state.cluster.empty() && clusters.size() > 1) state.page = top::Page::kClusters;
+  return show_top(poller, state);
+}
+
+Result<Exit> top_of_monitor(const EitherOptions& options) {
+  ETCDMON_TRY(auto fetch, fetch_from_monitor(options));
+  return run_top(std::move(fetch), options.cluster.text(), false);
+}
+
+Result<Exit> top_of_members(const DirectTopOptions& options) {
+  // Log lines would destroy the screen; it shows what is wrong itself.
+  auto fetch = top::monitor_endpoints(options.settings(), Logger());
+  if (!fetch) return usage_error("{}", fetch.error().message);
+  return run_top(*std::move(fetch), options.cluster.text(), true);
+}
+
+Command direct_top_command() {
+  auto command = top_command();
+  command.action = top_of_members;
+  return command;
 }
 
 }  // namespace
 
-int run_top(const std::vector<std::string>& arguments) {
-  const bool local = names_members(parse_target_flags(arguments));
-  auto [start, exit] = start_top(arguments, local);
-  if (!start) return exit;
-  // Log lines would destroy the screen; it shows what is wrong itself.
-  auto fetch =
-      local ? top::monitor_endpoints(start->loaded.settings, Logger()) : fetch_from_monitor(*start);
-  if (!fetch) {
-    const int code = report_failure(fetch.error());
-    return local ? kUsage : code;
-  }
-  // Not destroyed, since its thread may wait for an answer when the process ends.
-  auto& poller = *new top::Poller(std::move(*fetch), local ? kLocalInterval : kRemoteInterval);
-  top::State state;
-  if (const auto* const cluster = start->loaded.flags.last("cluster")) state.cluster = *cluster;
-  // Without the history of a monitor, the charts begin now.
-  if (local) state.range = 0;
-  poller.choose(state.cluster, top::kChartRanges[state.range].length);
-  if (const auto answered = first_answers(poller, local); !answered) {
-    fmt::print(stderr, "etcd-monitor top: {}\n", answered.error().message);
-    std::_Exit(finish_output(kUnhealthy));
-  }
-  const auto clusters = poller.latest().pages->clusters.value("clusters", nlohmann::json::array());
-  if (state.cluster.empty() && clusters.size() > 1) state.page = top::Page::kClusters;
-  std::_Exit(finish_output(show_top(poller, state)));
+Command top_command() {
+  return {.name = "top",
+          .summary = "show a live status screen in the terminal",
+          .action = top_of_monitor,
+          .about =
+              "Shows whether a cluster is healthy, what to do next, its members, the last hour, "
+              "alerts and events in the\nterminal. The data comes from a running monitor, or with "
+              "--endpoints directly from the members: in that case it\ntakes the connection flags "
+              "of `check`. Press ? for the key bindings; none of them changes anything.\nPrints "
+              "one frame if the output is not a terminal; for JSON, use `status -o json`.\n\nExit "
+              "code 0: done; 1: the monitor is unreachable; 2: invalid flags.",
+          .examples =
+              "  etcd-monitor top\n"
+              "  etcd-monitor top --server=http://monitor:8080 --cluster=prod\n"
+              "  etcd-monitor top --endpoints=localhost:2379\n"
+              "  etcd-monitor top --endpoints=localhost:2379 | cat      # one frame\n",
+          .variant = with_endpoints<direct_top_command>,
+          .skips_destructors = true};
 }
 
 }  // namespace etcdmon::cli

@@ -9,12 +9,10 @@
 
 namespace etcdmon::cli {
 
-const app::ClusterSettings* find_cluster(const app::Settings& settings, const std::string* name,
-                                         std::string_view command) {
-  const auto index = select_cluster(settings, name);
-  if (index) return &settings.clusters[*index];
-  fmt::print(stderr, "etcd-monitor {}: {}\n", command, index.error().message);
-  return nullptr;
+Result<const app::ClusterSettings*> find_cluster(const app::Settings& settings,
+                                                 const std::string* name) {
+  ETCDMON_TRY(const auto index, select_cluster(settings, name));
+  return &settings.clusters[index];
 }
 
 etcd::Credentials root_login(const app::ClusterSettings& cluster) {

@@ -10,10 +10,9 @@
 
 namespace etcdmon::cli {
 
-/// The cluster with this name; nullptr for the only one. Prints an error and returns nullptr if
-/// there is none, or several.
-const app::ClusterSettings* find_cluster(const app::Settings& settings, const std::string* name,
-                                         std::string_view command);
+/// The cluster with this name; nullptr for the only one. Errors: kInvalidArgument.
+Result<const app::ClusterSettings*> find_cluster(const app::Settings& settings,
+                                                 const std::string* name);
 
 /// The default of `data_dir` is wrong for most packages, so it says nothing about an installation.
 inline bool is_data_dir_set(const app::ClusterSettings& cluster) {

@@ -10,7 +10,6 @@
 
 #include "async/run_on.hpp"
 #include "base/printable_text.hpp"
-#include "base/units.hpp"
 #include "cli/output/json.hpp"
 #include "cli/target/target.hpp"
 
@@ -54,51 +53,16 @@ ErrorCode code_of(int status) {
 
 }  // namespace
 
-std::vector<config::FlagSpec> monitor_client_flags() {
-  return {{"server", "URL",
-           "URL of the monitor. Default: the address in the configuration, otherwise the one saved "
-           "by `etcd-monitor login`.",
-           "", std::string(kServerVariable), "Server"},
-          {"token", "token",
-           "API token from `etcd-monitor token create`, if authentication is on. Prefer the "
-           "environment variable: flags are visible to other users of the machine.",
-           "", std::string(kTokenVariable), "Server"},
-          {"cacert", "file",
-           "CA bundle for verifying the monitor's certificate (PEM). Default: the system CAs.", "",
-           std::string(kAuthorityVariable), "Server"},
-          {"cert", "file", "Client certificate for the monitor (PEM).", "", "", "Server"},
-          {"key", "file", "Private key of the client certificate (PEM).", "", "", "Server"},
-          {"insecure-skip-tls-verify", "",
-           "Do not verify the monitor's certificate. For testing only.", "", "", "Server"},
-          {"timeout", "duration", "Timeout for each request.", "10s", "", "Server"}};
-}
-
-Result<MonitorClient> MonitorClient::at(MonitorAddress address, config::ParsedFlags flags) {
-  std::chrono::nanoseconds timeout = std::chrono::seconds(10);
-  if (const auto* given = flags.last("timeout")) {
-    const auto parsed = parse_duration(*given);
-    if (!parsed || *parsed <= std::chrono::nanoseconds(0)) {
-      return Error{
-          ErrorCode::kInvalidArgument,
-          fmt::format("--timeout: \"{}\" is not a duration; use a value such as 10s", *given),
-          Cause::kLocal};
-    }
-    timeout = *parsed;
-  }
-  return MonitorClient(std::move(address), std::move(flags), timeout);
-}
-
-Result<MonitorClient> MonitorClient::from(const app::Loaded& loaded,
+Result<MonitorClient> MonitorClient::from(const MonitorChoice& choice, const app::Loaded& loaded,
                                           const config::Environment& environment) {
-  ETCDMON_TRY(auto target, resolve_target(loaded, environment));
-  ETCDMON_TRY(auto client, at(std::move(target.address), loaded.flags));
-  const auto* const wanted = loaded.flags.last("cluster");
-  if (wanted == nullptr) return client;
+  ETCDMON_TRY(auto target, resolve_target(choice, loaded, environment));
+  MonitorClient client(std::move(target.address), choice);
+  if (!choice.cluster) return client;
   const auto names = client.clusters();
   // A role may allow the command's own request without allowing this one.
   if (!names && names.error().cause == Cause::kNone) return client;
   if (!names) return names.error();
-  if (const auto index = select_cluster(*names, wanted); !index) return index.error();
+  if (const auto index = select_cluster(*names, &*choice.cluster); !index) return index.error();
   return client;
 }
 
@@ -119,8 +83,8 @@ Result<net::HttpReply> MonitorClient::exchange(std::string method, std::string_v
   if (!request.body.empty()) request.headers.emplace_back("Content-Type", "application/json");
   if (!address_.token.empty())
     request.headers.emplace_back("Authorization", Secret("Bearer " + address_.token.reveal()));
-  auto reply =
-      run_on(loop, http.send(std::move(request), std::chrono::steady_clock::now() + timeout_));
+  auto reply = run_on(
+      loop, http.send(std::move(request), std::chrono::steady_clock::now() + choice_.timeout));
   if (!reply) {
     const auto* const hint =
         reply.error().cause == Cause::kTls
@@ -147,7 +111,7 @@ Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply)
   const auto title = json_text_of(problem, "title");
   if ((title == "Unknown cluster" || title == "Cluster required") && path != kClustersPath) {
     if (const auto names = clusters()) {
-      const auto index = select_cluster(*names, flags_.last("cluster"));
+      const auto index = select_cluster(*names, choice_.cluster ? &*choice_.cluster : nullptr);
       if (!index) return index.error();
     }
   }
@@ -161,7 +125,7 @@ Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply)
         shown_url());
   else if (reply.status == 401)
     detail += ": the token may have expired or been revoked";
-  return {code_of(reply.status), in_command_line_terms(std::move(detail), flags_)};
+  return {code_of(reply.status), in_command_line_terms(std::move(detail), choice_.flags)};
 }
 
 Result<std::string> MonitorClient::with_whole_id(std::string_view path) const {

@@ -10,14 +10,11 @@
 
 #include "app/load_settings.hpp"
 #include "base/result.hpp"
-#include "cli/target/saved_login.hpp"
+#include "cli/target/target.hpp"
 #include "config/flags.hpp"
 #include "net/http_client.hpp"
 
 namespace etcdmon::cli {
-
-/// --server, --token, --timeout, and the TLS files for the connection to the monitor.
-std::vector<config::FlagSpec> monitor_client_flags();
 
 /// The REST API of a running monitor. All calls block.
 ///
@@ -25,11 +22,12 @@ std::vector<config::FlagSpec> monitor_client_flags();
 class MonitorClient {
  public:
   /// For the monitor of resolve_target(). If --cluster is given, asks whether the monitor has it.
-  /// Errors: kInvalidArgument: a flag is invalid; those of get().
-  static Result<MonitorClient> from(const app::Loaded& loaded,
+  /// Errors: those of resolve_target() and get().
+  static Result<MonitorClient> from(const MonitorChoice& choice, const app::Loaded& loaded,
                                     const config::Environment& environment);
-  /// Sends no request. Errors: kInvalidArgument.
-  static Result<MonitorClient> at(MonitorAddress address, config::ParsedFlags flags);
+  /// Sends no request.
+  MonitorClient(MonitorAddress address, MonitorChoice choice)
+      : address_(std::move(address)), choice_(std::move(choice)) {}
 
   /// Errors: those of the API, in terms of flags and commands, and without a cause; with a cause if
   /// no monitor answers.
@@ -52,9 +50,6 @@ class MonitorClient {
   std::string shown_url() const;
 
  private:
-  MonitorClient(MonitorAddress address, config::ParsedFlags flags, std::chrono::nanoseconds timeout)
-      : address_(std::move(address)), flags_(std::move(flags)), timeout_(timeout) {}
-
   Result<nlohmann::json> ask(const std::string& method, std::string_view path,
                              const std::string& body) const;
   Result<net::HttpReply> exchange(std::string method, std::string_view path,
@@ -65,8 +60,7 @@ class MonitorClient {
   Error other_program(int status) const;
 
   MonitorAddress address_;
-  config::ParsedFlags flags_;  ///< of the command
-  std::chrono::nanoseconds timeout_;
+  MonitorChoice choice_;
 };
 
 /// A message of the API, with the command's flags instead of parameters, and commands instead of

@@ -1,36 +1,40 @@
-// cli/target/monitor_or_cluster.hpp: commands that ask a running monitor, and etcd if there is
-// none.
+// cli/target/monitor_or_cluster.hpp: commands that ask a running monitor, or etcd itself.
 #pragma once
 
-#include <functional>
-#include <string>
-#include <vector>
+#include <optional>
 
-#include "cli/command/start_up.hpp"
-#include "cli/target/monitor_client.hpp"
+#include "cli/target/monitor_options.hpp"
 
 namespace etcdmon::cli {
 
-struct MonitorOrCluster {
-  Usage usage;                 ///< without `settings`
-  std::size_t arguments = 0;   ///< number of words that name the subcommand
-  int no_answer = kUnhealthy;  ///< exit code if the monitor does not answer, or refuses
-  /// `clusters`: the one of --cluster, or all. Returns the exit code.
-  std::function<Result<int>(const MonitorClient& monitor, const std::vector<std::string>& clusters,
-                            const config::ParsedFlags& flags)>
-      ask_monitor;
-  /// Gets a command line without the flags that only concern a monitor.
-  std::function<int(const std::vector<std::string>& arguments)> ask_cluster;
+/// Those for the monitor. --cacert, --cert, --key and --timeout have another meaning for etcd, so
+/// the command has a variant with its own options.
+struct EitherOptions : MonitorOptions {
+  SettingsFlags member_settings{*this, {"endpoints", "discovery-srv"}};
+  ClusterFlag cluster{*this};
+
+  void check(Issues& issues) override;
 };
 
-/// The command has --cluster, -o and the flags of both connections.
-int run_with_monitor_or_cluster(const MonitorOrCluster& command,
-                                const std::vector<std::string>& arguments);
+struct EitherQueryOptions : EitherOptions {
+  OutputFlag output{*this};
+};
 
-/// --cluster and -o.
-std::vector<config::FlagSpec> cluster_and_output_flags();
+/// Whether the flags name members, and no monitor.
+bool names_only_members(const config::ParsedFlags& given);
 
-/// Parses `arguments` without deciding which connection the flags belong to.
-config::ParsedFlags parse_target_flags(const std::vector<std::string>& arguments);
+/// For Command::variant.
+template <Command (*Direct)()>
+std::optional<Command> with_endpoints(const config::ParsedFlags& given) {
+  return names_only_members(given) ? std::optional(Direct()) : std::nullopt;
+}
+
+/// `clusters`: the one of --cluster, or all.
+using AskMonitor = Result<Exit> (*)(const MonitorClient& monitor, const Words& clusters,
+                                    const OutputFlag& output);
+
+/// Runs `direct` instead if no monitor is named, and none runs on this machine.
+Result<Exit> ask_either(const EitherQueryOptions& options, AskMonitor ask_monitor,
+                        const Command& direct);
 
 }  // namespace etcdmon::cli

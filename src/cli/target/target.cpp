@@ -14,10 +14,7 @@ namespace etcdmon::cli {
 
 namespace {
 
-std::string flag_or_variable(const config::ParsedFlags& flags,
-                             const config::Environment& environment, const char* flag,
-                             std::string_view variable = {}) {
-  if (const auto* value = flags.last(flag)) return *value;
+std::string variable_value(const config::Environment& environment, std::string_view variable) {
   const auto found = environment.find(std::string(variable));
   return found != environment.end() ? found->second : std::string();
 }
@@ -25,7 +22,8 @@ std::string flag_or_variable(const config::ParsedFlags& flags,
 // Whether a file, a variable or a flag describes a monitor on this machine.
 bool has_local_configuration(const app::Loaded& loaded, const config::Environment& environment) {
   const auto is_given = [&](const char* flag, std::string_view variable) {
-    return !flag_or_variable(loaded.flags, environment, flag, variable).empty();
+    const auto* const value = loaded.flags.last(flag);
+    return !(value != nullptr ? *value : variable_value(environment, variable)).empty();
   };
   return is_given("config", "ETCD_MONITOR_CONFIG") ||
          is_given("api-host", "ETCD_MONITOR_API_HOST") ||
@@ -52,10 +50,10 @@ Result<MonitorAddress> local_monitor_address(const api::ApiSettings& api) {
 
 }  // namespace
 
-Result<MonitorTarget> resolve_target(const app::Loaded& loaded,
+Result<MonitorTarget> resolve_target(const MonitorChoice& choice, const app::Loaded& loaded,
                                      const config::Environment& environment,
                                      const config::ReadFile& read_file) {
-  const auto server = flag_or_variable(loaded.flags, environment, "server", kServerVariable);
+  const auto server = choice.server.value_or(variable_value(environment, kServerVariable));
   const auto login = read_saved_login(environment, read_file);
   const bool may_use_login = server.empty() && !has_local_configuration(loaded, environment);
   if (may_use_login && !login) return login.error();
@@ -70,24 +68,23 @@ Result<MonitorTarget> resolve_target(const app::Loaded& loaded,
     target.is_named = false;
   }
   if (saved && saved->url == target.address.url) target.address = *saved;
-  target.address = with_given_credentials(std::move(target.address), loaded.flags, environment);
+  target.address = with_given_credentials(std::move(target.address), choice, environment);
   return target;
 }
 
-MonitorAddress with_given_credentials(MonitorAddress monitor, const config::ParsedFlags& flags,
+MonitorAddress with_given_credentials(MonitorAddress monitor, const MonitorChoice& choice,
                                       const config::Environment& environment) {
-  const auto replace = [&](std::string& value, const char* flag, std::string_view variable) {
-    if (auto given = flag_or_variable(flags, environment, flag, variable); !given.empty())
-      value = std::move(given);
+  const auto replace = [](std::string& value, const std::string& given) {
+    if (!given.empty()) value = given;
   };
   auto token = monitor.token.reveal();
-  replace(token, "token", kTokenVariable);
+  replace(token, choice.token.value_or(variable_value(environment, kTokenVariable)));
   monitor.token = config::decode_secret(token);
-  replace(monitor.tls.ca_file, "cacert", kAuthorityVariable);
-  replace(monitor.tls.cert_file, "cert", {});
-  replace(monitor.tls.key_file, "key", {});
-  if (flags.last("insecure-skip-tls-verify") != nullptr)
-    monitor.tls.insecure_skip_verify = flags.is_on("insecure-skip-tls-verify");
+  auto& tls = monitor.tls;
+  replace(tls.ca_file, choice.ca_file.value_or(variable_value(environment, kAuthorityVariable)));
+  replace(tls.cert_file, choice.cert_file);
+  replace(tls.key_file, choice.key_file);
+  tls.insecure_skip_verify = choice.insecure_skip_verify.value_or(tls.insecure_skip_verify);
   return monitor;
 }
 
@@ -95,10 +92,6 @@ std::string normalised_url(std::string url) {
   if (url.find("://") == std::string::npos) url.insert(0, "http://");
   while (url.ends_with('/')) url.pop_back();
   return url;
-}
-
-bool names_members(const config::ParsedFlags& flags) {
-  return flags.last("endpoints") != nullptr || flags.last("discovery-srv") != nullptr;
 }
 
 Result<std::size_t> select_cluster(const std::vector<std::string>& names, const std::string* wanted,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,19 @@ inline constexpr std::string_view kServerVariable = "ETCD_MONITOR_SERVER";
 inline constexpr std::string_view kTokenVariable = "ETCD_MONITOR_TOKEN";
 inline constexpr std::string_view kAuthorityVariable = "ETCD_MONITOR_SERVER_CACERT";
 
+/// What the command line says about the monitor.
+struct MonitorChoice {
+  std::optional<std::string> server{};
+  std::optional<std::string> token{};
+  std::optional<std::string> ca_file{};
+  std::string cert_file{};
+  std::string key_file{};
+  std::optional<bool> insecure_skip_verify{};
+  Duration timeout = std::chrono::seconds(10);  ///< of each request
+  std::optional<std::string> cluster{};
+  config::ParsedFlags flags{};  ///< to name them in errors
+};
+
 struct MonitorTarget {
   MonitorAddress address;
   /// By --server, its variable or a login. Otherwise it is only where a local monitor would listen.
@@ -26,19 +40,16 @@ struct MonitorTarget {
 /// Takes the first of: --server, its variable, the configuration, the saved login, the default
 /// port. The credentials of the login are only used for its own URL.
 /// Errors: the login is damaged, or the configured certificate of the API cannot be read.
-Result<MonitorTarget> resolve_target(const app::Loaded& loaded,
+Result<MonitorTarget> resolve_target(const MonitorChoice& choice, const app::Loaded& loaded,
                                      const config::Environment& environment,
                                      const config::ReadFile& read_file = config::read_file);
 
 /// `monitor` with the token and the TLS files of the flags and variables.
-MonitorAddress with_given_credentials(MonitorAddress monitor, const config::ParsedFlags& flags,
+MonitorAddress with_given_credentials(MonitorAddress monitor, const MonitorChoice& choice,
                                       const config::Environment& environment);
 
 /// With a scheme, and without a slash at the end.
 std::string normalised_url(std::string url);
-
-/// Whether the flags name members, so that the command connects to etcd and not to a monitor.
-bool names_members(const config::ParsedFlags& flags);
 
 /// The index of `wanted` in `names`; for nullptr that of the only cluster. `flag` selects one.
 /// Errors: kInvalidArgument.

@@ -8,7 +8,7 @@
 
 #include "cli/cluster/ctl_cluster.hpp"
 #include "cli/target/default_endpoint.hpp"
-#include "cli/target/monitor_client.hpp"
+#include "cli/target/monitor_options.hpp"
 #include "os/paths.hpp"
 
 namespace etcdmon::cli {
@@ -65,11 +65,11 @@ TEST(Target, IsTheFirstThatIsNamed) {
   for (auto [arguments, environment, files, expected] : table) {
     environment[os::kHomeVariable] = "/h";
     const auto read = reader_of(files);
-    const auto loaded = app::load_settings({.arguments = arguments,
-                                            .environment = environment,
-                                            .read_file = read,
-                                            .extra_flags = monitor_client_flags()});
-    const auto target = resolve_target(loaded, environment, read);
+    MonitorOptions options;
+    options.given = config::parse_flags(options.flags(), arguments);
+    options.start.request.read_file = read;
+    EXPECT_THAT(options.read(environment), testing::IsEmpty());
+    const auto target = resolve_target(options.choice(), options.start.loaded, environment, read);
     EXPECT_THAT(
         target ? fmt::format("{} {} {} {}", target->address.url, target->address.token.reveal(),
                              target->address.tls.ca_file, target->is_named)

@@ -10,9 +10,18 @@
 
 #include "app/settings.hpp"
 #include "backup/storage.hpp"
-#include "cli/command/start_up.hpp"
+#include "cli/command/command.hpp"
 
 namespace etcdmon::cli {
+
+/// The flags of `restore-plan`; empty: not given.
+struct PlanRequest {
+  std::optional<std::uint64_t> bump_revision{};
+  std::string distribution{};
+  std::vector<model::MemberEntry> members{};
+  std::string scripts{};
+  std::string run_with{};
+};
 
 struct BackupRequest {
   Loop& loop;
@@ -21,7 +30,7 @@ struct BackupRequest {
   std::string backup{};  ///< name in the storage, or path of a file; empty: the newest
   bool json = false;
   bool verifies = true;  ///< `now`: false leaves that to a later `verify`
-  std::optional<std::uint64_t> bump_revision{};
+  PlanRequest plan{};
   backup::Reason reason = backup::Reason::kNone;  ///< `now`
   const StartUp* start_up = nullptr;              ///< of the command
 };
@@ -52,15 +61,15 @@ std::string unpack_directory(const app::Settings& settings);
 /// Errors: kInvalidArgument: the file is encrypted; the message has the command that decrypts it.
 Result<void> require_decrypted(const std::string& path);
 
-int list_backups(const BackupRequest& request);
-int make_backups(const BackupRequest& request);
-int verify_backups(const BackupRequest& request);
-int print_restore_plan(const BackupRequest& request);
+Result<Exit> list_backups(const BackupRequest& request);
+Result<Exit> make_backups(const BackupRequest& request);
+Result<Exit> verify_backups(const BackupRequest& request);
+Result<Exit> print_restore_plan(const BackupRequest& request);
 
 /// Also names why the storage did not work until then.
 Error backup_timed_out(const backup::BackupStorage& storage);
 
-/// Prints an error of `backup`. Returns kUnhealthy.
-int backup_failed(const std::string& cluster, const Error& error);
+/// Prints an error of `backup`. Returns Exit::kFailed.
+Exit backup_failed(const std::string& cluster, const Error& error);
 
 }  // namespace etcdmon::cli

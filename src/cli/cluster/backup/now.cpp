@@ -42,9 +42,7 @@ Result<backup::WorkDirectory> claim_work_directory(const std::string& cluster,
     ETCDMON_TRY(auto claimed, backup::WorkDirectory::claim(path));
     if (claimed) return *std::move(claimed);
     if (steady_clock::now() > report_at && !std::exchange(reported, true))
-      fmt::print(stderr,
-                 "etcd-monitor backup: {}: waiting for another backup of this cluster to finish\n",
-                 cluster);
+      print_warning("{}: waiting for another backup of this cluster to finish", cluster);
     std::this_thread::sleep_for(100ms);
   }
   return Error{ErrorCode::kAborted, "another process is still taking a backup"};
@@ -143,12 +141,11 @@ Result<backup::BackupRecord> receive_from_any(const BackupRequest& request,
     options.source = source;
     auto record = receive_backup(request.loop, cluster, work, options, stop, deadline);
     if (record && !source.caveat.empty())
-      fmt::print(stderr, "etcd-monitor backup: {}: taken from {}: {}\n", cluster.name, source.name,
-                 source.caveat);
+      print_warning("{}: taken from {}: {}", cluster.name, source.name, source.caveat);
     const bool is_last = i + 1 == sources.size() || steady_clock::now() >= deadline;
     if (record || is_last || !is_fault_of_member(record.error())) return record;
-    fmt::print(stderr, "etcd-monitor backup: {}: {} failed to send a snapshot, trying {}: {}\n",
-               cluster.name, source.name, sources[i + 1].name, record.error().message);
+    print_warning("{}: {} failed to send a snapshot, trying {}: {}", cluster.name, source.name,
+                  sources[i + 1].name, record.error().message);
   }
 }
 
@@ -256,7 +253,7 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
   std::vector<std::string> warnings;
   ETCDMON_TRY(const auto view, inspect_cluster(settings, as_root(cluster), stop, warnings));
   ETCDMON_TRY(const auto sources, backup::choose_sources(*view));
-  for (const auto& warning : warnings) fmt::print(stderr, "etcd-monitor backup: {}\n", warning);
+  for (const auto& warning : warnings) print_warning("{}", warning);
   if (auto usable = check_storage(loop, *storage, stop, deadline); !usable)
     return std::move(usable).error();
   // Also before the backup, so that a full disk does not keep expired ones.
@@ -297,23 +294,23 @@ void print_backup(const BackupResult& result) {
 
 }  // namespace
 
-int make_backups(const BackupRequest& request) {
+Result<Exit> make_backups(const BackupRequest& request) {
   Interrupt interrupt;
-  int code = kOk;
+  auto code = Exit::kOk;
   auto all = nlohmann::json::array();
   for (const auto* const cluster : request.clusters) {
     const auto result = back_up(request, *cluster, interrupt.stop());
     if (!result) {
       code = backup_failed(cluster->name, result.error());
-      if (interrupt.stop()) return kInterrupted;
+      if (interrupt.stop()) return Exit::kInterrupted;
       continue;
     }
     if (!result->deletion_error.empty()) {
-      fmt::print(stderr, "etcd-monitor backup: {}: failed to delete an expired backup: {}\n",
-                 cluster->name, result->deletion_error);
+      print_warning("{}: failed to delete an expired backup: {}", cluster->name,
+                    result->deletion_error);
     }
     if (result->storage_keeps_deleted)
-      fmt::print(stderr, "etcd-monitor backup: {}: {}\n", cluster->name, backup::kKeepsDeleted);
+      print_warning("{}: {}", cluster->name, backup::kKeepsDeleted);
     // The monitor reads the result of a verification from the record.
     if (result->record.is_bad() && request.verifies) {
       code =
@@ -321,8 +318,7 @@ int make_backups(const BackupRequest& request) {
                                                                   result->record.verification.why});
     }
     if (request.json) {
-      if (!result->notice.empty())
-        fmt::print(stderr, "etcd-monitor backup: {}: {}\n", cluster->name, result->notice);
+      if (!result->notice.empty()) print_warning("{}: {}", cluster->name, result->notice);
       all.push_back(nlohmann::json::parse(to_json_text(result->record)));
       if (result->storage_keeps_deleted) all.back()["warning"] = backup::kKeepsDeleted;
     } else {

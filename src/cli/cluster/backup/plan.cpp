@@ -13,7 +13,6 @@
 #include "backup/restore_scripts.hpp"
 #include "backup/work_directory.hpp"
 #include "base/printable_text.hpp"
-#include "cli/alerts/alerts_subcommands.hpp"
 #include "cli/command/command.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/output/style.hpp"
@@ -39,7 +38,7 @@ struct PlannedRestore {
 Result<PlannedRestore> plan_restore(const BackupRequest& request,
                                     const app::ClusterSettings& cluster,
                                     const std::string& directory, const std::atomic<bool>& stop) {
-  ETCDMON_TRY(const auto current, find_members(request, cluster, stop));
+  const auto current = find_members(request, cluster, stop);
   ETCDMON_TRY(auto source, choose_restore_source(request, cluster, current, directory, stop));
   const auto& record = source.contents.record;
   PlannedRestore planned{
@@ -47,13 +46,14 @@ Result<PlannedRestore> plan_restore(const BackupRequest& request,
       .candidates = backup::list_candidates(source, current),
       .summary = backup::describe_loss(cluster.name, source, current,
                                        timeline_time(to_rfc3339(record.taken_at)))};
-  const auto* const distribution = request.start_up->loaded.flags.last("distribution");
+
   const auto options = backup::complete_options(
       {.data_dir = cluster.data_dir,
        .is_data_dir_set = is_data_dir_set(cluster),
-       .bump_revision = request.bump_revision,
+       .bump_revision = request.plan.bump_revision,
        .now = SystemClock{}.now().wall,
-       .distribution = distribution != nullptr ? *distribution : current.distribution,
+       .distribution =
+           request.plan.distribution.empty() ? current.distribution : request.plan.distribution,
        .check = access_for_check(*request.start_up, cluster)},
       source, current);
   ETCDMON_TRY(planned.plan, backup::restore_plan(record, options));
@@ -70,8 +70,7 @@ Result<void> write_scripts(const BackupRequest& request, const app::ClusterSetti
       .summary = planned.summary,
       .program_directory = os::program_path().parent_path().string(),
       .config_file = access_for_check(*request.start_up, cluster).config_file};
-  if (const auto* const command = request.start_up->loaded.flags.last("run-with"))
-    options.run_with = *command;
+  options.run_with = request.plan.run_with;
   ETCDMON_TRY(const auto scripts, backup::restore_scripts(planned.plan, options));
   for (const auto& [name, text] : scripts) {
     if (auto done = backup::write_atomically(directory / name, text, directory); !done) return done;
@@ -229,18 +228,17 @@ void print_scripts(const fs::path& directory) {
 
 }  // namespace
 
-int print_restore_plan(const BackupRequest& request) {
-  const auto* const scripts = request.start_up->loaded.flags.last("scripts");
-  const auto directory =
-      scripts == nullptr ? fs::path() : fs::absolute(*scripts).lexically_normal();
+Result<Exit> print_restore_plan(const BackupRequest& request) {
+  const auto& scripts = request.plan.scripts;
+  const auto directory = scripts.empty() ? fs::path() : fs::absolute(scripts).lexically_normal();
   Interrupt interrupt;
-  int code = kOk;
+  auto code = Exit::kOk;
   auto all = json::array();
   for (const auto* const cluster : request.clusters) {
     const auto planned = directory.empty()
                              ? plan_restore(request, *cluster, {}, interrupt.stop())
                              : plan_with_scripts(request, *cluster, directory, interrupt.stop());
-    if (interrupt.stop()) return kInterrupted;
+    if (interrupt.stop()) return Exit::kInterrupted;
     if (!planned) {
       code = backup_failed(cluster->name, planned.error());
     } else if (request.json) {

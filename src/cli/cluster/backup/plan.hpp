@@ -13,10 +13,9 @@ namespace etcdmon::cli {
 
 /// From a member that answers, else from the monitor that runs with
 /// the same configuration file.
-/// Errors: kInvalidArgument.
-Result<backup::CurrentMembers> find_members(const BackupRequest& request,
-                                            const app::ClusterSettings& cluster,
-                                            const std::atomic<bool>& stop);
+backup::CurrentMembers find_members(const BackupRequest& request,
+                                    const app::ClusterSettings& cluster,
+                                    const std::atomic<bool>& stop);
 
 /// The configuration file of this command, else its flags.
 backup::CheckAccess access_for_check(const StartUp& start, const app::ClusterSettings& cluster);
@@ -32,6 +31,6 @@ Result<backup::RestoreSource> choose_restore_source(const BackupRequest& request
                                                     const std::atomic<bool>& stop);
 
 /// `backup fetch`: writes a snapshot to standard output.
-int fetch_backup(const BackupRequest& request);
+Result<Exit> fetch_backup(const BackupRequest& request);
 
 }  // namespace etcdmon::cli

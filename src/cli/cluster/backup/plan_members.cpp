@@ -40,7 +40,7 @@ std::optional<backup::Survivor> find_survivor(Loop& loop, const model::ClusterVi
 std::vector<model::MemberEntry> ask_monitor(const StartUp& start, const std::string& cluster) {
   // Without the flags of this command: its certificates are for etcd.
   const auto client =
-      MonitorClient::from({.settings = start.loaded.settings}, start.request.environment);
+      MonitorClient::from({}, {.settings = start.loaded.settings}, start.request.environment);
   if (!client) return {};
   const auto page = client->get("/api/v1/cluster/members?cluster=" + url_escape(cluster));
   if (!page) return {};
@@ -57,17 +57,15 @@ std::vector<model::MemberEntry> ask_monitor(const StartUp& start, const std::str
 
 }  // namespace
 
-Result<backup::CurrentMembers> find_members(const BackupRequest& request,
-                                            const app::ClusterSettings& cluster,
-                                            const std::atomic<bool>& stop) {
+backup::CurrentMembers find_members(const BackupRequest& request,
+                                    const app::ClusterSettings& cluster,
+                                    const std::atomic<bool>& stop) {
   std::vector<std::string> warnings;
   const auto view = inspect_cluster(request.settings, as_root(cluster), stop, warnings);
   auto current =
       backup::current_members(view ? view->get() : nullptr, cluster.known, cluster.distribution);
   if (view) current.survivor = find_survivor(request.loop, *view);
-  if (const auto* const list = request.start_up->loaded.flags.last("initial-cluster")) {
-    ETCDMON_TRY(current.wanted, backup::parse_initial_cluster(*list));
-  }
+  current.wanted = request.plan.members;
   // The default address may be that of a monitor for other clusters.
   if (current.members.empty() && !config_file_of(*request.start_up).empty())
     current.members = ask_monitor(*request.start_up, cluster.name);

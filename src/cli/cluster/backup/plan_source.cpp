@@ -243,9 +243,9 @@ Result<RestoreSource> choose_backup_or_survivor(const BackupRequest& request,
   return source;
 }
 
-int write_fetched(const std::string& cluster, const Result<RestoreSource>& source,
-                  const std::atomic<bool>& stop) {
-  if (stop) return kInterrupted;
+Exit write_fetched(const std::string& cluster, const Result<RestoreSource>& source,
+                   const std::atomic<bool>& stop) {
+  if (stop) return Exit::kInterrupted;
   if (!source) return backup_failed(cluster, source.error());
   const auto& unpacked = source->contents.unpacked;
   const auto file = etcd::MappedFile::open(unpacked ? *unpacked : source->file);
@@ -257,13 +257,13 @@ int write_fetched(const std::string& cluster, const Result<RestoreSource>& sourc
       return backup_failed(cluster, {ErrorCode::kUnavailable, "cannot write to standard output"});
     rest.remove_prefix(written);
   }
-  if (stop) return kInterrupted;
+  if (stop) return Exit::kInterrupted;
   const auto& record = source->contents.record;
   fmt::print(stderr, "{}: wrote {}, with revision {} and {} keys\n", cluster,
              record.encryption ? record.file_name() + ", which is encrypted" : record.name,
              record.revision, record.keys);
   for (const auto& note : source->notes) fmt::print(stderr, "- {}\n", note);
-  return kOk;
+  return Exit::kOk;
 }
 
 }  // namespace
@@ -277,13 +277,12 @@ Result<RestoreSource> choose_restore_source(const BackupRequest& request,
   return with_unpacked_copy(std::move(source), directory);
 }
 
-int fetch_backup(const BackupRequest& request) {
+Result<Exit> fetch_backup(const BackupRequest& request) {
   const auto& cluster = request.clusters.front()->name;
   if (os::is_terminal(os::kStdout)) {
-    fmt::print(stderr,
-               "etcd-monitor backup: `fetch` writes a snapshot to standard output. Redirect "
-               "it to a file, and do not use -t with kubectl or docker.\n");
-    return kUsage;
+    return usage_error(
+        "`fetch` writes a snapshot to standard output. Redirect "
+        "it to a file, and do not use -t with kubectl or docker.");
   }
   Interrupt interrupt;
   const auto& stop = interrupt.stop();

@@ -16,12 +16,12 @@
 #include "backup/summary.hpp"
 #include "backup/work_directory.hpp"
 #include "base/units.hpp"
-#include "cli/alerts/alerts_subcommands.hpp"
 #include "cli/cluster/backup/backup.hpp"
 #include "cli/cluster/backup/test_restore.hpp"
 #include "cli/command/command.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/command/interruptible.hpp"
+#include "cli/output/style.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "launcher/scratch_dir.hpp"
 #include "os/paths.hpp"
@@ -119,9 +119,9 @@ std::optional<Verification> verify_backup(const BackupRequest& request,
   return result;
 }
 
-int exit_code_of(const Verification& verification) {
-  if (verification.state == State::kRestored) return kOk;
-  return verification.state == State::kFailed ? kUnhealthy : kUsage;
+Exit exit_code_of(const Verification& verification) {
+  if (verification.state == State::kRestored) return Exit::kOk;
+  return verification.state == State::kFailed ? Exit::kFailed : Exit::kUnknown;
 }
 
 void print_verification(const std::string& cluster, const BackupRecord& record) {
@@ -198,9 +198,9 @@ std::optional<Verification> verify_snapshot(const BackupRequest& request,
   return verify_backup(request, cluster, chosen, stop);
 }
 
-int list_backups(const BackupRequest& request) {
+Result<Exit> list_backups(const BackupRequest& request) {
   Interrupt interrupt;
-  int code = kOk;
+  auto code = Exit::kOk;
   auto all = json::array();
   const auto now = SystemClock{}.now().wall;
   for (const auto* const cluster : request.clusters) {
@@ -210,7 +210,7 @@ int list_backups(const BackupRequest& request) {
     remove_interrupted(request, cluster->name, **storage);
     const auto deadline = std::chrono::steady_clock::now() + request.settings.backup.timeout;
     auto backups = run_interruptible(request.loop, (*storage)->list(), interrupt.stop(), deadline);
-    if (interrupt.stop()) return kInterrupted;
+    if (interrupt.stop()) return Exit::kInterrupted;
     if (!backups) backups = backup_timed_out(**storage);
     if (!*backups) {
       code = backup_failed(cluster->name, backups->error());
@@ -230,29 +230,28 @@ int list_backups(const BackupRequest& request) {
   return code;
 }
 
-int verify_backups(const BackupRequest& request) {
-  if (!os::supports(os::kRestoreTest))
-    return report_failure({ErrorCode::kInvalidArgument, os::refusal(os::kRestoreTest)});
+Result<Exit> verify_backups(const BackupRequest& request) {
+  if (!os::supports(os::kRestoreTest)) return usage_error("{}", os::refusal(os::kRestoreTest));
   Interrupt interrupt;
-  int code = kOk;
+  auto code = Exit::kOk;
   auto all = json::array();
   for (const auto* const cluster : request.clusters) {
     auto chosen = choose_backup(request, cluster->name, interrupt.stop());
-    if (interrupt.stop()) return kInterrupted;
+    if (interrupt.stop()) return Exit::kInterrupted;
     if (!chosen) {
       code = backup_failed(cluster->name, chosen.error());
       continue;
     }
     const auto result = verify_backup(request, *cluster, *chosen, interrupt.stop());
-    if (!result) return kInterrupted;
+    if (!result) return Exit::kInterrupted;
     auto& record = chosen->record;
-    if (code != kUnhealthy) code = std::max(code, exit_code_of(*result));
+    if (code != Exit::kFailed) code = std::max(code, exit_code_of(*result));
     const bool keeps_result = backup::keeps_earlier_result(record, *result);
     if (keeps_result) {
-      fmt::print(stderr,
-                 "etcd-monitor backup: {}: {} passed an earlier test restore, but could not be "
-                 "verified again: {}\n",
-                 cluster->name, record.name, result->why);
+      print_warning(
+          "{}: {} passed an earlier test restore, but could not be "
+          "verified again: {}",
+          cluster->name, record.name, result->why);
     } else {
       record.verification = *result;
     }

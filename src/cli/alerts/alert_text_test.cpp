@@ -1,9 +1,11 @@
-#include "cli/alerts/alerts_subcommands.hpp"
+#include "cli/alerts/alert_text.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "base/rfc3339.hpp"
+#include "cli/output/style.hpp"
+#include "cli/target/monitor_client.hpp"
 
 namespace etcdmon::cli {
 namespace {
@@ -100,27 +102,6 @@ TEST(NoteCare, NamesTheAcknowledgingUserAndTheSilence) {
   EXPECT_EQ(alerts[1]["silenced_by"], "a");
   EXPECT_THAT(alerts_text(alerts, kAlertsNow),
               testing::AllOf(HasSubstr("acknowledged by ann"), HasSubstr("muted by silence a")));
-}
-
-TEST(AlertsSubcommandFlags, RefusesUnknownWords) {
-  const struct {
-    std::vector<std::string> given;
-    const char* complaint;  ///< null: valid
-  } rows[] = {
-      {{"--severity=warning", "--state=firing", "-w", "json"}, nullptr},
-      {{"--severity=bad"}, "info, warning, critical"},
-      {{"--fail-on=error"}, "info, warning, critical"},
-      {{"--state=resolved"}, "pending, firing"},
-      {{"-w", "yaml"}, "simple or json"},
-  };
-  for (const auto& row : rows) {
-    const auto issues =
-        check_alerts_subcommand_flags(config::parse_flags(alerts_subcommand_flags(), row.given));
-    ASSERT_EQ(issues.size(), row.complaint == nullptr ? 0U : 1U) << row.given[0];
-    if (row.complaint != nullptr) {
-      EXPECT_THAT(issues[0].message, HasSubstr(row.complaint));
-    }
-  }
 }
 
 TEST(Columns, KeepEachCellOnItsLine) {

@@ -1,0 +1,76 @@
+// `incident`: alerts with a common cause.
+#include "cli/alerts/requests.hpp"
+#include "cli/commands.hpp"
+#include "cli/output/incident_text.hpp"
+#include "cli/output/json.hpp"
+#include "cli/target/monitor_options.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using nlohmann::json;
+
+struct IncidentListOptions : PeriodOptions {
+  TextFlag severity{*this, {"severity", "severity", "Minimum severity."}, filter_of(kSeverities)};
+};
+
+Result<Exit> list_incidents(const MonitorClient& monitor, const IncidentListOptions& options) {
+  constexpr std::array kShown = {Column{"ID", "id"}, Column{"BEGAN", "began_at", kTime},
+                                 Column{"ENDED", "ended_at", kTime}, Column{"CLUSTER", "cluster"},
+                                 Column{"INCIDENT", "headline"}};
+  auto answer = get_filtered(
+      monitor, "/api/v1/incidents",
+      {&options.cluster, &options.severity, &options.from, &options.to, &options.limit});
+  if (answer && !options.output.is_json()) {
+    for (auto& incident : (*answer)["incidents"]) {
+      incident["headline"] = headline_text(incident, SystemClock{}.now().wall);
+      incident.emplace("began_at",
+                       json_text_of(incident, "started_at"));  // for monitors up to 0.3.0
+    }
+  }
+  return print_table(options, answer, "incidents", kShown, "no matching incidents");
+}
+
+Result<Exit> add_note(const MonitorClient& monitor, const NoteOptions& options) {
+  if (options.comment.text().empty()) return usage_error("the note is missing; use --comment=TEXT");
+
+  const json body = {{"by", options.author()}, {"text", options.comment.text()}};
+  return change_each(options, options.arguments, "has a new note", [&](const std::string& id) {
+    return monitor.post(fmt::format("/api/v1/incidents/{}/notes", url_escape(id)), body);
+  });
+}
+
+Result<Exit> show_incidents(const MonitorClient& monitor, const QueryOptions& options) {
+  return show_each(monitor, options, "incidents", incident_text);
+}
+
+Result<Exit> acknowledge_incidents(const MonitorClient& monitor, const HandlingOptions& options) {
+  return acknowledge_each(monitor, options, "incidents");
+}
+
+}  // namespace
+
+Command incident_command() {
+  return {
+      .name = "incident",
+      .summary = "list, show and acknowledge incidents; add notes",
+      .action = on_monitor(list_incidents),
+      .aliases = {"incidents"},
+      .notes = kAlertNotes,
+      .examples =
+          "  etcd-monitor incident list --cluster=prod --from=7d\n"
+          "  etcd-monitor incident show 9f3b7a\n"
+          "  etcd-monitor incident ack 9f3b7a --comment='on it'\n"
+          "  etcd-monitor incident note 9f3b7a --comment='the disk of m2 was replaced'\n",
+      .subcommands = {{"list", "", "list incidents (alerts with a common cause), open ones first",
+                       on_monitor(list_incidents)},
+                      {"show", "ID...", "show an incident: impact, next step, cause and timeline",
+                       on_monitor(show_incidents)},
+                      {"note", "ID...", "add the text of --comment to the timeline of an incident",
+                       on_monitor(add_note)},
+                      {"ack", "ID...", "acknowledge all alerts of an incident",
+                       on_monitor(acknowledge_incidents)}}};
+}
+
+}  // namespace etcdmon::cli

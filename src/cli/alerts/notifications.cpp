@@ -1,0 +1,181 @@
+// The subcommands of `alerts` for deliveries, dead letters and channels.
+#include <algorithm>
+#include <cstdio>
+
+#include "api/alerts/alerting.hpp"
+#include "async/run_on.hpp"
+#include "base/units.hpp"
+#include "cli/alerts/requests.hpp"
+#include "cli/output/json.hpp"
+#include "cli/output/style.hpp"
+#include "cli/target/monitor_options.hpp"
+#include "net/outbound_transport.hpp"
+#include "notify/registry.hpp"
+#include "notify/test_message.hpp"
+#include "notify/text.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using nlohmann::json;
+
+constexpr std::string_view kDeadLetters = "/api/v1/alerts/dead-letters";
+
+struct DeliveryOptions : LimitOptions {
+  TextFlag alert{*this, {"alert", "ID", "Only this alert."}};
+};
+
+struct ChannelTestOptions : PrintOptions {
+  SettingsFlags api_settings{*this, {"API server"}};
+};
+
+Result<Exit> list_channels(const MonitorClient& monitor, const QueryOptions& options) {
+  constexpr std::array kShown = {Column{"CHANNEL", "channel"},
+                                 Column{"DELIVERED", "delivered"},
+                                 Column{"FAILED", "failed_attempts"},
+                                 Column{"DEAD", "dead_letters"},
+                                 Column{"LAST", "last_delivered", kTime},
+                                 Column{"FAILING SINCE", "failing_since", kTime},
+                                 Column{"LAST ERROR", "last_error"}};
+  const auto answer = monitor.get("/api/v1/alerts/channels");
+  auto code = print_table(options, answer, "channels", kShown, "no channels are enabled");
+  const auto state = answer ? answer->value("state_db", json()) : json();
+  if (state.is_object() && !options.output.is_json())
+    fmt::print(
+        "\nWrites to state.db have been failing since {}: {}. Notifications are being sent from "
+        "memory; changes will be lost if the monitor restarts.\n",
+        timeline_time(json_text_of(state, "failing_since")), json_text_of(state, "why"));
+  return code;
+}
+
+Result<Exit> list_deliveries(const MonitorClient& monitor, const DeliveryOptions& options) {
+  constexpr std::array kShown = {Column{"WHEN", "at", kTime},  Column{"CHANNEL", "channel"},
+                                 Column{"ATTEMPT", "attempt"}, Column{"RESULT", "result"},
+                                 Column{"STATUS", "status"},   Column{"MS", "took_ms"},
+                                 Column{"ALERTS", "alerts"},   Column{"REASON", "why"}};
+  const auto& limit = options.limit.text();
+  const auto path =
+      "/api/v1/alerts/deliveries?limit=" + (limit.empty() ? "100" : url_escape(limit));
+  return print_table(options, get_filtered(monitor, path, {&options.alert}), "deliveries", kShown,
+                     "no notifications have been sent yet");
+}
+
+Result<Exit> list_dead_letters(const MonitorClient& monitor, const QueryOptions& options) {
+  constexpr std::array kShown = {Column{"ID", "id"},
+                                 Column{"CHANNEL", "channel"},
+                                 Column{"SEVERITY", "severity"},
+                                 Column{"STATUS", "status"},
+                                 Column{"FAILED", "died_at", kTime},
+                                 Column{"ATTEMPTS", "attempts"},
+                                 Column{"REASON", "why"}};
+  return print_table(options, monitor.get(std::string(kDeadLetters) + "?limit=1000"),
+                     "dead_letters", kShown, "the dead-letter queue is empty");
+}
+
+// "all" stands for each one that there is.
+Result<std::vector<std::string>> letters_named(const MonitorClient& monitor,
+                                               const Words& arguments) {
+  std::vector<std::string> ids(arguments.begin(), arguments.end());
+  if (ids != std::vector<std::string>{"all"}) return ids;
+  ids.clear();
+  std::string cursor;
+  do {
+    ETCDMON_TRY(auto answer, monitor.get(fmt::format("{}?limit=1000{}", kDeadLetters, cursor)));
+    for (const auto& letter : answer["dead_letters"]) ids.push_back(json_text_of(letter, "id"));
+    const auto next = answer.value("next_cursor", json());
+    cursor = next.is_string() ? "&cursor=" + next.get<std::string>() : std::string();
+  } while (!cursor.empty());
+  // The oldest first, as they were to be sent.
+  std::ranges::reverse(ids);
+  return ids;
+}
+
+Result<Exit> retry_dead(const MonitorClient& monitor, const QueryOptions& options) {
+  ETCDMON_TRY(const auto ids, letters_named(monitor, options.arguments));
+  return change_each(options, ids, "requeued", [&](const std::string& id) {
+    return monitor.post(fmt::format("{}/{}/retry", kDeadLetters, url_escape(id)), json::object());
+  });
+}
+
+Result<Exit> drop_dead(const MonitorClient& monitor, const QueryOptions& options) {
+  ETCDMON_TRY(const auto ids, letters_named(monitor, options.arguments));
+  return change_each(options, ids, "deleted", [&](const std::string& id) {
+    return monitor.remove(fmt::format("{}/{}", kDeadLetters, url_escape(id)));
+  });
+}
+
+void print_trial(const notify::TestMessageResult& trial) {
+  for (const auto& step : trial.steps) {
+    if (step.name == "send") {
+      fmt::print("{:<9} {}\n", step.name, step.detail);
+      continue;
+    }
+    fmt::print("{:<9} {:<7} {:>9}{}{}\n", step.name, step.ok ? "ok" : "FAILED",
+               format_milliseconds(step.took), step.detail.empty() ? "" : "  ", step.detail);
+  }
+  const auto& outcome = trial.outcome;
+  if (outcome.delivered()) {
+    fmt::print("result    delivered after {}\n", format_duration(trial.took));
+    return;
+  }
+  fmt::print("result    not delivered: {}\n          {}\n", outcome.why,
+             outcome.kind == notify::Outcome::Kind::kRetry
+                 ? "the monitor would retry"
+                 : "the monitor would not retry, and would move it to the dead-letter queue");
+}
+
+void announce(const notify::ChannelRow& row, const notify::CommonOptions& common,
+              const model::Notification& notification) {
+  fmt::print("channel   {} (timeout {} per attempt)\n", row.name, format_duration(common.timeout));
+  fmt::print("message   {}\n          id {}\n", notify::title(notification),
+             message_id(notification));
+  if (!common.enabled)
+    fmt::print("note      alerts.{}.enabled is false: the monitor does not use it\n", row.name);
+  std::fflush(stdout);
+}
+
+Result<Exit> test_channel(const ChannelTestOptions& options) {
+  ETCDMON_TRY(const auto* const channel, notify::find_channel(options.arguments[0]));
+  const auto& row = *channel;
+  const auto& settings = options.settings();
+  const bool as_json = options.output.is_json();
+  Loop loop(1);
+  net::OutboundTransport outbound(loop.get_executor());
+  const auto notification =
+      notify::make_test_message(row.name, settings.clusters.front().name, SystemClock{}.now().wall);
+  if (!as_json) announce(row, row.common(settings.alerts), notification);
+  ETCDMON_TRY(const auto trial, run_on(loop, notify::send_test_message(row, settings.alerts,
+                                                                       settings.alerts.external_url,
+                                                                       outbound, notification)));
+  if (as_json)
+    fmt::print("{}\n", api::to_json(trial));
+  else
+    print_trial(trial);
+  return trial.outcome.delivered() ? Exit::kOk : Exit::kFailed;
+}
+
+}  // namespace
+
+std::vector<Command> notification_commands() {
+  return {
+      {"deliveries", "", "list delivery attempts, newest first", on_monitor(list_deliveries)},
+      {.name = "dead",
+       .summary = "list the dead-letter queue (undeliverable notifications), newest first",
+       .action = on_monitor(list_dead_letters),
+       .subcommands = {{"retry", "ID...|all", "requeue notifications from the dead-letter queue",
+                        on_monitor(retry_dead)},
+                       {"drop", "ID...|all", "delete notifications from the dead-letter queue",
+                        on_monitor(drop_dead)}}},
+      {"channels", "", "print the status of the notification channels", on_monitor(list_channels)},
+      {.name = "test",
+       .arguments = "CHANNEL",
+       .summary = "send a real test message through a channel, and report each step",
+       .action = test_channel,
+       .notes = "Reads the configuration itself, so the monitor does not have to be running. Sends "
+                "the message once, bypassing the queue.\n\nExit code 0: delivered; 1: not "
+                "delivered; 2: invalid flags or configuration.",
+       .on_error = Exit::kUsage}};
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,88 @@
+// cli/alerts/requests.hpp: what `alerts`, `incident` and `silence` have in common.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "base/time_zone.hpp"
+#include "cli/target/monitor_options.hpp"
+
+namespace etcdmon::cli {
+
+inline constexpr std::array<std::string_view, 3> kSeverities = {"info", "warning", "critical"};
+
+inline constexpr const char* kAlertNotes =
+    "An id may be abbreviated to four or more characters. If authentication is off, changes are "
+    "accepted only\nfrom the monitor's own machine.\n\nExit code 0: done; 1: failed; 2: invalid "
+    "flags or arguments.";
+
+/// For a filter, which an empty value turns off.
+Parser<std::string> filter_of(std::span<const std::string_view> choices);
+
+struct LimitOptions : QueryOptions {
+  TextFlag limit{*this, {"limit", "count", "Maximum number of entries, 1 to 1000."}};
+};
+
+struct PeriodOptions : LimitOptions {
+  ClusterFlag cluster{*this};
+  TextFlag from{
+      *this,
+      {"from", "time",
+       "Start time, as a timestamp (2026-03-02T15:00:00Z) or a duration before now (24h)."}};
+  TextFlag to{*this, {"to", "time", "End time, in the same format."}};
+};
+
+struct NoteOptions : QueryOptions {
+  TextFlag by{*this, {"by", "name", "Your name. Default: the system user."}};
+  TextFlag comment{*this, {"comment", "text", "Shown to others, for example the reason."}};
+
+  std::string author() const;
+};
+
+struct HandlingOptions : NoteOptions {
+  TextFlag length{*this, {"for", "duration", "How long it lasts, for example 2h."}};
+};
+
+/// `who`: the field for the author.
+nlohmann::json body_with_reason(const HandlingOptions& options, const char* who);
+
+/// An empty list because of a misspelt rule would look like good news.
+Result<void> check_rule_name(const MonitorClient& monitor, const std::string& rule);
+
+/// Requests `path` with the flags that are not empty. --alert may be abbreviated.
+Result<nlohmann::json> get_filtered(const MonitorClient& monitor, std::string path,
+                                    std::initializer_list<const TextFlag*> flags);
+
+/// Changes the object of each id, and prints "ID `changed`". Continues after a refusal.
+Exit change_each(const QueryOptions& options, const Words& ids, std::string_view changed,
+                 const std::function<Result<nlohmann::json>(const std::string&)>& change);
+
+/// `kind`: "alerts" or "incidents".
+Exit acknowledge_each(const MonitorClient& monitor, const HandlingOptions& options,
+                      std::string_view kind);
+Exit show_each(const MonitorClient& monitor, const QueryOptions& options, std::string_view kind,
+               std::string (*to_text)(const nlohmann::json&, WallTime, const TimeZone&));
+
+std::string relative_time_of(const nlohmann::json& object, const char* name);
+
+/// Objects as rows: each column is a heading and the member that it shows.
+struct Column {
+  const char* heading;
+  const char* member;
+  bool is_time = false;
+};
+
+inline constexpr bool kTime = true;
+
+/// `none`: printed instead of an empty table.
+Result<Exit> print_table(const QueryOptions& options, const Result<nlohmann::json>& answer,
+                         const char* list_name, std::span<const Column> shown,
+                         std::string_view none);
+
+/// The subcommands of `alerts` for deliveries, dead letters and channels.
+std::vector<Command> notification_commands();
+
+}  // namespace etcdmon::cli

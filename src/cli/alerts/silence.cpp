@@ -1,0 +1,141 @@
+// `silence`: mutes alerts of a running monitor.
+#include <algorithm>
+
+#include "base/printable_text.hpp"
+#include "cli/alerts/requests.hpp"
+#include "cli/commands.hpp"
+#include "cli/output/json.hpp"
+#include "cli/target/monitor_options.hpp"
+#include "promql/label_matcher.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using nlohmann::json;
+
+struct SilenceListOptions : QueryOptions {
+  ClusterFlag cluster{*this};
+};
+
+struct SilenceOptions : HandlingOptions {
+  ClusterFlag cluster{*this};
+  TextFlag rule{*this, {"rule", "name", "Only this rule."}};
+  TextFlag member{*this, {"member", "name", "Only this member."}};
+  TextFlag alert{*this, {"alert", "ID", "Only this alert."}};
+
+  void check(Issues& issues) override {
+    if (arguments.empty() && !cluster && !rule && !member && !alert)
+      issues.push_back(
+          {{}, {}, "a silence requires a MATCHER, --cluster, --rule, --member or --alert"});
+  }
+};
+
+// Whether the silence can mute alerts of this cluster.
+bool applies_to_cluster(const json& silence, const std::string& cluster) {
+  const auto matchers =
+      promql::parse_matchers(silence.value("matchers", std::vector<std::string>()));
+  return !matchers || std::ranges::all_of(*matchers, [&cluster](const promql::LabelMatcher& each) {
+    return each.name() != "cluster" || each.matches({{"cluster", cluster}});
+  });
+}
+
+Result<Exit> list_silences(const MonitorClient& monitor, const SilenceListOptions& options) {
+  constexpr std::array kShown = {
+      Column{"ID", "id"},         Column{"STATE", "state"},       Column{"ENDS", "ends_at", kTime},
+      Column{"BY", "created_by"}, Column{"MATCHERS", "matchers"}, Column{"COMMENT", "comment"}};
+  auto answer = monitor.get("/api/v1/silences");
+  if (const auto& cluster = options.cluster; answer && cluster) {
+    json kept = json::array();
+    for (auto& silence : (*answer)["silences"])
+      if (applies_to_cluster(silence, *cluster)) kept.push_back(std::move(silence));
+    (*answer)["silences"] = std::move(kept);
+  }
+  return print_table(options, answer, "silences", kShown, "no silences found");
+}
+
+std::string equality_matcher(std::string_view label, const std::string& value) {
+  return fmt::format("{}={}", label,
+                     json(value).dump(-1, ' ', false, json::error_handler_t::replace));
+}
+
+// As in amtool, a word without an operator is the name of a rule.
+Result<std::vector<std::string>> silence_matchers(const MonitorClient& monitor,
+                                                  const SilenceOptions& options) {
+  std::vector<std::string> matchers;
+  for (const auto& word : options.arguments) {
+    const bool is_rule = word.find_first_of("=~") == std::string::npos;
+    if (const auto known = is_rule ? check_rule_name(monitor, word) : Result<void>(); !known)
+      return with_context(known.error(),
+                          "expected a rule, LABEL=VALUE, --member=NAME or --alert=ID");
+    matchers.push_back(is_rule ? equality_matcher("rule", word) : word);
+  }
+  if (const auto known = check_rule_name(monitor, options.rule.text()); !known)
+    return with_context(known.error(), "--rule");
+  for (const auto* const flag :
+       std::array<const TextFlag*, 3>{&options.rule, &options.member, &options.cluster})
+    if (flag->is_given()) matchers.push_back(equality_matcher(flag->name(), flag->text()));
+  if (options.alert) {
+    ETCDMON_TRY(const auto story, monitor.get("/api/v1/alerts/" + url_escape(*options.alert)));
+    for (const auto* const label : {"rule", "cluster", "subject"}) {
+      const auto value = json_text_of(story.value("alert", json()), label);
+      if (!value.empty()) matchers.push_back(equality_matcher(label, value));
+    }
+  }
+  return matchers;
+}
+
+Result<Exit> add_silence(const MonitorClient& monitor, const SilenceOptions& options) {
+  ETCDMON_TRY(const auto matchers, silence_matchers(monitor, options));
+  auto body = body_with_reason(options, "created_by");
+  body.emplace("for", "1h");
+  body["matchers"] = matchers;
+  ETCDMON_TRY(const auto answer, monitor.post("/api/v1/silences", body));
+  for (const auto& warning : answer.value("warnings", json::array()))
+    fmt::print(stderr, "warning: {}\n",
+               printable_line(in_command_line_terms(warning.get<std::string>(), options.given)));
+  return print_answer(
+      options.output, answer,
+      fmt::format("{} ends {}\n", json_text_of(answer, "id"), relative_time_of(answer, "ends_at")));
+}
+
+Result<Exit> expire_silence(const MonitorClient& monitor, const QueryOptions& options) {
+  return change_each(options, options.arguments, "expired", [&](const std::string& id) {
+    return monitor.remove("/api/v1/silences/" + url_escape(id));
+  });
+}
+
+}  // namespace
+
+Command silence_command() {
+  return {
+      .name = "silence",
+      .summary = "create, list and expire silences, which mute alerts",
+      .action = on_monitor(list_silences),
+      .aliases = {"silences"},
+      .notes = kAlertNotes,
+      .examples =
+          "  etcd-monitor silence add HighLatency --cluster=prod --for=2h "
+          "--comment='new disk'\n"
+          "  etcd-monitor silence add --member=m2\n"
+          "  etcd-monitor silence add --alert=9f3b7a\n"
+          "  etcd-monitor silence list\n"
+          "  etcd-monitor silence expire 5c1e09\n",
+      .subcommands = {{.name = "add",
+                       .arguments = "[MATCHER...]",
+                       .summary = "mute matching alerts, including future ones",
+                       .action = on_monitor(add_silence),
+                       .aliases = {"create"},
+                       .about = "Mutes the alerts that match all matchers and flags, including "
+                                "future ones. A matcher is a rule name\nor LABEL=VALUE (also !=, "
+                                "=~ or !~). A silence lasts 1h unless --for is given."},
+                      {"list", "", "list silences, including scheduled and recently expired ones",
+                       on_monitor(list_silences)},
+                      {"expire",
+                       "ID...",
+                       "expire silences now",
+                       on_monitor(expire_silence),
+                       {"delete", "remove"}}}};
+}
+
+}  // namespace etcdmon::cli

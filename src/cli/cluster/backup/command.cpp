@@ -1,0 +1,167 @@
+// `backup`: makes, lists and verifies backups of clusters, and plans their restore.
+#include "backup/distribution/distribution.hpp"
+#include "backup/restore_scripts.hpp"
+#include "cli/cluster/backup/backup.hpp"
+#include "cli/cluster/backup/plan.hpp"
+#include "cli/commands.hpp"
+#include "cli/target/target.hpp"
+#include "os/paths.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+Words distribution_names() {
+  Words names;
+  for (const auto& row : backup::distributions()) names.emplace_back(row.name);
+  return names;
+}
+
+Result<std::string> restorable_distribution(const std::string& name) {
+  if (backup::find_distribution(name) != nullptr) return name;
+  return usage_error("unknown distribution \"{}\"; use {}", name,
+                     alternatives(distribution_names()));
+}
+
+Result<backup::Reason> known_reason(const std::string& name) {
+  if (const auto reason = backup::parse_reason(name); reason != backup::Reason::kNone)
+    return reason;
+  return usage_error("unknown reason \"{}\"; use deletion or mass_deletion", name);
+}
+
+Result<std::vector<model::MemberEntry>> list_of_members(const std::string& text) {
+  if (auto members = backup::parse_initial_cluster(text)) return members;
+  return usage_error("\"{}\" is not a list of NAME=PEER_URL", text);
+}
+
+struct BackupOptions : PrintOptions {
+  SettingsFlags connection{*this, {"Connection", "Backup"}};
+  ClusterFlag cluster{*this};
+
+  virtual void add_to(BackupRequest&) const {}
+};
+
+struct BackupNowOptions : BackupOptions {
+  Switch no_verify{*this, "no-verify",
+                   "Leave verification to the monitor or to `verify`. An encrypted backup is still "
+                   "verified, since that is not possible later."};
+  Flag<backup::Reason> reason{
+      *this,
+      {"reason", "name",
+       "deletion or mass_deletion. Such a backup is kept as `backup.on_deletion` specifies."},
+      known_reason};
+
+  void add_to(BackupRequest& request) const override {
+    request.verifies = !no_verify;
+    request.reason = reason.value_or(backup::Reason::kNone);
+  }
+};
+
+struct PlanOptions : BackupOptions {
+  Flag<std::uint64_t> bump_revision{
+      *this,
+      {"bump-revision", "number",
+       "How much to bump the revision, so that clients with caches read everything again. Default: "
+       "for Kubernetes, beyond any revision that a client could have seen; otherwise 0."},
+      number_in<std::uint64_t>(0)};
+  TextFlag run_by{*this,
+                  {"distribution", "name",
+                   fmt::format("How etcd is run: {}. Default: the configured one, or detected from "
+                               "the members and the backup.",
+                               alternatives(distribution_names()))},
+                  restorable_distribution};
+  Flag<std::vector<model::MemberEntry>> members{
+      *this,
+      {"initial-cluster", "list",
+       "The members of the new cluster, in etcd's format: NAME=PEER_URL,... Default: the current "
+       "members."},
+      list_of_members};
+  TextFlag scripts{*this,
+                   {"scripts", "directory",
+                    "Write restore.sh, rollback.sh and a script for each host into this new "
+                    "directory, instead of printing the commands."},
+                   nonempty_text};
+  TextFlag run_with{*this,
+                    {"run-with", "command",
+                     "The command that the scripts use to reach a host. Like ssh, it takes the "
+                     "host and a command line.",
+                     backup::ScriptOptions().run_with},
+                    nonempty_text};
+
+  void check(Issues& issues) override {
+    if (run_with.is_given() && !scripts.is_given())
+      issues.push_back(run_with.issue("has no effect without --scripts"));
+  }
+
+  void add_to(BackupRequest& request) const override {
+    request.plan = {
+        .distribution = run_by.text(), .scripts = scripts.text(), .run_with = *run_with};
+    if (bump_revision) request.plan.bump_revision = *bump_revision;
+    if (members) request.plan.members = *members;
+  }
+};
+
+template <auto Work, class Own = BackupOptions>
+Result<Exit> on_backups(const Own& options) {
+  const auto& settings = options.settings();
+  Loop loop{1};
+  BackupRequest request{.loop = loop,
+                        .settings = settings,
+                        .backup = options.arguments.empty() ? std::string() : options.arguments[0],
+                        .json = options.output.is_json(),
+                        .start_up = &options.start};
+  options.add_to(request);
+  for (const auto& cluster : settings.clusters)
+    if (!options.cluster || cluster.name == *options.cluster) request.clusters.push_back(&cluster);
+  // With a path, `fetch` only unpacks that file.
+  const bool needs_one = options.command == "fetch"
+                             ? !os::has_directory(request.backup)
+                             : !request.backup.empty() || !request.plan.scripts.empty();
+  if (const auto one = select_cluster(settings, options.chosen_cluster()); needs_one && !one)
+    return one.error();
+  return Work(request);
+}
+
+}  // namespace
+
+Command backup_command() {
+  return {.name = "backup",
+          .summary = "take, verify and list backups; plan a restore",
+          .notes =
+              "BACKUP is a name from `list`, or the path to a snapshot or a member/snap/db file, "
+              "which may be compressed.\nIf it is omitted, `verify` uses the newest backup; "
+              "`fetch` and `restore-plan` skip damaged backups, and use one\nthat is still "
+              "awaiting verification only if there is no other.\nIf `backup.directory` is "
+              "configured, the monitor takes backups on a schedule.\n\nExit code 0: done; 1: "
+              "failed; 2: invalid flags, or the result of `verify` is unknown; 130: interrupted.",
+          .examples =
+              "  etcd-monitor backup now --endpoints=localhost:2379 "
+              "--backup-directory=/var/backups/etcd\n"
+              "  etcd-monitor backup verify --config=/etc/etcd-monitor/config.yaml\n"
+              "  etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml -w json\n"
+              "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml "
+              "--cluster=prod --scripts=restore\n"
+              "  etcd-monitor backup fetch --config=/etc/etcd-monitor/config.yaml >prod.db\n",
+          .subcommands = {
+              {"list", "", "print the backups, and how much data a restore would lose (RPO)",
+               on_backups<list_backups>},
+              {"now",
+               "",
+               "take a snapshot from a healthy follower, verify it if possible, and delete expired "
+               "backups",
+               on_backups<make_backups, BackupNowOptions>,
+               {"create"}},
+              {"verify", "[BACKUP]",
+               "start a temporary etcd from a backup, and compare the revision, keys and hash",
+               on_backups<verify_backups>},
+              {"fetch", "[BACKUP]",
+               "write an unpacked backup to standard output, for example to get it out of a pod",
+               on_backups<fetch_backup>},
+              {"restore-plan",
+               "[BACKUP]",
+               "print the commands for a restore, or write them as scripts; does not run them",
+               on_backups<print_restore_plan, PlanOptions>,
+               {"restore"}}}};
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,184 @@
+// From a command line to an exit code.
+#include <algorithm>
+#include <cstdlib>
+#include <iterator>
+#include <span>
+
+#include <fmt/ranges.h>
+
+#include "app/state_directory.hpp"
+#include "cli/command/command.hpp"
+#include "cli/command/help.hpp"
+#include "cli/output/output.hpp"
+#include "cli/target/default_endpoint.hpp"
+#include "cli/target/target.hpp"
+#include "config/flag_aliases.hpp"
+#include "config/suggest.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+// "-o" for the issue's "--w", if the user has written that alias.
+std::string flag_as_typed(const std::string& source, std::span<const std::string> arguments) {
+  const auto name_in = [](std::string_view word) {
+    word.remove_prefix(std::min(word.find_first_not_of('-'), word.size()));
+    return word;
+  };
+  if (!source.starts_with('-')) return source;
+  const auto flag = name_in(source);
+  for (const auto& argument : arguments) {
+    auto typed = argument.substr(0, argument.find('='));
+    const auto is_alias = [&](const config::FlagAlias& each) {
+      return each.alias == name_in(typed) && each.flag == flag;
+    };
+    const bool is_short = flag.size() == 1 && name_in(typed) == flag;
+    if (typed.starts_with('-') && (is_short || std::ranges::any_of(config::kFlagAliases, is_alias)))
+      return typed;
+  }
+  return source;
+}
+
+void end_flags_before_rest(const Command& command, Words& words) {
+  for (const auto& each : command.subcommands) {
+    auto word = std::ranges::find(words, each.name);
+    if (each.takes_rest && word != words.end() && ++word != words.end() && *word != "--help")
+      words.insert(word, "--");
+  }
+}
+
+// Knows the flags of all subcommands and settings, since they may precede the subcommand's name.
+config::ParsedFlags parse_for(const CommandPath& path, const Words& words) {
+  auto known = path.back()->action.make_options()->flags();
+  const auto add = [&known](std::vector<config::FlagSpec> flags) {
+    for (auto& flag : flags)
+      if (!has_flag(known, flag.name)) known.push_back(std::move(flag));
+  };
+  for (const auto& each : runnable_below(*path.front()))
+    add(each.command->action.make_options()->flags());
+  add(app::settings_flags());
+  return config::parse_flags(known, words);
+}
+
+std::string describe_unused_flag(const CommandPath& path, const std::string& flag) {
+  Words users;
+  for (const auto& [parents, each] : runnable_below(*path.front())) {
+    if (each->name != path.back()->name && has_flag(each->action.make_options()->flags(), flag))
+      users.push_back(parents + each->name);
+  }
+  if (users.empty()) return fmt::format("has no effect on `{}`", full_name(path));
+  return fmt::format("has no effect on `{}`, only on: {}", path.back()->name,
+                     fmt::join(users, ", "));
+}
+
+// Empty: the path is complete.
+std::string describe_wrong_subcommand(const Command& command, const Words& arguments) {
+  const bool runs = command.action.run && (arguments.empty() || !command.arguments.empty());
+  if (runs || command.subcommands.empty()) return {};
+  Words names;
+  Words forms;
+  for (const auto& each : command.subcommands) {
+    names.push_back(each.name);
+    forms.push_back(form_of(each));
+  }
+  if (arguments.empty()) return fmt::format("a subcommand is required: {}", fmt::join(forms, ", "));
+  const auto meant = config::closest(arguments[0], names);
+  return fmt::format(
+      "unknown subcommand \"{}\"; {}", arguments[0],
+      meant.empty() ? "use " + alternatives(forms) : fmt::format("did you mean \"{}\"?", meant));
+}
+
+void check_arguments(const CommandPath& path, const Words& arguments, Issues& issues) {
+  const auto& form = path.back()->arguments;
+  const auto named = form.empty() ? 0 : std::ranges::count(form, ' ') + 1;
+  if (std::ssize(arguments) < named - std::ranges::count(form, '['))
+    issues.push_back({{full_name(path), 0}, {}, "requires " + form});
+  if (std::ssize(arguments) > named && form.find("...") == std::string::npos)
+    issues.push_back({{*(arguments.begin() + named), 0},
+                      {},
+                      "unexpected argument; put the command first, and start flags with --"});
+}
+
+// Returns all errors of the command line and the configuration, so that one run shows them.
+Issues read_options(const CommandPath& path, Options& options) {
+  auto issues = options.given.issues;
+  if (auto wrong = describe_wrong_subcommand(*path.back(), options.arguments); !wrong.empty()) {
+    issues.push_back({{full_name(path), 0}, {}, std::move(wrong)});
+    return issues;
+  }
+  check_arguments(path, options.arguments, issues);
+  const auto used = options.flags();
+  for (const auto& flag : options.given.values)
+    if (!has_flag(used, flag.name))
+      issues.push_back({{"--" + flag.name, 0}, {}, describe_unused_flag(path, flag.name)});
+  std::ranges::move(options.read(config::process_environment()), std::back_inserter(issues));
+  return issues;
+}
+
+// The monitor logs its warnings in its own format, and `config check` prints them.
+void warn_about_default_endpoint(Options& options) {
+  auto& [request, loaded] = options.start;
+  if (!loaded.has_default_endpoint) return;
+  auto warning = warning_about_etcdctl_variables(request.environment);
+  if (options.uses("Connection")) {
+    if (warning.empty()) warning = warning_about_login(request.environment, config::read_file);
+    if (!warning.empty()) print_warning("{}", warning);
+  } else if (options.uses(kAllSettings) && !warning.empty()) {
+    loaded.warnings.push_back(std::move(warning));
+  }
+}
+
+Result<Exit> prepare_and_run(const Command& command, Options& options) {
+  warn_about_default_endpoint(options);
+  if (options.uses("Connection")) {
+    if (const auto* const name = options.chosen_cluster()) {
+      if (const auto index = select_cluster(options.settings(), name); !index) return index.error();
+    }
+    app::recall_members(options.start.loaded.settings);
+  }
+  return command.action.run(options);
+}
+
+Exit run_action(const Command& command, Options& options) {
+  const auto result = prepare_and_run(command, options);
+  if (!result) print_error(result.error());
+  const auto exit = result ? *result : exit_of(result.error(), command.on_error);
+  if (command.skips_destructors) std::_Exit(finish_output(exit));
+  return exit;
+}
+
+}  // namespace
+
+Exit execute(const Command& command, Words words) {
+  if (command.takes_rest) {
+    const auto options = command.action.make_options();
+    options->arguments = std::move(words);
+    return run_action(command, *options);
+  }
+  end_flags_before_rest(command, words);
+  auto given = parse_for({&command}, words);
+  auto path = find_path(command, given.arguments);
+  const auto variant = path.back()->variant != nullptr ? path.back()->variant(given) : std::nullopt;
+  if (variant) {
+    path.back() = &*variant;
+    given = parse_for(path, words);
+  }
+  if (given.is_on("help") || given.is_on("version")) {
+    fmt::print("{}", given.is_on("help") ? help_text(path) : version_text());
+    return Exit::kOk;
+  }
+
+  const auto options = path.back()->action.make_options();
+  options->command = path.back()->name;
+  const auto names = std::min(std::ssize(path) - 1, std::ssize(given.arguments));
+  options->arguments.assign(given.arguments.begin() + names, given.arguments.end());
+  options->given = std::move(given);
+  auto issues = read_options(path, *options);
+  if (issues.empty()) return run_action(*path.back(), *options);
+  for (auto& issue : issues) issue.origin.source = flag_as_typed(issue.origin.source, words);
+  print_issues(issues);
+  print_error(usage_error("nothing was started; see {} --help", full_name(path)));
+  return Exit::kUsage;
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,48 @@
+#include "cli/commands.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "config/suggest.hpp"
+
+namespace etcdmon::cli {
+
+const std::vector<CommandFamily>& command_families() {
+  static const std::vector<CommandFamily> kFamilies{
+      {"Get started",
+       {demo_command(), config_command(), run_command(), login_command(), logout_command()}},
+      {"Check status", {status_command(), top_command(), check_command()}},
+      {"Respond to alerts",
+       {incident_command(), alerts_command(), silence_command(), rules_command()}},
+      {"Find the cause",
+       {explain_command(), explain_log_command(), history_command(), anomalies_command(),
+        report_command()}},
+      {"Work on a cluster",
+       {member_command(), maintenance_command(), repair_command(), backup_command(),
+        bench_command(), ctl_command()}},
+      {"Manage the monitor",
+       {health_command(), user_command(), token_command(), fleet_command(), state_command(),
+        bundle_command()}},
+      {"Other", {completion_command(), complete_command(), version_command(), help_command()}}};
+  return kFamilies;
+}
+
+Words listed_names(const CommandFamily& family) {
+  Words names;
+  for (const auto& command : family.commands)
+    if (!command.summary.empty()) names.push_back(command.name);
+  return names;
+}
+
+Result<const Command*> command_named(std::string_view name) {
+  Words names;
+  for (const auto& family : command_families()) {
+    if (const auto* const found = find_command(family.commands, name)) return found;
+    std::ranges::move(listed_names(family), std::back_inserter(names));
+  }
+  const auto meant = config::closest(name, names);
+  return usage_error("unknown command \"{}\"{}; see etcd-monitor --help", name,
+                     meant.empty() ? "" : fmt::format("; did you mean \"{}\"?", meant));
+}
+
+}  // namespace etcdmon::cli
