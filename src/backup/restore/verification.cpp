@@ -132,7 +132,7 @@ Verification judge_restored_hash(const Result<std::uint32_t>& of_file, std::uint
 }
 
 bool keeps_earlier_result(const BackupRecord& record, const Verification& result) {
-  return record.is_good() && result.state == State::kNotVerified;
+  return (record.is_good() || record.is_bad()) && result.state == State::kNotVerified;
 }
 
 }  // namespace etcdmon::backup

@@ -40,7 +40,7 @@ std::optional<Verification> judge_restored_keys(const BackupRecord& expected, st
                                                 std::int64_t keys);
 Verification judge_restored_hash(const Result<std::uint32_t>& of_file, std::uint32_t restored);
 
-/// An earlier successful test restore still counts if it could not be repeated.
+/// The result of an earlier test restore still counts if it could not be repeated.
 bool keeps_earlier_result(const BackupRecord& record, const Verification& result);
 
 }  // namespace etcdmon::backup

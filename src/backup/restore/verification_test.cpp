@@ -79,10 +79,9 @@ TEST(TestRestore, KeepsASuccessThatCouldNotBeRepeated) {
     State earlier, now;
     bool keeps;
   } table[] = {
-      {State::kRestored, State::kNotVerified, true},
-      {State::kRestored, State::kFailed, false},
-      {State::kRestored, State::kRestored, false},
-      {State::kPending, State::kNotVerified, false},
+      {State::kRestored, State::kNotVerified, true}, {State::kRestored, State::kFailed, false},
+      {State::kRestored, State::kRestored, false},   {State::kFailed, State::kNotVerified, true},
+      {State::kFailed, State::kRestored, false},     {State::kPending, State::kNotVerified, false},
   };
   for (const auto& [earlier, now, keeps] : table)
     EXPECT_EQ(keeps_earlier_result({.verification = {.state = earlier}}, {.state = now}), keeps);

@@ -124,7 +124,7 @@ Exit exit_code_of(const Verification& verification) {
   return verification.state == State::kFailed ? Exit::kFailed : Exit::kUnknown;
 }
 
-void print_verification(const std::string& cluster, const BackupRecord& record) {
+void print_verification(const std::string& cluster, const BackupRecord& record, bool was_tested) {
   const auto& result = record.verification;
   fmt::print("{}: {}: {}\n", cluster, record.name, to_string(result));
   if (result.restore_time)
@@ -132,7 +132,7 @@ void print_verification(const std::string& cluster, const BackupRecord& record) 
                human_duration(*result.restore_time),
                human_number(static_cast<double>(record.revision)),
                human_number(static_cast<double>(record.keys)));
-  if (record.encryption) {
+  if (record.encryption && was_tested) {
     fmt::print(
         "  The backup was verified before it was encrypted. The stored file is {}.\n"
         "  To repeat the test restore, decrypt it with `age` and verify the decrypted file.\n",
@@ -245,13 +245,14 @@ Result<Exit> verify_backups(const BackupRequest& request) {
     const auto result = verify_backup(request, *cluster, *chosen, interrupt.stop());
     if (!result) return Exit::kInterrupted;
     auto& record = chosen->record;
-    if (code != Exit::kFailed) code = std::max(code, exit_code_of(*result));
+    if (const auto own = exit_code_of(*result); code == Exit::kOk || own == Exit::kFailed)
+      code = own;
     const bool keeps_result = backup::keeps_earlier_result(record, *result);
     if (keeps_result) {
       print_warning(
-          "{}: {} passed an earlier test restore, but could not be "
+          "{}: {} {} an earlier test restore, but could not be "
           "verified again: {}",
-          cluster->name, record.name, result->why);
+          cluster->name, record.name, record.is_good() ? "passed" : "failed", result->why);
     } else {
       record.verification = *result;
     }
@@ -262,7 +263,7 @@ Result<Exit> verify_backups(const BackupRequest& request) {
     if (request.json) {
       all.push_back(json::parse(to_json_text(record)));
     } else {
-      print_verification(cluster->name, record);
+      print_verification(cluster->name, record, result->state != State::kNotVerified);
     }
   }
   if (request.json && !all.empty())
