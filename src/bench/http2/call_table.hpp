@@ -3,14 +3,15 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "bench/http2/transport.hpp"
 
 namespace etcdmon::bench {
 
-/// A hash table with open addressing. Consecutive ids occupy consecutive slots, so a lookup usually
-/// needs one comparison. Allocates only to grow.
+/// A hash table with Robin Hood hashing. Consecutive ids occupy consecutive slots, so a lookup
+/// usually needs one comparison, and erase() does not scan the other calls. Allocates only to grow.
 class CallTable {
  public:
   CallTable() : slots_(kMinSlots) {}
@@ -27,7 +28,7 @@ class CallTable {
   /// `id` must not be in the table.
   void insert(std::int32_t id, Call& call) {
     if ((size_ + 1) * 2 > slots_.size()) grow();
-    put(id, &call);
+    put(Slot{id, &call});
     ++size_;
   }
 
@@ -38,10 +39,8 @@ class CallTable {
       hole = next(hole);
     }
     // Moves displaced entries back, so that erased slots need no marker.
-    for (auto at = next(hole); slots_[at].call != nullptr; at = next(at)) {
-      const auto home = home_slot(slots_[at].id);
-      const bool may_stay = hole <= at ? hole < home && home <= at : hole < home || home <= at;
-      if (may_stay) continue;
+    for (auto at = next(hole); slots_[at].call != nullptr && displacement(slots_[at], at) > 0;
+         at = next(at)) {
       slots_[hole] = slots_[at];
       hole = at;
     }
@@ -76,18 +75,24 @@ class CallTable {
     return static_cast<std::size_t>(id >> 1) & (slots_.size() - 1);
   }
   std::size_t next(std::size_t at) const { return (at + 1) & (slots_.size() - 1); }
+  std::size_t displacement(const Slot& entry, std::size_t at) const {
+    return (at - home_slot(entry.id)) & (slots_.size() - 1);
+  }
 
-  void put(std::int32_t id, Call* call) {
-    auto at = home_slot(id);
-    while (slots_[at].call != nullptr) at = next(at);
-    slots_[at] = Slot{id, call};
+  // Keeps the entries in the order of their home slots, which erase() relies on.
+  void put(Slot entry) {
+    auto at = home_slot(entry.id);
+    for (; slots_[at].call != nullptr; at = next(at)) {
+      if (displacement(slots_[at], at) < displacement(entry, at)) std::swap(slots_[at], entry);
+    }
+    slots_[at] = entry;
   }
 
   void grow() {
     std::vector<Slot> old(slots_.size() * 2);
     old.swap(slots_);
     for (const auto& slot : old) {
-      if (slot.call != nullptr) put(slot.id, slot.call);
+      if (slot.call != nullptr) put(slot);
     }
   }
 
