@@ -152,16 +152,18 @@ Task<> Repairs::Cluster::update_filling() {
   const Duration max_age = filling_.prefix.empty() ? Duration(kNoFillingAge) : kFillingAge;
   const bool is_known = filling_at_ != SteadyTime{} && now - filling_at_ < max_age;
   if (!seen || is_known || filling_connections_) co_return;
-  auto connection = parts_.access.connection_options(name_);
   std::optional<alert::Filling> found;
-  if (connection && prefixes::needs_filling(*seen)) {
-    filling_at_ = now;
-    filling_connections_ = std::make_unique<etcd::ClusterConnections>(
-        parts_.executor, parts_.clusters.resolver(),
-        etcd::ClusterConnections::Options{.connection = *std::move(connection)}, parts_.logger);
-    found = co_await prefixes::find_filling(filling_connections_->cluster(), seen);
-    co_await filling_connections_->close();
-    filling_connections_.reset();
+  // Checked first, because connection_options() loads the TLS files, which takes milliseconds.
+  if (prefixes::needs_filling(*seen)) {
+    if (auto connection = parts_.access.connection_options(name_)) {
+      filling_at_ = now;
+      filling_connections_ = std::make_unique<etcd::ClusterConnections>(
+          parts_.executor, parts_.clusters.resolver(),
+          etcd::ClusterConnections::Options{.connection = *std::move(connection)}, parts_.logger);
+      found = co_await prefixes::find_filling(filling_connections_->cluster(), seen);
+      co_await filling_connections_->close();
+      filling_connections_.reset();
+    }
   }
   auto repair = std::move(filling_.repair);
   filling_ = found.value_or(alert::Filling());
