@@ -229,10 +229,15 @@ Task<> Http2Connection::write_unsent(std::shared_ptr<Http2Connection> self) {
   self->run_turn();
 }
 
-// Only sets the timer to an earlier time. When it expires too early, it is set again. So most calls
-// need no timer operation.
+// While calls are open, the timer is only set to an earlier time, and set again if it expires too
+// early. So most calls on a busy connection need no timer operation. An idle connection cancels its
+// timer, which would otherwise wake the loop once for each call.
 void Http2Connection::start_timer() {
   const auto next = session_.next_deadline();
+  if (next == SteadyTime::max()) {
+    timer_deadline_ = next;
+    timer_.cancel();
+  }
   if (next >= timer_deadline_) return;
   timer_deadline_ = next;
   timer_.expires_at(next);
