@@ -67,18 +67,12 @@ void note_response(TokenSource& tokens, const rpc::Connection& connection, const
                      "the member did not check the auth token in time", Cause::kTimeout};
 }
 
-}  // namespace
-
-Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
-                                           std::shared_ptr<TokenSource> tokens,
-                                           std::string_view method, std::string request,
-                                           Deadline deadline, UnaryOutputs outputs) {
+Task<Result<std::string>> call_authenticated(rpc::Connection& connection,
+                                             std::shared_ptr<TokenSource> tokens,
+                                             std::string_view method, std::string request,
+                                             Deadline deadline, UnaryOutputs outputs) {
   // Every Call is a named variable: g++ 12 destroys an aggregate twice that is created inside a
   // co_await expression.
-  if (!tokens) {
-    rpc::Call call{method, std::move(request), deadline, nullptr};
-    co_return co_await call_once(connection, std::move(call), outputs);
-  }
   rpc::Metadata metadata;
   std::string token = tokens->current(connection);
   if (!token.empty()) metadata.emplace_back("token", token);
@@ -105,6 +99,19 @@ Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
   response = co_await call_once(connection, std::move(second), outputs);
   note_response(*tokens, connection, {method, *renewed, deadline}, response);
   co_return response;
+}
+
+}  // namespace
+
+// Not a coroutine, so that a call without a login does not allocate the large frame.
+Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
+                                           std::shared_ptr<TokenSource> tokens,
+                                           std::string_view method, std::string request,
+                                           Deadline deadline, UnaryOutputs outputs) {
+  if (!tokens)
+    return call_once(connection, {method, std::move(request), deadline, nullptr}, outputs);
+  return call_authenticated(connection, std::move(tokens), method, std::move(request), deadline,
+                            outputs);
 }
 
 }  // namespace etcdmon::etcd
