@@ -1,10 +1,8 @@
 #include "collect/scrape/probe_window.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <utility>
-
-#include <boost/container/small_vector.hpp>
+#include <numeric>
+#include <span>
 
 #include "base/histogram.hpp"
 
@@ -19,16 +17,29 @@ double seconds_of(std::uint16_t bucket) {
   return static_cast<double>(LogLinearBuckets::middle(bucket)) / 1e9;
 }
 
-// Holds the pulses of a minute without an allocation.
-using ProbeBuckets = boost::container::small_vector<std::uint16_t, 96>;
-
-// Reorders `buckets`. Those before `lower` are known to be below the result; it moves to the
-// result, so that a higher quantile has less to search.
-double quantile(ProbeBuckets& buckets, std::ptrdiff_t& lower, double q) {
-  const auto rank = std::ceil(q * static_cast<double>(buckets.size()));
-  const auto from = std::exchange(lower, static_cast<std::ptrdiff_t>(std::max(rank, 1.0)) - 1);
-  std::nth_element(buckets.begin() + from, buckets.begin() + lower, buckets.end());
-  return seconds_of(*(buckets.begin() + lower));
+// Bisects the range of values. Unlike std::nth_element, this does not need a copy, and its loops
+// are vectorised and free of unpredictable branches. `buckets` must not be empty.
+double quantile(std::span<const std::uint16_t> buckets, double q) {
+  static_assert(ProbeWindow::kMaxSamples <= UINT16_MAX);
+  const double rank = std::max(q * static_cast<double>(buckets.size()), 1.0);
+  auto low = buckets.front();
+  auto high = low;
+  for (const auto bucket : buckets) {
+    low = std::min(low, bucket);
+    high = std::max(high, bucket);
+  }
+  while (low < high) {
+    const auto middle = std::midpoint(low, high);
+    std::uint16_t count = 0;
+    for (const auto bucket : buckets) {
+      if (bucket <= middle) ++count;
+    }
+    if (count >= rank)
+      high = middle;
+    else
+      low = static_cast<std::uint16_t>(middle + 1);
+  }
+  return seconds_of(low);
 }
 
 }  // namespace
@@ -90,12 +101,9 @@ const ProbeWindow::Quantiles& ProbeWindow::quantiles(SteadyTime now) const {
 }
 
 ProbeWindow::Quantiles ProbeWindow::quantiles_since(SteadyTime from) const {
-  ProbeBuckets copy(buckets_.begin() + static_cast<std::ptrdiff_t>(first_from(from)),
-                    buckets_.end());
-  if (copy.empty()) return {};
-  std::ptrdiff_t lower = 0;
-  return {copy.size(), quantile(copy, lower, 0.50), quantile(copy, lower, 0.95),
-          quantile(copy, lower, 0.99)};
+  const auto probes = std::span(buckets_).subspan(first_from(from));
+  if (probes.empty()) return {};
+  return {probes.size(), quantile(probes, 0.50), quantile(probes, 0.95), quantile(probes, 0.99)};
 }
 
 std::optional<SteadyTime> ProbeWindow::last_at() const {
@@ -104,11 +112,9 @@ std::optional<SteadyTime> ProbeWindow::last_at() const {
 }
 
 std::optional<double> ProbeWindow::short_quantile(SteadyTime now, double share) const {
-  ProbeBuckets copy(buckets_.begin() + static_cast<std::ptrdiff_t>(first_from(now - kShortWindow)),
-                    buckets_.end());
-  if (copy.empty()) return std::nullopt;
-  std::ptrdiff_t lower = 0;
-  return quantile(copy, lower, share);
+  const auto probes = std::span(buckets_).subspan(first_from(now - kShortWindow));
+  if (probes.empty()) return std::nullopt;
+  return quantile(probes, share);
 }
 
 void ProbeWindow::count(SteadyTime from, SteadyTime to, model::Timed timed,

@@ -33,6 +33,15 @@ TEST(ProbeWindow, QuantilesNeedEnoughProbes) {
   EXPECT_NEAR(*all.p99, 0.099, 0.00099);
 }
 
+TEST(ProbeWindow, AQuantileIsTheProbeOfTheNearestRank) {
+  ProbeWindow window;
+  for (const auto took : {40ms, 1ms, 9000ms, 40ms, 2ms, 41ms, 1ms, 40ms}) window.add(took, at(0s));
+  const std::vector<std::pair<double, double>> cases = {
+      {0, 0.001}, {0.25, 0.001}, {0.26, 0.002}, {0.5, 0.040}, {0.75, 0.040}, {0.76, 0.041}, {1, 9}};
+  for (const auto& [share, seconds] : cases)
+    EXPECT_NEAR(window.short_quantile(at(1s), share).value_or(0), seconds, seconds / 100) << share;
+}
+
 TEST(ProbeWindow, SlidesExactly) {
   ProbeWindow window;
   for (int i = 0; i < 30; ++i) window.add(5ms, at(i * 30s));
