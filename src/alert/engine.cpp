@@ -240,10 +240,10 @@ void Engine::evaluate(Slot& slot, Now now, const RuleInput& input, Events& event
   } else {
     findings_.clear();
     add_findings(*slot.active.rule, input, findings_);
-    std::ranges::stable_sort(findings_, {}, &Finding::subject);
+    if (findings_.size() > 1) std::ranges::stable_sort(findings_, {}, &Finding::subject);
     for (auto& finding : findings_) found(slot, std::move(finding), now, events);
   }
-  resolve_missing(slot, now, input, events);
+  if (!slot.records.empty()) resolve_missing(slot, now, input, events);
 }
 
 std::optional<SteadyTime> Engine::next_due() const {

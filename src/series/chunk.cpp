@@ -66,6 +66,7 @@ struct Scaled {
 
 std::optional<Scaled> as_integers(std::span<const double> values) {
   Scaled out;
+  out.numbers.reserve(values.size());
   std::uint64_t all = 0;
   for (const double x : values) {
     const auto n = whole(x);
@@ -80,8 +81,10 @@ std::optional<Scaled> as_integers(std::span<const double> values) {
 }
 
 std::optional<Scaled> as_decimals(std::span<const double> values) {
+  Scaled out;
+  out.numbers.reserve(values.size());
   for (std::size_t e = 1; e < kTens.size(); ++e) {
-    Scaled out;
+    out.numbers.clear();
     out.scale = static_cast<std::uint8_t>(kDecimal + e);
     const bool exact = std::ranges::all_of(values, [&](double x) {
       const auto n = whole(x * kTens[e]);
@@ -234,10 +237,13 @@ void put_xor(std::span<const double> values, std::vector<std::uint8_t>& out) {
 
 void encode_chunk(std::span<const double> values, std::vector<std::uint8_t>& out) {
   ETCDMON_ASSERT(values.size() <= kMaxChunkRows);
-  std::vector<double> present;
-  present.reserve(values.size());
-  for (const double x : values) {
-    if (!std::isnan(x)) present.push_back(x);
+  const auto is_gap = [](double x) { return std::isnan(x); };
+  auto present = values;
+  std::vector<double> without_gaps;
+  if (std::ranges::any_of(values, is_gap)) {
+    without_gaps.assign(values.begin(), values.end());
+    std::erase_if(without_gaps, is_gap);
+    present = without_gaps;
   }
   ETCDMON_ASSERT(!present.empty());
 

@@ -164,6 +164,7 @@ std::size_t MemberSeries::memory_bytes() const {
 
 SeriesWindow::SeriesWindow(const MemberSeries& series, SteadyTime from, SteadyTime to)
     : series_(&series) {
+  at_.reserve(series.rows());
   for (const auto& block : series.blocks_) {
     if (block.last_at() < from || block.first_at() > to) continue;
     Part part{.block = &block, .skip = 0, .take = 0};

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <limits>
 
+#include <boost/container/small_vector.hpp>
 #include <fmt/format.h>
 
 #include "base/units.hpp"
@@ -12,8 +13,10 @@ namespace etcdmon::alert {
 
 std::optional<double> last_minute(const model::MemberView& view, model::Timed timed, double share) {
   if (view.durations == nullptr) return std::nullopt;
-  std::vector<double> bounds;
-  std::vector<double> counts;
+  // Each step calls this several times for every member.
+  constexpr std::size_t kUsualBuckets = 64;
+  boost::container::small_vector<double, kUsualBuckets> bounds;
+  boost::container::small_vector<double, kUsualBuckets> counts;
   for (const auto& bucket : *view.durations) {
     if (bucket.timed != timed) continue;
     bounds.push_back(bucket.up_to);
@@ -24,7 +27,8 @@ std::optional<double> last_minute(const model::MemberView& view, model::Timed ti
     bounds.push_back(std::numeric_limits<double>::infinity());
     counts.push_back(0);
   }
-  return series::histogram_quantile(share, bounds, counts);
+  return series::histogram_quantile(share, {bounds.data(), bounds.size()},
+                                    {counts.data(), counts.size()});
 }
 
 std::string seconds_above(double value, double limit) {

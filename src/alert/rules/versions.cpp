@@ -38,7 +38,7 @@ Finding finding_of(const std::string& cluster, std::string_view version, const R
            : fmt::format("No {}.{} release has all the fixes.", release.major, release.minor));
   finding.detail = fmt::format("On {}: ", members);
   for (std::size_t i = 0; i < faults.size(); ++i)
-    finding.detail += fmt::format("{}{}", i == 0 ? "" : "; ", faults[i]->text);
+    finding.detail.append(i == 0 ? "" : "; ").append(faults[i]->text);
   finding.detail += '.';
   return finding;
 }
