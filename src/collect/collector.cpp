@@ -55,6 +55,7 @@ Collector::Collector(Executor executor, net::Resolver& resolver, Schedule& sched
                .privileged_tokens = nullptr,
                .logger = logger_,
                .scope = scope_,
+               .handshakes = schedule.handshakes(),
                .member_list = {},
                .changed = {},
                .answered = {},

@@ -24,7 +24,9 @@ TEST(MemberConnection, ForgetsAConnectionWithTheUrlThatItUsed) {
   for (const auto& row : table) {
     net::Resolver resolver(loop.get_executor());
     async::TaskScope scope(loop.get_executor(), {});
-    WatchContext context{.executor = loop.get_executor(), .resolver = resolver, .scope = scope};
+    HandshakeTurns turns;
+    WatchContext context{
+        .executor = loop.get_executor(), .resolver = resolver, .scope = scope, .handshakes = turns};
     model::MemberFacts facts;
     MemberConnection connection(context, facts, {service, own});
     connection.start({}, {});

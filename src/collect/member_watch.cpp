@@ -322,14 +322,17 @@ Task<> MemberWatch::read_rejected_certificate() {
 
 // The monitor's connections last for months, while applications need new ones all the time.
 Task<> MemberWatch::check_new_connections() {
-  const auto last = facts_.new_connection ? facts_.new_connection->sent : facts_.connection.since;
+  const auto now = SystemClock{}.now();
+  const auto interval = context_.options.monitoring.health_check_interval;
   // Health checks are more frequent while the cluster is in trouble.
-  Duration pause = context_.options.monitoring.health_check_interval / 2;
-  if (may_lack_descriptors(view(SystemClock{}.now())) ||
-      (!facts_.new_connection && has_timed_out(facts_.scrape)))
-    pause = std::min<Duration>(pause, kNewConnectionAgain);
-  const bool is_due = steady_clock::now() - last >= pause;
+  Duration pause = interval / 2;
+  const bool is_urgent =
+      may_lack_descriptors(view(now)) || (!facts_.new_connection && has_timed_out(facts_.scrape));
+  if (is_urgent) pause = std::min<Duration>(pause, kNewConnectionAgain);
+  const bool is_due = now.steady - last_new_connection(facts_) >= pause;
   if (checks_new_connections_ || !is_due || !answering()) co_return;
+  const bool takes_turns = !is_urgent && !facts_.certificates.empty();
+  if (takes_turns && !context_.handshakes.is_turn_of(facts_, interval, now)) co_return;
   checks_new_connections_ = true;
   // A single failure proves nothing, so the first attempt need not wait for the dial timeout.
   auto attempt = co_await try_new_connection(read_timeout());

@@ -11,6 +11,7 @@
 
 #include "async/task.hpp"
 #include "base/clock.hpp"
+#include "collect/handshake_turns.hpp"
 
 namespace etcdmon::collect {
 
@@ -85,7 +86,10 @@ class Schedule {
   Task<> run();
   void stop();
 
+  HandshakeTurns& handshakes() { return handshakes_; }
+
  private:
+  HandshakeTurns handshakes_;
   Timer timer_;
   Timeline timeline_;
   std::map<Timeline::JobId, std::shared_ptr<Job>> jobs_;

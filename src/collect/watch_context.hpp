@@ -9,6 +9,7 @@
 
 #include "async/task_scope.hpp"
 #include "base/log.hpp"
+#include "collect/handshake_turns.hpp"
 #include "collect/options.hpp"
 #include "model/member.hpp"
 #include "net/resolver.hpp"
@@ -40,6 +41,7 @@ struct WatchContext {
   std::shared_ptr<etcd::TokenSource> privileged_tokens;
   Logger logger;
   async::TaskScope& scope;
+  HandshakeTurns& handshakes;  ///< of all clusters
   /// The last member list that a member returned. Usually all are equal and share this one.
   model::MemberListPtr member_list;
   Duration own_delay{0};         ///< how late this process started the last pulse
