@@ -65,7 +65,6 @@ class Bench:
         self.found: Dict[str, List[float]] = {}
         self.missed: Dict[str, int] = {}
         self.console: List[tuple] = []
-        self.causes: Dict[str, int] = {}
 
     def note(self, what: str, value: Optional[float]) -> None:
         if value is None:
@@ -116,9 +115,6 @@ class Bench:
             time.sleep(0.1)
             shown = watcher.first(name, "unreachable", began)
         self.note("killed, console", logged and logged[0] - began)
-        if logged:
-            cause = logged[1].partition(f"{name} unreachable (")[2].partition(")")[0]
-            self.causes[cause] = self.causes.get(cause, 0) + 1
         self.note("killed, API", shown and shown - began)
         if leading:
             self.note_leader_change(monitor, began)
@@ -210,6 +206,4 @@ def measure(quick: bool) -> Section:
                   [[b.label, *(cell(b.found.get(n, []), b.missed.get(n, 0)) for n in names)] for b in benches])
     section.table("Trials", ["", *names],
                   [[b.label, *(str(len(b.found.get(n, [])) + b.missed.get(n, 0)) for n in names)] for b in benches])
-    causes = [f"{count} × {cause}" for bench in benches for cause, count in sorted(bench.causes.items())]
-    section.notes.append(f"What the console named as the cause of an unreachable member: {', '.join(causes)}.")
     return section

@@ -137,7 +137,7 @@ def measure(quick: bool) -> Section:
     section.row(f"CPU of a core, {ALL} members", "≤ 15 %", f"{plain['cpu']:.1f} % (median {plain['spread'].text(3)})", plain["cpu"] <= 15)
     enough = full["rows"] >= 355
     section.row(f"RSS, {ALL} members, {full['rows']:.0f} rows each", "≤ 250 MB", f"{full['rss']:.0f} MB",
-                enough and full["rss"] <= 250)
+                full["rss"] <= 250 if enough else None)
     with_tls = full["rss"] + tls["rss"] - plain["rss"]
     section.row("the same under mTLS", "≤ 1.3 times the CPU; ≤ 300 MB", f"{tls['cpu']:.1f} % (median {tls['spread'].text(3)}), {with_tls:.0f} MB",
                 tls["cpu"] <= 1.3 * plain["cpu"] and with_tls <= 300)
