@@ -177,7 +177,8 @@ class Uploads(ClusterCase):
             self.assertEqual(done.returncode, 0, done.stderr)
             plan = json.loads(done.stdout)
             self.assertIn("set S3_KEY, S3_SECRET and, if they are temporary, S3_TOKEN", " ".join(plan["notes"]))
-            download = plan["steps"][0]["run"][0]["commands"][0].replace(f"/var/tmp/{made['name']}", str(copy))
+            commands = (command for step in plan["steps"] for block in step["run"] for command in block["commands"])
+            download = next(command for command in commands if "S3_SECRET" in command).replace(f"/var/tmp/{made['name']}", str(copy))
             for shell in ("bash", "dash", "zsh"):
                 if not shutil.which(shell):
                     continue

@@ -105,7 +105,7 @@ class Files(unittest.TestCase):
                                   (["--distribution=k3s", "panic: a"], 0, "journalctl -u k3s"),
                                   (["--distribution=x", "a"], 2, "use one of"),
                                   (["--limit=x", "a"], 2, "--limit"),
-                                  (["--config=x", "a"], 2, "--config: unknown flag"),
+                                  (["--config=x", "a"], 2, "--config: has no effect"),
                                   (["--time-zone=Mars", "a"], 2, "Mars")):
             with self.subTest(words):
                 done = explain(*words)
