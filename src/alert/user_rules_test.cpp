@@ -128,7 +128,9 @@ TEST_F(OwnRules, ThatChangeAllAtOnceTakeSeveralSteps) {
       EXPECT_EQ(events.size() % 2, 0U) << "the alerts of a rule stay together";
       EXPECT_THAT(events, testing::Each(testing::StartsWith(what)));
       all.insert(events.begin(), events.end());
-      if (all.size() < 2 * kRules) EXPECT_EQ(engine_.next_due(), scene_.now.steady + 25ms);
+      if (all.size() < 2 * kRules) {
+        EXPECT_EQ(engine_.next_due(), scene_.now.steady + 25ms);
+      }
     }
     EXPECT_THAT(all, SizeIs(2 * kRules));
   }
