@@ -42,7 +42,8 @@ const std::set<std::string> kUpdated = {"summary", "detail", "value", "notified"
 // The records of today's answer that the release does not show, or shows with other values. Its
 // records may have fewer members.
 Differences unread_records(const nlohmann::json& today, const nlohmann::json& release,
-                           const std::set<std::string>& ignored) {
+                           std::set<std::string> ignored) {
+  ignored.insert("headline");  // it is not stored, and each release has its own wording
   Differences unread;
   for (const auto& [name, records] : today.items()) {
     if (!records.is_array()) continue;
