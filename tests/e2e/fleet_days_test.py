@@ -263,7 +263,7 @@ class BadDaysNightly(DaysCase):
         status, _, body = self.a.send("POST", "/api/v1/silences", json.dumps({"matchers": ["alertname=NoLeader"], "for": "1h", "created_by": "ann"}),
                                       content_type="application/json")
         self.assertEqual(status, 503)
-        silence = re.search(r"silence (\S+) applies now.*provisional", json.loads(body)["detail"]).group(1)
+        silence = re.search(r"silence (\S+) is in effect.*provisional", json.loads(body)["detail"]).group(1)
         self.postgres.start()
         self.wait("the standby to stand by again", self.b.stands_by, 45)
         time.sleep(10)
