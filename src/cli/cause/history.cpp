@@ -94,7 +94,7 @@ Result<Exit> print_events(const MonitorClient& monitor, const EventOptions& opti
     // Says so on standard error, since an empty output could mean a failure.
     const auto missing = text_of(page, "missing", "");
     if (!missing.empty())
-      return command_error("{}", "only the most recent events are available: " + missing);
+      return command_error("only the most recent events are available: {}", missing);
     const auto next = page.value("next_cursor", json());
     if (!next.is_string()) return Exit::kOk;
     cursor = "&cursor=" + next.get<std::string>();

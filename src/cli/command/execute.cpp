@@ -41,9 +41,10 @@ std::string flag_as_typed(const std::string& source, std::span<const std::string
 
 void end_flags_before_rest(const Command& command, Words& words) {
   for (const auto& each : command.subcommands) {
-    auto word = std::ranges::find(words, each.name);
-    if (each.takes_rest && word != words.end() && ++word != words.end() && *word != "--help")
-      words.insert(word, "--");
+    const auto name = std::ranges::find(words, each.name);
+    if (!each.takes_rest || name == words.end()) continue;
+    const auto rest = std::next(name);
+    if (rest != words.end() && *rest != "--help") words.insert(rest, "--");
   }
 }
 

@@ -230,7 +230,7 @@ Result<Exit> start_demo(DemoStartOptions& demo) {
   auto etcd = std::make_unique<launcher::LocalEtcd>(loop.get_executor(), options);
   const auto started = run_on(loop, etcd->start(steady_clock::now() + std::chrono::seconds(30)));
   if (!started) {
-    return command_error("{}", "cannot start etcd: " + started.error().message);
+    return command_error("cannot start etcd: {}", started.error().message);
   }
   ETCDMON_TRY(const auto data_dir, link_demo_data(*etcd));
   auto& settings = loaded.settings;

@@ -96,7 +96,7 @@ struct PlanOptions : BackupOptions {
   void add_to(BackupRequest& request) const override {
     request.plan = {
         .distribution = run_by.text(), .scripts = scripts.text(), .run_with = *run_with};
-    if (bump_revision) request.plan.bump_revision = *bump_revision;
+    if (bump_revision) request.plan.bump_revision.emplace(*bump_revision);
     if (members) request.plan.members = *members;
   }
 };
