@@ -10,8 +10,8 @@
 #include <zlib.h>
 
 #include "base/file_error.hpp"
-#include "etcd/bolt_file.hpp"
 #include "os/file.hpp"
+#include "snapshot/bolt_file.hpp"
 
 namespace etcdmon::backup {
 
@@ -105,7 +105,7 @@ Error damaged_archive(const BackupRecord& record, std::string_view fault) {
 }  // namespace
 
 Task<Result<Compression>> compress_file(std::string from, std::string to) {
-  const auto input = etcd::MappedFile::open(from);
+  const auto input = snapshot::MappedFile::open(from);
   if (!input) co_return input.error();
   UnfinishedFile output(to);
   if (const auto created = output.create(); !created) co_return created.error();
@@ -130,7 +130,7 @@ Task<Result<Compression>> compress_file(std::string from, std::string to) {
 }
 
 Task<Result<void>> decompress_file(BackupRecord record, std::string from, std::string to) {
-  const auto input = etcd::MappedFile::open(from);
+  const auto input = snapshot::MappedFile::open(from);
   if (!input) co_return input.error();
   UnfinishedFile output(std::move(to));
   if (const auto created = output.create(); !created) co_return created.error();

@@ -7,8 +7,8 @@
 #include "backup/distribution/distribution.hpp"
 #include "base/digest.hpp"
 #include "base/key_prefix.hpp"
-#include "etcd/bolt_file.hpp"
-#include "etcd/snapshot_contents.hpp"
+#include "snapshot/bolt_file.hpp"
+#include "snapshot/snapshot_contents.hpp"
 
 namespace etcdmon::backup {
 
@@ -17,7 +17,7 @@ namespace {
 // A key of the bucket is an AlarmMember, whose last field is the type.
 void read_alarms(std::string_view bytes, DatabaseFile& found) {
   constexpr std::string_view kAlarmBucket = "alarm";
-  const auto file = etcd::BoltFile::read(bytes);
+  const auto file = snapshot::BoltFile::read(bytes);
   if (!file) return;
   // Buckets are sorted, so the error ends the visit before the keys are read.
   (void)file->visit(
@@ -36,19 +36,19 @@ void read_alarms(std::string_view bytes, DatabaseFile& found) {
 }  // namespace
 
 Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
-                                        const etcd::UnpackOptions& options) {
-  ETCDMON_TRY(const auto database, etcd::map_database(path, options));
+                                        const snapshot::UnpackOptions& options) {
+  ETCDMON_TRY(const auto database, snapshot::map_database(path, options));
   const auto& file = database.mapping;
   DistributionFinder distribution;
   std::map<std::string_view, std::int64_t> by_prefix;
-  auto contents = etcd::read_snapshot(file.bytes(), [&](std::string_view key) {
+  auto contents = snapshot::read_snapshot(file.bytes(), [&](std::string_view key) {
     distribution.add(key);
     if (const auto prefix = kubernetes_prefix(key); !prefix.empty()) ++by_prefix[prefix];
   });
   if (!contents) return with_context(std::move(contents).error(), path);
-  const auto kind = etcd::check_database(file.bytes());
+  const auto kind = snapshot::check_database(file.bytes());
   if (!kind) return with_context(kind.error(), path);
-  const bool has_checksum = *kind == etcd::DatabaseKind::kSnapshot;
+  const bool has_checksum = *kind == snapshot::DatabaseKind::kSnapshot;
   if (!has_checksum && accept == Accept::kSnapshot)
     return Error{ErrorCode::kDataLoss, path + ": the SHA-256 at its end is missing", Cause::kLocal};
   DatabaseFile found{.record = {.name = std::filesystem::path(path).filename().string(),
@@ -77,15 +77,15 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
 }
 
 bool continues_history(const std::string& later, const std::string& earlier,
-                       const etcd::UnpackOptions& options) {
-  const auto new_file = etcd::map_database(later, options);
-  const auto old_file = etcd::map_database(earlier, options);
+                       const snapshot::UnpackOptions& options) {
+  const auto new_file = snapshot::map_database(later, options);
+  const auto old_file = snapshot::map_database(earlier, options);
   if (!new_file || !old_file) return false;
-  const auto now = etcd::read_snapshot(new_file->mapping.bytes());
-  const auto then = etcd::read_snapshot(old_file->mapping.bytes());
+  const auto now = snapshot::read_snapshot(new_file->mapping.bytes());
+  const auto then = snapshot::read_snapshot(old_file->mapping.bytes());
   if (!now || !then || now->compact_revision > then->revision()) return false;
-  const auto hash = [&](const etcd::MappedDatabase& file) {
-    return etcd::kv_hash(file.mapping.bytes(), then->revision(), now->compact_revision);
+  const auto hash = [&](const snapshot::MappedDatabase& file) {
+    return snapshot::kv_hash(file.mapping.bytes(), then->revision(), now->compact_revision);
   };
   const auto new_hash = hash(*new_file);
   const auto old_hash = hash(*old_file);

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "backup/record.hpp"
-#include "etcd/files/database.hpp"
+#include "snapshot/files/database.hpp"
 
 namespace etcdmon::backup {
 
@@ -17,7 +17,7 @@ struct DatabaseFile {
   bool has_nospace_alarm = false;
   bool has_corrupt_alarm = false;
   std::map<std::string, std::int64_t> objects{};  ///< of Kubernetes, by resource: "pods"
-  etcd::UnpackedPath unpacked{};                  ///< null: the file is not packed
+  snapshot::UnpackedPath unpacked{};              ///< null: the file is not packed
 };
 
 inline constexpr std::string_view kAboutMemberDatabase =
@@ -27,14 +27,14 @@ inline constexpr std::string_view kAboutMemberDatabase =
 enum class Accept : std::uint8_t { kSnapshot, kAnyDatabase };
 
 /// Reads the whole file. The record has the size and SHA-256 of the unpacked database.
-/// Errors: those of etcd::map_database() and etcd::check_database().
+/// Errors: those of snapshot::map_database() and snapshot::check_database().
 Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
-                                        const etcd::UnpackOptions& options = {});
+                                        const snapshot::UnpackOptions& options = {});
 
 /// Whether the database `later` has the same history as `earlier` up to the revision of `earlier`.
 /// False also if that cannot be proven, as after a compaction of that revision.
 bool continues_history(const std::string& later, const std::string& earlier,
-                       const etcd::UnpackOptions& options = {});
+                       const snapshot::UnpackOptions& options = {});
 
 /// The record of a stored backup, whose file may end with .gz and .age.
 /// Errors: kNotFound: the file is from another program; kPermissionDenied, kInvalidArgument.

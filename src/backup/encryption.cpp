@@ -12,8 +12,8 @@
 #include "backup/restore_plan.hpp"
 #include "base/digest.hpp"
 #include "base/file_error.hpp"
-#include "etcd/bolt_file.hpp"
 #include "os/file.hpp"
+#include "snapshot/bolt_file.hpp"
 
 namespace etcdmon::backup {
 
@@ -60,7 +60,7 @@ Task<Result<Encryption>> encrypt_file(std::vector<std::string> recipients, std::
   const auto written = co_await run_age(std::move(recipients), std::move(files));
   if (!written) co_return written.error();
   if (const auto error = os::sync_file(to)) co_return file_error("writing", to, error);
-  const auto file = etcd::MappedFile::open(to);
+  const auto file = snapshot::MappedFile::open(to);
   if (!file) co_return file.error();
   encryption.bytes = file->bytes().size();
   encryption.sha256 = sha256_hex(file->bytes());

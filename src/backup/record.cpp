@@ -13,8 +13,8 @@
 #include "backup/database_file.hpp"
 #include "base/digest.hpp"
 #include "base/rfc3339.hpp"
-#include "etcd/bolt_file.hpp"
 #include "os/platform.hpp"
+#include "snapshot/bolt_file.hpp"
 
 namespace etcdmon::backup {
 
@@ -289,7 +289,7 @@ Result<BackupRecord> parse_record(std::string_view text) {
 }
 
 Result<std::string> sha256_of_file(const std::string& path) {
-  ETCDMON_TRY(const auto file, etcd::MappedFile::open(path));
+  ETCDMON_TRY(const auto file, snapshot::MappedFile::open(path));
   return sha256_hex(file.bytes());
 }
 

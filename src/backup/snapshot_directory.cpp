@@ -43,9 +43,9 @@ std::optional<DirectoryFile> read_file_facts(const fs::directory_entry& entry) {
 }
 
 // Empty: the file counts as a backup.
-std::string restore_fault(const std::string& snapshot, etcd::DatabaseKind kind) {
+std::string restore_fault(const std::string& snapshot, snapshot::DatabaseKind kind) {
   // It may be left from a test restore, or from an etcd that had lost its data.
-  if (kind != etcd::DatabaseKind::kSnapshot)
+  if (kind != snapshot::DatabaseKind::kSnapshot)
     return snapshot + ": the SHA-256 at its end is missing, so it does not count as a backup";
   // A backup of this program may have been restored since it was written.
   const auto record = read_record_beside(snapshot);
@@ -123,7 +123,7 @@ model::BackupFacts SnapshotDirectory::scan(WallTime now) {
       verified_ = std::move(verified);
       return last_result_;
     }
-    const auto kind = is_known ? known->second.kind : etcd::check_database_file(file.path);
+    const auto kind = is_known ? known->second.kind : snapshot::check_database_file(file.path);
     verified.emplace(file.path, Verified{file.size, file.changed, kind});
     if (!kind && kind.error().code == ErrorCode::kInvalidArgument) continue;
     if (!is_known) ++reads;

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "etcd/files/database.hpp"
 #include "model/cluster_view.hpp"
+#include "snapshot/files/database.hpp"
 
 namespace etcdmon::backup {
 
@@ -50,7 +50,7 @@ class SnapshotDirectory {
   struct Verified {
     std::uintmax_t size = 0;
     WallTime changed{};
-    Result<etcd::DatabaseKind> kind{};
+    Result<snapshot::DatabaseKind> kind{};
   };
 
   std::filesystem::path path_;

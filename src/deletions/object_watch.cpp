@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "distribution/distribution.hpp"
-#include "etcd/kubernetes.hpp"
 #include "etcd/watch.hpp"
+#include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
 
@@ -33,7 +33,7 @@ bool is_terminating(std::string_view value) {
   // A definition can be a megabyte of JSON.
   if (value.starts_with('{') && value.find("\"deletionTimestamp\"") == std::string_view::npos)
     return false;
-  const auto text = etcd::kubernetes_json(value);
+  const auto text = snapshot::kubernetes_json(value);
   if (!text) return false;
   const auto object = nlohmann::json::parse(*text, nullptr, false);
   const nlohmann::json::json_pointer field("/metadata/deletionTimestamp");

@@ -14,10 +14,4 @@ target_include_directories(etcdmon_wire SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR
 target_link_libraries(etcdmon_wire PUBLIC protobuf::libprotobuf-lite)
 target_compile_options(etcdmon_wire PRIVATE -w)
 
-if(ETCDMON_CLIENT_ONLY)
-  # The client does not read database files, so it needs neither zlib nor libarchive.
-  etcdmon_module(etcd EXCEPT "^files/" LIBS etcdmon_wire nlohmann_json::nlohmann_json)
-else()
-  etcdmon_module(etcd FUZZED LIBS etcdmon_wire nlohmann_json::nlohmann_json ZLIB::ZLIB)
-  etcdmon_loads(files/libarchive.cpp libarchive.so.13 LibArchive::LibArchive)
-endif()
+etcdmon_module(etcd FUZZED LIBS etcdmon_wire nlohmann_json::nlohmann_json)

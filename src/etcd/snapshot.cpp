@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "async/when_all.hpp"
+#include "etcd/checksummed_file.hpp"
 #include "etcd/cluster_connection.hpp"
-#include "etcd/detail/checksummed_file.hpp"
 #include "etcd/detail/paths.hpp"
 #include "wire/rpc.pb.h"
 

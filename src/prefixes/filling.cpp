@@ -62,7 +62,7 @@ bool needs_filling(const model::ClusterView& view) {
   return is_full(view) || may_be_filled_by_keys(view);
 }
 
-std::optional<alert::Filling> describe_filling(const etcd::LargestPrefix& found,
+std::optional<alert::Filling> describe_filling(const api::LargestPrefix& found,
                                                std::uint64_t in_use) {
   const auto available = static_cast<double>(in_use);
   const auto total = static_cast<double>(std::max(found.total, found.bytes));
@@ -89,7 +89,7 @@ alert::Filling describe_last_writes(const alert::RapidGrowth& writes) {
 Task<std::optional<alert::Filling>> find_filling(etcd::ClusterConnection& connection,
                                                  model::ClusterViewPtr view) {
   if (may_be_filled_by_keys(*view)) {
-    const auto found = co_await etcd::find_largest_prefix(
+    const auto found = co_await api::find_largest_prefix(
         connection, std::chrono::steady_clock::now() + kMaxReading);
     const auto in_use = view->metrics.db_size_in_use.value_or(0);
     if (auto filling = found ? describe_filling(*found, in_use) : std::nullopt) co_return filling;

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "async/timeout.hpp"
-#include "etcd/kubernetes.hpp"
 #include "etcd/watch.hpp"
+#include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
 
@@ -28,7 +28,7 @@ Task<std::optional<Error>> count_writes(etcd::Watch& watch, std::int64_t last,
       const auto& kv = event.kv();
       if (event.type() == wire::Event::DELETE) continue;
       sample.add(kv.key(), static_cast<std::int64_t>(kv.key().size() + kv.value().size()),
-                 etcd::writer_of(kv.value()));
+                 snapshot::writer_of(kv.value()));
     }
   }
   co_return std::nullopt;

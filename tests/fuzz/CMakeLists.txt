@@ -12,5 +12,5 @@ etcdmon_fuzz(jwt SOURCES jwt_fuzz.cpp LIBS etcdmon_api nlohmann_json::nlohmann_j
 etcdmon_fuzz(expression SOURCES expression_fuzz.cpp LIBS etcdmon_promql)
 etcdmon_fuzz(api_query SOURCES api_query_fuzz.cpp LIBS etcdmon_api etcdmon_wire nlohmann_json::nlohmann_json)
 etcdmon_fuzz(etcd_log SOURCES etcd_log_fuzz.cpp LIBS etcdmon_etcdlog)
-etcdmon_fuzz(database SOURCES database_fuzz.cpp LIBS etcdmon_etcd)
-etcdmon_fuzz(kubernetes SOURCES kubernetes_fuzz.cpp LIBS etcdmon_etcd nlohmann_json::nlohmann_json)
+etcdmon_fuzz(database SOURCES database_fuzz.cpp LIBS etcdmon_snapshot)
+etcdmon_fuzz(kubernetes SOURCES kubernetes_fuzz.cpp LIBS etcdmon_snapshot nlohmann_json::nlohmann_json)

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "base/assert.hpp"
-#include "etcd/key_log.hpp"
-#include "etcd/snapshot_contents.hpp"
+#include "snapshot/key_log.hpp"
+#include "snapshot/snapshot_contents.hpp"
 
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/assert.hpp"
-#include "etcd/kubernetes.hpp"
+#include "snapshot/kubernetes.hpp"
 
 namespace {
 
@@ -20,8 +20,8 @@ std::string field(unsigned number, std::string_view bytes) {
 }
 
 void decode(std::string_view value) {
-  (void)etcdmon::etcd::writer_of(value);
-  const auto json = etcdmon::etcd::kubernetes_json(value);
+  (void)etcdmon::snapshot::writer_of(value);
+  const auto json = etcdmon::snapshot::kubernetes_json(value);
   ETCDMON_ASSERT(json ? nlohmann::json::accept(*json) : !json.error().message.empty());
 }
 

@@ -14,7 +14,6 @@
 
 #include "etcd/auth.hpp"
 #include "etcd/concurrency.hpp"
-#include "etcd/files/database.hpp"
 #include "etcd/health.hpp"
 #include "etcd/lease.hpp"
 #include "etcd/maintenance.hpp"
@@ -28,6 +27,7 @@
 #include "kit/python_peer.hpp"
 #include "kit/snapshot_tool.hpp"
 #include "kit/temp_dir.hpp"
+#include "snapshot/files/database.hpp"
 #include "wire/auth.pb.h"
 #include "wire/lease.pb.h"
 #include "wire/rpc.pb.h"

@@ -156,12 +156,12 @@ TEST_F(SnapshotDirectoryTest, UnpackingStopsAtTheLimitAndLeavesNoFile) {
   for (const auto& [command, bytes] : table) {
     SCOPED_TRACE(command);
     const auto path = dir_.write("packed", output_of(command));
-    const auto fits = etcd::map_database(path, {scratch.file("."), nullptr, bytes});
+    const auto fits = snapshot::map_database(path, {scratch.file("."), nullptr, bytes});
     ASSERT_TRUE(fits) << fits.error().message;
     EXPECT_EQ(fits->mapping.bytes(), snapshot());
     EXPECT_TRUE(std::filesystem::is_empty(scratch.path()));
-    const auto error_with = [&path](const etcd::UnpackOptions& options) {
-      const auto file = etcd::map_database(path, options);
+    const auto error_with = [&path](const snapshot::UnpackOptions& options) {
+      const auto file = snapshot::map_database(path, options);
       return file ? std::string() : file.error().message;
     };
     EXPECT_THAT(error_with({scratch.file("."), nullptr, bytes - 1}), HasSubstr("the limit"));

@@ -15,9 +15,9 @@
 #include "base/base64.hpp"
 #include "base/json_text.hpp"
 #include "base/key_prefix.hpp"
-#include "etcd/kubernetes.hpp"
 #include "etcd/redact.hpp"
 #include "model/etcd_release.hpp"
+#include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::api {
@@ -110,7 +110,7 @@ void write_bytes(JsonWriter& out, std::string_view name, std::string_view bytes)
 void write_value(JsonWriter& out, const wire::KeyValue& kv) {
   const bool secret = etcd::is_secret(kv);
   out.member("size_bytes", kv.value().size()).member("redacted", secret);
-  const auto object = secret ? Result<std::string>(Error{}) : etcd::kubernetes_json(kv.value());
+  const auto object = secret ? Result<std::string>(Error{}) : snapshot::kubernetes_json(kv.value());
   if (secret || object) {
     out.key("value").null().key("value_base64").null();
   } else {

@@ -23,7 +23,7 @@ class SnapshotSearch {
   SnapshotSearch(std::string directory, std::string trouble);
 
   /// Takes the most recently written file first. `is_valid`: the file passed
-  /// etcd::check_database_file(); otherwise `source` is the error of that check.
+  /// snapshot::check_database_file(); otherwise `source` is the error of that check.
   /// Errors: that of `source`, if this machine cannot read an intact file that may be the best.
   Result<void> add(const DirectoryFile& file, bool is_valid, Result<RestoreSource> source);
   /// Reading further files would delay the restore too much.

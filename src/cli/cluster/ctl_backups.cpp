@@ -69,24 +69,24 @@ Task<Result<void>> decrypt_for_ctl(const backup::BackupRecord& record, std::stri
   co_return Error{ErrorCode::kInvalidArgument, done->err.substr(0, done->err.find('\n'))};
 }
 
-Result<etcd::MappedFile> map_file(const std::string& path,
-                                  const etcd::UnpackOptions& options = {}) {
-  ETCDMON_TRY(auto file, etcd::map_database(path, options));
+Result<snapshot::MappedFile> map_file(const std::string& path,
+                                      const snapshot::UnpackOptions& options = {}) {
+  ETCDMON_TRY(auto file, snapshot::map_database(path, options));
   return std::move(file.mapping);
 }
 
 // The caller deletes `scratch` on return. The mapping keeps the file readable, so no decrypted data
 // is left on the disk, however the command ends.
-Task<Result<etcd::MappedFile>> map_decrypted(const backup::BackupRecord& record, std::string file,
-                                             std::string scratch) {
+Task<Result<snapshot::MappedFile>> map_decrypted(const backup::BackupRecord& record,
+                                                 std::string file, std::string scratch) {
   const auto plain = scratch + "/" + record.name;
   const auto decrypted = co_await decrypt_for_ctl(record, std::move(file), plain);
   if (!decrypted) co_return with_context(decrypted.error(), record.file_name());
-  const etcd::UnpackOptions options{.directory = std::move(scratch), .max_bytes = record.bytes};
+  const snapshot::UnpackOptions options{.directory = std::move(scratch), .max_bytes = record.bytes};
   co_return map_file(plain, options);
 }
 
-Task<Result<etcd::MappedFile>> map_encrypted_file(std::string path) {
+Task<Result<snapshot::MappedFile>> map_encrypted_file(std::string path) {
   const auto record = backup::read_record_beside(path);
   if (!record || !record->encryption) co_return require_decrypted(path).error();
   const auto scratch = launcher::ScratchDir::make({}, launcher::ScratchDir::Fate::kRemove);
@@ -107,9 +107,9 @@ Result<launcher::ScratchDir> scratch_for_ctl(const BackupRequest& request,
   return ScratchDir::make(other, ScratchDir::Fate::kRemove);
 }
 
-Task<Result<etcd::MappedFile>> map_from_storage(const BackupRequest& request,
-                                                backup::BackupStorage& storage,
-                                                backup::BackupRecord record) {
+Task<Result<snapshot::MappedFile>> map_from_storage(const BackupRequest& request,
+                                                    backup::BackupStorage& storage,
+                                                    backup::BackupRecord record) {
   if (record.is_bad())
     fmt::print(stderr, "Warning: {}: verification {}\n", record.name,
                to_string(record.verification));
@@ -125,7 +125,8 @@ Task<Result<etcd::MappedFile>> map_from_storage(const BackupRequest& request,
   co_return co_await map_decrypted(record, *file, scratch->path().string());
 }
 
-Task<Result<etcd::MappedFile>> map_named_backup(Loop& loop, BackupLookup lookup, std::string name) {
+Task<Result<snapshot::MappedFile>> map_named_backup(Loop& loop, BackupLookup lookup,
+                                                    std::string name) {
   const auto loaded = app::load_settings(lookup.load);
   const auto missing = [&name](const std::string& reason) {
     return Error{ErrorCode::kNotFound,
@@ -150,7 +151,7 @@ Task<Result<etcd::MappedFile>> map_named_backup(Loop& loop, BackupLookup lookup,
   co_return missing("no backup has this name: `etcd-monitor backup list` prints the names");
 }
 
-Result<etcd::MappedFile> map_for_ctl(const BackupLookup& lookup, const std::string& name) {
+Result<snapshot::MappedFile> map_for_ctl(const BackupLookup& lookup, const std::string& name) {
   std::error_code ignored;
   const bool exists = std::filesystem::exists(name, ignored);
   const bool is_name = !exists && !os::has_directory(name);

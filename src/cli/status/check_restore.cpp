@@ -12,11 +12,11 @@
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/v2_store.hpp"
 #include "etcd/cluster_state.hpp"
-#include "etcd/files/database.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/maintenance.hpp"
 #include "etcd/member_connections.hpp"
-#include "etcd/snapshot_contents.hpp"
+#include "snapshot/files/database.hpp"
+#include "snapshot/snapshot_contents.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::cli {
@@ -45,9 +45,9 @@ Task<Result<KeyCount>> count_keys(etcd::ClusterConnection& connection, std::int6
 Task<Result<RestoreVerdict>> compare_hashes(etcd::MemberConnections& connections,
                                             const etcd::ClusterState& state,
                                             const RestoredState& expected) {
-  const auto file = etcd::map_database(expected.snapshot);
+  const auto file = snapshot::map_database(expected.snapshot);
   if (!file) co_return backup::hash_not_compared(file.error().message);
-  const auto contents = etcd::read_snapshot(file->mapping.bytes());
+  const auto contents = snapshot::read_snapshot(file->mapping.bytes());
   if (!contents) co_return backup::hash_not_compared(contents.error().message);
   if (auto verdict = backup::judge_hash_revision(contents->revision(), expected.revision))
     co_return *std::move(verdict);
@@ -60,7 +60,7 @@ Task<Result<RestoreVerdict>> compare_hashes(etcd::MemberConnections& connections
     const auto reply = co_await maintenance.hash_kv(expected.revision, deadline);
     if (!reply) co_return backup::judge_hash_error(reply.error());
     const auto hash =
-        etcd::kv_hash(file->mapping.bytes(), expected.revision, reply->compact_revision());
+        snapshot::kv_hash(file->mapping.bytes(), expected.revision, reply->compact_revision());
     if (auto verdict = backup::judge_member_hash(member, reply->hash(), hash))
       co_return *std::move(verdict);
   }

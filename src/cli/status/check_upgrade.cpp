@@ -17,9 +17,9 @@
 #include "cli/command/command.hpp"
 #include "cli/status/check.hpp"
 #include "cli/target/inspection.hpp"
-#include "etcd/files/database.hpp"
-#include "etcd/snapshot_contents.hpp"
 #include "membership/member_settings.hpp"
+#include "snapshot/files/database.hpp"
+#include "snapshot/snapshot_contents.hpp"
 
 namespace etcdmon::cli {
 
@@ -72,8 +72,8 @@ struct KnownSnapshot {
 };
 
 Result<KnownSnapshot> read_snapshot_file(const std::string& path, std::optional<WallTime> taken) {
-  ETCDMON_TRY(const auto file, etcd::map_database(path));
-  ETCDMON_TRY(auto contents, etcd::read_snapshot(file.mapping.bytes()));
+  ETCDMON_TRY(const auto file, snapshot::map_database(path));
+  ETCDMON_TRY(auto contents, snapshot::read_snapshot(file.mapping.bytes()));
   return KnownSnapshot{.taken = taken, .members = std::move(contents.members)};
 }
 
@@ -97,8 +97,8 @@ Result<KnownSnapshot> find_snapshot(const app::Settings& settings,
     std::error_code unreadable;
     const auto written = std::filesystem::last_write_time(given, unreadable);
     // A file without a checksum shows the members, but does not count as a backup.
-    const auto kind = etcd::check_database_file(given);
-    if (unreadable || !kind || *kind != etcd::DatabaseKind::kSnapshot)
+    const auto kind = snapshot::check_database_file(given);
+    if (unreadable || !kind || *kind != snapshot::DatabaseKind::kSnapshot)
       return read_snapshot_file(given, std::nullopt);
     return read_snapshot_file(given, std::chrono::file_clock::to_sys(written));
   }

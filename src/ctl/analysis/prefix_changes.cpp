@@ -8,7 +8,7 @@
 #include "base/units.hpp"
 #include "ctl/text/go_json_writer.hpp"
 #include "ctl/text/table.hpp"
-#include "etcd/kubernetes.hpp"
+#include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
 
@@ -69,7 +69,8 @@ void ChangeReport::add(const wire::WatchResponse& response) {
     auto& key = found->second;
     ++key.changes;
     key.bytes += static_cast<std::int64_t>(kv.key().size() + kv.value().size());
-    if (auto writer = etcd::writer_of(kv.value()); !writer.empty()) key.writer = std::move(writer);
+    if (auto writer = snapshot::writer_of(kv.value()); !writer.empty())
+      key.writer = std::move(writer);
   }
 }
 

@@ -12,8 +12,8 @@
 #include "ctl/context/command_context.hpp"
 #include "ctl/files/key_pages.hpp"
 #include "ctl/text/go_json_writer.hpp"
-#include "etcd/kubernetes.hpp"
 #include "etcd/redact.hpp"
+#include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -50,7 +50,7 @@ class Decoder {
     ++seen_;
     if (!printer_.shows_secrets() && etcd::is_secret(kv))
       return skip(kv, "it is a Secret, hidden on a terminal: --show-secrets prints it");
-    const auto json = etcd::kubernetes_json(kv.value());
+    const auto json = snapshot::kubernetes_json(kv.value());
     if (!json) return skip(kv, json.error().message);
     if (format_ != "json") return print_indented(kv, *json);
     std::string line;
@@ -102,7 +102,7 @@ Task<Exit> decode_input(CommandContext& context, const FlagValues& flags, Decode
   auto text = co_await context.terminal().read_rest();
   if (!text) co_return failed(text.error());
   // `etcdctl get --print-value-only` adds a newline to the value.
-  if (text->ends_with('\n') && !etcd::kubernetes_json(*text)) text->pop_back();
+  if (text->ends_with('\n') && !snapshot::kubernetes_json(*text)) text->pop_back();
   wire::KeyValue kv;
   kv.set_value(*std::move(text));
   decoder.print(kv);

@@ -18,10 +18,10 @@ namespace etcdmon::ctl {
 
 namespace {
 
-Result<void> measure_file(const etcd::KeyLog& log, const etcd::GetOptions& options,
+Result<void> measure_file(const snapshot::KeyLog& log, const etcd::GetOptions& options,
                           UsageReport& report) {
   report.show_old_revisions();
-  const auto add_old = [&report](const etcd::KeyEntry& entry) {
+  const auto add_old = [&report](const snapshot::KeyEntry& entry) {
     report.add_old(entry.key, entry.value.size());
   };
   ETCDMON_TRY(const auto keys, log.keys_at(options.range, options.revision, add_old));

@@ -19,9 +19,9 @@
 #include "ctl/undelete/deletion_text.hpp"
 #include "ctl/undelete/history_snapshots.hpp"
 #include "ctl/undelete/undelete_plan.hpp"
-#include "etcd/kubernetes.hpp"
 #include "etcd/redact.hpp"
 #include "etcd/watch.hpp"
+#include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
 
@@ -40,7 +40,7 @@ std::string summary_of_value(const wire::KeyValue& kv) {
   if (const auto encryption = encryption_of(value); !encryption.empty())
     return "encrypted with " + go_quoted(encryption);
   if (const auto object = read_object(value)) {
-    const auto writer = etcd::writer_of(value);
+    const auto writer = snapshot::writer_of(value);
     return fmt::format("{}{}{}", go_quoted(object->kind),
                        object->is_terminating ? ", terminating" : "",
                        writer.empty() ? "" : ", last managed by " + go_quoted(writer));
@@ -142,7 +142,7 @@ Result<std::int64_t> print_file_history(const DatabaseFile& file, const std::str
                                         HistoryLines& lines) {
   const auto& log = file.log;
   lines.set_source(file.name, log.compact_revision());
-  const auto done = log.visit(etcd::KeyRange::one(key), [&lines](const etcd::KeyEntry& entry) {
+  const auto done = log.visit(etcd::KeyRange::one(key), [&lines](const snapshot::KeyEntry& entry) {
     lines.print(to_key_value(entry), entry.is_deletion);
   });
   if (!done) return done.error();
@@ -183,12 +183,12 @@ Task<Result<void>> print_past_events(CommandContext& context, etcd::Watch& watch
 }
 
 // Whether the snapshot has those of the cluster's keys that have not changed since its revision.
-bool has_unchanged_keys(const etcd::KeyLog& log, const wire::RangeResponse& live) {
+bool has_unchanged_keys(const snapshot::KeyLog& log, const wire::RangeResponse& live) {
   std::map<std::string_view, std::int64_t> expected;
   for (const auto& kv : live.kvs())
     if (kv.mod_revision() <= log.revision()) expected.emplace(kv.key(), kv.mod_revision());
   std::map<std::string_view, std::int64_t> found;
-  const auto done = log.visit(etcd::KeyRange::all(), [&](const etcd::KeyEntry& entry) {
+  const auto done = log.visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
     if (expected.contains(entry.key)) found[entry.key] = entry.revision;
   });
   return done && log.revision() <= live.header().revision() && found == expected;
@@ -207,12 +207,12 @@ Task<Result<void>> print_saved_history(CommandContext& context, const FlagValues
   const etcd::GetOptions own{.range = at.range};
   if (!sample) sample = co_await kv.get(own, context.deadline());
   if (!sample) co_return sample.error();
-  const auto saved = snapshots.read([&](const etcd::KeyLog& log) {
+  const auto saved = snapshots.read([&](const snapshot::KeyLog& log) {
     return log.compact_revision() <= at.revision && has_unchanged_keys(log, *sample);
   });
   const auto end = oldest.kvs().empty() ? at.revision + 1 : oldest.kvs(0).mod_revision();
   std::map<std::string, std::int64_t> last_in;
-  auto done = saved.visit(at.range, [&](const etcd::KeyEntry& entry) {
+  auto done = saved.visit(at.range, [&](const snapshot::KeyEntry& entry) {
     if (entry.revision >= end) return;
     const auto& part = saved.part_of(entry.key);
     lines.set_source(part.path, part.file->log.compact_revision());

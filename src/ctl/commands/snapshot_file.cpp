@@ -13,10 +13,10 @@
 #include "ctl/command_line/command_table.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/output/output_options.hpp"
-#include "etcd/files/database.hpp"
-#include "etcd/files/snapshot_header.hpp"
-#include "etcd/snapshot_contents.hpp"
 #include "os/paths.hpp"
+#include "snapshot/files/database.hpp"
+#include "snapshot/files/snapshot_header.hpp"
+#include "snapshot/snapshot_contents.hpp"
 
 namespace etcdmon::ctl {
 
@@ -74,7 +74,7 @@ Exit run_restore(std::vector<std::string> words) {
 
 // The tools up to 3.5 count every entry of every bucket, those from 3.6 on only existing keys,
 // among them the marker of a raised revision.
-SnapshotFile as_printed(const etcd::SnapshotContents& contents, Compat compat) {
+SnapshotFile as_printed(const snapshot::SnapshotContents& contents, Compat compat) {
   return {.hash = contents.hash,
           .revision = contents.newest_entry,
           .total_keys = compat >= Compat::k3_6 ? contents.keys + int{contents.has_bump_marker}
@@ -84,19 +84,19 @@ SnapshotFile as_printed(const etcd::SnapshotContents& contents, Compat compat) {
 }
 
 // Unlike --file, these commands accept the database of a running member.
-Result<etcd::MappedDatabase> map_snapshot_argument(const std::string& path) {
-  auto file = etcd::map_database(path);
+Result<snapshot::MappedDatabase> map_snapshot_argument(const std::string& path) {
+  auto file = snapshot::map_database(path);
   if (file || file.error().code != ErrorCode::kFailedPrecondition) return file;
   fmt::print(stderr, "Warning: {} is in use by a running etcd, and may change while it is read.\n",
              path);
-  ETCDMON_TRY(auto mapping, etcd::MappedFile::open(path));
-  return etcd::MappedDatabase{std::move(mapping)};
+  ETCDMON_TRY(auto mapping, snapshot::MappedFile::open(path));
+  return snapshot::MappedDatabase{std::move(mapping)};
 }
 
 // For a file without a checksum.
 bool is_truncated_snapshot(const std::string& path, std::string_view bytes, std::int64_t size) {
   std::error_code ignored;
-  return std::ssize(bytes) == size && etcd::has_snapshot_header(bytes) &&
+  return std::ssize(bytes) == size && snapshot::has_snapshot_header(bytes) &&
          !std::filesystem::canonical(path, ignored).string().ends_with("/snap/db");
 }
 
@@ -110,11 +110,11 @@ Exit run_snapshot_status(const Request& request, Printer& printer) {
   if (!file) return failed(file.error());
   const auto compat = parse_compat(request.flags.text("compat"));
   if (!compat) return failed(compat.error());
-  const auto contents = etcd::read_snapshot(file->mapping.bytes());
+  const auto contents = snapshot::read_snapshot(file->mapping.bytes());
   if (!contents) return failed(with_context(contents.error(), request.arguments[0]));
-  const auto kind = etcd::check_database(file->mapping.bytes());
+  const auto kind = snapshot::check_database(file->mapping.bytes());
   if (!kind) return failed(with_context(kind.error(), request.arguments[0]));
-  if (*kind == etcd::DatabaseKind::kMember) {
+  if (*kind == snapshot::DatabaseKind::kMember) {
     const auto& path = request.arguments[0];
     if (is_truncated_snapshot(path, file->mapping.bytes(), contents->size))
       return {ExitCode::kError, path + ": truncated: the SHA-256 at its end is missing"};
@@ -135,12 +135,12 @@ Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
   }
   const auto file = map_snapshot_argument(request.arguments[0]);
   if (!file) return failed(file.error());
-  const auto contents = etcd::read_snapshot(file->mapping.bytes());
+  const auto contents = snapshot::read_snapshot(file->mapping.bytes());
   if (!contents) return failed(with_context(contents.error(), request.arguments[0]));
   if (!flags.on("skip-hash-check")) {
-    const auto kind = etcd::check_database(file->mapping.bytes());
+    const auto kind = snapshot::check_database(file->mapping.bytes());
     if (!kind) return failed(with_context(kind.error(), request.arguments[0]));
-    if (*kind == etcd::DatabaseKind::kMember) {
+    if (*kind == snapshot::DatabaseKind::kMember) {
       return failed({ErrorCode::kFailedPrecondition,
                      fmt::format("{} has no checksum; if it was copied from a data directory, use "
                                  "--skip-hash-check",

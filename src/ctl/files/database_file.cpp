@@ -3,27 +3,27 @@
 #include <future>
 #include <utility>
 
-#include "etcd/files/database.hpp"
+#include "snapshot/files/database.hpp"
 
 namespace etcdmon::ctl {
 
 namespace {
 
 BackupSource& backup_source() {
-  static BackupSource source = [](const std::string& path) -> Result<etcd::MappedFile> {
-    ETCDMON_TRY(auto file, etcd::map_database(path));
+  static BackupSource source = [](const std::string& path) -> Result<snapshot::MappedFile> {
+    ETCDMON_TRY(auto file, snapshot::map_database(path));
     return std::move(file.mapping);
   };
   return source;
 }
 
-Result<SharedDatabase> read_database(const std::string& name, etcd::MappedFile mapping) {
+Result<SharedDatabase> read_database(const std::string& name, snapshot::MappedFile mapping) {
   // The SHA-256 takes longer than reading all keys, so both run side by side.
-  auto checking = std::async(std::launch::async, &etcd::check_database, mapping.bytes());
-  ETCDMON_TRY(const auto log, etcd::KeyLog::read(mapping.bytes()));
+  auto checking = std::async(std::launch::async, &snapshot::check_database, mapping.bytes());
+  ETCDMON_TRY(const auto log, snapshot::KeyLog::read(mapping.bytes()));
   ETCDMON_TRY(const auto kind, checking.get());
   return std::make_shared<const DatabaseFile>(
-      DatabaseFile{name, std::move(mapping), log, kind == etcd::DatabaseKind::kSnapshot});
+      DatabaseFile{name, std::move(mapping), log, kind == snapshot::DatabaseKind::kSnapshot});
 }
 
 }  // namespace

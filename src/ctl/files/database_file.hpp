@@ -6,16 +6,16 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "etcd/bolt_file.hpp"
-#include "etcd/key_log.hpp"
+#include "snapshot/bolt_file.hpp"
+#include "snapshot/key_log.hpp"
 
 namespace etcdmon::ctl {
 
 /// A file that was checked completely.
 struct DatabaseFile {
   std::string name;  ///< as the user wrote it
-  etcd::MappedFile mapping;
-  etcd::KeyLog log;
+  snapshot::MappedFile mapping;
+  snapshot::KeyLog log;
   bool has_checksum = false;  ///< false: the database of a member
 };
 using SharedDatabase = std::shared_ptr<const DatabaseFile>;
@@ -26,7 +26,7 @@ using SharedDatabase = std::shared_ptr<const DatabaseFile>;
 Result<SharedDatabase> open_database(const std::string& name);
 
 /// Maps the snapshot that a path or the name of a backup stands for.
-using BackupSource = std::function<Result<etcd::MappedFile>(const std::string& name)>;
+using BackupSource = std::function<Result<snapshot::MappedFile>(const std::string& name)>;
 /// For the whole process, and so for every command of a shell. Without a source, --file is the path
 /// of a file: this module does not know the monitor's backups.
 void set_backup_source(BackupSource source);

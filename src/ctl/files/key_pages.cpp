@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t kFilePageBytes = 256U << 10U;
 
-bool passes_revision_filters(const etcd::KeyEntry& entry, const etcd::GetOptions& options) {
+bool passes_revision_filters(const snapshot::KeyEntry& entry, const etcd::GetOptions& options) {
   const auto is_between = [](std::int64_t revision, std::int64_t min, std::int64_t max) {
     return revision >= min && (max == 0 || revision <= max);
   };
@@ -22,7 +22,7 @@ bool passes_revision_filters(const etcd::KeyEntry& entry, const etcd::GetOptions
                     options.max_create_revision);
 }
 
-std::strong_ordering compare_entries(const etcd::KeyEntry& a, const etcd::KeyEntry& b,
+std::strong_ordering compare_entries(const snapshot::KeyEntry& a, const snapshot::KeyEntry& b,
                                      etcd::SortBy field) {
   switch (field) {
     case etcd::SortBy::kVersion:
@@ -41,7 +41,7 @@ std::strong_ordering compare_entries(const etcd::KeyEntry& a, const etcd::KeyEnt
 
 }  // namespace
 
-wire::KeyValue to_key_value(const etcd::KeyEntry& entry) {
+wire::KeyValue to_key_value(const snapshot::KeyEntry& entry) {
   wire::KeyValue kv;
   kv.set_key(std::string(entry.key));
   kv.set_value(std::string(entry.value));
@@ -70,10 +70,10 @@ Result<void> KeyPages::find_in_file() {
   const auto& log = file_->log;
   ETCDMON_TRY(auto keys, log.keys_at(options_.range, options_.revision));
   count_ = std::ssize(keys);
-  std::erase_if(keys, [&](etcd::KeyLog::Position key) {
+  std::erase_if(keys, [&](snapshot::KeyLog::Position key) {
     return options_.count_only || !passes_revision_filters(log.at(key), options_);
   });
-  const auto is_before = [&](etcd::KeyLog::Position first, etcd::KeyLog::Position second) {
+  const auto is_before = [&](snapshot::KeyLog::Position first, snapshot::KeyLog::Position second) {
     const auto a = log.at(first);
     const auto b = log.at(second);
     const auto order = compare_entries(a, b, options_.sort_by);

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "async/task.hpp"
-#include "etcd/key_log.hpp"
 #include "etcd/range_pages.hpp"
+#include "snapshot/key_log.hpp"
 
 namespace etcdmon::wire {
 class KeyValue;
@@ -38,13 +38,13 @@ class KeyPages {
   std::optional<etcd::RangePages> cluster_;
   const DatabaseFile* file_ = nullptr;
   etcd::GetOptions options_;
-  std::optional<std::vector<etcd::KeyLog::Position>> keys_;  ///< to return, in order
+  std::optional<std::vector<snapshot::KeyLog::Position>> keys_;  ///< to return, in order
   std::size_t returned_ = 0;
   std::int64_t count_ = 0;  ///< of the range, without limit and filters
   bool more_ = false;
 };
 
 /// Copies key and value.
-wire::KeyValue to_key_value(const etcd::KeyEntry& entry);
+wire::KeyValue to_key_value(const snapshot::KeyEntry& entry);
 
 }  // namespace etcdmon::ctl

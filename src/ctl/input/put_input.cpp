@@ -5,8 +5,8 @@
 #include "base/trim.hpp"
 #include "ctl/text/go_text.hpp"
 #include "ctl/text/words.hpp"
-#include "etcd/kubernetes.hpp"
 #include "etcd/redact.hpp"
+#include "snapshot/kubernetes.hpp"
 
 namespace etcdmon::ctl {
 
@@ -45,9 +45,9 @@ std::string remove_added_newline(std::string& value) {
     return "Warning: The value is encrypted and ends with a newline. If `get --print-value-only` "
            "added it, the API server cannot decrypt the value: write it again without its last "
            "byte (head -c -1).";
-  if (!value.starts_with(kProtobufObject) || etcd::kubernetes_json(value)) return {};
+  if (!value.starts_with(kProtobufObject) || snapshot::kubernetes_json(value)) return {};
   value.pop_back();
-  if (!etcd::kubernetes_json(value)) value.push_back('\n');
+  if (!snapshot::kubernetes_json(value)) value.push_back('\n');
   return {};
 }
 

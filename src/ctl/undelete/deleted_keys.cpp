@@ -27,7 +27,7 @@ class DeletionGrouping {
       : roots_(roots), times_(times), found_(found) {}
 
   /// Call it for all entries of the history, so that the groups do not depend on the target.
-  void observe(const etcd::KeyEntry& entry) {
+  void observe(const snapshot::KeyEntry& entry) {
     if (!entry.is_deletion) return;
     if (entry.revision == last_delete_.revision) {
       auto& prefix = bulk_prefixes_.try_emplace(entry.revision, last_delete_.key).first->second;
@@ -85,7 +85,7 @@ class DeletionGrouping {
     std::int64_t last = 0;
   };
 
-  void add_existing(const std::vector<etcd::KeyEntry>& versions) {
+  void add_existing(const std::vector<snapshot::KeyEntry>& versions) {
     found_.has_existing_keys = true;
     if (versions.size() < 2) return;
     const auto& old = versions[versions.size() - 2];
@@ -185,7 +185,7 @@ class DeletionGrouping {
   const KubernetesRoots& roots_;
   const RevisionTimes& times_;
   DeletedKeys& found_;
-  etcd::KeyEntry last_delete_;
+  snapshot::KeyEntry last_delete_;
   // These three are by revision.
   std::map<std::int64_t, std::string_view> bulk_prefixes_;
   std::map<std::int64_t, Cascade> cascades_;
@@ -202,7 +202,7 @@ Result<DeletedKeys> DeletedKeys::find(const KeyHistory& history, const UndeleteT
   DeletedKeys found{.obstacle = cascades.obstacle()};
   DeletionGrouping grouping(target.roots, times, found);
   std::size_t deletes = 0;
-  auto done = history.visit(etcd::KeyRange::all(), [&](const etcd::KeyEntry& entry) {
+  auto done = history.visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
     grouping.observe(entry);
     if (entry.is_deletion) ++deletes;
   });

@@ -51,7 +51,8 @@ Result<SharedDatabase> open_own_snapshot(const std::string& path) {
 
 // `fits` judges the snapshots as long as `history` has no parts.
 void prepend_snapshots(const std::vector<std::string>& paths,
-                       const std::function<bool(const etcd::KeyLog&)>& fits, KeyHistory& history) {
+                       const std::function<bool(const snapshot::KeyLog&)>& fits,
+                       KeyHistory& history) {
   std::vector<SharedDatabase> files;
   for (const auto& path : paths) {
     auto file = open_own_snapshot(path);
@@ -166,7 +167,7 @@ Task<Result<KeyHistory>> HistorySnapshots::save(CommandContext& context,
   co_return history;
 }
 
-KeyHistory HistorySnapshots::read(const std::function<bool(const etcd::KeyLog&)>& fits) const {
+KeyHistory HistorySnapshots::read(const std::function<bool(const snapshot::KeyLog&)>& fits) const {
   KeyHistory history;
   prepend_snapshots(paths(), fits, history);
   return history;

@@ -24,7 +24,7 @@ class HistorySnapshots {
   /// Errors: those of save_snapshot() and open_database().
   Task<Result<KeyHistory>> save(CommandContext& context, std::int64_t revision) const;
   /// The history that ends with the newest snapshot that `fits` the cluster. It may have no parts.
-  KeyHistory read(const std::function<bool(const etcd::KeyLog&)>& fits) const;
+  KeyHistory read(const std::function<bool(const snapshot::KeyLog&)>& fits) const;
 
   /// Deletes snapshots above the size limit, except for the `needed` paths and the last file. The
   /// `fresh` one goes first, since the cluster still has its history; then the oldest ones.

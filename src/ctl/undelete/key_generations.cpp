@@ -12,13 +12,13 @@ struct IndexedEntry {
   const char* key_data = nullptr;
   std::uint32_t key_size = 0;
   std::uint32_t part = 0;
-  etcd::KeyLog::Position position = 0;
+  snapshot::KeyLog::Position position = 0;
 
   std::string_view key() const { return {key_data, key_size}; }
 };
 
 // `visited`: the revision of the previous snapshot.
-void add_to_generations(std::vector<KeyGeneration>& all, const etcd::KeyEntry& entry,
+void add_to_generations(std::vector<KeyGeneration>& all, const snapshot::KeyEntry& entry,
                         std::int64_t visited) {
   auto* open = all.empty() || all.back().deleted_at != 0 ? nullptr : &all.back();
   if (entry.revision <= visited && !all.empty()) {
@@ -52,7 +52,7 @@ void add_to_generations(std::vector<KeyGeneration>& all, const etcd::KeyEntry& e
 
 }  // namespace
 
-const etcd::KeyEntry* KeyGeneration::first_terminating() const {
+const snapshot::KeyEntry* KeyGeneration::first_terminating() const {
   auto first = versions.size();
   while (first > 0 && is_terminating_object(versions[first - 1].value)) --first;
   return first == versions.size() ? nullptr : &versions[first];
@@ -88,7 +88,7 @@ Result<void> trace_keys(const KeyHistory& history, const KeySet& keys, std::int6
   ETCDMON_TRY(const auto last, parts.back().file->log.readable_revision(revision));
   std::vector<IndexedEntry> index;
   for (std::uint32_t part = 0; part < parts.size(); ++part) {
-    auto done = parts[part].file->log.visit(keys.range, [&](const etcd::KeyEntry& entry) {
+    auto done = parts[part].file->log.visit(keys.range, [&](const snapshot::KeyEntry& entry) {
       if (entry.revision > last || (keys.filter && !keys.filter(entry.key))) return;
       index.push_back(
           {entry.key.data(), static_cast<std::uint32_t>(entry.key.size()), part, entry.position});

@@ -34,14 +34,14 @@ struct Candidate : KeyVersion {
 /// A key from one creation to its deletion.
 struct KeyGeneration {
   std::string_view key{};
-  std::vector<etcd::KeyEntry> versions{};  ///< oldest first; empty: they were compacted
+  std::vector<snapshot::KeyEntry> versions{};  ///< oldest first; empty: they were compacted
   std::size_t outdated = 0;     ///< how many of them come before versions that a gap hides
   std::int64_t deleted_at = 0;  ///< 0: the history does not have its deletion
   std::int64_t last_seen = 0;   ///< it was deleted in the gap after this revision; 0: it was not
 
   bool exists() const { return deleted_at == 0 && last_seen == 0; }
   /// The first version with a deletionTimestamp; nullptr: none.
-  const etcd::KeyEntry* first_terminating() const;
+  const snapshot::KeyEntry* first_terminating() const;
   /// The revision of that version, else `deleted_at`.
   std::int64_t deletion_began() const;
   /// With the last version before `revision`; if there is none, or for 0, with the last version.

@@ -7,7 +7,7 @@ namespace etcdmon::ctl {
 
 namespace {
 
-std::size_t fingerprint_of(const etcd::KeyEntry& entry) {
+std::size_t fingerprint_of(const snapshot::KeyEntry& entry) {
   const std::hash<std::string_view> hash;
   return (hash(entry.key) * 31 + hash(entry.value)) *
          (2 * static_cast<std::size_t>(entry.revision) + 1);
@@ -15,10 +15,10 @@ std::size_t fingerprint_of(const etcd::KeyEntry& entry) {
 
 // Of the changes after `first` up to `last`, and of the values from up to `last` that were current
 // then or at the log's compaction. Sorted.
-Result<std::vector<std::size_t>> fingerprints_in(const etcd::KeyLog& log, std::int64_t first,
+Result<std::vector<std::size_t>> fingerprints_in(const snapshot::KeyLog& log, std::int64_t first,
                                                  std::int64_t last) {
   std::vector<std::size_t> found;
-  const auto add_change = [&](const etcd::KeyEntry& entry) {
+  const auto add_change = [&](const snapshot::KeyEntry& entry) {
     if (entry.revision > first && entry.revision <= last) found.push_back(fingerprint_of(entry));
   };
   const auto revision = std::max(last, log.compact_revision());
@@ -34,10 +34,10 @@ Result<std::vector<std::size_t>> fingerprints_in(const etcd::KeyLog& log, std::i
 }  // namespace
 
 Result<void> KeyHistory::visit(const etcd::KeyRange& range,
-                               const etcd::KeyLog::Visitor& visit) const {
+                               const snapshot::KeyLog::Visitor& visit) const {
   std::int64_t visited = 0;
   for (const auto& part : parts) {
-    auto done = part.file->log.visit(range, [&](const etcd::KeyEntry& entry) {
+    auto done = part.file->log.visit(range, [&](const snapshot::KeyEntry& entry) {
       if (entry.revision > visited) visit(entry);
     });
     if (!done) return done;
@@ -84,7 +84,7 @@ bool KeyHistory::insert(Part part) {
   return true;
 }
 
-bool is_continuation(const etcd::KeyLog& older, const etcd::KeyLog& newer) {
+bool is_continuation(const snapshot::KeyLog& older, const snapshot::KeyLog& newer) {
   if (older.revision() > newer.revision() || older.compact_revision() > newer.compact_revision())
     return false;
   const auto before = fingerprints_in(older, newer.compact_revision(), older.revision());

@@ -22,12 +22,12 @@ struct KeyHistory {
   static KeyHistory of(const SharedDatabase& file) { return {{Part{file, file->name}}}; }
 
   /// Calls `visit` once for each entry of the keys in `range`, oldest first.
-  Result<void> visit(const etcd::KeyRange& range, const etcd::KeyLog::Visitor& visit) const;
+  Result<void> visit(const etcd::KeyRange& range, const snapshot::KeyLog::Visitor& visit) const;
   /// The last revision of the last gap; 0: there is no gap.
   std::int64_t end_of_gaps() const;
 
   // These need at least one part.
-  const etcd::KeyLog& newest() const { return parts.back().file->log; }
+  const snapshot::KeyLog& newest() const { return parts.back().file->log; }
   /// The oldest part that reaches `revision`; else, or for 0, the newest one.
   const Part& part_at(std::int64_t revision) const;
   /// The part whose bytes `key` refers to.
@@ -38,6 +38,6 @@ struct KeyHistory {
 
 /// Whether `newer` can be a later state of `older`. The cluster ID does not prove that: it is the
 /// same after a restore, and in clusters that were set up alike.
-bool is_continuation(const etcd::KeyLog& older, const etcd::KeyLog& newer);
+bool is_continuation(const snapshot::KeyLog& older, const snapshot::KeyLog& newer);
 
 }  // namespace etcdmon::ctl

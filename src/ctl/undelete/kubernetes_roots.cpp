@@ -42,7 +42,7 @@ bool ObjectPath::is_parent() const {
 
 Result<KubernetesRoots> KubernetesRoots::in(const KeyHistory& history) {
   KubernetesRoots roots;
-  const auto done = history.visit(etcd::KeyRange::all(), [&roots](const etcd::KeyEntry& entry) {
+  const auto done = history.visit(etcd::KeyRange::all(), [&roots](const snapshot::KeyEntry& entry) {
     roots.learn(entry.key, entry.value);
   });
   if (!done) return done.error();
@@ -97,7 +97,7 @@ Result<std::string> resource_prefix_in(const KeyHistory& history, std::string_vi
                                        std::string_view resource) {
   const auto prefixes = resource_prefixes_below(root, resource);
   auto best = prefixes.end();
-  const auto done = history.visit(etcd::KeyRange::all(), [&](const etcd::KeyEntry& entry) {
+  const auto done = history.visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
     best = std::find_if(prefixes.begin(), best,
                         [&entry](const std::string& each) { return entry.key.starts_with(each); });
   });

@@ -5,7 +5,7 @@
 
 #include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
-#include "etcd/kubernetes.hpp"
+#include "snapshot/kubernetes.hpp"
 
 namespace etcdmon::ctl {
 
@@ -64,7 +64,7 @@ std::optional<StoredObject> read_object(std::string_view value) {
   if (!has_kubernetes_mark(value) && value.find("\"kind\"") == std::string_view::npos)
     return std::nullopt;
   const auto text =
-      value.starts_with('{') ? std::string(value) : etcd::kubernetes_json(value).value_or("");
+      value.starts_with('{') ? std::string(value) : snapshot::kubernetes_json(value).value_or("");
   if (text.empty()) return std::nullopt;
   const auto json = nlohmann::json::parse(text, nullptr, false);
   StoredObject object{.kind = object_text(json, "/kind"),

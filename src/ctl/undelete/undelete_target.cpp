@@ -13,7 +13,7 @@ namespace {
 
 Result<bool> has_entries(const KeyHistory& history, const etcd::KeyRange& range) {
   bool found = false;
-  const auto done = history.visit(range, [&found](const etcd::KeyEntry&) { found = true; });
+  const auto done = history.visit(range, [&found](const snapshot::KeyEntry&) { found = true; });
   if (!done) return done.error();
   return found;
 }
@@ -51,7 +51,7 @@ Result<UndeleteTarget> UndeleteTarget::find(const KeyHistory& history, std::stri
   if (!key.empty()) target.word = std::move(key);
   if (target.match == Match::kKey || target.word.ends_with('/')) return target;
   bool has_others = false;
-  const auto done = history.visit(target.keys().range, [&](const etcd::KeyEntry& entry) {
+  const auto done = history.visit(target.keys().range, [&](const snapshot::KeyEntry& entry) {
     if (entry.key == target.word) target.match = Match::kKey;
     has_others = has_others || entry.key != target.word;
   });

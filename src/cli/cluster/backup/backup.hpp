@@ -56,7 +56,7 @@ std::optional<backup::Verification> verify_snapshot(const BackupRequest& request
                                                     std::string file,
                                                     const std::atomic<bool>& stop);
 
-/// For etcd::UnpackOptions::directory.
+/// For snapshot::UnpackOptions::directory.
 std::string unpack_directory(const app::Settings& settings);
 
 /// Errors: kInvalidArgument: the file is encrypted; the message has the command that decrypts it.

@@ -20,12 +20,12 @@
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/v2_store.hpp"
 #include "ctl/terminal/transfer_progress.hpp"
-#include "etcd/bolt_file.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/snapshot.hpp"
 #include "launcher/scratch_dir.hpp"
 #include "os/paths.hpp"
 #include "os/terminal.hpp"
+#include "snapshot/bolt_file.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::cli {
@@ -41,13 +41,14 @@ namespace fs = std::filesystem;
 
 // Reads the whole file, so that the plan does not begin with a damaged one. `known`: its record.
 Result<DatabaseFile> inspect_file(const std::string& path, const BackupRecord* known,
-                                  const etcd::UnpackOptions& options = {}) {
+                                  const snapshot::UnpackOptions& options = {}) {
   ETCDMON_TRY(auto found, backup::read_database_file(path, backup::Accept::kAnyDatabase, options));
   if (known == nullptr) return found;
   return backup::merge_with_record(std::move(found), *known, path);
 }
 
-Result<RestoreSource> use_file(const std::string& path, const etcd::UnpackOptions& options = {}) {
+Result<RestoreSource> use_file(const std::string& path,
+                               const snapshot::UnpackOptions& options = {}) {
   if (const auto plain = require_decrypted(path); !plain) return plain.error();
   auto record = backup::read_record_beside(path);
   if (record) record->encryption.reset();  // this file is the decrypted snapshot
@@ -154,7 +155,7 @@ Result<RestoreSource> use_stored(const BackupRequest& request, const std::string
 // The files of other programs in `backup_directory`.
 class OtherBackups {
  public:
-  OtherBackups(const std::string& directory, etcd::UnpackOptions options)
+  OtherBackups(const std::string& directory, snapshot::UnpackOptions options)
       : listing_(backup::list_backup_directory(directory)),
         search_(directory, listing_.trouble),
         options_(std::move(options)) {}
@@ -166,7 +167,7 @@ class OtherBackups {
     };
     ETCDMON_TRY(auto chosen, search_.choose(current, continues));
     if (!packed_.contains(chosen.file)) return chosen;
-    ETCDMON_TRY(const auto database, etcd::map_database(chosen.file, options_));
+    ETCDMON_TRY(const auto database, snapshot::map_database(chosen.file, options_));
     chosen.contents.unpacked = database.unpacked;
     return chosen;
   }
@@ -189,7 +190,7 @@ class OtherBackups {
       if (*options_.stop) return Error{ErrorCode::kCancelled, "interrupted"};
       if (search_.has_read_enough()) break;
       --unread;
-      const auto kind = etcd::check_database_file(file.path, options_);
+      const auto kind = snapshot::check_database_file(file.path, options_);
       auto source = kind ? use_file(file.path, options_) : kind.error();
       // The unpacked copies of all files together could fill the disk.
       if (source && std::exchange(source->contents.unpacked, nullptr)) packed_.insert(source->file);
@@ -201,7 +202,7 @@ class OtherBackups {
 
   backup::DirectoryListing listing_;
   backup::SnapshotSearch search_;
-  etcd::UnpackOptions options_;
+  snapshot::UnpackOptions options_;
   std::set<std::string> packed_;
 };
 
@@ -310,7 +311,7 @@ Exit write_fetched(const std::string& cluster, const Result<RestoreSource>& sour
   if (stop) return Exit::kInterrupted;
   if (!source) return backup_failed(cluster, source.error());
   const auto& unpacked = source->contents.unpacked;
-  const auto file = etcd::MappedFile::open(unpacked ? *unpacked : source->file);
+  const auto file = snapshot::MappedFile::open(unpacked ? *unpacked : source->file);
   if (!file) return backup_failed(cluster, file.error());
   constexpr std::size_t kPiece = 1U << 20U;
   for (auto rest = file->bytes(); !rest.empty() && !stop;) {

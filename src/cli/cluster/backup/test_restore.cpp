@@ -13,9 +13,7 @@
 #include "backup/database_file.hpp"
 #include "backup/restore/verification.hpp"
 #include "cli/cluster/backup/one_time_certificate.hpp"
-#include "etcd/bolt_file.hpp"
 #include "etcd/endpoint_connection.hpp"
-#include "etcd/snapshot_contents.hpp"
 #include "launcher/local_etcd.hpp"
 #include "launcher/scratch_dir.hpp"
 #include "model/etcd_release.hpp"
@@ -23,6 +21,8 @@
 #include "os/paths.hpp"
 #include "os/permissions.hpp"
 #include "os/platform.hpp"
+#include "snapshot/bolt_file.hpp"
+#include "snapshot/snapshot_contents.hpp"
 
 namespace etcdmon::cli {
 
@@ -88,9 +88,9 @@ Verification compare_restored(const RestoreTest& test, const RestoredData& data)
   const auto& expected = test.backup;
   if (auto fault = backup::judge_restored_keys(expected, data.revision, data.keys))
     return *std::move(fault);
-  const auto file = etcd::MappedFile::open(test.file);
+  const auto file = snapshot::MappedFile::open(test.file);
   if (!file) return not_verified(file.error().message);
-  const auto hash = etcd::kv_hash(file->bytes(), expected.revision, data.hash.compact_revision);
+  const auto hash = snapshot::kv_hash(file->bytes(), expected.revision, data.hash.compact_revision);
   return backup::judge_restored_hash(hash, data.hash.hash);
 }
 

@@ -41,16 +41,17 @@ namespace fs = std::filesystem;
 struct ChosenBackup {
   BackupRecord record;
   std::unique_ptr<backup::BackupStorage> storage;
-  std::string file;               // if there is no storage
-  std::string scratch;            // for restored data, unless `scratch_directory` is set
-  etcd::UnpackedPath unpacked{};  // keeps `file` readable
+  std::string file;                   // if there is no storage
+  std::string scratch;                // for restored data, unless `scratch_directory` is set
+  snapshot::UnpackedPath unpacked{};  // keeps `file` readable
 };
 
 bool is_path(const std::string& backup) {
   return os::has_directory(backup);
 }
 
-Result<ChosenBackup> open_backup_file(const std::string& path, const etcd::UnpackOptions& options) {
+Result<ChosenBackup> open_backup_file(const std::string& path,
+                                      const snapshot::UnpackOptions& options) {
   if (const auto plain = require_decrypted(path); !plain) return plain.error();
   ETCDMON_TRY(auto found, backup::read_database_file(path, backup::Accept::kAnyDatabase, options));
   if (!found.has_checksum) fmt::print(stderr, "{}\n", backup::kAboutMemberDatabase);

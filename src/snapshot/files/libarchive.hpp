@@ -1,4 +1,4 @@
-// etcd/files/libarchive.hpp: the functions of libarchive, which is loaded at its first use.
+// snapshot/files/libarchive.hpp: the functions of libarchive, which is loaded at its first use.
 #pragma once
 
 #include <archive.h>
@@ -6,7 +6,7 @@
 
 #include "base/result.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 struct Libarchive {
   decltype(&archive_read_new) create = nullptr;
@@ -28,4 +28,4 @@ struct Libarchive {
 /// Errors: kUnavailable, with the package to install.
 const Result<Libarchive>& libarchive();
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

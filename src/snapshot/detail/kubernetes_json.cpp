@@ -1,10 +1,10 @@
-#include "etcd/detail/kubernetes_json.hpp"
+#include "snapshot/detail/kubernetes_json.hpp"
 
 #include <utility>
 
 #include <nlohmann/json.hpp>
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 namespace {
 
@@ -77,4 +77,4 @@ std::string served_json(std::string_view stored) {
   return line;
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,4 +1,4 @@
-#include "etcd/kubernetes.hpp"
+#include "snapshot/kubernetes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -18,16 +18,16 @@
 #include "base/base64.hpp"
 #include "base/calendar.hpp"
 #include "base/json_text.hpp"
-#include "etcd/detail/kubernetes_json.hpp"
+#include "snapshot/detail/kubernetes_json.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 namespace {
 
 using namespace std::string_view_literals;
 
 constexpr std::string_view kSchemaText =
-#include "etcd/detail/kubernetes_schema.inc"
+#include "snapshot/detail/kubernetes_schema.inc"
     ;
 
 enum class Type : std::uint8_t {
@@ -464,4 +464,4 @@ Result<std::string> kubernetes_json(std::string_view value) {
   return out;
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

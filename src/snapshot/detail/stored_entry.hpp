@@ -1,13 +1,13 @@
-// etcd/detail/stored_entry.hpp: how etcd encodes revisions and changes of keys in its database.
+// snapshot/detail/stored_entry.hpp: how etcd encodes revisions and changes of keys in its database.
 #pragma once
 
 #include <cstdint>
 #include <string_view>
 
 #include "base/result.hpp"
-#include "etcd/key_log.hpp"
+#include "snapshot/key_log.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 inline constexpr std::string_view kKeyBucket = "key";
 
@@ -20,4 +20,4 @@ std::int64_t compaction_in(std::string_view key, std::string_view value);
 /// Decodes an item of kKeyBucket without copying it. Errors: kDataLoss.
 Result<KeyEntry> parse_key_entry(std::string_view revision, std::string_view message);
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,10 +1,10 @@
-#include "etcd/files/libarchive.hpp"
+#include "snapshot/files/libarchive.hpp"
 
 #include <stdexcept>
 
 #include "os/shared_library.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 namespace {
 
@@ -39,4 +39,4 @@ const Result<Libarchive>& libarchive() {
   return kLoaded;
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,4 +1,4 @@
-#include "etcd/snapshot_contents.hpp"
+#include "snapshot/snapshot_contents.hpp"
 
 #include <algorithm>
 #include <array>
@@ -8,10 +8,10 @@
 #include <nlohmann/json.hpp>
 
 #include "base/key_prefix.hpp"
-#include "etcd/bolt_file.hpp"
-#include "etcd/detail/stored_entry.hpp"
+#include "snapshot/bolt_file.hpp"
+#include "snapshot/detail/stored_entry.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 namespace {
 
@@ -215,4 +215,4 @@ Result<std::uint32_t> kv_hash(std::string_view bytes, std::int64_t revision,
   return crc.sum();
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,4 +1,4 @@
-#include "etcd/snapshot_contents.hpp"
+#include "snapshot/snapshot_contents.hpp"
 
 #include <cstring>
 #include <functional>
@@ -8,11 +8,11 @@
 #include <gtest/gtest.h>
 
 #include "base/stable_hash.hpp"
-#include "etcd/bolt_file.hpp"
-#include "etcd/key_log.hpp"
+#include "snapshot/bolt_file.hpp"
+#include "snapshot/key_log.hpp"
 #include "wire/rpc.pb.h"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 namespace {
 
 using testing::HasSubstr;
@@ -248,13 +248,14 @@ TEST(KeyLog, FindsTheKeysOfARevision) {
   const auto log = KeyLog::read(bytes);
   ASSERT_TRUE(log) << log.error().message;
   const struct {
-    KeyRange range;
+    etcd::KeyRange range;
     std::int64_t revision;
     std::vector<std::string> keys;
     int old;
-  } table[] = {{KeyRange::all(), 0, {"a=4", "c=5"}, 4}, {KeyRange::all(), 3, {"a=1", "b=2"}, 0},
-               {KeyRange::all(), 4, {"a=4", "b=2"}, 2}, {KeyRange::one("b"), 0, {}, 2},
-               {KeyRange::from("b"), 0, {"c=5"}, 2},    {KeyRange{"a", "c"}, 0, {"a=4"}, 4}};
+  } table[] = {
+      {etcd::KeyRange::all(), 0, {"a=4", "c=5"}, 4}, {etcd::KeyRange::all(), 3, {"a=1", "b=2"}, 0},
+      {etcd::KeyRange::all(), 4, {"a=4", "b=2"}, 2}, {etcd::KeyRange::one("b"), 0, {}, 2},
+      {etcd::KeyRange::from("b"), 0, {"c=5"}, 2},    {etcd::KeyRange{"a", "c"}, 0, {"a=4"}, 4}};
   for (const auto& row : table) {
     int old = 0;
     const auto found = log->keys_at(row.range, row.revision, [&old](const KeyEntry&) { ++old; });
@@ -265,9 +266,9 @@ TEST(KeyLog, FindsTheKeysOfARevision) {
     EXPECT_THAT(keys, testing::UnorderedElementsAreArray(row.keys)) << row.revision;
     EXPECT_EQ(old, row.old) << row.revision;
   }
-  EXPECT_EQ(log->keys_at(KeyRange::all(), 2).error().message,
+  EXPECT_EQ(log->keys_at(etcd::KeyRange::all(), 2).error().message,
             "revision 2 has been compacted: the file has revisions 3 to 7");
-  EXPECT_THAT(log->keys_at(KeyRange::all(), 8).error().message, HasSubstr("future"));
+  EXPECT_THAT(log->keys_at(etcd::KeyRange::all(), 8).error().message, HasSubstr("future"));
 }
 
 TEST(KeyLog, NoticesAGapAfterTheCompaction) {
@@ -331,4 +332,4 @@ INSTANTIATE_TEST_SUITE_P(
     testing::PrintToStringParamName());
 
 }  // namespace
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,9 +1,9 @@
-#include "etcd/files/snapshot_header.hpp"
+#include "snapshot/files/snapshot_header.hpp"
 
 #include <cstdint>
 #include <cstring>
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 bool has_snapshot_header(std::string_view bytes) {
   // The fields between these offsets are the page size, flags, root, free list and page count.
@@ -17,4 +17,4 @@ bool has_snapshot_header(std::string_view bytes) {
          bytes.substr(kPageSizeAt, kCompared) == bytes.substr(page_size + kPageSizeAt, kCompared);
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,5 +1,5 @@
-// etcd/files/extract.hpp: recognises a database by its content, also inside a compressed file or an
-// archive.
+// snapshot/files/extract.hpp: recognises a database by its content, also inside a compressed file
+// or an archive.
 #pragma once
 
 #include <atomic>
@@ -11,7 +11,7 @@
 #include "base/result.hpp"
 #include "os/file.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 struct UnpackOptions {
   /// For the unpacked database. Empty: $TMPDIR, else /var/tmp, else /tmp.
@@ -35,4 +35,4 @@ using DatabaseSink = std::function<Result<void>(std::string_view piece)>;
 Result<void> extract_database(const os::File& source, std::string_view name,
                               const UnpackOptions& options, const DatabaseSink& sink);
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,11 +1,11 @@
-#include "etcd/kubernetes.hpp"
+#include "snapshot/kubernetes.hpp"
 
 #include <gtest/gtest.h>
 
 #include "etcd/redact.hpp"
 #include "wire/rpc.pb.h"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 namespace {
 
 using namespace std::string_literals;
@@ -165,13 +165,13 @@ TEST(Redact, RecognisesItsPlaceholder) {
   wire::KeyValue kv;
   kv.set_key("/registry/secrets/default/a");
   kv.set_value("token");
-  EXPECT_TRUE(redact(kv));
-  EXPECT_TRUE(is_placeholder(kv.value()));
-  EXPECT_TRUE(is_placeholder(kv.value() + "\n")) << "as `get --print-value-only` prints it";
+  EXPECT_TRUE(etcd::redact(kv));
+  EXPECT_TRUE(etcd::is_placeholder(kv.value()));
+  EXPECT_TRUE(etcd::is_placeholder(kv.value() + "\n")) << "as `get --print-value-only` prints it";
   for (const auto* text :
        {"", "<redacted: >", "<redacted:  bytes>", "<redacted: bytes>", "<redacted: x bytes>",
         "see <redacted: 5 bytes>", "<redacted: 5 bytes>."})
-    EXPECT_FALSE(is_placeholder(text)) << text;
+    EXPECT_FALSE(etcd::is_placeholder(text)) << text;
 }
 
 TEST(Redact, RecognisesSecretsByKeyAndByKind) {
@@ -191,11 +191,11 @@ TEST(Redact, RecognisesSecretsByKeyAndByKind) {
     wire::KeyValue kv;
     kv.set_key(c.key);
     kv.set_value(c.value);
-    EXPECT_EQ(is_secret(kv), c.secret) << c.key << " " << c.value;
-    redact(kv);
+    EXPECT_EQ(etcd::is_secret(kv), c.secret) << c.key << " " << c.value;
+    etcd::redact(kv);
     EXPECT_EQ(kv.value() == c.value, !c.secret);
   }
 }
 
 }  // namespace
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

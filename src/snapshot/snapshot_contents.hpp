@@ -1,4 +1,4 @@
-// etcd/snapshot_contents.hpp: hashes, revision, keys and members in a snapshot file.
+// snapshot/snapshot_contents.hpp: hashes, revision, keys and members in a snapshot file.
 #pragma once
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 #include "base/result.hpp"
 #include "model/member.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 struct SnapshotContents {
   std::uint32_t hash = 0;             ///< as printed by `etcdutl snapshot status`
@@ -47,4 +47,4 @@ Result<SnapshotContents> read_snapshot(std::string_view bytes, const KeyVisitor&
 Result<std::uint32_t> kv_hash(std::string_view bytes, std::int64_t revision,
                               std::int64_t compact_revision);
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,8 +1,8 @@
-#include "etcd/detail/stored_entry.hpp"
+#include "snapshot/detail/stored_entry.hpp"
 
 #include <optional>
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 namespace {
 
@@ -69,4 +69,4 @@ Result<KeyEntry> parse_key_entry(std::string_view revision, std::string_view mes
   return entry;
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

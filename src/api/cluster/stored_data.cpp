@@ -1,4 +1,4 @@
-#include "etcd/stored_data.hpp"
+#include "api/cluster/stored_data.hpp"
 
 #include <algorithm>
 #include <map>
@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "base/key_prefix.hpp"
-#include "etcd/kubernetes.hpp"
 #include "etcd/kv.hpp"
+#include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 
-namespace etcdmon::etcd {
+namespace etcdmon::api {
 
 namespace {
 
@@ -39,7 +39,8 @@ PrefixSample sample_of(std::string prefix, const wire::RangeResponse& page) {
   std::map<std::string, int> writers;
   for (const auto& kv : page.kvs()) {
     sample.bytes += static_cast<std::int64_t>(kv.key().size() + kv.value().size());
-    if (auto writer = writer_of(kv.value()); !writer.empty()) ++writers[std::move(writer)];
+    if (auto writer = snapshot::writer_of(kv.value()); !writer.empty())
+      ++writers[std::move(writer)];
   }
   sample.bytes = sample.bytes * page.count() / std::max(1, page.kvs_size());
   const auto most =
@@ -48,18 +49,22 @@ PrefixSample sample_of(std::string prefix, const wire::RangeResponse& page) {
   return sample;
 }
 
-Task<Result<std::vector<PrefixSample>>> sample_below(Kv& kv, std::string under, Deadline deadline) {
+Task<Result<std::vector<PrefixSample>>> sample_below(etcd::Kv& kv, std::string under,
+                                                     Deadline deadline) {
   std::vector<PrefixSample> samples;
-  auto rest = KeyRange::prefix(under);
+  auto rest = etcd::KeyRange::prefix(under);
   while (std::ssize(samples) < kMaxPrefixes) {
-    GetOptions first{
-        .range = rest, .limit = 1, .consistency = Consistency::kSerializable, .keys_only = true};
+    etcd::GetOptions first{.range = rest,
+                           .limit = 1,
+                           .consistency = etcd::Consistency::kSerializable,
+                           .keys_only = true};
     const auto next = co_await kv.get(std::move(first), deadline);
     if (!next) co_return next.error();
     if (next->kvs().empty()) break;
     auto prefix = group_of(next->kvs(0).key(), under);
-    auto range = KeyRange::prefix(prefix);
-    GetOptions some{.range = range, .limit = kSample, .consistency = Consistency::kSerializable};
+    auto range = etcd::KeyRange::prefix(prefix);
+    etcd::GetOptions some{
+        .range = range, .limit = kSample, .consistency = etcd::Consistency::kSerializable};
     const auto page = co_await kv.get(std::move(some), deadline);
     if (!page) co_return page.error();
     samples.push_back(sample_of(std::move(prefix), *page));
@@ -77,8 +82,9 @@ const PrefixSample* largest_of(const std::vector<PrefixSample>& samples) {
 
 }  // namespace
 
-Task<Result<LargestPrefix>> find_largest_prefix(ClusterConnection& connection, Deadline deadline) {
-  Kv kv(connection);
+Task<Result<LargestPrefix>> find_largest_prefix(etcd::ClusterConnection& connection,
+                                                Deadline deadline) {
+  etcd::Kv kv(connection);
   const auto samples = co_await sample_below(kv, {}, deadline);
   if (!samples) co_return samples.error();
   LargestPrefix found;
@@ -98,4 +104,4 @@ Task<Result<LargestPrefix>> find_largest_prefix(ClusterConnection& connection, D
   co_return found;
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::api

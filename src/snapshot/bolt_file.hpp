@@ -1,4 +1,4 @@
-// etcd/bolt_file.hpp: reads bbolt files, the format of etcd's databases and snapshots. Safe
+// snapshot/bolt_file.hpp: reads bbolt files, the format of etcd's databases and snapshots. Safe
 // for damaged and malicious files.
 #pragma once
 
@@ -12,7 +12,7 @@
 
 #include "base/result.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 /// A file that is mapped into memory read-only.
 ///
@@ -72,4 +72,4 @@ class BoltFile {
   std::uint64_t root_;
 };
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

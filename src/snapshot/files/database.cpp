@@ -1,4 +1,4 @@
-#include "etcd/files/database.hpp"
+#include "snapshot/files/database.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -8,13 +8,13 @@
 
 #include <fmt/format.h>
 
-#include "etcd/detail/checksummed_file.hpp"
-#include "etcd/key_log.hpp"
+#include "etcd/checksummed_file.hpp"
 #include "os/file.hpp"
 #include "os/paths.hpp"
 #include "os/temporary_file.hpp"
+#include "snapshot/key_log.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 namespace {
 
@@ -80,7 +80,7 @@ bool has_only_pages(std::uint64_t size) {
   return size % kSector == 0;
 }
 
-Result<DatabaseKind> require_match(TrailingChecksum& sum) {
+Result<DatabaseKind> require_match(etcd::TrailingChecksum& sum) {
   if (sum.matches()) return DatabaseKind::kSnapshot;
   return Error{ErrorCode::kDataLoss,
                "damaged or truncated: the SHA-256 at its end is missing or does not match"};
@@ -95,7 +95,7 @@ Result<MappedDatabase> map_unnamed(const std::string& path, const UnpackOptions&
 
 Result<DatabaseKind> check_unnamed(const std::string& path, const UnpackOptions& options) {
   ETCDMON_TRY(const auto file, open_unused(path));
-  TrailingChecksum sum;
+  etcd::TrailingChecksum sum;
   std::uint64_t size = 0;
   const auto done = extract_database(file, path, options, [&](std::string_view piece) {
     sum.add(piece);
@@ -128,7 +128,7 @@ Result<MappedDatabase> map_database(const std::string& path, const UnpackOptions
 
 Result<DatabaseKind> check_database(std::string_view bytes) {
   if (!has_only_pages(bytes.size())) {
-    TrailingChecksum sum;
+    etcd::TrailingChecksum sum;
     sum.add(bytes);
     return require_match(sum);
   }
@@ -142,4 +142,4 @@ Result<DatabaseKind> check_database_file(const std::string& path, const UnpackOp
   return naming(path, check_unnamed(path, options));
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,4 +1,4 @@
-#include "etcd/key_log.hpp"
+#include "snapshot/key_log.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -6,14 +6,14 @@
 
 #include <fmt/format.h>
 
-#include "etcd/detail/stored_entry.hpp"
+#include "snapshot/detail/stored_entry.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 namespace {
 
 // The marker that a restore with --bump-revision leaves has no key, and is in no range.
-bool is_in_range(std::string_view key, const KeyRange& range) {
+bool is_in_range(std::string_view key, const etcd::KeyRange& range) {
   if (key.empty() || key < range.key) return false;
   if (range.end.empty()) return key == range.key;
   return key < range.end || range.end == std::string_view("\0", 1);
@@ -64,7 +64,7 @@ Result<std::int64_t> KeyLog::readable_revision(std::int64_t revision) const {
                            std::max<std::int64_t>(1, compact_revision_), revision_)};
 }
 
-Result<void> KeyLog::visit(const KeyRange& range, const Visitor& visit) const {
+Result<void> KeyLog::visit(const etcd::KeyRange& range, const Visitor& visit) const {
   return visit_key_bucket(file_, [&](KeyEntry entry, Position position) {
     entry.position = position;
     if (is_in_range(entry.key, range)) visit(entry);
@@ -73,7 +73,8 @@ Result<void> KeyLog::visit(const KeyRange& range, const Visitor& visit) const {
 
 // A hash map would take 60 bytes for each key. Here the bits above each position hold a hash of its
 // key, so that sorting the numbers brings the entries of a key together.
-Result<std::vector<KeyLog::Position>> KeyLog::keys_at(const KeyRange& range, std::int64_t revision,
+Result<std::vector<KeyLog::Position>> KeyLog::keys_at(const etcd::KeyRange& range,
+                                                      std::int64_t revision,
                                                       const Visitor& on_old) const {
   ETCDMON_TRY(const auto last, readable_revision(revision));
   const Position mask = std::bit_ceil(size()) - 1;
@@ -115,4 +116,4 @@ KeyEntry KeyLog::at(Position position) const {
   return parse_key_entry(item.key, item.value).value_or(KeyEntry{});
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,4 +1,4 @@
-// etcd/key_log.hpp: the keys in a snapshot or database file, with their history, read without a
+// snapshot/key_log.hpp: the keys in a snapshot or database file, with their history, read without a
 // server.
 #pragma once
 
@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "etcd/bolt_file.hpp"
 #include "etcd/kv.hpp"
+#include "snapshot/bolt_file.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 /// One change of a key. A deletion has only `key` and `revision`.
 struct KeyEntry {
@@ -52,10 +52,10 @@ class KeyLog {
   Result<std::int64_t> readable_revision(std::int64_t revision) const;
 
   /// Calls `visit` for the entries of the keys in `range`, oldest first.
-  Result<void> visit(const KeyRange& range, const Visitor& visit) const;
+  Result<void> visit(const etcd::KeyRange& range, const Visitor& visit) const;
   /// The keys in `range` that exist at `revision`, in any order. Calls `on_old` for the other
   /// entries up to that revision. Errors: also those of readable_revision().
-  Result<std::vector<Position>> keys_at(const KeyRange& range, std::int64_t revision,
+  Result<std::vector<Position>> keys_at(const etcd::KeyRange& range, std::int64_t revision,
                                         const Visitor& on_old = {}) const;
   KeyEntry at(Position position) const;
 
@@ -69,4 +69,4 @@ class KeyLog {
   std::int64_t missing_revision_ = 0;
 };
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

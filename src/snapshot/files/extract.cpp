@@ -1,4 +1,4 @@
-#include "etcd/files/extract.hpp"
+#include "snapshot/files/extract.hpp"
 
 #include <algorithm>
 #include <array>
@@ -13,10 +13,10 @@
 
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
-#include "etcd/files/libarchive.hpp"
 #include "os/file.hpp"
+#include "snapshot/files/libarchive.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 namespace {
 
@@ -325,4 +325,4 @@ Result<void> extract_database(const os::File& source, std::string_view name,
   return done;
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

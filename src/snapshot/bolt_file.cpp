@@ -1,4 +1,4 @@
-#include "etcd/bolt_file.hpp"
+#include "snapshot/bolt_file.hpp"
 
 #include <bit>
 #include <cstring>
@@ -13,7 +13,7 @@
 #include "os/file.hpp"
 #include "os/memory.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 namespace {
 
@@ -290,4 +290,4 @@ BoltFile::Item BoltFile::at(std::uint64_t position) const {
   return {bytes_.substr(key, value - key), bytes_.substr(value, end - value), position};
 }
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,4 +1,4 @@
-// etcd/stored_data.hpp: estimates which keys fill a database, and who writes them, with few
+// api/cluster/stored_data.hpp: estimates which keys fill a database, and who writes them, with few
 // requests.
 #pragma once
 
@@ -10,8 +10,10 @@
 #include "base/result.hpp"
 
 namespace etcdmon::etcd {
-
 class ClusterConnection;
+}
+
+namespace etcdmon::api {
 
 /// The prefix with the most data.
 struct LargestPrefix {
@@ -27,6 +29,7 @@ struct LargestPrefix {
 /// Sends up to two requests for each resource of Kubernetes, or for each prefix of two path
 /// segments; each reads at most 20 values from one member, without the quorum.
 /// Errors: those of Kv::get().
-Task<Result<LargestPrefix>> find_largest_prefix(ClusterConnection& connection, Deadline deadline);
+Task<Result<LargestPrefix>> find_largest_prefix(etcd::ClusterConnection& connection,
+                                                Deadline deadline);
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::api

@@ -1,4 +1,4 @@
-#include "etcd/detail/checksummed_file.hpp"
+#include "etcd/checksummed_file.hpp"
 
 #include <algorithm>
 #include <cstring>

@@ -1,4 +1,4 @@
-// etcd/detail/checksummed_file.hpp: a file that ends with the SHA-256 of its content.
+// etcd/checksummed_file.hpp: a file that ends with the SHA-256 of its content.
 #pragma once
 
 #include <array>

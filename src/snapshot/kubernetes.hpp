@@ -1,4 +1,4 @@
-// etcd/kubernetes.hpp: decodes Kubernetes objects to JSON.
+// snapshot/kubernetes.hpp: decodes Kubernetes objects to JSON.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 #include "base/result.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 /// Returns the object in one line, with the fields and names that the API server uses. Decodes the
 /// kinds of the stable APIs, and the metadata of all others; lists unknown fields under
@@ -21,4 +21,4 @@ Result<std::string> kubernetes_json(std::string_view value);
 /// an Event, the component that reports it. Empty: unknown, or not a Kubernetes object.
 std::string writer_of(std::string_view value);
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot

@@ -1,4 +1,4 @@
-// etcd/files/database.hpp: opens and checks a snapshot or a member's database, packed or not.
+// snapshot/files/database.hpp: opens and checks a snapshot or a member's database, packed or not.
 #pragma once
 
 #include <cstdint>
@@ -7,10 +7,10 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "etcd/bolt_file.hpp"
-#include "etcd/files/extract.hpp"
+#include "snapshot/bolt_file.hpp"
+#include "snapshot/files/extract.hpp"
 
-namespace etcdmon::etcd {
+namespace etcdmon::snapshot {
 
 enum class DatabaseKind : std::uint8_t {
   kSnapshot,  ///< ends with a matching SHA-256
@@ -41,4 +41,4 @@ Result<DatabaseKind> check_database(std::string_view bytes);
 Result<DatabaseKind> check_database_file(const std::string& path,
                                          const UnpackOptions& options = {});
 
-}  // namespace etcdmon::etcd
+}  // namespace etcdmon::snapshot
