@@ -14,10 +14,13 @@
 #include "ctl/command_line/flag.hpp"
 #include "ctl/output/printer.hpp"
 
+namespace etcdmon::recovery {
+struct DatabaseFile;
+}
+
 namespace etcdmon::ctl {
 
 class CommandContext;
-struct DatabaseFile;
 
 /// etcdctl's exit codes.
 enum class ExitCode : std::uint8_t {
@@ -50,8 +53,8 @@ Exit printed(const Printer& printer);
 struct Request {
   FlagValues flags;  ///< of the command, and the global ones
   std::vector<std::string> arguments;
-  std::optional<std::size_t> separator;        ///< the number of arguments before "--"
-  std::shared_ptr<const DatabaseFile> file{};  ///< of --file; null: not given
+  std::optional<std::size_t> separator;                  ///< the number of arguments before "--"
+  std::shared_ptr<const recovery::DatabaseFile> file{};  ///< of --file; null: not given
 };
 /// Whether the command reads --file instead of a cluster.
 bool reads_only_file(std::string_view command, const Request& request);

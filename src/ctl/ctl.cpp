@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 
 #include "ctl/command.hpp"
-#include "ctl/files/database_file.hpp"
 #include "ctl/terminal/interruptible_write.hpp"
 #include "os/signals.hpp"
 #include "os/terminal.hpp"
+#include "recovery/history/database_file.hpp"
 
 namespace etcdmon::ctl {
 
@@ -41,7 +41,7 @@ tl::expected<OutputOptions, Exit> read_output_flags(std::string_view command,
 
 Result<void> open_file_flag(Request& request) {
   if (!request.flags.is_set("file")) return {};
-  ETCDMON_TRY(request.file, open_database(request.flags.text("file")));
+  ETCDMON_TRY(request.file, recovery::open_database(request.flags.text("file")));
   if (!request.file->has_checksum) {
     fmt::print(stderr,
                "Warning: {} is a member's database file, not a snapshot. It may be missing the "

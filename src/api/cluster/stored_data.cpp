@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::int64_t kSample = 20;
 // Of a database without a structure that an operator knows.
-constexpr int kMaxPrefixes = 100;
+constexpr int kMaxSampledPrefixes = 100;
 // A part of a prefix with most of its data is named instead: a namespace, for example.
 constexpr std::int64_t kMostPercent = 80;
 
@@ -53,7 +53,7 @@ Task<Result<std::vector<PrefixSample>>> sample_below(etcd::Kv& kv, std::string u
                                                      Deadline deadline) {
   std::vector<PrefixSample> samples;
   auto rest = etcd::KeyRange::prefix(under);
-  while (std::ssize(samples) < kMaxPrefixes) {
+  while (std::ssize(samples) < kMaxSampledPrefixes) {
     etcd::GetOptions first{.range = rest,
                            .limit = 1,
                            .consistency = etcd::Consistency::kSerializable,

@@ -180,7 +180,7 @@ bool Backups::save_deletion(const std::string& name, Reason reason) {
   return true;
 }
 
-deletions::BackupState Backups::state(const std::string& name) const {
+recovery::BackupState Backups::state(const std::string& name) const {
   const auto found = clusters_.find(name);
   if (found == clusters_.end()) return {.settings = parts_.settings.backup, .is_listed = false};
   const auto& cluster = found->second;

@@ -21,8 +21,8 @@
 #include "backup/page.hpp"
 #include "backup/schedule.hpp"
 #include "base/log.hpp"
-#include "deletions/recovery.hpp"
 #include "os/signals.hpp"
+#include "recovery/notices/recovery.hpp"
 
 namespace etcdmon::app {
 
@@ -62,7 +62,7 @@ class Backups final : public api::BackupService {
   Result<void> request_backup(const std::string& name) override;
   /// Takes a backup before any other work on the cluster. False: there is no such cluster.
   bool save_deletion(const std::string& name, backup::Reason reason);
-  deletions::BackupState state(const std::string& name) const;
+  recovery::BackupState state(const std::string& name) const;
   /// No text: the cluster has not lost its data.
   model::Advice restore_step(const std::string& name) const;
   /// Whether a backup is being made or verified.

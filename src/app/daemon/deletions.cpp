@@ -40,7 +40,7 @@ std::string Deletions::benchmark_prefix() const {
   return bench::RunSpec{}.prefix;
 }
 
-deletions::BackupState Deletions::backups(const std::string& cluster) const {
+recovery::BackupState Deletions::backups(const std::string& cluster) const {
   return parts_.backups.state(cluster);
 }
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "app/settings.hpp"
-#include "deletions/deletion_tracker.hpp"
+#include "recovery/notices/deletion_tracker.hpp"
 
 namespace etcdmon::app {
 
@@ -16,7 +16,7 @@ class StateDatabase;
 
 /// Threads:  the loop only.
 /// Lifetime: as DeletionTracker.
-class Deletions final : private deletions::DeletionHost {
+class Deletions final : private recovery::DeletionHost {
  public:
   struct Parts {
     Executor executor;
@@ -31,20 +31,20 @@ class Deletions final : private deletions::DeletionHost {
 
   explicit Deletions(const Parts& parts);
 
-  deletions::DeletionTracker& tracker() { return tracker_; }
+  recovery::DeletionTracker& tracker() { return tracker_; }
 
  private:
   std::optional<double> limit(const std::string& cluster) const override;
   bool is_benchmarked(const std::string& cluster) const override;
   std::string benchmark_prefix() const override;
-  deletions::BackupState backups(const std::string& cluster) const override;
+  recovery::BackupState backups(const std::string& cluster) const override;
   bool start_backup(const std::string& cluster, backup::Reason reason) override;
   model::Advice ctl(const std::string& cluster, const std::string& arguments) const override;
   void publish(const model::Event& event) override;
   void set_findings(const std::string& cluster, std::vector<alert::Finding> findings) override;
 
   Parts parts_;
-  deletions::DeletionTracker tracker_;
+  recovery::DeletionTracker tracker_;
 };
 
 }  // namespace etcdmon::app

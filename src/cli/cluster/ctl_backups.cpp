@@ -20,10 +20,10 @@
 #include "cli/command/interrupt.hpp"
 #include "cli/command/interruptible.hpp"
 #include "cli/target/monitor_client.hpp"
-#include "ctl/context/monitor_records.hpp"
-#include "ctl/files/database_file.hpp"
 #include "launcher/scratch_dir.hpp"
 #include "os/paths.hpp"
+#include "recovery/history/database_file.hpp"
+#include "recovery/history/monitor_records.hpp"
 
 namespace etcdmon::cli {
 
@@ -161,11 +161,11 @@ Result<snapshot::MappedFile> map_for_ctl(const BackupLookup& lookup, const std::
                      is_name ? map_named_backup(loop, lookup, name) : map_encrypted_file(name));
 }
 
-Result<std::vector<ctl::ListedBackup>> list_for_ctl(const BackupLookup& lookup,
-                                                    std::uint64_t cluster_id) {
+Result<std::vector<recovery::ListedBackup>> list_for_ctl(const BackupLookup& lookup,
+                                                         std::uint64_t cluster_id) {
   const auto loaded = app::load_settings(lookup.load);
   const auto clusters = lookup.clusters_in(loaded.settings);
-  std::vector<ctl::ListedBackup> listed;
+  std::vector<recovery::ListedBackup> listed;
   // ./config.yaml may belong to another program. An invalid --config was reported before.
   if (!loaded.issues.empty() || !loaded.settings.backup.is_configured()) return listed;
   if (clusters.size() != 1)
@@ -187,10 +187,10 @@ Result<std::vector<ctl::ListedBackup>> list_for_ctl(const BackupLookup& lookup,
   return listed;
 }
 
-Result<std::vector<ctl::RevisionTimes::Interval>> revision_intervals_in(
+Result<std::vector<recovery::RevisionTimes::Interval>> revision_intervals_in(
     const nlohmann::json& answer) try {
   const std::chrono::seconds step(answer.at("step_seconds").get<int>());
-  std::vector<ctl::RevisionTimes::Interval> intervals;
+  std::vector<recovery::RevisionTimes::Interval> intervals;
   for (const auto& series : answer.at("series")) {
     // The columns begin with time, average, minimum and maximum.
     for (const auto& point : series.at("points")) {
@@ -204,12 +204,12 @@ Result<std::vector<ctl::RevisionTimes::Interval>> revision_intervals_in(
   return Error{ErrorCode::kInternal, error.what()};
 }
 
-Result<ctl::RevisionTimes> read_revision_times(const BackupLookup& lookup) {
+Result<recovery::RevisionTimes> read_revision_times(const BackupLookup& lookup) {
   const auto loaded = app::load_settings(lookup.load);
   ETCDMON_TRY(const auto monitor, MonitorClient::from({.timeout = std::chrono::seconds(3)}, loaded,
                                                       lookup.load.environment));
   const auto clusters = lookup.clusters_in(loaded.settings);
-  ctl::RevisionTimes times(SystemClock{}.now().wall);
+  recovery::RevisionTimes times(SystemClock{}.now().wall);
   if (clusters.size() != 1) return times;
   for (const auto* const period : {"5h&step=10s", "32h&step=1m", "720h&step=1h"}) {
     const auto answer = monitor.get(
@@ -228,7 +228,7 @@ Result<ctl::RevisionTimes> read_revision_times(const BackupLookup& lookup) {
 }  // namespace
 
 void let_ctl_read_monitor(const CtlCall& call) {
-  auto& records = ctl::monitor_records() = {.configured_flags = call.configured_flags};
+  auto& records = recovery::monitor_records() = {.configured_flags = call.configured_flags};
   BackupLookup lookup{
       .load = {.arguments = call.completing_flags, .environment = config::process_environment()}};
   for (const auto& [flag, value] : call.monitor_flags) {
@@ -239,7 +239,8 @@ void let_ctl_read_monitor(const CtlCall& call) {
       lookup.load.arguments.push_back(fmt::format("{}={}", flag, value));
     }
   }
-  ctl::set_backup_source([lookup](const std::string& name) { return map_for_ctl(lookup, name); });
+  recovery::set_backup_source(
+      [lookup](const std::string& name) { return map_for_ctl(lookup, name); });
   records.backups = [lookup](std::uint64_t id) { return list_for_ctl(lookup, id); };
   // Without these flags, a monitor on this host may be watching another cluster.
   if (call.monitor_flags.empty()) return;
@@ -250,7 +251,7 @@ void let_ctl_read_monitor(const CtlCall& call) {
                "Times from the monitor's history are not available (set ETCD_MONITOR_SERVER and "
                "ETCD_MONITOR_TOKEN if needed): {}\n",
                times.error().message);
-    return ctl::RevisionTimes();
+    return recovery::RevisionTimes();
   };
 }
 

@@ -6,7 +6,7 @@
 namespace etcdmon::cli {
 
 /// From now on, --file also accepts the name of a backup, and the path of a compressed or encrypted
-/// one. Also sets ctl::monitor_records().
+/// one. Also sets recovery::monitor_records().
 void let_ctl_read_monitor(const CtlCall& call);
 
 }  // namespace etcdmon::cli

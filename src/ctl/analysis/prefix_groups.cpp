@@ -1,7 +1,7 @@
 #include "ctl/analysis/prefix_groups.hpp"
 
+#include "base/go_text.hpp"
 #include "base/printable_text.hpp"
-#include "ctl/text/go_text.hpp"
 
 namespace etcdmon::ctl {
 

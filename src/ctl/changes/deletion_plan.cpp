@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/go_text.hpp"
 #include "base/key_prefix.hpp"
-#include "ctl/text/go_text.hpp"
 
 namespace etcdmon::ctl {
 

@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 
 #include "base/assert.hpp"
+#include "base/go_text.hpp"
 #include "base/units.hpp"
 #include "config/list.hpp"
 #include "config/suggest.hpp"
-#include "ctl/text/go_text.hpp"
 
 namespace etcdmon::ctl {
 

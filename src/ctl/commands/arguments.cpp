@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "ctl/text/go_text.hpp"
+#include "base/go_text.hpp"
 
 namespace etcdmon::ctl {
 

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "bench/options.hpp"
 #include "bench/report/preset.hpp"
 #include "bench/report/progress.hpp"
@@ -17,7 +18,6 @@
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/context/member_metric.hpp"
-#include "ctl/text/go_text.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/maintenance.hpp"
 #include "os/terminal.hpp"

@@ -3,10 +3,10 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "ctl/changes/confirmation.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
-#include "ctl/text/go_text.hpp"
 #include "etcd/kv.hpp"
 #include "wire/rpc.pb.h"
 

@@ -5,11 +5,11 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "ctl/changes/change_plans.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/commands/running_repair.hpp"
 #include "ctl/context/command_context.hpp"
-#include "ctl/text/go_text.hpp"
 #include "etcd/defragmentation.hpp"
 #include "etcd/maintenance.hpp"
 #include "wire/rpc.pb.h"

@@ -5,11 +5,11 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "ctl/changes/deletion_scope.hpp"
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
-#include "ctl/text/go_text.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {

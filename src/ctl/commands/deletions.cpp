@@ -3,9 +3,10 @@
 
 #include "ctl/commands/commands.hpp"
 #include "ctl/commands/object_names.hpp"
+#include "ctl/output/time_fields.hpp"
 #include "ctl/text/go_json_writer.hpp"
 #include "ctl/undelete/deletion_text.hpp"
-#include "ctl/undelete/selection.hpp"
+#include "recovery/undo/selection.hpp"
 
 namespace etcdmon::ctl {
 
@@ -44,7 +45,7 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
   const auto search = co_await search_deletions(context, "deletions", request);
   if (!search) co_return search.error();
   const auto& deleted = search->deleted;
-  auto notes = notes_on_gaps(deleted, 0);
+  auto notes = recovery::notes_on_gaps(deleted, 0);
   notes.insert(notes.end(), search->target.notes.begin(), search->target.notes.end());
   if (deleted.obstacle) notes.push_back(fmt::format("Warning: {}.", deleted.obstacle->message));
   if (request.flags.text("write-out") == "json") {
@@ -56,7 +57,7 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
                                               : " Earlier deletions are listed only if a saved "
                                                 "snapshot or a backup (--config) has them."));
     }
-    std::vector<const Deletion*> all;
+    std::vector<const recovery::Deletion*> all;
     for (const auto& each : deleted.deletions) all.push_back(&each);
     if (all.empty()) printer.line("No deletions that can be undone were found.");
     const auto lines = all.empty() ? describe_overwrites(*search)

@@ -12,10 +12,10 @@
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
-#include "ctl/files/database_file.hpp"
 #include "ctl/files/key_pages.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/maintenance.hpp"
+#include "recovery/history/database_file.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -38,7 +38,7 @@ class KeyCursor {
         prefix_(options.range.is_all() ? 0 : options.range.key.size()),
         revision_(options.revision),
         pages_(connection, std::move(options), kSmallPageBytes) {}
-  KeyCursor(const DatabaseFile& file, etcd::GetOptions options)
+  KeyCursor(const recovery::DatabaseFile& file, etcd::GetOptions options)
       : name_(file.name),
         prefix_(options.range.is_all() ? 0 : options.range.key.size()),
         revision_(options.revision),

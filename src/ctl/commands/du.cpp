@@ -7,11 +7,11 @@
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
-#include "ctl/files/database_file.hpp"
 #include "ctl/terminal/transfer_progress.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/range_pages.hpp"
 #include "os/terminal.hpp"
+#include "recovery/history/database_file.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {

@@ -133,7 +133,8 @@ Task<Exit> print_parts(CommandContext& context, etcd::GetOptions options, Printe
   co_return printed(printer);
 }
 
-Task<Exit> print_from_file(const DatabaseFile& file, etcd::GetOptions options, Printer& printer) {
+Task<Exit> print_from_file(const recovery::DatabaseFile& file, etcd::GetOptions options,
+                           Printer& printer) {
   KeyPages pages(file, std::move(options));
   for (bool first = true; !pages.done() && printer.error().empty(); first = false) {
     const auto page = co_await pages.next(Deadline::max());

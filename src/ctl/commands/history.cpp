@@ -12,15 +12,16 @@
 #include "ctl/commands/commands.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/command_context.hpp"
-#include "ctl/context/monitor_records.hpp"
-#include "ctl/files/database_file.hpp"
 #include "ctl/files/key_pages.hpp"
+#include "ctl/output/time_fields.hpp"
 #include "ctl/text/go_json_writer.hpp"
 #include "ctl/undelete/deletion_text.hpp"
 #include "ctl/undelete/history_snapshots.hpp"
-#include "ctl/undelete/undelete_plan.hpp"
 #include "etcd/redact.hpp"
 #include "etcd/watch.hpp"
+#include "recovery/history/database_file.hpp"
+#include "recovery/history/monitor_records.hpp"
+#include "recovery/undo/undelete_plan.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
@@ -37,9 +38,9 @@ constexpr std::chrono::seconds kProgressInterval{1};
 
 std::string summary_of_value(const wire::KeyValue& kv) {
   const auto& value = kv.value();
-  if (const auto encryption = encryption_of(value); !encryption.empty())
+  if (const auto encryption = recovery::encryption_of(value); !encryption.empty())
     return "encrypted with " + go_quoted(encryption);
-  if (const auto object = read_object(value)) {
+  if (const auto object = recovery::read_object(value)) {
     const auto writer = snapshot::writer_of(value);
     return fmt::format("{}{}{}", go_quoted(object->kind),
                        object->is_terminating ? ", terminating" : "",
@@ -52,7 +53,7 @@ std::string summary_of_value(const wire::KeyValue& kv) {
 /// Prints one line for each change.
 class HistoryLines {
  public:
-  HistoryLines(Printer& printer, bool as_json, RevisionTimes times)
+  HistoryLines(Printer& printer, bool as_json, recovery::RevisionTimes times)
       : printer_(printer), as_json_(as_json), times_(std::move(times)) {}
 
   /// The revision of the last line; 0: there is none.
@@ -72,8 +73,9 @@ class HistoryLines {
   /// Prints the value that the last line replaced. Empty: that line is not an update.
   std::string command_for_old_value(const FlagValues& flags) const {
     if (!exists_ || previous_.kv.create_revision() != last_.kv.create_revision()) return {};
-    return command_to_read(ctl_for_same_cluster(flags), previous_.file,
-                           {previous_.kv.key(), previous_.kv.value(), previous_.readable_at});
+    return recovery::command_to_read(
+        ctl_for_same_cluster(flags), previous_.file,
+        {previous_.kv.key(), previous_.kv.value(), previous_.readable_at});
   }
 
   void print(wire::KeyValue kv, bool is_deletion) {
@@ -86,10 +88,10 @@ class HistoryLines {
     const auto size = kv.value().size();
     previous_ = std::exchange(last_, {kv, file_, std::max(revision_, compacted_)});
     auto time = times_.of(revision_);
-    const auto deleted = deletion_time_of(kv.value());
-    if (deleted && !is_terminating_object(previous_.kv.value()))
-      time = ChangeTime{*deleted, *deleted};
-    const auto when = time ? "  at " + time_text(*time) : std::string();
+    const auto deleted = recovery::deletion_time_of(kv.value());
+    if (deleted && !recovery::is_terminating_object(previous_.kv.value()))
+      time = recovery::ChangeTime{*deleted, *deleted};
+    const auto when = time ? "  at " + recovery::time_text(*time) : std::string();
     if (!printer_.shows_secrets()) etcd::redact(kv);
     if (as_json_) return print_json(kv, change, size, time);
     if (is_deletion) return printer_.line(fmt::format("{:>10}  {}{}", revision_, change, when));
@@ -112,7 +114,7 @@ class HistoryLines {
   }
 
   void print_json(const wire::KeyValue& kv, std::string_view change, std::size_t size,
-                  const std::optional<ChangeTime>& time) {
+                  const std::optional<recovery::ChangeTime>& time) {
     std::string line;
     GoJsonWriter json(line);
     json.open('{').field("revision", revision_).field("change", change);
@@ -127,7 +129,7 @@ class HistoryLines {
 
   Printer& printer_;
   bool as_json_;
-  RevisionTimes times_;
+  recovery::RevisionTimes times_;
   std::string file_;
   std::int64_t compacted_ = 0;
   Version previous_;
@@ -138,7 +140,7 @@ class HistoryLines {
 
 // These return the compacted revision.
 
-Result<std::int64_t> print_file_history(const DatabaseFile& file, const std::string& key,
+Result<std::int64_t> print_file_history(const recovery::DatabaseFile& file, const std::string& key,
                                         HistoryLines& lines) {
   const auto& log = file.log;
   lines.set_source(file.name, log.compact_revision());
@@ -285,8 +287,9 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
   if (format != "simple" && format != "json")
     co_return Exit{ExitCode::kBadFeature, "history supports the output formats simple and json"};
   const auto& key = request.arguments[0];
-  const auto& times = monitor_records().times;
-  HistoryLines lines(printer, format == "json", times && !request.file ? times() : RevisionTimes());
+  const auto& times = recovery::monitor_records().times;
+  HistoryLines lines(printer, format == "json",
+                     times && !request.file ? times() : recovery::RevisionTimes());
   auto compacted = co_await print_key_history(context, request, lines);
   if (lines.revision() == 0 &&
       (compacted || compacted.error().code == ErrorCode::kPermissionDenied)) {

@@ -6,10 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
-#include "ctl/text/go_text.hpp"
 #include "wire/lease.pb.h"
 #include "wire/rpc.pb.h"
 

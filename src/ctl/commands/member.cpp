@@ -7,12 +7,12 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "base/trim.hpp"
 #include "ctl/changes/change_plans.hpp"
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
-#include "ctl/text/go_text.hpp"
 #include "ctl/text/words.hpp"
 #include "etcd/maintenance.hpp"
 #include "etcd/membership.hpp"

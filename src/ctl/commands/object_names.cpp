@@ -7,13 +7,13 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "base/key_prefix.hpp"
 #include "ctl/changes/deletion_scope.hpp"
 #include "ctl/context/command_context.hpp"
-#include "ctl/files/database_file.hpp"
-#include "ctl/text/go_text.hpp"
-#include "ctl/undelete/kubernetes_roots.hpp"
 #include "etcd/kv.hpp"
+#include "recovery/history/database_file.hpp"
+#include "recovery/history/kubernetes_roots.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -92,10 +92,11 @@ Task<Result<bool>> begins_a_key(CommandContext& context, const Request& request,
 
 // The search in a cluster may miss one of several API servers, so it is not for commands that
 // write.
-Task<Result<KubernetesRoots>> find_roots(CommandContext& context, std::string_view command,
-                                         const Request& request) {
-  if (request.file) co_return KubernetesRoots::in(KeyHistory::of(request.file));
-  KubernetesRoots roots;
+Task<Result<recovery::KubernetesRoots>> find_roots(CommandContext& context,
+                                                   std::string_view command,
+                                                   const Request& request) {
+  if (request.file) co_return recovery::KubernetesRoots::in(recovery::KeyHistory::of(request.file));
+  recovery::KubernetesRoots roots;
   if (command != "history") co_return roots;
   const std::vector<etcd::KeyRange> everywhere(1, etcd::KeyRange::all());
   const auto possible = co_await read_possible_roots(context, everywhere);
@@ -114,8 +115,9 @@ Task<Result<KubernetesRoots>> find_roots(CommandContext& context, std::string_vi
 // Empty: there are no objects of this resource.
 Task<Result<std::string>> find_objects(CommandContext& context, const Request& request,
                                        std::string root, std::string resource) {
-  if (request.file) co_return resource_prefix_in(KeyHistory::of(request.file), root, resource);
-  for (auto& prefix : resource_prefixes_below(root, resource)) {
+  if (request.file)
+    co_return recovery::resource_prefix_in(recovery::KeyHistory::of(request.file), root, resource);
+  for (auto& prefix : recovery::resource_prefixes_below(root, resource)) {
     const auto found = co_await begins_a_key(context, request, prefix);
     if (!found) co_return found.error();
     if (*found) co_return std::move(prefix);
@@ -126,8 +128,8 @@ Task<Result<std::string>> find_objects(CommandContext& context, const Request& r
 // For a resource whose objects may all be deleted: its plural, below the root that has keys.
 Task<Result<std::string>> guess_objects(CommandContext& context, const Request& request,
                                         std::string root, std::string resource) {
-  for (auto& prefix : resource_prefixes_below(root, resource)) {
-    const auto stored = ObjectPath{.root = root, .prefix = prefix}.resource();
+  for (auto& prefix : recovery::resource_prefixes_below(root, resource)) {
+    const auto stored = recovery::ObjectPath{.root = root, .prefix = prefix}.resource();
     const auto name = std::string_view(stored).substr(0, stored.find('.'));
     if (!name.ends_with('s') || name.ends_with("ss")) continue;
     const auto found =

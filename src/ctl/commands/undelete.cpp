@@ -28,7 +28,7 @@ namespace {
 constexpr std::size_t kListedUndeleteKeys = 30;
 
 struct UndeleteSource : DeletionSearch {
-  Selection selection{};
+  recovery::Selection selection{};
 };
 
 std::optional<Exit> check_undelete_request(const Request& request) {
@@ -54,8 +54,8 @@ tl::unexpected<Exit> nothing_written(const std::string& reason) {
   return tl::unexpected(Exit{ExitCode::kError, "nothing was written: " + reason});
 }
 
-Parsed<ChosenDeletions> deletion_at(const FlagValues& flags, const DeletionSearch& search,
-                                    std::int64_t revision) {
+Parsed<recovery::ChosenDeletions> deletion_at(const FlagValues& flags, const DeletionSearch& search,
+                                              std::int64_t revision) {
   const auto& deleted = search.deleted;
   const auto found = deleted.at(revision);
   if (deleted.obstacle && (found.size() != 1 || !found[0]->cascade))
@@ -64,7 +64,7 @@ Parsed<ChosenDeletions> deletion_at(const FlagValues& flags, const DeletionSearc
       describe_deletions(flags, search.target, found.empty() ? deleted.choices({}) : found);
   if (found.size() == 1) {
     Terminal::note(lines.front());
-    return ChosenDeletions{found};
+    return recovery::ChosenDeletions{found};
   }
   print_undelete_notes(lines);
   if (!found.empty()) {
@@ -72,7 +72,7 @@ Parsed<ChosenDeletions> deletion_at(const FlagValues& flags, const DeletionSearc
         fmt::format("{} deletions were in progress at revision {}. Run one of the commands above",
                     found.size(), revision));
   }
-  print_undelete_notes(notes_on_gaps(deleted, 0));
+  print_undelete_notes(recovery::notes_on_gaps(deleted, 0));
   if (revision <= search.history.part_at(revision).file->log.compact_revision()) {
     return nothing_written(fmt::format(
         "the history of revision {} has been compacted. --config searches the monitor's backups; "
@@ -84,12 +84,13 @@ Parsed<ChosenDeletions> deletion_at(const FlagValues& flags, const DeletionSearc
                   go_quoted(search.target.word)));
 }
 
-Task<Parsed<ChosenDeletions>> choose_deletions(Terminal& terminal, const FlagValues& flags,
-                                               const DeletionSearch& search) {
+Task<Parsed<recovery::ChosenDeletions>> choose_deletions(Terminal& terminal,
+                                                         const FlagValues& flags,
+                                                         const DeletionSearch& search) {
   if (flags.is_set("deletion")) co_return deletion_at(flags, search, flags.number("deletion"));
   if (search.deleted.obstacle) co_return tl::unexpected(failed(*search.deleted.obstacle));
   const auto choices = search.deleted.choices(search.target.parent);
-  auto chosen = default_deletions(search.history, search.target, search.deleted);
+  auto chosen = recovery::default_deletions(search.history, search.target, search.deleted);
   if (choices.size() < 2) co_return chosen;
   print_undelete_notes(describe_deletions(flags, search.target, choices));
   if (flags.on("yes") || flags.on("dry-run")) {
@@ -106,7 +107,7 @@ Task<Parsed<ChosenDeletions>> choose_deletions(Terminal& terminal, const FlagVal
   fmt::print(stderr, "Which deletion do you want to undo? Enter its revision, or \"all\": ");
   const auto line = co_await terminal.read_line();
   const auto answer = line ? line->value_or("") : std::string();
-  if (answer == "all") co_return ChosenDeletions{choices};
+  if (answer == "all") co_return recovery::ChosenDeletions{choices};
   std::int64_t revision = 0;
   const auto* const end = answer.data() + answer.size();
   if (std::from_chars(answer.data(), end, revision).ptr != end || revision < 1)
@@ -130,21 +131,23 @@ std::string age_of_file(const std::string& path) {
 }
 
 // The revision at which the history shows that a key is to be restored.
-std::int64_t selected_at(const Candidate& candidate, const Selection& selection) {
+std::int64_t selected_at(const recovery::Candidate& candidate,
+                         const recovery::Selection& selection) {
   return candidate.deleted_at != 0 ? candidate.deleted_at : selection.revision;
 }
 
 // A saved snapshot may be days old, so the user must know what comes from it.
-void note_saved_values(const UndeleteSource& source, UndeletePlan& plan) {
+void note_saved_values(const UndeleteSource& source, recovery::UndeletePlan& plan) {
   const auto& history = source.history;
   const auto& keys = source.selection.keys;
-  std::map<const KeyHistory::Part*, std::size_t> counts;
+  std::map<const recovery::KeyHistory::Part*, std::size_t> counts;
   bool may_be_stale = false;
   for (const auto& write : plan.writes) {
     const auto& part = history.part_of(write.entry.key);
     if (&part == &history.parts.back()) continue;
     ++counts[&part];
-    const auto selected = std::ranges::lower_bound(keys, write.entry.key, {}, &Candidate::key);
+    const auto selected =
+        std::ranges::lower_bound(keys, write.entry.key, {}, &recovery::Candidate::key);
     if (selected != keys.end() && selected->key == write.entry.key)
       may_be_stale |= selected_at(*selected, source.selection) <= history.end_of_gaps();
   }
@@ -152,7 +155,8 @@ void note_saved_values(const UndeleteSource& source, UndeletePlan& plan) {
     const auto kind =
         part->is_backup ? std::string("backup")
                         : fmt::format("snapshot that was saved {} ago in", age_of_file(part->path));
-    plan.notes.push_back(fmt::format("From the {} {}: {}.", kind, part->path, key_count(count)));
+    plan.notes.push_back(
+        fmt::format("From the {} {}: {}.", kind, part->path, recovery::key_count(count)));
   }
   if (!may_be_stale) return;
   plan.notes.emplace_back(
@@ -161,15 +165,16 @@ void note_saved_values(const UndeleteSource& source, UndeletePlan& plan) {
 }
 
 // Compacts only the history that the new snapshot has, if there is one.
-std::vector<std::string> advice_for_room(const Request& request, const KeyHistory& history,
+std::vector<std::string> advice_for_room(const Request& request,
+                                         const recovery::KeyHistory& history,
                                          const CheckedPlan& checked) {
   const auto& saved = history.newest();
   auto revision = saved.revision() > saved.compact_revision() ? saved.revision() : 0;
   if (request.file) revision = checked.revision;
-  return steps_to_make_room(checked.state, ctl_for_same_cluster(request.flags), revision);
+  return recovery::steps_to_make_room(checked.state, ctl_for_same_cluster(request.flags), revision);
 }
 
-Exit refuse_for_room(const Request& request, const KeyHistory& history,
+Exit refuse_for_room(const Request& request, const recovery::KeyHistory& history,
                      const CheckedPlan& checked) {
   for (const auto& line : advice_for_room(request, history, checked)) Terminal::note(line);
   return {ExitCode::kError, "nothing was written: " + checked.room.shortage};
@@ -178,7 +183,7 @@ Exit refuse_for_room(const Request& request, const KeyHistory& history,
 // The user may have taken a long time to answer.
 Task<std::optional<Exit>> check_plan_again(CommandContext& context, const Request& request,
                                            const UndeleteSource& source,
-                                           const UndeletePlan& confirmed) {
+                                           const recovery::UndeletePlan& confirmed) {
   const auto ctl = ctl_for_same_cluster(request.flags);
   const auto now = co_await plan_undelete(context, source.history, source.selection, ctl);
   if (!now) co_return failed(now.error());
@@ -215,18 +220,19 @@ Exit nothing_selected(const Request& request, const UndeleteSource& source) {
   return {ExitCode::kError, std::move(text)};
 }
 
-std::vector<std::string> warnings_about_releases(const UndeletePlan& plan) {
+std::vector<std::string> warnings_about_releases(const recovery::UndeletePlan& plan) {
   std::vector<std::string> lines;
   for (const auto& release : plan.releases)
     for (auto& line : release.lines()) lines.push_back(std::move(line));
   return lines;
 }
 
-ChangePlan change_of_undelete(const UndeleteSource& source, const UndeletePlan& plan,
+ChangePlan change_of_undelete(const UndeleteSource& source, const recovery::UndeletePlan& plan,
                               bool is_dry_run) {
-  ChangePlan change{.lines = describe(plan, is_dry_run ? std::numeric_limits<std::size_t>::max()
-                                                       : kListedUndeleteKeys),
-                    .question = fmt::format("Write {}?", key_count(plan.writes.size()))};
+  ChangePlan change{
+      .lines = recovery::describe(
+          plan, is_dry_run ? std::numeric_limits<std::size_t>::max() : kListedUndeleteKeys),
+      .question = fmt::format("Write {}?", recovery::key_count(plan.writes.size()))};
   const auto revision = source.selection.revision;
   change.lines.insert(change.lines.begin(),
                       revision == 0
@@ -242,7 +248,7 @@ ChangePlan change_of_undelete(const UndeleteSource& source, const UndeletePlan& 
 }
 
 // `written`: nullptr in a dry run.
-std::string undelete_json(const UndeletePlan& plan, const WrittenKeys* written) {
+std::string undelete_json(const recovery::UndeletePlan& plan, const WrittenKeys* written) {
   std::string out;
   GoJsonWriter json(out);
   json.open('{').field("dry_run", written == nullptr).key("keys").open('[');
@@ -274,15 +280,15 @@ std::string undelete_json(const UndeletePlan& plan, const WrittenKeys* written) 
   return out;
 }
 
-Exit report_undelete(const Request& request, const KeyHistory& history, UndeletePlan& plan,
-                     const WrittenKeys& written, Printer& printer) {
+Exit report_undelete(const Request& request, const recovery::KeyHistory& history,
+                     recovery::UndeletePlan& plan, const WrittenKeys& written, Printer& printer) {
   plan.existing += written.existing.size();
   for (const auto& old : written.existing) {
-    plan.different.push_back(DifferentKey::of(old, history));
+    plan.different.push_back(recovery::DifferentKey::of(old, history));
     Terminal::note(fmt::format("{} was created in the meantime, and was kept. Its old value: {}",
                                go_quoted(old.key), plan.different.back().command));
   }
-  using Kind = LeftOutKey::Kind;
+  using Kind = recovery::LeftOutKey::Kind;
   const auto leave_out = [&plan](std::string_view key, Kind kind, const char* reason) {
     plan.left_out.push_back({key, kind, reason});
     Terminal::note(fmt::format("{}: {}.", go_quoted(key), reason));
@@ -304,13 +310,14 @@ Exit report_undelete(const Request& request, const KeyHistory& history, Undelete
     printer.line(written.written.empty() && written.deleted_again.empty()
                      ? std::string("Nothing was written.")
                      : fmt::format("Restored {}. The cluster is at revision {}.",
-                                   key_count(written.written.size()), written.revision));
+                                   recovery::key_count(written.written.size()), written.revision));
     if (const auto optional = plan.count(Kind::kOptional); optional > 0)
-      printer.line(fmt::format("Not restored: {}, listed above.", key_count(optional + missing)));
+      printer.line(
+          fmt::format("Not restored: {}, listed above.", recovery::key_count(optional + missing)));
     for (const auto& line : warnings_about_releases(plan)) printer.line(line);
   }
   if (missing == 0) return {};
-  return {ExitCode::kError, key_count(missing) + " could not be restored"};
+  return {ExitCode::kError, recovery::key_count(missing) + " could not be restored"};
 }
 
 Task<Exit> undelete_from(CommandContext& context, const Request& request,
@@ -348,7 +355,7 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
   const auto done = co_await write_missing_keys(context, plan, source.selection.roots, written);
   if (done) co_return report_undelete(request, history, plan, written, printer);
   Terminal::note(fmt::format("At least {} of {} were written. Run the command again to finish.",
-                             written.written.size(), key_count(plan.writes.size())));
+                             written.written.size(), recovery::key_count(plan.writes.size())));
   co_return failed(done.error());
 }
 
@@ -361,13 +368,14 @@ Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer
   UndeleteSource source{*std::move(search)};
   if (takes_existing_keys(request, source)) {
     source.deleted = {};
-    auto selection = select_existing(source.history, source.target, request.flags.number("rev"));
+    auto selection =
+        recovery::select_existing(source.history, source.target, request.flags.number("rev"));
     if (!selection) co_return failed(selection.error());
     source.selection = *std::move(selection);
   } else {
     const auto chosen = co_await choose_deletions(context.terminal(), request.flags, source);
     if (!chosen) co_return chosen.error();
-    source.selection = select_deleted(source.target, source.deleted, *chosen);
+    source.selection = recovery::select_deleted(source.target, source.deleted, *chosen);
   }
   co_return co_await undelete_from(context, request, source, printer);
 }

@@ -9,10 +9,10 @@
 
 #include "async/subprocess.hpp"
 #include "async/task_scope.hpp"
+#include "base/go_text.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/input/watch_input.hpp"
-#include "ctl/text/go_text.hpp"
 #include "wire/watch.pb.h"
 
 namespace etcdmon::ctl {

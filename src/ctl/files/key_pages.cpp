@@ -4,7 +4,7 @@
 #include <compare>
 #include <utility>
 
-#include "ctl/files/database_file.hpp"
+#include "recovery/history/database_file.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -56,7 +56,7 @@ KeyPages::KeyPages(etcd::ClusterConnection& connection, etcd::GetOptions options
                    std::size_t page_bytes)
     : cluster_(std::in_place, connection, std::move(options), page_bytes) {}
 
-KeyPages::KeyPages(const DatabaseFile& file, etcd::GetOptions options)
+KeyPages::KeyPages(const recovery::DatabaseFile& file, etcd::GetOptions options)
     : file_(&file), options_(std::move(options)) {}
 
 Task<Result<wire::RangeResponse>> KeyPages::next(Deadline deadline) {

@@ -13,9 +13,11 @@ namespace etcdmon::wire {
 class KeyValue;
 }  // namespace etcdmon::wire
 
-namespace etcdmon::ctl {
-
+namespace etcdmon::recovery {
 struct DatabaseFile;
+}
+
+namespace etcdmon::ctl {
 
 /// A file answers as a member with the same data would, with all options of a request.
 ///
@@ -25,7 +27,7 @@ class KeyPages {
  public:
   KeyPages(etcd::ClusterConnection& connection, etcd::GetOptions options,
            std::size_t page_bytes = etcd::RangePages::kPageBytes);
-  KeyPages(const DatabaseFile& file, etcd::GetOptions options);
+  KeyPages(const recovery::DatabaseFile& file, etcd::GetOptions options);
 
   /// Call it until done(). There is at least one page.
   Task<Result<wire::RangeResponse>> next(Deadline deadline);
@@ -36,7 +38,7 @@ class KeyPages {
   Result<wire::RangeResponse> next_in_file();
 
   std::optional<etcd::RangePages> cluster_;
-  const DatabaseFile* file_ = nullptr;
+  const recovery::DatabaseFile* file_ = nullptr;
   etcd::GetOptions options_;
   std::optional<std::vector<snapshot::KeyLog::Position>> keys_;  ///< to return, in order
   std::size_t returned_ = 0;

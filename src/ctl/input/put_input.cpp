@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "base/trim.hpp"
-#include "ctl/text/go_text.hpp"
 #include "ctl/text/words.hpp"
 #include "etcd/redact.hpp"
 #include "snapshot/kubernetes.hpp"

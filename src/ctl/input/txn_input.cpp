@@ -6,10 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "base/trim.hpp"
 #include "ctl/command_line/command_line.hpp"
 #include "ctl/commands/object_names.hpp"
-#include "ctl/text/go_text.hpp"
 #include "ctl/text/words.hpp"
 #include "wire/rpc.pb.h"
 

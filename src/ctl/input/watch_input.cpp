@@ -5,9 +5,9 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "ctl/command_line/command_line.hpp"
 #include "ctl/commands/object_names.hpp"
-#include "ctl/text/go_text.hpp"
 #include "ctl/text/words.hpp"
 
 namespace etcdmon::ctl {

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/go_text.hpp"
 #include "ctl/output/formats.hpp"
-#include "ctl/text/go_text.hpp"
 #include "wire/auth.pb.h"
 #include "wire/lease.pb.h"
 #include "wire/rpc.pb.h"

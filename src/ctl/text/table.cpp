@@ -4,7 +4,7 @@
 #include <array>
 #include <limits>
 
-#include "ctl/text/go_text.hpp"
+#include "base/go_text.hpp"
 #include "ctl/text/words.hpp"
 #include "os/terminal.hpp"
 

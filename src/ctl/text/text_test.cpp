@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/go_text.hpp"
 #include "ctl/text/go_json_writer.hpp"
-#include "ctl/text/go_text.hpp"
 #include "ctl/text/table.hpp"
 #include "ctl/text/words.hpp"
 

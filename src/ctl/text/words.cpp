@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "ctl/text/go_text.hpp"
+#include "base/go_text.hpp"
 
 namespace etcdmon::ctl {
 

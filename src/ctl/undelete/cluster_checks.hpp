@@ -7,14 +7,14 @@
 #include <vector>
 
 #include "ctl/context/command_context.hpp"
-#include "ctl/undelete/database_room.hpp"
+#include "recovery/undo/database_room.hpp"
 
 namespace etcdmon::ctl {
 
 struct CheckedPlan {
-  UndeletePlan plan{};
+  recovery::UndeletePlan plan{};
   etcd::ClusterState state{};  ///< empty if there is nothing to write
-  DatabaseRoom room{};
+  recovery::DatabaseRoom room{};
   std::int64_t revision = 0;  ///< of the cluster, if it lacks room
 };
 
@@ -24,12 +24,14 @@ struct CheckedPlan {
 /// until one is encrypted like those to write; all Services, if one is written; the status of each
 /// member.
 /// Errors: kFailedPrecondition: the selected namespace is terminating; those of Kv.
-Task<Result<CheckedPlan>> plan_undelete(CommandContext& context, const KeyHistory& history,
-                                        const Selection& selection, const std::string& ctl);
+Task<Result<CheckedPlan>> plan_undelete(CommandContext& context,
+                                        const recovery::KeyHistory& history,
+                                        const recovery::Selection& selection,
+                                        const std::string& ctl);
 
 /// Those of `keys` that the cluster lacks. `keys`: sorted. Cost: their names. Errors: those of Kv.
-Task<Result<std::vector<Candidate>>> find_missing_keys(CommandContext& context,
-                                                       const KubernetesRoots& roots,
-                                                       std::span<const Candidate> keys);
+Task<Result<std::vector<recovery::Candidate>>> find_missing_keys(
+    CommandContext& context, const recovery::KubernetesRoots& roots,
+    std::span<const recovery::Candidate> keys);
 
 }  // namespace etcdmon::ctl

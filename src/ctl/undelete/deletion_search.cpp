@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "ctl/commands/object_names.hpp"
-#include "ctl/context/monitor_records.hpp"
 #include "ctl/undelete/history_snapshots.hpp"
 #include "os/signals.hpp"
+#include "recovery/history/monitor_records.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -22,13 +22,14 @@ constexpr std::ptrdiff_t kNearestBackups = 2;
 
 // Orders the backups by how likely they have `revision`, or any deletion for 0. Returns how many of
 // them are worth reading even if the first one has a match.
-std::size_t order_backups(std::vector<ListedBackup>& backups, std::int64_t revision) {
+std::size_t order_backups(std::vector<recovery::ListedBackup>& backups, std::int64_t revision) {
   if (revision == 0) {
-    const auto others = std::ranges::stable_partition(backups, &ListedBackup::follows_deletion);
+    const auto others =
+        std::ranges::stable_partition(backups, &recovery::ListedBackup::follows_deletion);
     return backups.size() - others.size() + kNearestBackups;
   }
-  std::ranges::sort(backups, {}, &ListedBackup::revision);
-  auto later = std::ranges::lower_bound(backups, revision, {}, &ListedBackup::revision);
+  std::ranges::sort(backups, {}, &recovery::ListedBackup::revision);
+  auto later = std::ranges::lower_bound(backups, revision, {}, &recovery::ListedBackup::revision);
   // Later backups have no more of that revision than the first one, only the end of a slow
   // deletion.
   const auto after = std::min(kNearestBackups, backups.end() - later);
@@ -46,7 +47,7 @@ class DeletionSearcher {
 
   Task<Parsed<DeletionSearch>> run() {
     if (request_.file) {
-      found_ = {.history = KeyHistory::of(request_.file), .title = request_.file->name};
+      found_ = {.history = recovery::KeyHistory::of(request_.file), .title = request_.file->name};
       wrong_ = co_await find_target();
     } else {
       const auto done = co_await search_cluster();
@@ -65,7 +66,7 @@ class DeletionSearcher {
 
   // Names of objects are looked up in the files, since the cluster may have none of that resource.
   Task<std::optional<Exit>> find_target() {
-    using Match = UndeleteTarget::Match;
+    using Match = recovery::UndeleteTarget::Match;
     auto request = request_;
     const auto& history = found_.history;
     found_.deleted = {};
@@ -80,11 +81,11 @@ class DeletionSearcher {
     request.arguments.resize(1);
     auto match = has_object_names(request.flags) ? Match::kKey : Match::kAny;
     if (request.flags.on("prefix") || request.arguments[0].empty()) match = Match::kPrefix;
-    auto target = UndeleteTarget::find(history, request.arguments[0], match);
+    auto target = recovery::UndeleteTarget::find(history, request.arguments[0], match);
     if (!target) co_return failed(target.error());
     found_.target = *std::move(target);
     if (revision_in("rev") != 0) co_return std::nullopt;
-    auto deleted = DeletedKeys::find(history, found_.target, times_);
+    auto deleted = recovery::DeletedKeys::find(history, found_.target, times_);
     if (!deleted) co_return failed(deleted.error());
     found_.deleted = *std::move(deleted);
     co_return std::nullopt;
@@ -107,13 +108,14 @@ class DeletionSearcher {
     if (const auto revision = revision_in("deletion"); revision != 0) {
       // It may have begun before the compaction.
       const auto& deletion = *found_.deleted.at(revision).front();
-      return !deletion.cascade &&
-             deletion.first - Deletion::kMaxDistance <= found_.history.newest().compact_revision();
+      return !deletion.cascade && deletion.first - recovery::Deletion::kMaxDistance <=
+                                      found_.history.newest().compact_revision();
     }
     // A newer backup may have a later deletion than the saved snapshots.
     const auto& newest = *found_.deleted.choices(found_.target.parent).back();
     if (command_ != "undelete" || newest.last <= found_.history.end_of_gaps()) return true;
-    return !request_.flags.on("yes") && found_.target.match != UndeleteTarget::Match::kKey &&
+    return !request_.flags.on("yes") &&
+           found_.target.match != recovery::UndeleteTarget::Match::kKey &&
            !newest.is_of(found_.target.parent);
   }
 
@@ -126,7 +128,7 @@ class DeletionSearcher {
   }
 
   Result<void> add_backup(const std::string& name) {
-    const auto file = open_database(name);
+    const auto file = recovery::open_database(name);
     if (!file) return warn_about_backup(file.error());
     if (found_.history.insert({.file = *file, .path = name, .is_backup = true})) return {};
     Terminal::note(
@@ -137,9 +139,9 @@ class DeletionSearcher {
   }
 
   Task<Result<void>> search_backups(std::uint64_t cluster_id) {
-    auto backups = monitor_records().backups(cluster_id);
+    auto backups = recovery::monitor_records().backups(cluster_id);
     if (!backups) co_return warn_about_backup(backups.error());
-    std::erase_if(*backups, [this](const ListedBackup& each) {
+    std::erase_if(*backups, [this](const recovery::ListedBackup& each) {
       return each.revision > found_.history.newest().revision();
     });
     const auto revision = std::max(revision_in("rev"), revision_in("deletion"));
@@ -189,18 +191,18 @@ class DeletionSearcher {
       co_return history.error();
     }
     found_ = {.history = *std::move(history), .title = "the history of the cluster"};
-    if (monitor_records().times) times_ = monitor_records().times();
+    if (recovery::monitor_records().times) times_ = recovery::monitor_records().times();
     wrong_ = co_await find_target();
     snapshots.limit_size(found_.history.parts.back(), needed_snapshots());
     snapshots.print_location();
-    if (!monitor_records().backups || !needs_backups()) co_return Result<void>{};
+    if (!recovery::monitor_records().backups || !needs_backups()) co_return Result<void>{};
     co_return co_await search_backups(now->header().cluster_id());
   }
 
   CommandContext& context_;
   std::string command_;
   const Request& request_;
-  RevisionTimes times_;
+  recovery::RevisionTimes times_;
   DeletionSearch found_;
   std::optional<Exit> wrong_;
 };

@@ -6,16 +6,16 @@
 
 #include "ctl/commands/arguments.hpp"
 #include "ctl/context/command_context.hpp"
-#include "ctl/undelete/deleted_keys.hpp"
+#include "recovery/history/deleted_keys.hpp"
 
 namespace etcdmon::ctl {
 
 struct DeletionSearch {
-  KeyHistory history{};
+  recovery::KeyHistory history{};
   std::string title{};  ///< of the history, for messages
-  UndeleteTarget target{};
-  DeletedKeys deleted{};    ///< empty with --rev
-  bool is_complete = true;  ///< false: a backup could not be read
+  recovery::UndeleteTarget target{};
+  recovery::DeletedKeys deleted{};  ///< empty with --rev
+  bool is_complete = true;          ///< false: a backup could not be read
 };
 
 /// For `undelete` and `deletions`. Without --file, it saves a snapshot first. It says on standard

@@ -6,11 +6,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/go_text.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
-#include "ctl/context/monitor_records.hpp"
-#include "ctl/text/go_text.hpp"
-#include "ctl/undelete/undelete_plan.hpp"
+#include "recovery/history/monitor_records.hpp"
+#include "recovery/undo/undelete_plan.hpp"
 
 namespace etcdmon::ctl {
 
@@ -22,15 +22,17 @@ constexpr std::ptrdiff_t kLargestDeletions = 10;
 constexpr std::size_t kManyDeletedKeys = 100;
 
 // Ends before the first byte that cannot be typed.
-std::string_view folder_of_deletion(const Deletion& deletion) {
+std::string_view folder_of_deletion(const recovery::Deletion& deletion) {
   auto folder = deletion.prefix.substr(0, deletion.prefix.rfind('/') + 1);
   while (printable_line(folder) != folder) folder.remove_suffix(1);
   return folder;
 }
 
 // The argument, and whether it is a prefix.
-std::pair<std::string, bool> argument_for(const UndeleteTarget& target, const Deletion& deletion) {
-  if (!target.word.empty()) return {target.word, target.match == UndeleteTarget::Match::kPrefix};
+std::pair<std::string, bool> argument_for(const recovery::UndeleteTarget& target,
+                                          const recovery::Deletion& deletion) {
+  if (!target.word.empty())
+    return {target.word, target.match == recovery::UndeleteTarget::Match::kPrefix};
   if (const auto& cascade = deletion.cascade; cascade && !cascade->is_release) {
     const auto root = target.roots.root_of_names();
     if (root && *root == target.roots.path_of(cascade->key).root) return {cascade->name, false};
@@ -40,8 +42,8 @@ std::pair<std::string, bool> argument_for(const UndeleteTarget& target, const De
   return {std::string(folder_of_deletion(deletion)), true};
 }
 
-std::string subject_of_deletion(const Deletion& deletion) {
-  const auto count = key_count(deletion.keys);
+std::string subject_of_deletion(const recovery::Deletion& deletion) {
+  const auto count = recovery::key_count(deletion.keys);
   if (deletion.cascade) return fmt::format("{}, {}", deletion.cascade->name, count);
   if (deletion.keys == 1) return go_quoted(deletion.prefix);
   if (!deletion.name_space.empty())
@@ -50,25 +52,27 @@ std::string subject_of_deletion(const Deletion& deletion) {
   return fmt::format("{}{}", count, folder.empty() ? "" : " under " + go_quoted(folder));
 }
 
-std::string summary_of_deletion(const Deletion& deletion) {
+std::string summary_of_deletion(const recovery::Deletion& deletion) {
   auto text = deletion.first == deletion.last
                   ? fmt::format("Revision {}", deletion.first)
                   : fmt::format("Revisions {} to {}", deletion.first, deletion.last);
-  text += fmt::format(", {}: {}", deletion.time ? time_text(*deletion.time) : "time unknown",
-                      subject_of_deletion(deletion));
+  text +=
+      fmt::format(", {}: {}", deletion.time ? recovery::time_text(*deletion.time) : "time unknown",
+                  subject_of_deletion(deletion));
   std::vector<std::string> kinds;
   for (const auto& [resource, count] : deletion.resources)
     kinds.push_back(fmt::format("{}: {}", resource, count));
   if (!kinds.empty() && deletion.keys > 1) text += fmt::format(" ({})", fmt::join(kinds, ", "));
   if (deletion.missing < deletion.keys)
-    text += fmt::format("; {} created again since", key_count(deletion.keys - deletion.missing));
+    text += fmt::format("; {} created again since",
+                        recovery::key_count(deletion.keys - deletion.missing));
   return printable_line(text);
 }
 
 }  // namespace
 
 std::string ctl_for_same_cluster(const FlagValues& flags) {
-  const auto& monitor = monitor_records();
+  const auto& monitor = recovery::monitor_records();
   auto command = "etcd-monitor ctl" + monitor.flags;
   for (const std::string_view name :
        {"endpoints", "discovery-srv", "discovery-srv-name", "cacert", "cert", "key",
@@ -81,8 +85,8 @@ std::string ctl_for_same_cluster(const FlagValues& flags) {
   return command;
 }
 
-std::string undelete_command(const FlagValues& flags, const UndeleteTarget& target,
-                             const Deletion& deletion) {
+std::string undelete_command(const FlagValues& flags, const recovery::UndeleteTarget& target,
+                             const recovery::Deletion& deletion) {
   const auto [word, is_prefix] = argument_for(target, deletion);
   auto options = fmt::format("--deletion={}", deletion.first);
   if (is_prefix && !word.ends_with('/')) options += " --prefix";
@@ -93,18 +97,20 @@ std::string undelete_command(const FlagValues& flags, const UndeleteTarget& targ
                                            : shell_word(word) + ' ' + options);
 }
 
-std::vector<std::string> describe_deletions(const FlagValues& flags, const UndeleteTarget& target,
-                                            std::vector<const Deletion*> deletions) {
+std::vector<std::string> describe_deletions(const FlagValues& flags,
+                                            const recovery::UndeleteTarget& target,
+                                            std::vector<const recovery::Deletion*> deletions) {
   const auto hidden = std::ssize(deletions) - kNewestDeletions - kLargestDeletions;
   if (hidden > 0) {
     std::ranges::stable_sort(
-        deletions.begin(), deletions.end() - kNewestDeletions, {}, [](const Deletion* each) {
+        deletions.begin(), deletions.end() - kNewestDeletions, {},
+        [](const recovery::Deletion* each) {
           return std::pair(
               each->missing > 0 && (each->cascade || each->missing >= kManyDeletedKeys),
               each->missing);
         });
     deletions.erase(deletions.begin(), deletions.begin() + hidden);
-    std::ranges::sort(deletions, {}, &Deletion::first);
+    std::ranges::sort(deletions, {}, &recovery::Deletion::first);
   }
   std::vector<std::string> lines;
   for (const auto* const each : deletions) {
@@ -122,7 +128,7 @@ std::vector<std::string> describe_overwrites(const DeletionSearch& search) {
   if (search.deleted.overwritten.empty()) return {};
   std::vector<std::string> lines{"These commands print the most recently overwritten values:"};
   for (const auto& each : search.deleted.overwritten)
-    lines.push_back("  " + DifferentKey::of(each.second, search.history).command);
+    lines.push_back("  " + recovery::DifferentKey::of(each.second, search.history).command);
   return lines;
 }
 

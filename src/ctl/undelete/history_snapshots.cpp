@@ -43,17 +43,17 @@ std::uint64_t total_size_of(const std::vector<std::string>& paths) {
 }
 
 // In a shared directory, another user must not decide what is written to the cluster.
-Result<SharedDatabase> open_own_snapshot(const std::string& path) {
+Result<recovery::SharedDatabase> open_own_snapshot(const std::string& path) {
   if (os::belongs_to_other_user(path))
     return Error{ErrorCode::kPermissionDenied, path + " belongs to another user"};
-  return open_database(path);
+  return recovery::open_database(path);
 }
 
 // `fits` judges the snapshots as long as `history` has no parts.
 void prepend_snapshots(const std::vector<std::string>& paths,
                        const std::function<bool(const snapshot::KeyLog&)>& fits,
-                       KeyHistory& history) {
-  std::vector<SharedDatabase> files;
+                       recovery::KeyHistory& history) {
+  std::vector<recovery::SharedDatabase> files;
   for (const auto& path : paths) {
     auto file = open_own_snapshot(path);
     if (file) {
@@ -63,13 +63,14 @@ void prepend_snapshots(const std::vector<std::string>& paths,
     }
   }
   // Copying the directory changes the times of its files.
-  std::ranges::stable_sort(files, std::greater(), [](const SharedDatabase& file) {
+  std::ranges::stable_sort(files, std::greater(), [](const recovery::SharedDatabase& file) {
     return std::pair(file->log.revision(), file->log.compact_revision());
   });
   auto& parts = history.parts;
   for (const auto& file : files) {
-    if (parts.empty() ? fits(file->log) : is_continuation(file->log, parts.front().file->log)) {
-      parts.insert(parts.begin(), KeyHistory::Part{file, file->name});
+    if (parts.empty() ? fits(file->log)
+                      : recovery::is_continuation(file->log, parts.front().file->log)) {
+      parts.insert(parts.begin(), recovery::KeyHistory::Part{file, file->name});
     } else {
       Terminal::note(fmt::format(
           "Warning: the saved snapshot {} is not used: it is from before a restore, or from "
@@ -81,7 +82,7 @@ void prepend_snapshots(const std::vector<std::string>& paths,
 
 // Without a compaction in between, the new snapshot contains the previous one. It takes over the
 // path, so that printed commands stay valid.
-void replace_contained_snapshot(KeyHistory& history) {
+void replace_contained_snapshot(recovery::KeyHistory& history) {
   auto& parts = history.parts;
   if (parts.size() < 2) return;
   auto& previous = parts[parts.size() - 2];
@@ -133,8 +134,8 @@ std::vector<std::string> HistorySnapshots::paths() const {
   return sorted;
 }
 
-Task<Result<KeyHistory>> HistorySnapshots::save(CommandContext& context,
-                                                std::int64_t revision) const {
+Task<Result<recovery::KeyHistory>> HistorySnapshots::save(CommandContext& context,
+                                                          std::int64_t revision) const {
   if (directory_.empty()) {
     co_return Error{ErrorCode::kNotFound,
                     "there is no directory for the snapshot: set --snapshot-dir"};
@@ -155,25 +156,26 @@ Task<Result<KeyHistory>> HistorySnapshots::save(CommandContext& context,
       co_await etcd::save_snapshot(context.cluster(), context.files(), std::move(options));
   progress.clear();
   if (!saved) co_return snapshot_failure(saved.error());
-  const auto fresh = open_database(path);
+  const auto fresh = recovery::open_database(path);
   if (!fresh) co_return fresh.error();
   if ((*fresh)->log.revision() < revision) {
     co_return Error{ErrorCode::kUnavailable,
                     "the member that sent the snapshot is lagging behind: run the command again"};
   }
-  auto history = KeyHistory::of(*fresh);
+  auto history = recovery::KeyHistory::of(*fresh);
   prepend_snapshots(earlier, {}, history);
   replace_contained_snapshot(history);
   co_return history;
 }
 
-KeyHistory HistorySnapshots::read(const std::function<bool(const snapshot::KeyLog&)>& fits) const {
-  KeyHistory history;
+recovery::KeyHistory HistorySnapshots::read(
+    const std::function<bool(const snapshot::KeyLog&)>& fits) const {
+  recovery::KeyHistory history;
   prepend_snapshots(paths(), fits, history);
   return history;
 }
 
-void HistorySnapshots::limit_size(const KeyHistory::Part& fresh,
+void HistorySnapshots::limit_size(const recovery::KeyHistory::Part& fresh,
                                   const std::set<std::string>& needed) const {
   // It took the place of an earlier run's snapshot, which that run may still need.
   const bool is_replacement = fresh.path != fresh.file->name;

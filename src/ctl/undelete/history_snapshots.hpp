@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "ctl/context/command_context.hpp"
-#include "ctl/undelete/key_history.hpp"
+#include "recovery/history/key_history.hpp"
 
 namespace etcdmon::ctl {
 
@@ -22,13 +22,14 @@ class HistorySnapshots {
 
   /// Adds a snapshot that reaches at least `revision`, and returns the history that ends with it.
   /// Errors: those of save_snapshot() and open_database().
-  Task<Result<KeyHistory>> save(CommandContext& context, std::int64_t revision) const;
+  Task<Result<recovery::KeyHistory>> save(CommandContext& context, std::int64_t revision) const;
   /// The history that ends with the newest snapshot that `fits` the cluster. It may have no parts.
-  KeyHistory read(const std::function<bool(const snapshot::KeyLog&)>& fits) const;
+  recovery::KeyHistory read(const std::function<bool(const snapshot::KeyLog&)>& fits) const;
 
   /// Deletes snapshots above the size limit, except for the `needed` paths and the last file. The
   /// `fresh` one goes first, since the cluster still has its history; then the oldest ones.
-  void limit_size(const KeyHistory::Part& fresh, const std::set<std::string>& needed) const;
+  void limit_size(const recovery::KeyHistory::Part& fresh,
+                  const std::set<std::string>& needed) const;
   /// Says where the snapshots are and for how long, if there are any.
   void print_location() const;
   /// Oldest first.

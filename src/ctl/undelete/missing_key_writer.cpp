@@ -14,7 +14,7 @@ namespace etcdmon::ctl {
 
 namespace {
 
-using PendingEntries = std::deque<const KeyVersion*>;
+using PendingEntries = std::deque<const recovery::KeyVersion*>;
 
 // The defaults of etcd's --max-txn-ops and --max-request-bytes, the latter with room for the login.
 constexpr std::size_t kUndeleteOperations = 128;
@@ -71,7 +71,8 @@ void settle_entries(const wire::TxnResponse& reply, PendingEntries& pending, Wri
 }
 
 Task<Result<void>> write_without_pause(CommandContext& context,
-                                       std::span<const PlannedWrite> writes, WrittenKeys& result) {
+                                       std::span<const recovery::PlannedWrite> writes,
+                                       WrittenKeys& result) {
   etcd::Kv kv(context.cluster());
   PendingEntries pending;
   for (const auto& write : writes) pending.push_back(&write.entry);
@@ -103,11 +104,11 @@ Task<Result<void>> write_without_pause(CommandContext& context,
   co_return outcome;
 }
 
-Task<Result<void>> find_deleted_again(CommandContext& context, const UndeletePlan& plan,
-                                      const KubernetesRoots& roots, WrittenKeys& result) {
-  std::vector<Candidate> keys;
-  for (const auto key : result.written) keys.push_back(Candidate{{.key = key}});
-  std::ranges::sort(keys, {}, &Candidate::key);
+Task<Result<void>> find_deleted_again(CommandContext& context, const recovery::UndeletePlan& plan,
+                                      const recovery::KubernetesRoots& roots, WrittenKeys& result) {
+  std::vector<recovery::Candidate> keys;
+  for (const auto key : result.written) keys.push_back(recovery::Candidate{{.key = key}});
+  std::ranges::sort(keys, {}, &recovery::Candidate::key);
   co_await async::sleep_for(plan.recheck_after);
   const auto missing = co_await find_missing_keys(context, roots, keys);
   if (!missing) co_return missing.error();
@@ -120,8 +121,8 @@ Task<Result<void>> find_deleted_again(CommandContext& context, const UndeletePla
 
 }  // namespace
 
-Task<Result<void>> write_missing_keys(CommandContext& context, const UndeletePlan& plan,
-                                      const KubernetesRoots& roots, WrittenKeys& result) {
+Task<Result<void>> write_missing_keys(CommandContext& context, const recovery::UndeletePlan& plan,
+                                      const recovery::KubernetesRoots& roots, WrittenKeys& result) {
   const std::span writes(plan.writes);
   result.written.reserve(writes.size());
   std::size_t next = 0;

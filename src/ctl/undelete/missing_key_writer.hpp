@@ -6,14 +6,14 @@
 #include <vector>
 
 #include "ctl/context/command_context.hpp"
-#include "ctl/undelete/undelete_plan.hpp"
+#include "recovery/undo/undelete_plan.hpp"
 
 namespace etcdmon::ctl {
 
 /// What has happened so far; also valid after an error.
 struct WrittenKeys {
   std::vector<std::string_view> written{};
-  std::vector<KeyVersion> existing{};             ///< another client created them in the meantime
+  std::vector<recovery::KeyVersion> existing{};   ///< another client created them in the meantime
   std::vector<std::string_view> too_large{};      ///< for one request to this cluster
   std::vector<std::string_view> deleted_again{};  ///< right after they were written
   std::int64_t revision = 0;                      ///< of the cluster after the last transaction
@@ -21,7 +21,7 @@ struct WrittenKeys {
 
 /// Uses as few transactions as the cluster's limits and the plan's pauses allow. Each one can be
 /// repeated safely. Errors: those of Kv. Cancel: the current transaction may or may not be applied.
-Task<Result<void>> write_missing_keys(CommandContext& context, const UndeletePlan& plan,
-                                      const KubernetesRoots& roots, WrittenKeys& result);
+Task<Result<void>> write_missing_keys(CommandContext& context, const recovery::UndeletePlan& plan,
+                                      const recovery::KubernetesRoots& roots, WrittenKeys& result);
 
 }  // namespace etcdmon::ctl

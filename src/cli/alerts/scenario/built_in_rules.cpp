@@ -9,8 +9,8 @@
 #include "alert/engine.hpp"
 #include "alert/rules/reported.hpp"
 #include "cli/alerts/scenario/simulated_cluster.hpp"
-#include "deletions/recovery.hpp"
 #include "promql/series_notation.hpp"
+#include "recovery/notices/recovery.hpp"
 
 namespace etcdmon::cli::scenario {
 
@@ -61,8 +61,7 @@ std::vector<std::string> compare(const AlertCase& wanted,
 
 // As in a cluster whose keys the monitor may not read.
 std::vector<alert::Finding> find_deletion(const SimulatedCluster& cluster,
-                                          deletions::KeyCounts& counts,
-                                          deletions::DeletionLog& log) {
+                                          recovery::KeyCounts& counts, recovery::DeletionLog& log) {
   const auto limit = alert::find_rule(alert::kKeysDeleted)
                          ->tuning.limits[static_cast<std::size_t>(model::Severity::kWarning)];
   const auto fall = counts.add(cluster.seen(), cluster.members()) ? counts.fall() : std::nullopt;
@@ -110,8 +109,8 @@ std::vector<Difference> run_built_in(const alert::scenario::Test& test,
   // A case uses the last evaluation at or before its time.
   std::ranges::stable_sort(cases, {}, &AlertCase::at);
   const alert::Thresholds thresholds;
-  deletions::KeyCounts counts;
-  deletions::DeletionLog log;
+  recovery::KeyCounts counts;
+  recovery::DeletionLog log;
   auto next = cases.begin();
   for (promql::Millis at = 0; next != cases.end(); at += evaluation_interval) {
     auto& seen = **cluster;

@@ -1,0 +1,156 @@
+#include "recovery/history/cascades.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "recovery/history/helm_records.hpp"
+#include "recovery/history/stored_object.hpp"
+
+namespace etcdmon::recovery {
+
+namespace {
+
+std::string name_of_parent(const ObjectPath& path, std::string_view key) {
+  return fmt::format("{}/{}", path.resource() == "namespaces" ? "namespace" : "crd",
+                     key.substr(path.prefix.size()));
+}
+
+bool is_deleted_by(const Cascade& cascade, const KeyGeneration& generation) {
+  const auto began = generation.deletion_began();
+  if (cascade.is_release)
+    return !generation.exists() && began >= cascade.began && began <= cascade.ended_by;
+  if (generation.versions.front().revision >= cascade.began) return false;
+  if (began == 0 && generation.exists()) return cascade.recreated_at == 0;
+  const auto end = began != 0 ? began : generation.last_seen + 1;
+  return end >= cascade.began && (cascade.recreated_at == 0 || end <= cascade.recreated_at);
+}
+
+}  // namespace
+
+Result<Cascades> Cascades::find(const KeyHistory& history, const UndeleteTarget& target) {
+  Cascades cascades(history, target);
+  const KeySet keys{.filter = [&target](std::string_view key) {
+    const auto path = target.roots.path_of(key);
+    return path.is_parent() || (!path.name_space.empty() && is_helm_record(key));
+  }};
+  std::multimap<std::string_view, KeyGeneration> records;
+  const auto done = trace_keys(history, keys, 0, [&](std::span<const KeyGeneration> all) {
+    for (const auto& each : all) {
+      if (!is_helm_record(each.key)) {
+        cascades.add_parent(each, &each == &all.back() ? nullptr : &each + 1);
+      } else if (!each.versions.empty()) {
+        records.emplace(without_helm_revision(each.key), each);
+      }
+    }
+  });
+  if (!done) return done.error();
+  for (const auto& each : records) {
+    const auto& record = each.second;
+    if (record.deleted_at == 0) continue;
+    const auto release = records.equal_range(each.first);
+    const bool is_newest = std::none_of(release.first, release.second, [&](const auto& other) {
+      const auto created = other.second.versions[0].create_revision;
+      return created > record.versions[0].create_revision && created < record.deleted_at;
+    });
+    cascades.add_release(record, is_newest);
+  }
+  return cascades;
+}
+
+void Cascades::add_parent(const KeyGeneration& generation, const KeyGeneration* next) {
+  const auto began = generation.deletion_began();
+  const bool is_target = generation.key == target_->parent;
+  const auto* const terminating = generation.first_terminating();
+  if (began == 0 || (terminating == nullptr && !is_target)) return;
+  const bool is_encrypted =
+      !generation.versions.empty() && !encryption_of(generation.versions.back().value).empty();
+  const bool is_compacted = began <= history_->part_at(began - 1).file->log.compact_revision();
+  // A deletion that was undone days ago must not hide today's accident.
+  const bool is_past = next != nullptr && began <= history_->newest().compact_revision();
+  if (is_target) obstacle_.reset();
+  if (is_target && !is_past && is_encrypted && target_->is_namespace()) {
+    obstacle_ =
+        Error{ErrorCode::kFailedPrecondition,
+              fmt::format("{} is encrypted, so it is unknown when its deletion began: set --rev to "
+                          "an earlier revision. `history {}` lists its changes",
+                          target_->word, generation.key)};
+  } else if (is_target && !is_past && is_compacted) {
+    obstacle_ = Error{ErrorCode::kOutOfRange,
+                      fmt::format("the history from before the deletion of {} has been compacted: "
+                                  "specify an earlier backup with --file",
+                                  target_->word)};
+  }
+  if (is_encrypted || is_compacted) return;
+  const auto path = target_->roots.path_of(generation.key);
+  Cascade cascade{.key = generation.key,
+                  .name = name_of_parent(path, generation.key),
+                  .began = began,
+                  .ended_by = generation.deleted_at};
+  if (generation.exists()) cascade.ended_by = history_->newest().revision();
+  if (generation.last_seen != 0)
+    cascade.ended_by = history_->part_at(generation.last_seen + 1).file->log.compact_revision();
+  if (next != nullptr) {
+    cascade.recreated_at =
+        next->versions.empty() ? next->deleted_at : next->versions[0].create_revision;
+    cascade.ended_by = std::min(cascade.ended_by, cascade.recreated_at - 1);
+  }
+  if (terminating != nullptr) cascade.time = deletion_time_of(terminating->value);
+  by_name_.emplace(std::pair(path.root, cascade.name), cascade);
+}
+
+// Helm marks the newest record as "uninstalling", deletes the objects, and then all records.
+void Cascades::add_release(const KeyGeneration& record, bool is_newest) {
+  // An installation or upgrade writes its record twice, so the last write may be that mark. This is
+  // a guess, since each hook adds a write: see doubtful_releases().
+  constexpr std::int64_t kDeployedVersion = 2;
+  const auto& versions = record.versions;
+  auto first = versions.size();
+  while (first > 0 &&
+         read_object(versions[first - 1].value).value_or(StoredObject()).is_uninstalling)
+    --first;
+  if (!encryption_of(versions.back().value).empty() && is_newest &&
+      versions.back().version > kDeployedVersion)
+    --first;
+  if (first == versions.size() || first <= record.outdated) return;
+  const auto path = target_->roots.path_of(record.key);
+  const Cascade cascade{.key = record.key,
+                        .name = helm_release_title(record.key, path),
+                        .is_release = true,
+                        .began = versions[first].revision,
+                        .ended_by = record.deleted_at};
+  by_name_.emplace(std::pair(path.root, cascade.name), cascade);
+  by_name_.emplace(std::pair(path.root, fmt::format("namespace/{}", path.name_space)), cascade);
+}
+
+const Cascade* Cascades::of(const KeyGeneration& generation) const {
+  if (by_name_.empty() || generation.versions.empty()) return nullptr;
+  const auto path = target_->roots.path_of(generation.key);
+  if (path.prefix.empty()) return nullptr;
+  std::vector<std::string> names{fmt::format("namespace/{}", path.name_space),
+                                 "crd/" + path.resource()};
+  if (path.is_parent()) names.push_back(name_of_parent(path, generation.key));
+  std::string release;
+  if (!generation.exists()) {
+    const auto object = read_object(generation.versions.back().value);
+    if (object) release = names.emplace_back("Helm release " + object->release);
+  }
+  const auto rank = [&](const Cascade& each) {
+    const bool is_own_release =
+        each.is_release && (each.name == release || without_helm_revision(each.key) ==
+                                                        without_helm_revision(generation.key));
+    return std::tuple(each.key != target_->parent, each.is_release, !is_own_release, each.began);
+  };
+  const Cascade* best = nullptr;
+  for (const auto& name : names) {
+    for (auto [each, end] = by_name_.equal_range({path.root, name}); each != end; ++each) {
+      const auto& cascade = each->second;
+      if ((best == nullptr || rank(cascade) < rank(*best)) && is_deleted_by(cascade, generation))
+        best = &cascade;
+    }
+  }
+  return best;
+}
+
+}  // namespace etcdmon::recovery

@@ -1,0 +1,54 @@
+// recovery/history/cascades.hpp: deletions whose beginning Kubernetes or Helm records in one
+// object.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/clock.hpp"
+#include "recovery/history/undelete_target.hpp"
+
+namespace etcdmon::recovery {
+
+/// The deletion of a namespace, a definition or a Helm release, which deletes other objects too.
+struct Cascade {
+  std::string_view key{};
+  std::string name{};  ///< "namespace/shop", "crd/widgets.example.com", "Helm release shop/web"
+  bool is_release = false;
+  std::int64_t began = 0;
+  std::int64_t ended_by = 0;      ///< at the latest
+  std::int64_t recreated_at = 0;  ///< 0: it was not
+  std::optional<WallTime> time{};
+};
+
+/// Lifetime: the history and the target must outlive it.
+class Cascades {
+ public:
+  /// Also those outside the target, since they may have deleted its keys.
+  static Result<Cascades> find(const KeyHistory& history, const UndeleteTarget& target);
+
+  /// The cascade that deleted a key, or is going to; nullptr: none.
+  const Cascade* of(const KeyGeneration& generation) const;
+  /// Why the state before the last deletion of the target's parent is unknown.
+  const std::optional<Error>& obstacle() const { return obstacle_; }
+
+ private:
+  Cascades(const KeyHistory& history, const UndeleteTarget& target)
+      : history_(&history), target_(&target) {}
+
+  void add_parent(const KeyGeneration& generation, const KeyGeneration* next);
+  void add_release(const KeyGeneration& record, bool is_newest);
+
+  const KeyHistory* history_;
+  const UndeleteTarget* target_;
+  /// By root and name. A release is also listed under the name of its namespace.
+  std::multimap<std::pair<std::string_view, std::string>, Cascade> by_name_;
+  std::optional<Error> obstacle_;
+};
+
+}  // namespace etcdmon::recovery

@@ -1,0 +1,252 @@
+#include "recovery/history/deleted_keys.hpp"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "base/key_prefix.hpp"
+#include "recovery/history/stored_object.hpp"
+
+namespace etcdmon::recovery {
+
+namespace {
+
+constexpr std::size_t kListedOverwrites = 10;
+// In an idle cluster, consecutive revisions can be days apart.
+constexpr std::chrono::minutes kMaxPauseInDeletion{1};
+
+std::string_view shared_prefix(std::string_view a, std::string_view b) {
+  if (b.starts_with(a)) return a;
+  return a.substr(0, static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin()));
+}
+
+/// Assigns deleted keys to deletions.
+class DeletionGrouping {
+ public:
+  DeletionGrouping(const KubernetesRoots& roots, const RevisionTimes& times, DeletedKeys& found)
+      : roots_(roots), times_(times), found_(found) {}
+
+  /// Call it for all entries of the history, so that the groups do not depend on the target.
+  void observe(const snapshot::KeyEntry& entry) {
+    if (!entry.is_deletion) return;
+    if (entry.revision == last_delete_.revision) {
+      auto& prefix = bulk_prefixes_.try_emplace(entry.revision, last_delete_.key).first->second;
+      prefix = shared_prefix(prefix, entry.key);
+    }
+    last_delete_ = entry;
+  }
+
+  void add_key(std::span<const KeyGeneration> all, const Cascades& cascades) {
+    for (const auto& each : all) {
+      const auto* const cascade = cascades.of(each);
+      if (cascade == nullptr && each.exists()) continue;
+      auto key = cascade == nullptr ? each.last_intact() : each.before(cascade->began);
+      key.is_last = &each == &all.back();
+      if (key.began == 0) {
+        if (key.is_last && !key.has_lease) ++found_.vanished[each.last_seen];
+        continue;
+      }
+      if (!key.is_last) {
+        const auto& next = (&each + 1)->versions;
+        key.was_recreated = all.back().exists();
+        key.was_restored = !next.empty() && next[0].value == key.value;
+      }
+      if (cascade != nullptr) {
+        cascades_.try_emplace(cascade->began, *cascade);
+        if (cascade->time) exact_times_.emplace(key.began, *cascade->time);
+      } else if (key.began != each.deleted_at) {
+        if (const auto time = deletion_time_of(each.first_terminating()->value))
+          exact_times_.emplace(key.began, *time);
+      }
+      found_.keys.push_back(key);
+    }
+    if (all.back().exists()) add_existing(all.back().versions);
+  }
+
+  void finish() {
+    auto& keys = found_.keys;
+    std::vector<std::uint32_t> order(keys.size());
+    std::iota(order.begin(), order.end(), 0U);
+    std::stable_sort(order.begin(), order.end(),
+                     [&keys](auto a, auto b) { return keys[a].began < keys[b].began; });
+    for (auto next = order.begin(); next != order.end();) {
+      const auto end = std::find_if(next, order.end(),
+                                    [&](auto i) { return keys[i].began != keys[*next].began; });
+      assign({next, end});
+      next = end;
+    }
+  }
+
+ private:
+  // Whether one request deleted several keys, and their folder or namespace.
+  using Place = std::pair<bool, std::string_view>;
+  struct Run {
+    std::size_t deletion = 0;
+    std::int64_t last = 0;
+  };
+
+  void add_existing(const std::vector<snapshot::KeyEntry>& versions) {
+    found_.has_existing_keys = true;
+    if (versions.size() < 2) return;
+    const auto& old = versions[versions.size() - 2];
+    auto& listed = found_.overwritten;
+    listed.emplace(versions.back().revision, KeyVersion{old.key, old.value, old.revision});
+    if (listed.size() > kListedOverwrites) listed.erase(listed.begin());
+  }
+
+  std::optional<ChangeTime> time_of(std::int64_t revision) const {
+    const auto exact = exact_times_.find(revision);
+    if (exact == exact_times_.end()) return times_.of(revision);
+    return ChangeTime{exact->second, exact->second};
+  }
+
+  Place place_of(const Candidate& key) const {
+    if (const auto bulk = bulk_prefixes_.find(key.began); bulk != bulk_prefixes_.end())
+      return {true, bulk->second.substr(0, bulk->second.rfind('/') + 1)};
+    const auto path = roots_.path_of(key.key);
+    return {false, path.name_space.empty() ? path_prefix(key.key, "", 1) : path.name_space};
+  }
+
+  bool continues(const Run& run, std::int64_t revision) const {
+    if (revision - run.last > Deletion::kMaxDistance) return false;
+    const auto before = time_of(run.last);
+    const auto after = time_of(revision);
+    return !before || !after || after->earliest - before->latest <= kMaxPauseInDeletion;
+  }
+
+  // A deletion has each key only once.
+  bool repeats_a_key(std::span<const std::uint32_t> batch, std::size_t deletion) const {
+    const auto& keys = found_.keys;
+    return std::ranges::any_of(batch, [&](std::uint32_t i) {
+      return i > 0 && keys[i - 1].key == keys[i].key &&
+             keys[i - 1].began >= found_.deletions[deletion].first;
+    });
+  }
+
+  std::size_t begin_deletion(std::int64_t revision) {
+    found_.deletions.push_back({.first = revision, .last = revision, .time = time_of(revision)});
+    return found_.deletions.size() - 1;
+  }
+
+  std::size_t deletion_for(std::span<const std::uint32_t> batch, const Candidate& key,
+                           const std::optional<StoredObject>& object) {
+    if (const auto found = cascades_.find(key.began); found != cascades_.end()) {
+      const auto& cascade = found->second;
+      const auto index = begin_deletion(key.began);
+      found_.deletions[index].cascade = cascade;
+      // Controllers remove the rest, such as Endpoints, after Helm has finished.
+      if (cascade.is_release)
+        runs_[{false, roots_.path_of(cascade.key).name_space}] = {index, cascade.ended_by};
+      return index;
+    }
+    if (object && batch.size() == 1) {
+      for (const auto& uid : object->owners) {
+        const auto owner = by_uid_.find(uid);
+        if (owner != by_uid_.end() && key.revision <= found_.deletions[owner->second].last)
+          return owner->second;
+      }
+    }
+    auto& run = runs_[place_of(key)];
+    if (run.last == 0 || !continues(run, key.began) || repeats_a_key(batch, run.deletion))
+      run.deletion = begin_deletion(key.began);
+    run.last = key.began;
+    return run.deletion;
+  }
+
+  // `batch`: the keys whose deletion began at the same revision.
+  void assign(std::span<const std::uint32_t> batch) {
+    std::optional<std::size_t> index;
+    for (const auto i : batch) {
+      auto& key = found_.keys[i];
+      if (key.has_lease || key.revision == 0) continue;
+      const auto object = read_object(key.value);
+      if (object && (object->is_terminating || object->is_owned_pod())) continue;
+      if (!index) index = deletion_for(batch, key, object);
+      if (object) by_uid_[object->uid] = *index;
+      key.deletion = static_cast<std::int32_t>(*index);
+      count(key, found_.deletions[*index]);
+    }
+  }
+
+  void count(const Candidate& key, Deletion& deletion) const {
+    const auto path = roots_.path_of(key.key);
+    if (deletion.keys++ == 0) {
+      deletion.prefix = key.key;
+      deletion.name_space = path.name_space;
+    }
+    deletion.prefix = shared_prefix(deletion.prefix, key.key);
+    if (deletion.name_space != path.name_space) deletion.name_space = {};
+    deletion.last = std::max(deletion.last, key.deleted_at);
+    if (key.is_last) ++deletion.missing;
+    if (key.was_restored) ++deletion.restored;
+    if (!path.prefix.empty()) ++deletion.resources[path.resource()];
+  }
+
+  const KubernetesRoots& roots_;
+  const RevisionTimes& times_;
+  DeletedKeys& found_;
+  snapshot::KeyEntry last_delete_;
+  // These three are by revision.
+  std::map<std::int64_t, std::string_view> bulk_prefixes_;
+  std::map<std::int64_t, Cascade> cascades_;
+  std::map<std::int64_t, WallTime> exact_times_;
+  std::map<Place, Run> runs_;
+  std::map<std::string, std::size_t> by_uid_;
+};
+
+}  // namespace
+
+Result<DeletedKeys> DeletedKeys::find(const KeyHistory& history, const UndeleteTarget& target,
+                                      const RevisionTimes& times) {
+  ETCDMON_TRY(const auto cascades, Cascades::find(history, target));
+  DeletedKeys found{.obstacle = cascades.obstacle()};
+  DeletionGrouping grouping(target.roots, times, found);
+  std::size_t deletes = 0;
+  auto done = history.visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
+    grouping.observe(entry);
+    if (entry.is_deletion) ++deletes;
+  });
+  if (!done) return done.error();
+  found.keys.reserve(deletes);
+  done = trace_keys(history, target.keys(), 0,
+                    [&](std::span<const KeyGeneration> all) { grouping.add_key(all, cascades); });
+  if (!done) return done.error();
+  grouping.finish();
+  return found;
+}
+
+const Deletion* DeletedKeys::of(const Candidate& key) const {
+  if (key.deletion == Candidate::kNoDeletion) return nullptr;
+  return &deletions[static_cast<std::size_t>(key.deletion)];
+}
+
+std::vector<const Deletion*> DeletedKeys::at(std::int64_t revision) const {
+  std::vector<const Deletion*> found;
+  for (const auto& each : deletions) {
+    if (each.first == revision) return {&each};
+    const auto last = std::max(each.last, each.cascade ? each.cascade->ended_by : 0);
+    if (each.first < revision && revision <= last) found.push_back(&each);
+  }
+  for (const auto& key : keys)
+    if ((key.began == revision || key.deleted_at == revision) && of(key) != nullptr)
+      return {of(key)};
+  return found;
+}
+
+const Deletion* DeletedKeys::last_of(std::string_view parent) const {
+  for (auto each = deletions.rbegin(); each != deletions.rend(); ++each)
+    if (each->is_of(parent)) return &*each;
+  return nullptr;
+}
+
+std::vector<const Deletion*> DeletedKeys::choices(std::string_view parent) const {
+  const auto* const own = last_of(parent);
+  std::vector<const Deletion*> found;
+  for (const auto& each : deletions) {
+    if (each.missing > 0 && (own == nullptr || each.is_of(parent) || each.first > own->first))
+      found.push_back(&each);
+  }
+  return found;
+}
+
+}  // namespace etcdmon::recovery

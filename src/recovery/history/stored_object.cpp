@@ -1,0 +1,129 @@
+#include "recovery/history/stored_object.hpp"
+
+#include <google/protobuf/io/coded_stream.h>
+#include <nlohmann/json.hpp>
+
+#include "base/printable_text.hpp"
+#include "base/rfc3339.hpp"
+#include "snapshot/kubernetes.hpp"
+
+namespace etcdmon::recovery {
+
+namespace {
+
+constexpr std::string_view kEncryptionMark = "k8s:enc:";
+
+// Null if the object lacks the path.
+const nlohmann::json& object_field(const nlohmann::json& object, const char* path) {
+  static const nlohmann::json kNull;
+  const nlohmann::json::json_pointer pointer(path);
+  return object.contains(pointer) ? object[pointer] : kNull;
+}
+
+std::string object_text(const nlohmann::json& object, const char* path) {
+  const auto& field = object_field(object, path);
+  return field.is_string() ? field.get<std::string>() : std::string();
+}
+
+std::vector<std::string> allocations_of(const nlohmann::json& service) {
+  std::vector<std::string> found;
+  const auto add_address = [&found](const nlohmann::json& field) {
+    const auto address = field.is_string() ? field.get<std::string>() : std::string();
+    if (!address.empty() && address != "None")
+      found.push_back("cluster IP " + printable_line(address));
+  };
+  // Kubernetes allocates a port for all protocols at once.
+  const auto add_port = [&found](const nlohmann::json& port) {
+    if (port.is_number_integer() && port != 0) found.push_back("node port " + port.dump());
+  };
+  for (const auto& address : object_field(service, "/spec/clusterIPs")) add_address(address);
+  if (found.empty()) add_address(object_field(service, "/spec/clusterIP"));
+  for (const auto& port : object_field(service, "/spec/ports"))
+    add_port(object_field(port, "/nodePort"));
+  add_port(object_field(service, "/spec/healthCheckNodePort"));
+  return found;
+}
+
+// An EncryptedObject of KMS v2 begins with the data and the key ID. Empty: it is damaged.
+std::string kms_key_id(std::string_view message) {
+  constexpr std::uint32_t kDataTag = 0x0a;
+  constexpr std::uint32_t kKeyIdTag = 0x12;
+  google::protobuf::io::CodedInputStream in(reinterpret_cast<const std::uint8_t*>(message.data()),
+                                            static_cast<int>(message.size()));
+  int size = 0;
+  std::string id;
+  const bool is_read = in.ReadTag() == kDataTag && in.ReadVarintSizeAsInt(&size) && in.Skip(size) &&
+                       in.ReadTag() == kKeyIdTag && in.ReadVarintSizeAsInt(&size) &&
+                       in.ReadString(&id, size);
+  return is_read ? id : std::string();
+}
+
+}  // namespace
+
+std::optional<StoredObject> read_object(std::string_view value) {
+  if (!has_kubernetes_mark(value) && value.find("\"kind\"") == std::string_view::npos)
+    return std::nullopt;
+  const auto text =
+      value.starts_with('{') ? std::string(value) : snapshot::kubernetes_json(value).value_or("");
+  if (text.empty()) return std::nullopt;
+  const auto json = nlohmann::json::parse(text, nullptr, false);
+  StoredObject object{.kind = object_text(json, "/kind"),
+                      .uid = object_text(json, "/metadata/uid")};
+  // The API server stores its allocators without a uid.
+  if (object.kind.empty() || (object.uid.empty() && object.kind != "RangeAllocation"))
+    return std::nullopt;
+  for (const auto& owner : object_field(json, "/metadata/ownerReferences"))
+    object.owners.push_back(object_text(owner, "/uid"));
+  object.is_terminating = !object_text(json, "/metadata/deletionTimestamp").empty();
+  if (const auto time = parse_rfc3339(object_text(json, "/metadata/deletionTimestamp"))) {
+    // The timestamp is the end of the grace period.
+    const auto& grace = object_field(json, "/metadata/deletionGracePeriodSeconds");
+    object.deleted = *time - std::chrono::seconds(grace.is_number_integer() ? grace.get<int>() : 0);
+  }
+  if (const auto name = object_text(json, "/metadata/annotations/meta.helm.sh~1release-name");
+      !name.empty())
+    object.release =
+        object_text(json, "/metadata/annotations/meta.helm.sh~1release-namespace") + '/' + name;
+  object.is_uninstalling = object_text(json, "/metadata/labels/status") == "uninstalling";
+  object.runs_pods = object.kind == "Pod" || object_field(json, "/spec/template").is_object() ||
+                     object_field(json, "/spec/jobTemplate").is_object();
+  if (object.kind == "PersistentVolumeClaim") object.volume = object_text(json, "/spec/volumeName");
+  if (object.kind == "PersistentVolume") object.claim = object_text(json, "/spec/claimRef/uid");
+  if (object.kind == "Service") object.allocations = allocations_of(json);
+  return object;
+}
+
+bool is_terminating_object(std::string_view value) {
+  const auto object = read_object(value);
+  return object && object->is_terminating;
+}
+
+std::optional<WallTime> deletion_time_of(std::string_view value) {
+  const auto object = read_object(value);
+  return object ? object->deleted : std::nullopt;
+}
+
+bool has_kubernetes_mark(std::string_view value) {
+  return value.starts_with(std::string_view("k8s\0", 4)) || value.starts_with(kEncryptionMark);
+}
+
+bool is_cbor(std::string_view value) {
+  return value.starts_with("\xd9\xd9\xf7");
+}
+
+std::string encryption_of(std::string_view value) {
+  constexpr std::size_t kLongest = 300;
+  if (!value.starts_with(kEncryptionMark)) return {};
+  value.remove_prefix(kEncryptionMark.size());
+  const auto head = value.substr(0, kLongest);
+  std::size_t end = 0;
+  for (int part = 0; part < 3 && end != std::string_view::npos; ++part)
+    end = head.find(':', end + 1);
+  std::string name(head.substr(0, end));
+  if (!name.starts_with("kms:v2:")) return name;
+  // This name is the provider's, and stays the same when the key is rotated.
+  const auto id = end == std::string_view::npos ? std::string() : kms_key_id(value.substr(end + 1));
+  return id.empty() ? id : name + ':' + id;
+}
+
+}  // namespace etcdmon::recovery

@@ -1,0 +1,44 @@
+// recovery/history/stored_object.hpp: what `undelete` needs to know about a Kubernetes object.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/clock.hpp"
+
+namespace etcdmon::recovery {
+
+struct StoredObject {
+  std::string kind{};
+  std::string uid{};
+  std::vector<std::string> owners{};  ///< their uids
+  bool is_terminating = false;        ///< it has a deletionTimestamp
+  bool runs_pods = false;             ///< a pod, or an object with a template for pods
+  std::string volume{};               ///< of a PersistentVolumeClaim: the name of its volume
+  std::string claim{};                ///< of a PersistentVolume: the uid of its claim
+  /// Of a Service, what no other one may have: "cluster IP 10.96.0.10", "node port 30080".
+  std::vector<std::string> allocations{};
+  std::optional<WallTime> deleted{};  ///< when its deletion was requested
+  std::string release{};              ///< of Helm, which installed it: "NAMESPACE/NAME"
+  bool is_uninstalling = false;       ///< of the record of a Helm release
+
+  bool is_owned_pod() const { return kind == "Pod" && !owners.empty(); }
+};
+
+/// nullopt: not a Kubernetes object, or encrypted.
+std::optional<StoredObject> read_object(std::string_view value);
+
+bool is_terminating_object(std::string_view value);
+std::optional<WallTime> deletion_time_of(std::string_view value);
+
+/// Whether the value begins like Kubernetes' protobuf or encryption, even if it is damaged.
+bool has_kubernetes_mark(std::string_view value);
+bool is_cbor(std::string_view value);
+
+/// The provider and key with which an API server encrypted a value: "aescbc:v1:key1", or
+/// "kms:v2:vault:KEY_ID". Empty: the value is not encrypted, or its key ID is damaged.
+std::string encryption_of(std::string_view value);
+
+}  // namespace etcdmon::recovery

@@ -1,0 +1,88 @@
+// recovery/notices/deletion_tracker.hpp: notices deletions in all clusters, and has their values
+// saved.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/cluster/deletions.hpp"
+#include "api/cluster/key_reader.hpp"
+#include "model/event.hpp"
+#include "recovery/notices/recovery.hpp"
+#include "store/state_writer.hpp"
+
+namespace etcdmon::recovery {
+
+/// What the tracker needs from the rest of the monitor.
+class DeletionHost {
+ public:
+  virtual ~DeletionHost() = default;
+
+  /// The lowest limit of the rule KeysDeleted; nullopt: all are off.
+  virtual std::optional<double> limit(const std::string& cluster) const = 0;
+  virtual bool is_benchmarked(const std::string& cluster) const = 0;
+  virtual std::string benchmark_prefix() const = 0;
+  virtual BackupState backups(const std::string& cluster) const = 0;
+  /// False: not now.
+  virtual bool start_backup(const std::string& cluster, backup::Reason reason) = 0;
+  /// The host and the command to run `ctl` with these arguments.
+  virtual model::Advice ctl(const std::string& cluster, const std::string& arguments) const = 0;
+  virtual void publish(const model::Event& event) = 0;
+  virtual void set_findings(const std::string& cluster, std::vector<alert::Finding> findings) = 0;
+};
+
+/// A cluster has neither a task nor a connection here, unless it serves Kubernetes or its number of
+/// keys has just fallen.
+///
+/// Threads:  the loop only.
+/// Lifetime: stop() must have completed before destruction; the parts outlive it.
+class DeletionTracker final : public api::DeletionSource {
+ public:
+  struct Parts {
+    Executor executor;
+    DeletionHost& host;
+    const api::ViewSource& views;
+    const api::ConnectionSource& connections;
+    net::Resolver& resolver;
+    store::StateStore& store;
+    store::StateWriter& writer;
+    Logger logger;
+  };
+
+  explicit DeletionTracker(Parts parts);
+  ~DeletionTracker() override;
+
+  /// Blocks while it loads the deletions of new clusters. Errors: those of StateStore::load().
+  Result<void> reload();
+  Task<> remove(std::string name);
+  Task<> stop();
+  void add(const model::ClusterView& view);
+
+  std::vector<api::ListedDeletion> deletions(const std::string& name) const override;
+
+ private:
+  struct Cluster;
+
+  Result<std::unique_ptr<etcd::ClusterConnection>> connect(const std::string& name,
+                                                           const std::string& endpoint) const;
+  void follow_objects(Cluster& cluster, const model::ClusterView& view);
+  void look_for_fall(Cluster& cluster, const model::ClusterView& view);
+  Task<> inspect(Cluster& cluster, Fall fall, double limit);
+  void record(Cluster& cluster, const NoticedDeletion& deletion);
+  void back_up(Cluster& cluster);
+  /// Notes which deletions were saved or compacted, and forgets old ones.
+  void follow_recovery(Cluster& cluster);
+  void publish(const Cluster& cluster, const NoticedDeletion& deletion, std::string text);
+  void update_alert(Cluster& cluster);
+  void save(Cluster& cluster);
+  Recovery recovery(const Cluster& cluster, const NoticedDeletion& deletion) const;
+
+  Parts parts_;
+  std::map<std::string, std::unique_ptr<Cluster>> clusters_;
+};
+
+}  // namespace etcdmon::recovery

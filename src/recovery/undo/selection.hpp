@@ -1,0 +1,51 @@
+// recovery/undo/selection.hpp: the keys that `undelete` may bring back.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+#include "recovery/history/deleted_keys.hpp"
+
+namespace etcdmon::recovery {
+
+/// Lifetime: has views of the files' bytes.
+struct Selection {
+  std::vector<Candidate> keys{};     ///< sorted
+  std::int64_t revision = 0;         ///< at which they existed; 0: each one's last version
+  std::string namespace_key{};       ///< if the target is a namespace
+  bool includes_dependents = false;  ///< the target is a namespace or definition
+  KubernetesRoots roots{};
+  std::vector<std::string> notes{};
+};
+
+/// The keys that existed at `revision`; 0: the newest one. Errors: kOutOfRange: it was compacted.
+Result<Selection> select_existing(const KeyHistory& history, const UndeleteTarget& target,
+                                  std::int64_t revision);
+
+struct ChosenDeletions {
+  std::vector<const Deletion*> deletions{};  ///< oldest first
+  /// Other keys that were deleted since this revision are compared or reported, but not written.
+  /// nullopt: only those that were deleted along with the chosen ones are reported.
+  std::optional<std::int64_t> reports_since{};
+};
+
+/// If the user does not choose: the deletion of the target's parent, else all deletions in the
+/// newest file that has any, and older ones that an interrupted run has begun to undo.
+ChosenDeletions default_deletions(const KeyHistory& history, const UndeleteTarget& target,
+                                  const DeletedKeys& deleted);
+
+/// Takes the keys out of `deleted`.
+Selection select_deleted(const UndeleteTarget& target, DeletedKeys& deleted,
+                         const ChosenDeletions& chosen);
+
+/// How to get the keys that were deleted in a gap after `revision`.
+std::vector<std::string> notes_on_gaps(const DeletedKeys& deleted, std::int64_t revision);
+
+/// The last generation of each key in `range` up to `revision`, sorted; 0: the newest revision.
+Result<std::vector<Candidate>> candidates_in(const KeyHistory& history, const etcd::KeyRange& range,
+                                             std::int64_t revision);
+
+}  // namespace etcdmon::recovery

@@ -1,0 +1,192 @@
+#include "recovery/undo/undelete_plan.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/go_text.hpp"
+#include "base/shell_word.hpp"
+#include "base/units.hpp"
+#include "recovery/history/monitor_records.hpp"
+
+namespace etcdmon::recovery {
+
+namespace {
+
+void append_limited(std::vector<std::string>& lines, std::size_t count, std::size_t max_keys,
+                    const std::function<std::string(std::size_t)>& line) {
+  for (std::size_t i = 0; i < std::min(count, max_keys); ++i) lines.push_back("  " + line(i));
+  if (count > max_keys)
+    lines.push_back(fmt::format("  and {} more; --dry-run lists all", count - max_keys));
+}
+
+// Why the checks for Kubernetes objects cannot be applied; nullptr: they can, or it is not one.
+const char* why_unchecked(const PlannedWrite& write) {
+  const auto value = write.entry.value;
+  const bool is_marked = has_kubernetes_mark(value);
+  if (write.path().prefix.empty()) {
+    if (!is_marked) return nullptr;
+    return "The value is a Kubernetes object, but it cannot be checked: its key is not below the "
+           "--etcd-prefix of a known API server";
+  }
+  if (write.object() || !encryption_of(value).empty()) return nullptr;
+  if (is_cbor(value))
+    return "The Kubernetes object is stored as CBOR, which undelete cannot check. Create it again "
+           "with kubectl";
+  if (!is_marked && !write.path().has_api_server) return nullptr;
+  return "The key belongs to Kubernetes, but its value is damaged or has an unknown format";
+}
+
+}  // namespace
+
+std::string command_to_read(const std::string& ctl, const std::string& file,
+                            const KeyVersion& old) {
+  return fmt::format("{} {} {}--rev={} {}{}{}", ctl, read_object(old.value) ? "decode" : "get",
+                     file.empty() ? "" : "--file=" + shell_word(file) + ' ', old.revision,
+                     old.key.find("/secrets/") != std::string_view::npos ? "--show-secrets " : "",
+                     old.key.starts_with('-') ? "-- " : "", shell_word(old.key));
+}
+
+std::string command_to_undelete(const std::string& ctl, const KeyHistory& history,
+                                const KeyVersion& old) {
+  return fmt::format("{} undelete {} --file={} --rev={}", ctl, shell_word(old.key),
+                     shell_word(history.part_of(old.key).path),
+                     DifferentKey::of(old, history).revision);
+}
+
+DifferentKey DifferentKey::of(const KeyVersion& old, const KeyHistory& history) {
+  const auto& part = history.part_of(old.key);
+  const auto revision = std::max(old.revision, part.file->log.compact_revision());
+  return {old.key, revision,
+          command_to_read("etcd-monitor ctl" + monitor_records().flags, part.path,
+                          {old.key, old.value, revision})};
+}
+
+void UndeletePlan::add(const Candidate& candidate, const KubernetesRoots& roots) {
+  using Kind = LeftOutKey::Kind;
+  auto object = read_object(candidate.value);
+  const auto leave_out = [&, uid = object ? object->uid : std::string()](Kind kind,
+                                                                         const char* reason) {
+    left_out.push_back({candidate.key, kind, reason});
+    if (!uid.empty()) absent_uids.emplace(uid, kind);
+  };
+  if (candidate.has_lease)
+    return leave_out(Kind::kIntended, "The key had a lease, and would never expire without it");
+  if (object && object->is_owned_pod())
+    return leave_out(Kind::kIntended, "The pod has an owner, which creates a new one");
+  if (object && object->is_terminating && candidate.deleted_at == 0)
+    return leave_out(Kind::kIntended, "The object was already being deleted at that revision");
+  if (candidate.revision == 0 || (object && object->is_terminating)) {
+    return leave_out(Kind::kLost,
+                     "The versions from before the deletion were compacted; specify an earlier "
+                     "backup with --file");
+  }
+  PlannedWrite write{{candidate.key, candidate.value, candidate.revision}};
+  if (const auto path = roots.path_of(candidate.key); object || !path.prefix.empty())
+    write.details =
+        std::make_unique<PlannedWrite::Details>(PlannedWrite::Details{std::move(object), path});
+  if (const auto* const reason = why_unchecked(write)) return leave_out(Kind::kLost, reason);
+  writes.push_back(std::move(write));
+}
+
+void UndeletePlan::compare(const Candidate& candidate, std::string_view live,
+                           const KeyHistory& history) {
+  const bool differs = candidate.revision != 0 && candidate.value != live;
+  const auto old = differs ? read_object(candidate.value) : std::nullopt;
+  const auto now = old ? read_object(live) : std::nullopt;
+  if (now && now->uid != old->uid) {
+    absent_uids.emplace(
+        old->uid, old->is_owned_pod() ? LeftOutKey::Kind::kIntended : LeftOutKey::Kind::kBlocked);
+  } else if (now && now->is_terminating && !old->is_terminating && !old->is_owned_pod()) {
+    absent_uids.emplace(old->uid, LeftOutKey::Kind::kBlocked);
+    left_out.push_back({candidate.key, LeftOutKey::Kind::kBlocked,
+                        "The object is still terminating: run the command again when it is gone"});
+    --existing;
+    return;
+  }
+  if (differs) different.push_back(DifferentKey::of(candidate, history));
+}
+
+void UndeletePlan::block(const std::function<std::string(const PlannedWrite&)>& obstacle) {
+  std::erase_if(writes, [&](const PlannedWrite& write) {
+    auto reason = obstacle(write);
+    if (reason.empty()) return false;
+    left_out.push_back({write.entry.key, LeftOutKey::Kind::kBlocked, std::move(reason)});
+    if (write.object()) absent_uids.emplace(write.object()->uid, LeftOutKey::Kind::kBlocked);
+    return true;
+  });
+}
+
+void UndeletePlan::leave_out_orphans(const KeyHistory& history) {
+  using Kind = LeftOutKey::Kind;
+  const auto leave_out = [&](const PlannedWrite& write) {
+    const auto* const object = write.object();
+    if (!object || object->owners.empty()) return false;
+    auto kind = Kind::kIntended;
+    for (const auto& uid : object->owners) {
+      const auto owner = absent_uids.find(uid);
+      if (owner == absent_uids.end()) return false;
+      if (owner->second != Kind::kIntended) kind = Kind::kBlocked;
+    }
+    absent_uids.emplace(object->uid, kind);
+    if (kind == Kind::kIntended) {
+      left_out.push_back({write.entry.key, kind, "The object's owner is not restored either"});
+    } else {
+      left_out.push_back(
+          {write.entry.key, kind,
+           "The owner cannot be restored or was created again with another UID, so Kubernetes "
+           "would delete the object again. These commands print the old values",
+           DifferentKey::of(write.entry, history).command});
+    }
+    return true;
+  };
+  for (bool changed = true; changed;) changed = std::erase_if(writes, leave_out) > 0;
+}
+
+std::size_t UndeletePlan::count(LeftOutKey::Kind kind) const {
+  return static_cast<std::size_t>(std::ranges::count(left_out, kind, &LeftOutKey::kind));
+}
+
+bool UndeletePlan::has_kubernetes_objects() const {
+  return std::ranges::any_of(writes, &PlannedWrite::is_kubernetes);
+}
+
+std::string key_count(std::size_t keys) {
+  return fmt::format("{} key{}", keys, keys == 1 ? "" : "s");
+}
+
+std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys) {
+  std::vector<std::string> lines;
+  if (!plan.writes.empty())
+    lines.push_back(fmt::format("Will write {}:", key_count(plan.writes.size())));
+  append_limited(lines, plan.writes.size(), max_keys, [&plan](std::size_t i) {
+    const auto& entry = plan.writes[i].entry;
+    return fmt::format("{}  {}, from revision {}", go_quoted(entry.key),
+                       human_bytes(entry.value.size()), entry.revision);
+  });
+  std::map<std::string_view, std::vector<const LeftOutKey*>> by_reason;
+  for (const auto& each : plan.left_out) by_reason[each.reason].push_back(&each);
+  for (const auto& group : by_reason) {
+    const auto& keys = group.second;
+    lines.push_back(fmt::format("Will not write {}. {}:", key_count(keys.size()), group.first));
+    append_limited(lines, keys.size(), max_keys, [&keys](std::size_t i) {
+      return keys[i]->command.empty() ? go_quoted(keys[i]->key) : keys[i]->command;
+    });
+  }
+  if (plan.existing > 0)
+    lines.push_back(fmt::format("Will not overwrite {} in the cluster.", key_count(plan.existing)));
+  if (!plan.different.empty()) {
+    lines.push_back(fmt::format("The value differs for {}. These commands print the old values:",
+                                key_count(plan.different.size())));
+    for (const auto& each : plan.different) lines.push_back("  " + each.command);
+    lines.emplace_back(
+        "To restore an old value, even an encrypted one, delete the key or object. Then undelete "
+        "the key with the same --file and --rev.");
+  }
+  lines.insert(lines.end(), plan.notes.begin(), plan.notes.end());
+  return lines;
+}
+
+}  // namespace etcdmon::recovery
