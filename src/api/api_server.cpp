@@ -33,7 +33,6 @@
 #include "api/past/events.hpp"
 #include "api/past/explain_log.hpp"
 #include "api/past/explanations.hpp"
-#include "api/past/key_usage.hpp"
 #include "api/past/metrics_history.hpp"
 #include "api/past/objectives.hpp"
 #include "api/past/report.hpp"
@@ -98,7 +97,6 @@ struct ApiServer::Endpoints {
   Report report;
   Anomalies anomalies;
   Explanations explanations;
-  KeyUsageHistory key_usage;
 };
 
 ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
@@ -126,15 +124,14 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
       audit(server.parts_.state),
       login(*server.access_, server.credentials_->issuers(), server.parts_.views, server.clock_,
             public_url(server.options_)),
-      keys(server.key_reader_, server.parts_.insight.key_usage, server.parts_.views),
+      keys(server.key_reader_, server.parts_.insight.trends, server.parts_.views),
       stream(server.parts_.views, server.clock_, server.parts_.registry,
              {.max_clients = server.options_.api.limits.max_streams}),
       objectives(server.parts_.insight.objectives, server.parts_.views),
       report(server.parts_.insight.reports, server.parts_.views, server.clock_),
       anomalies(server.parts_.insight.anomalies, server.parts_.views, server.clock_),
       explanations(server.parts_.history, server.parts_.keeps_metrics, server.parts_.views,
-                   server.clock_),
-      key_usage(server.parts_.insight.key_usage, server.parts_.views, server.clock_) {
+                   server.clock_) {
   // In the order of the index page.
   alerts.add_to(router);
   incidents.add_to(router);
@@ -162,7 +159,7 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
   anomalies.add_to(router);
   explanations.add_to(router);
   add_explain_log(router, server.clock_);
-  key_usage.add_to(router);
+  server.parts_.insight.add_routes(router);
 }
 
 ApiServer::ApiServer(ApiServerParts parts, ApiServerOptions options)

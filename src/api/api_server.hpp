@@ -44,20 +44,23 @@ class CredentialSync;
 class DeadLetterService;
 class DeletionSource;
 class ForwardedRequests;
-class KeyUsageSource;
+class HttpRouter;
 class MaintenanceService;
 class ObjectiveService;
 class RepairService;
 class ReportService;
 class RestApi;
 class RuleSource;
+class TrendSource;
 
 /// What learns from the past of the clusters.
 struct InsightServices {
   const ObjectiveService& objectives;
   ReportService& reports;
   AnomalyService& anomalies;
-  const KeyUsageSource& key_usage;
+  const TrendSource& trends;
+  /// Adds the endpoints of modules that `api` cannot include.
+  std::function<void(HttpRouter&)> add_routes;
 };
 
 /// What the API reads and changes. Everything outlives the server.

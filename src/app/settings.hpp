@@ -22,12 +22,12 @@
 #include "config/schema.hpp"
 #include "insight/anomalies/settings.hpp"
 #include "insight/objectives/settings.hpp"
-#include "insight/prefixes/settings.hpp"
 #include "model/known_cluster.hpp"
 #include "net/tls.hpp"
 #include "notify/heartbeat/heartbeat.hpp"
 #include "notify/queue_settings.hpp"
 #include "notify/registry.hpp"
+#include "prefixes/settings.hpp"
 #include "repair/settings.hpp"
 #include "store/settings.hpp"
 
@@ -156,7 +156,7 @@ struct Settings {
   backup::BackupSettings backup;
   insight::ObjectiveSettings objectives;
   ReportSettings reports;
-  insight::KeyUsageSettings key_usage;
+  prefixes::KeyUsageSettings key_usage;
   insight::AnomalySettings anomalies;
   ExportSettings exports;
   LoggingSettings logging;

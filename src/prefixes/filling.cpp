@@ -62,8 +62,7 @@ bool needs_filling(const model::ClusterView& view) {
   return is_full(view) || may_be_filled_by_keys(view);
 }
 
-std::optional<alert::Filling> describe_filling(const api::LargestPrefix& found,
-                                               std::uint64_t in_use) {
+std::optional<alert::Filling> describe_filling(const LargestPrefix& found, std::uint64_t in_use) {
   const auto available = static_cast<double>(in_use);
   const auto total = static_cast<double>(std::max(found.total, found.bytes));
   const bool is_data = total > 0 && total * 100 >= available * kDataPercent;
@@ -89,8 +88,8 @@ alert::Filling describe_last_writes(const alert::RapidGrowth& writes) {
 Task<std::optional<alert::Filling>> find_filling(etcd::ClusterConnection& connection,
                                                  model::ClusterViewPtr view) {
   if (may_be_filled_by_keys(*view)) {
-    const auto found = co_await api::find_largest_prefix(
-        connection, std::chrono::steady_clock::now() + kMaxReading);
+    const auto found =
+        co_await find_largest_prefix(connection, std::chrono::steady_clock::now() + kMaxReading);
     const auto in_use = view->metrics.db_size_in_use.value_or(0);
     if (auto filling = found ? describe_filling(*found, in_use) : std::nullopt) co_return filling;
   }

@@ -6,9 +6,9 @@
 
 #include "alert/advice/facts.hpp"
 #include "alert/rules/prefix_growth.hpp"
-#include "api/cluster/stored_data.hpp"
 #include "async/task.hpp"
 #include "model/cluster_view.hpp"
+#include "prefixes/stored_data.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -18,8 +18,7 @@ bool may_be_filled_by_keys(const model::ClusterView& view);
 bool needs_filling(const model::ClusterView& view);
 
 /// nullopt: a compaction would free space, since the keys are much smaller than the `in_use` bytes.
-std::optional<alert::Filling> describe_filling(const api::LargestPrefix& found,
-                                               std::uint64_t in_use);
+std::optional<alert::Filling> describe_filling(const LargestPrefix& found, std::uint64_t in_use);
 
 /// Where most of the last writes went, if old revisions fill the database.
 alert::Filling describe_last_writes(const alert::RapidGrowth& writes);

@@ -10,7 +10,7 @@ constexpr std::int64_t kMB = 1'000'000;
 TEST(Filling, NamesThePrefixIfKeysFillTheDatabase) {
   const struct {
     const char* name;
-    api::LargestPrefix found;
+    LargestPrefix found;
     const char* text;  ///< empty: the history fills the database, or nothing is known
   } table[] = {
       {"Keys",

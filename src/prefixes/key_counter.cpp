@@ -9,14 +9,11 @@
 #include "alert/rules/prefix_growth.hpp"
 #include "base/units.hpp"
 #include "etcd/member_connections.hpp"
-#include "insight/prefixes/growth.hpp"
-#include "prefixes/prefix_writes.hpp"
+#include "prefixes/growth.hpp"
 
 namespace etcdmon::prefixes {
 
 using namespace std::chrono_literals;
-using insight::KeyCount;
-using insight::UsageHistory;
 using std::chrono::steady_clock;
 
 namespace {
@@ -33,13 +30,6 @@ constexpr auto kLogCountEvery = 5min;
 constexpr std::size_t kMaxUsagePage = 64U << 20U;
 // An older count says nothing about the present growth.
 constexpr auto kOldCount = 4 * 24h;
-// After a watch that found the growing keys. Rapid growth that lasts is not watched again.
-constexpr auto kBetweenWatches = 1h;
-// After a watch during a pause of the writes.
-constexpr auto kWatchAgainAfter = 10min;
-constexpr auto kForecastEvery = 10s;
-// The keys that were seen explain the growth if they have at least this part of its rate.
-constexpr double kExplainingPart = 0.25;
 
 std::string usage_key(const std::string& cluster) {
   return "key_usage/" + cluster;
@@ -68,11 +58,6 @@ Task<> close(std::unique_ptr<etcd::ClusterConnections>& connections) {
   connections.reset();
 }
 
-bool is_rapid(double bytes, const model::ClusterView& view) {
-  const auto quota = static_cast<double>(view.metrics.db_quota.value_or(0));
-  return quota > 0 && 100 * bytes > alert::kRapidGrowthLimit * quota;
-}
-
 std::string explain(const Error& error) {
   if (error.code == ErrorCode::kPermissionDenied)
     return "the monitor's user is not allowed to read all keys: grant it permission to read the "
@@ -95,14 +80,6 @@ struct KeyCounter::Cluster {
   bool is_judged = false;  ///< since the start
   /// While its keys are read.
   std::unique_ptr<etcd::ClusterConnections> connections{};
-
-  insight::DatabaseSizes sizes{};
-  std::optional<alert::RapidGrowth> rapid_growth{};  ///< while it lasts
-  SteadyTime forecast_at{};                          ///< of `rapid_growth`
-  bool is_watched = false;
-  bool may_watch = true;  ///< the monitor's user has the permission
-  SteadyTime no_watch_before{};
-  std::unique_ptr<etcd::ClusterConnections> watch_connections{};
   std::unique_ptr<async::TaskScope> scope{};
 };
 
@@ -114,8 +91,6 @@ Result<void> KeyCounter::reload() {
   if (clusters_.size() < parts_.views.clusters().size()) {
     ETCDMON_TRY(records, parts_.store.load(store::Kind::kMonitor));
   }
-  // The monitor may have another user now.
-  for (const auto& [name, cluster] : clusters_) cluster->may_watch = true;
   changed_.set();
   changed_.reset();
   for (const auto& name : parts_.views.clusters()) {
@@ -137,7 +112,6 @@ Task<> KeyCounter::remove(std::string name) {
   if (cluster == nullptr) co_return;
   co_await cluster->scope->close();
   co_await close(cluster->connections);
-  co_await close(cluster->watch_connections);
   save_count(*cluster);
   clusters_.erase(name);
 }
@@ -154,7 +128,6 @@ void KeyCounter::add(const model::ClusterView& view) {
   for (const auto& member : view.observation.members)
     if (member.status) revision = std::max(revision, member.status->revision);
   if (revision > 0) cluster->revisions.add({view.observation.at.steady, revision});
-  follow_growth(*cluster, view);
   // The findings of the time before a restart.
   if (!cluster->is_judged && view.metrics.db_quota) {
     cluster->is_judged = true;
@@ -249,8 +222,7 @@ void KeyCounter::begin_count(Cluster& cluster) const {
   const bool is_recent =
       cluster.count && cluster.count->begun <= now && now - cluster.count->begun < kMaxCountAge;
   if (!is_recent)
-    cluster.count =
-        KeyCount{.begun = now, .counter = insight::UsageCounter(cluster.history.merged())};
+    cluster.count = KeyCount{.begun = now, .counter = UsageCounter(cluster.history.merged())};
 }
 
 Task<Result<void>> KeyCounter::read_keys(Cluster& cluster, CountedMember member) {
@@ -299,77 +271,6 @@ void KeyCounter::report_progress(Cluster& cluster) const {
                                            {"of", cluster.count->expected}});
 }
 
-void KeyCounter::follow_growth(Cluster& cluster, const model::ClusterView& view) {
-  const auto now = view.observation.at.steady;
-  if (!view.metrics.db_size_in_use) return;
-  cluster.sizes.add(now, static_cast<double>(*view.metrics.db_size_in_use));
-  const double bytes = cluster.sizes.growth().bytes;
-  if (cluster.rapid_growth) {
-    // After a compaction, what is left of the growth may be that of other keys.
-    if (is_rapid(2 * bytes, view) && 2 * bytes >= cluster.rapid_growth->bytes) {
-      if (now - cluster.forecast_at < kForecastEvery) return;
-      cluster.forecast_at = now;
-      cluster.rapid_growth->in_use = static_cast<double>(*view.metrics.db_size_in_use);
-      cluster.rapid_growth->bytes_per_second = cluster.sizes.growth().bytes_per_second;
-      return judge(cluster);
-    }
-    cluster.rapid_growth.reset();
-    judge(cluster);
-  }
-  const bool may_watch = cluster.may_watch && !cluster.is_watched &&
-                         parts_.settings.interval != 0s && now >= cluster.no_watch_before;
-  if (!may_watch || !is_rapid(bytes, view)) return;
-  // A benchmark or a restored backup explains the growth.
-  if (!parts_.work_in_progress(cluster.name).empty()) return;
-  cluster.is_watched = true;
-  cluster.scope->spawn("writes to " + cluster.name, find_growing_keys(cluster));
-}
-
-Task<> KeyCounter::find_growing_keys(Cluster& cluster) {
-  const auto view = parts_.views.view(cluster.name);
-  const auto endpoint = choose_watched_member(*view);
-  auto options = parts_.connections.connection_options(cluster.name);
-  const auto begun = steady_clock::now();
-  cluster.no_watch_before = begun + kWatchAgainAfter;
-  if (!options || endpoint.empty()) {
-    cluster.is_watched = false;
-    co_return;
-  }
-  options->max_message = kMaxUsagePage;
-  cluster.watch_connections = std::make_unique<etcd::ClusterConnections>(
-      parts_.executor, parts_.resolver,
-      etcd::ClusterConnections::Options{.connection = *std::move(options)}, parts_.logger);
-  const auto connection = cluster.watch_connections->connect_to_member(endpoint);
-  Result<insight::WriteSample> sample = insight::WriteSample();
-  if (connection) sample = co_await watch_writes(**connection);
-  const std::chrono::duration<double> took = steady_clock::now() - begun;
-  co_await close(cluster.watch_connections);
-  cluster.is_watched = false;
-  if (!sample) {
-    cluster.may_watch = sample.error().code != ErrorCode::kPermissionDenied;
-    parts_.logger.info("the keys that make the database grow could not be watched",
-                       {{"cluster", cluster.name}, {"why", sample.error().message}});
-    co_return;
-  }
-  parts_.logger.info("the database is growing rapidly: its writes were sampled",
-                     {{"cluster", cluster.name},
-                      {"member", endpoint},
-                      {"read", human_bytes(static_cast<std::uint64_t>(sample->bytes()))}});
-  const auto growth = cluster.sizes.growth();
-  const double rate = growth.bytes / std::chrono::duration<double>(growth.within).count();
-  auto found = sample->largest();
-  if (!found || static_cast<double>(sample->bytes()) < kExplainingPart * rate * took.count())
-    co_return;
-  found->bytes = growth.bytes;
-  found->within = growth.within;
-  found->bytes_per_second = growth.bytes_per_second;
-  found->in_use = static_cast<double>(view->metrics.db_size_in_use.value_or(0));
-  found->quota = static_cast<double>(view->metrics.db_quota.value_or(0));
-  cluster.no_watch_before = begun + kBetweenWatches;
-  cluster.rapid_growth = *std::move(found);
-  judge(cluster);
-}
-
 void KeyCounter::judge(const Cluster& cluster) const {
   const auto view = parts_.views.view(cluster.name);
   if (!view || !view->metrics.db_quota) return;
@@ -378,29 +279,22 @@ void KeyCounter::judge(const Cluster& cluster) const {
   const bool is_current = next_at(cluster) && !cluster.history.empty() &&
                           SystemClock{}.now().wall - cluster.history.times().back() < kOldCount;
   if (is_current) {
-    for (const auto& growth : insight::find_unusual_growth(cluster.history, quota))
+    for (const auto& growth : find_unusual_growth(cluster.history, quota))
       findings.push_back(alert::describe_growth(growth, cluster.name));
-  }
-  if (cluster.rapid_growth) {
-    auto rapid = alert::describe_growth(*cluster.rapid_growth, cluster.name);
-    std::erase_if(findings, [&rapid](const alert::Finding& finding) {
-      return finding.subject == rapid.subject;
-    });
-    findings.push_back(std::move(rapid));
   }
   parts_.on_findings(cluster.name, std::move(findings));
 }
 
-api::KeyUsage KeyCounter::key_usage(std::string_view name) const {
+KeyUsage KeyCounter::key_usage(std::string_view name) const {
   const auto& cluster = *find(name);
   const auto next = next_at(cluster);
-  api::KeyUsage usage{.history = cluster.history,
-                      .next_at = cluster.connections ? std::nullopt : next,
-                      .problem = next ? cluster.problem : "disabled: key_usage.interval is 0"};
+  KeyUsage usage{.history = cluster.history,
+                 .next_at = cluster.connections ? std::nullopt : next,
+                 .problem = next ? cluster.problem : "disabled: key_usage.interval is 0"};
   if (next && cluster.count)
-    usage.progress = insight::CountProgress{.begun = cluster.count->begun,
-                                            .keys = cluster.count->counter.counts().total.keys,
-                                            .expected = cluster.count->expected};
+    usage.progress = CountProgress{.begun = cluster.count->begun,
+                                   .keys = cluster.count->counter.counts().total.keys,
+                                   .expected = cluster.count->expected};
   return usage;
 }
 

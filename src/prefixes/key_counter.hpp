@@ -11,16 +11,16 @@
 
 #include "alert/rule_input.hpp"
 #include "api/cluster/key_reader.hpp"
-#include "api/past/key_usage.hpp"
 #include "api/view_source.hpp"
 #include "async/event.hpp"
 #include "async/semaphore.hpp"
 #include "async/task_scope.hpp"
-#include "insight/prefixes/history.hpp"
-#include "insight/prefixes/settings.hpp"
 #include "net/resolver.hpp"
 #include "prefixes/counted_member.hpp"
+#include "prefixes/history.hpp"
+#include "prefixes/key_usage.hpp"
 #include "prefixes/prefix_reader.hpp"
+#include "prefixes/settings.hpp"
 #include "store/state_writer.hpp"
 
 namespace etcdmon::prefixes {
@@ -30,12 +30,12 @@ namespace etcdmon::prefixes {
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction.
-class KeyCounter final : public api::KeyUsageSource {
+class KeyCounter final : public KeyUsageSource {
  public:
   /// Everything outlives the counter.
   struct Parts {
     Executor executor;
-    const insight::KeyUsageSettings& settings;
+    const KeyUsageSettings& settings;
     const api::ViewSource& views;
     const api::ConnectionSource& connections;
     net::Resolver& resolver;
@@ -60,7 +60,7 @@ class KeyCounter final : public api::KeyUsageSource {
   Task<> stop();
   void add(const model::ClusterView& view);
 
-  api::KeyUsage key_usage(std::string_view cluster) const override;
+  KeyUsage key_usage(std::string_view cluster) const override;
 
  private:
   struct Cluster;
@@ -79,10 +79,6 @@ class KeyCounter final : public api::KeyUsageSource {
   /// Also saves the count from time to time.
   void report_progress(Cluster& cluster) const;
   void save_count(Cluster& cluster) const;
-  /// Starts find_growing_keys() when the database begins to grow rapidly.
-  void follow_growth(Cluster& cluster, const model::ClusterView& view);
-  /// Watches the writes of the cluster for some seconds, once.
-  Task<> find_growing_keys(Cluster& cluster);
   /// Sets the findings of the rule PrefixGrowth.
   void judge(const Cluster& cluster) const;
 

@@ -27,7 +27,7 @@ constexpr std::int64_t kMaxMixedKeys = 200;
 constexpr std::int64_t kPageSize = 1 << 20;
 constexpr int kPausePerWork = 9;
 
-insight::KeyVersion version_of(const wire::KeyValue& kv) {
+KeyVersion version_of(const wire::KeyValue& kv) {
   return {.key = kv.key(),
           .created = kv.create_revision(),
           .modified = kv.mod_revision(),
@@ -65,7 +65,7 @@ std::optional<RecentRevisions::Mark> RecentRevisions::before(SteadyTime now) con
 }
 
 PrefixReader::PrefixReader(etcd::ClusterConnection& connection, const RecentRevisions& revisions,
-                           insight::KeyCount& count, Options options)
+                           KeyCount& count, Options options)
     : kv_(connection),
       revisions_(revisions),
       count_(count),
@@ -122,14 +122,12 @@ Task<> PrefixReader::add(wire::RangeResponse page) {
   }
   auto before = earlier.kvs().begin();
   for (const auto& kv : page.kvs()) {
-    insight::Usage usage{.keys = 1,
-                         .bytes = static_cast<std::int64_t>(kv.key().size() + kv.value().size())};
+    Usage usage{.keys = 1, .bytes = static_cast<std::int64_t>(kv.key().size() + kv.value().size())};
     if (mark) {
       while (before != earlier.kvs().end() && before->key() < kv.key()) ++before;
       const bool is_known = before != earlier.kvs().end() && before->key() == kv.key();
-      const auto known = is_known ? version_of(*before) : insight::KeyVersion{};
-      const auto writes =
-          insight::writes_since(version_of(kv), mark->revision, is_known ? &known : nullptr);
+      const auto known = is_known ? version_of(*before) : KeyVersion{};
+      const auto writes = writes_since(version_of(kv), mark->revision, is_known ? &known : nullptr);
       usage.writes_per_second =
           static_cast<double>(writes) / std::chrono::duration<double>(now - mark->at).count();
     }

@@ -11,7 +11,7 @@
 #include "base/clock.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/narrow_ranges.hpp"
-#include "insight/prefixes/key_count.hpp"
+#include "prefixes/key_count.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -51,7 +51,7 @@ class PrefixReader {
   };
 
   PrefixReader(etcd::ClusterConnection& connection, const RecentRevisions& revisions,
-               insight::KeyCount& count, Options options);
+               KeyCount& count, Options options);
 
   /// Reads all keys that `count` lacks.
   Task<Result<void>> read();
@@ -74,7 +74,7 @@ class PrefixReader {
 
   etcd::Kv kv_;
   const RecentRevisions& revisions_;
-  insight::KeyCount& count_;
+  KeyCount& count_;
   Options options_;
   etcd::NarrowRanges ranges_;
   std::string similar_{};  ///< keys with this prefix have values of similar size

@@ -20,7 +20,7 @@ constexpr std::int64_t kMaxWatchedBytes = 8 << 20;
 
 // nullopt: enough has arrived.
 Task<std::optional<Error>> count_writes(etcd::Watch& watch, std::int64_t last,
-                                        insight::WriteSample& sample) {
+                                        WriteSample& sample) {
   while (sample.bytes() < kMaxWatchedBytes && watch.next_revision() <= last) {
     const auto response = co_await watch.next();
     if (!response) co_return response.error();
@@ -34,10 +34,10 @@ Task<std::optional<Error>> count_writes(etcd::Watch& watch, std::int64_t last,
   co_return std::nullopt;
 }
 
-Task<Result<insight::WriteSample>> sample_writes(etcd::ClusterConnection& connection,
-                                                 etcd::WatchOptions options, std::int64_t last) {
+Task<Result<WriteSample>> sample_writes(etcd::ClusterConnection& connection,
+                                        etcd::WatchOptions options, std::int64_t last) {
   etcd::Watch watch(connection, std::move(options));
-  insight::WriteSample sample;
+  WriteSample sample;
   auto counting = count_writes(watch, last, sample);
   const auto ended = co_await async::with_deadline(std::move(counting),
                                                    std::chrono::steady_clock::now() + kWatchFor);
@@ -58,15 +58,15 @@ std::string choose_watched_member(const model::ClusterView& view) {
   return leader;
 }
 
-Task<Result<insight::WriteSample>> watch_writes(etcd::ClusterConnection& connection) {
+Task<Result<WriteSample>> watch_writes(etcd::ClusterConnection& connection) {
   return sample_writes(connection,
                        {.range = etcd::KeyRange::all(), .fragment = true, .no_delete = true},
                        std::numeric_limits<std::int64_t>::max());
 }
 
 // With deletions, since the last revision may be one.
-Task<Result<insight::WriteSample>> read_past_writes(etcd::ClusterConnection& connection,
-                                                    std::int64_t first, std::int64_t last) {
+Task<Result<WriteSample>> read_past_writes(etcd::ClusterConnection& connection, std::int64_t first,
+                                           std::int64_t last) {
   return sample_writes(connection,
                        {.range = etcd::KeyRange::all(), .start_revision = first, .fragment = true},
                        last);

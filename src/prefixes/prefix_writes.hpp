@@ -5,8 +5,8 @@
 
 #include "async/task.hpp"
 #include "base/result.hpp"
-#include "insight/prefixes/rapid_growth.hpp"
 #include "model/cluster_view.hpp"
+#include "prefixes/rapid_growth.hpp"
 
 namespace etcdmon::etcd {
 class ClusterConnection;
@@ -20,9 +20,9 @@ std::string choose_watched_member(const model::ClusterView& view);
 /// Watches all keys through `connection` for five seconds, or until 8 MB have arrived. Values are
 /// only measured, and searched for the name of their writer.
 /// Errors: those with which the member refuses the watch. An unreachable member is not one.
-Task<Result<insight::WriteSample>> watch_writes(etcd::ClusterConnection& connection);
+Task<Result<WriteSample>> watch_writes(etcd::ClusterConnection& connection);
 /// The same for the writes from revision `first` to `last`, which etcd reads from its history.
-Task<Result<insight::WriteSample>> read_past_writes(etcd::ClusterConnection& connection,
-                                                    std::int64_t first, std::int64_t last);
+Task<Result<WriteSample>> read_past_writes(etcd::ClusterConnection& connection, std::int64_t first,
+                                           std::int64_t last);
 
 }  // namespace etcdmon::prefixes

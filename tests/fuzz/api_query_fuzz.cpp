@@ -21,14 +21,14 @@
 #include "api/cluster/keys.hpp"
 #include "api/past/events.hpp"
 #include "api/past/explanations.hpp"
-#include "api/past/key_usage.hpp"
 #include "api/past/metrics_history.hpp"
 #include "api/rest/rest_api.hpp"
 #include "api/stream/event_stream.hpp"
 #include "api/testing/answer.hpp"
-#include "api/testing/key_usage.hpp"
 #include "api/testing/views.hpp"
 #include "base/assert.hpp"
+#include "prefixes/key_usage.hpp"
+#include "prefixes/testing/key_usage.hpp"
 #include "wire/rpc.pb.h"
 
 namespace {
@@ -153,9 +153,9 @@ struct Server {
   api::MetricsHistory history{nullptr, views, clock};
   api::EventStream stream{views, clock, registry};
   api::Backups backups{desk, views, clock};
-  api::test::FakeKeyUsage usage;
-  api::Keys keys{desk, usage, views};
-  api::KeyUsageHistory key_usage{usage, views, clock};
+  prefixes::test::FakeKeyUsage usage;
+  prefixes::KeyUsageHistory key_usage{usage, views, clock};
+  api::Keys keys{desk, key_usage, views};
   std::unique_ptr<store::StateStore> store =
       *store::StateStore::open({.path = ":memory:", .clock = {}});
   store::HistoryStore log{nullptr, {}, Logger{}};

@@ -47,14 +47,14 @@ class KeyUsage : public kit::LoopTest, public testing::WithParamInterface<kit::E
     if (!done) throw std::runtime_error(done.error().message);
     return done->header().revision();
   }
-  Result<insight::Measurement> count(const RecentRevisions& revisions,
-                                     std::function<std::string()> obstacle) {
-    insight::KeyCount count{.begun = kNow};
+  Result<Measurement> count(const RecentRevisions& revisions,
+                            std::function<std::string()> obstacle) {
+    KeyCount count{.begun = kNow};
     if (auto read = run(continue_count(revisions, count, std::move(obstacle))); !read)
       return std::move(read).error();
     return count.counter.take(count.begun);
   }
-  Task<Result<void>> continue_count(const RecentRevisions& revisions, insight::KeyCount& count,
+  Task<Result<void>> continue_count(const RecentRevisions& revisions, KeyCount& count,
                                     std::function<std::string()> obstacle) {
     PrefixReader reader(*connection_, revisions, count,
                         {.bytes_per_second = 1U << 30U, .obstacle = std::move(obstacle)});
@@ -84,7 +84,7 @@ TEST_P(KeyUsage, HasEveryKeyOnceWithItsWrites) {
   ASSERT_TRUE(measured) << measured.error().message;
   EXPECT_EQ(measured->at, kNow);
   EXPECT_EQ(measured->total.keys, 333);
-  std::map<std::string, insight::Usage> usage;
+  std::map<std::string, Usage> usage;
   for (const auto& each : measured->prefixes) usage[each.prefix] = each.usage;
   ASSERT_EQ(usage.size(), 5U);
   EXPECT_EQ(usage["/registry/pods/"].keys, 300);
@@ -108,7 +108,7 @@ TEST_P(KeyUsage, StopsWhenTheClusterNeedsItsMembers) {
 TEST_P(KeyUsage, ContinuesAfterAnObstacle) {
   for (int i = 0; i < 200; ++i) put(fmt::format("/a/{:03}", i), 10);
   const RecentRevisions revisions;
-  insight::KeyCount count{.begun = kNow};
+  KeyCount count{.begun = kNow};
   std::int64_t counted = 0;
   for (const int pages : {0, 1, 1, 100}) {
     int read = 0;
@@ -119,7 +119,7 @@ TEST_P(KeyUsage, ContinuesAfterAnObstacle) {
     EXPECT_GE(count.counter.counts().total.keys, counted);
     counted = count.counter.counts().total.keys;
     // As after a restart.
-    count = *insight::KeyCount::parse(count.to_json());
+    count = *KeyCount::parse(count.to_json());
   }
   EXPECT_EQ(count.expected, 200);
   EXPECT_EQ(counted, 200);

@@ -4,10 +4,10 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "api/detail/contract.hpp"
 #include "api/testing/alert_service.hpp"
 #include "api/testing/answer.hpp"
 #include "api/testing/callers.hpp"
+#include "api/testing/contract.hpp"
 #include "api/testing/error_budget.hpp"
 #include "api/testing/views.hpp"
 

@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 
 #include "api/benchmark/comparison.hpp"
-#include "api/detail/contract.hpp"
 #include "api/testing/answer.hpp"
 #include "api/testing/callers.hpp"
+#include "api/testing/contract.hpp"
 #include "api/testing/views.hpp"
 #include "bench/report/formats.hpp"
 #include "bench/report/progress.hpp"

@@ -255,14 +255,13 @@ Task<Response> Keys::answer_prefixes(const Request& request, const Caller& calle
       .member("took_seconds", took.count())
       .member("keys", sizes->total.keys)
       .member("bytes", sizes->total.bytes);
-  const auto& counted = usage_.key_usage(cluster).history;
   out.key("prefixes").begin_array();
   for (const auto& each : sizes->prefixes) {
     out.begin_object();
     write_bytes(out, "prefix", each.prefix);
     out.member_or_null("resource", json_resource(each.prefix));
     out.member("keys", each.keys).member("bytes", each.bytes);
-    write_trend(out, find_trend(counted, each.prefix));
+    write_trend(out, trends_.trend(cluster, each.prefix));
     out.end_object();
   }
   out.end_array().end_object();

@@ -4,9 +4,9 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "api/http/http_router.hpp"
-#include "api/past/key_usage.hpp"
 #include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
@@ -27,14 +27,30 @@ class KeySource {
                                                  Deadline deadline) = 0;
 };
 
+/// How the keys with a prefix have changed.
+struct PrefixTrend {
+  std::optional<double> growth_bytes_per_day{};  ///< in the last week
+  double writes_per_second = 0;                  ///< at the last count
+};
+
+/// Threads: the loop only.
+class TrendSource {
+ public:
+  virtual ~TrendSource() = default;
+
+  /// `cluster` is a configured one. nullopt: no key with this prefix was counted.
+  virtual std::optional<PrefixTrend> trend(std::string_view cluster,
+                                           std::string_view prefix) const = 0;
+};
+
 /// Returns one key, or the keys with a prefix in pages; all pages have the same revision. Needs the
 /// permission `keys`. The values of Kubernetes secrets are never shown.
 ///
 /// Lifetime: outlives the router that it was added to; so do the references.
 class Keys {
  public:
-  Keys(KeySource& keys, const KeyUsageSource& usage, ViewSource& views)
-      : keys_(keys), usage_(usage), views_(views) {}
+  Keys(KeySource& keys, const TrendSource& trends, ViewSource& views)
+      : keys_(keys), trends_(trends), views_(views) {}
 
   void add_to(HttpRouter& router);
 
@@ -49,7 +65,7 @@ class Keys {
   Task<net::Response> read(const net::Request& request, std::string cluster, Query query);
 
   KeySource& keys_;
-  const KeyUsageSource& usage_;
+  const TrendSource& trends_;
   ViewSource& views_;
   std::size_t reading_ = 0;  ///< requests that are running
 };

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "api/testing/answer.hpp"
-#include "api/testing/key_usage.hpp"
+#include "api/testing/trends.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::api {
@@ -84,8 +84,8 @@ class KeysTest : public testing::Test {
   Store store_;
   OneCluster views_;
   HttpRouter router_{views_};
-  test::FakeKeyUsage usage_;
-  Keys keys_{store_, usage_, views_};
+  test::NoTrends trends_;
+  Keys keys_{store_, trends_, views_};
 };
 
 TEST_F(KeysTest, ShowsTextBytesAndObjectsButNoSecrets) {

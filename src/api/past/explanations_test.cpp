@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "api/detail/contract.hpp"
 #include "api/testing/alert_service.hpp"
 #include "api/testing/answer.hpp"
+#include "api/testing/contract.hpp"
 #include "api/testing/views.hpp"
 #include "store/history/sqlite_history.hpp"
 

@@ -44,6 +44,8 @@ Insight::Insight(const Parts& parts)
       reports_(std::make_unique<Reports>(parts, *objectives_)),
       anomalies_(std::make_unique<Anomalies>(parts)),
       key_counter_(make_key_counter(parts)),
+      key_usage_(
+          std::make_unique<prefixes::KeyUsageHistory>(*key_counter_, parts.clusters, clock_)),
       forecasts_(std::make_unique<Forecasts>(parts)) {}
 
 Insight::~Insight() = default;
@@ -86,7 +88,8 @@ api::InsightServices Insight::services() {
   return {.objectives = *objectives_,
           .reports = *reports_,
           .anomalies = *anomalies_,
-          .key_usage = *key_counter_};
+          .trends = *key_usage_,
+          .add_routes = [this](api::HttpRouter& router) { key_usage_->add_to(router); }};
 }
 
 }  // namespace etcdmon::app

@@ -17,7 +17,8 @@ class OutboundTransport;
 }
 namespace etcdmon::prefixes {
 class KeyCounter;
-}
+class KeyUsageHistory;
+}  // namespace etcdmon::prefixes
 namespace etcdmon::store {
 class HistoryRecorder;
 }
@@ -76,10 +77,12 @@ class Insight {
   api::InsightServices services();
 
  private:
+  SystemClock clock_;
   std::unique_ptr<Objectives> objectives_;
   std::unique_ptr<Reports> reports_;
   std::unique_ptr<Anomalies> anomalies_;
   std::unique_ptr<prefixes::KeyCounter> key_counter_;
+  std::unique_ptr<prefixes::KeyUsageHistory> key_usage_;
   std::unique_ptr<Forecasts> forecasts_;
 };
 

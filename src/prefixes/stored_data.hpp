@@ -1,4 +1,4 @@
-// api/cluster/stored_data.hpp: estimates which keys fill a database, and who writes them, with few
+// prefixes/stored_data.hpp: estimates which keys fill a database, and who writes them, with few
 // requests.
 #pragma once
 
@@ -13,7 +13,7 @@ namespace etcdmon::etcd {
 class ClusterConnection;
 }
 
-namespace etcdmon::api {
+namespace etcdmon::prefixes {
 
 /// The prefix with the most data.
 struct LargestPrefix {
@@ -32,4 +32,4 @@ struct LargestPrefix {
 Task<Result<LargestPrefix>> find_largest_prefix(etcd::ClusterConnection& connection,
                                                 Deadline deadline);
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::prefixes

@@ -1,4 +1,4 @@
-#include "insight/prefixes/usage.hpp"
+#include "prefixes/usage.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "base/key_prefix.hpp"
 #include "base/printable_text.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 namespace {
 
@@ -85,4 +85,4 @@ std::int64_t writes_since(const KeyVersion& key, std::int64_t since, const KeyVe
   return std::max<std::int64_t>(1, key.version - before->version);
 }
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

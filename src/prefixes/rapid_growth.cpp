@@ -1,4 +1,4 @@
-#include "insight/prefixes/rapid_growth.hpp"
+#include "prefixes/rapid_growth.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -7,7 +7,7 @@
 
 #include "base/key_prefix.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 namespace {
 
@@ -117,4 +117,4 @@ std::optional<alert::RapidGrowth> WriteSample::largest() const {
   return growth;
 }
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

@@ -1,4 +1,4 @@
-#include "insight/prefixes/page.hpp"
+#include "prefixes/page.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -8,13 +8,20 @@
 #include <nlohmann/json.hpp>
 
 #include "base/key_prefix.hpp"
-#include "insight/detail/or_null.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 namespace {
 
 using Json = nlohmann::ordered_json;
+
+Json text_or_null(const std::string& text) {
+  return text.empty() ? Json() : Json(text);
+}
+
+Json time_or_null(const std::optional<WallTime>& time) {
+  return time ? Json(to_rfc3339(*time)) : Json();
+}
 
 void add_usage(Json& out, const UsageHistory& history, const UsageHistory::Series& series,
                std::size_t from) {
@@ -105,4 +112,4 @@ std::string to_json_text(const UsagePage& page, const UsageHistory& history) {
   return out.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

@@ -1,6 +1,6 @@
-#include "insight/prefixes/settings.hpp"
+#include "prefixes/settings.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 using config::field;
 using namespace std::chrono_literals;
@@ -29,4 +29,4 @@ std::vector<config::ValidationError> KeyUsageSettings::check() const {
   return {{"interval", "must be 0, or at least 10m"}};
 }
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

@@ -1,10 +1,10 @@
-#include "insight/prefixes/growth.hpp"
+#include "prefixes/growth.hpp"
 
 #include <algorithm>
 #include <chrono>
 #include <optional>
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 namespace {
 
@@ -59,4 +59,4 @@ std::vector<alert::PrefixGrowth> find_unusual_growth(const UsageHistory& history
   return found;
 }
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

@@ -1,4 +1,4 @@
-#include "api/cluster/stored_data.hpp"
+#include "prefixes/stored_data.hpp"
 
 #include <algorithm>
 #include <map>
@@ -10,7 +10,7 @@
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 
-namespace etcdmon::api {
+namespace etcdmon::prefixes {
 
 namespace {
 
@@ -104,4 +104,4 @@ Task<Result<LargestPrefix>> find_largest_prefix(etcd::ClusterConnection& connect
   co_return found;
 }
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::prefixes

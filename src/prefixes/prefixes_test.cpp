@@ -5,13 +5,13 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "insight/prefixes/growth.hpp"
-#include "insight/prefixes/history.hpp"
-#include "insight/prefixes/key_count.hpp"
-#include "insight/prefixes/page.hpp"
-#include "insight/prefixes/usage.hpp"
+#include "prefixes/growth.hpp"
+#include "prefixes/history.hpp"
+#include "prefixes/key_count.hpp"
+#include "prefixes/page.hpp"
+#include "prefixes/usage.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 namespace {
 
 using namespace std::chrono_literals;
@@ -260,4 +260,4 @@ TEST(UsagePage, SaysWhyThereIsNothing) {
 }
 
 }  // namespace
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

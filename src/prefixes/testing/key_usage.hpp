@@ -1,19 +1,19 @@
-// api/testing/key_usage.hpp: the same counted keys for each cluster.
+// prefixes/testing/key_usage.hpp: the same counted keys for each cluster.
 #pragma once
 
-#include "api/past/key_usage.hpp"
+#include "prefixes/key_usage.hpp"
 
-namespace etcdmon::api::test {
+namespace etcdmon::prefixes::test {
 
 struct FakeKeyUsage final : KeyUsageSource {
   KeyUsage key_usage(std::string_view /*cluster*/) const override {
     return {.history = history, .next_at = next_at, .problem = problem, .progress = progress};
   }
 
-  insight::UsageHistory history{};  ///< empty: no keys were counted
+  UsageHistory history{};  ///< empty: no keys were counted
   std::optional<WallTime> next_at{};
   std::string problem{};
-  std::optional<insight::CountProgress> progress{};
+  std::optional<CountProgress> progress{};
 };
 
-}  // namespace etcdmon::api::test
+}  // namespace etcdmon::prefixes::test

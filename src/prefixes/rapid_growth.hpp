@@ -1,4 +1,4 @@
-// insight/prefixes/rapid_growth.hpp: databases that grow within minutes, and the keys that clients
+// prefixes/rapid_growth.hpp: databases that grow within minutes, and the keys that clients
 // write meanwhile.
 #pragma once
 
@@ -13,7 +13,7 @@
 #include "alert/rules/prefix_growth.hpp"
 #include "base/clock.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 /// The size of a database during the last twenty minutes.
 class DatabaseSizes {
@@ -61,4 +61,4 @@ class WriteSample {
   std::int64_t bytes_ = 0;
 };
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

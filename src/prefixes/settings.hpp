@@ -1,4 +1,4 @@
-// insight/prefixes/settings.hpp: the configuration section `key_usage`.
+// prefixes/settings.hpp: the configuration section `key_usage`.
 #pragma once
 
 #include <chrono>
@@ -6,7 +6,7 @@
 #include "base/units.hpp"
 #include "config/schema.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 /// How often the keys of each cluster are counted, and how fast.
 struct KeyUsageSettings {
@@ -17,4 +17,4 @@ struct KeyUsageSettings {
   std::vector<config::ValidationError> check() const;
 };
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

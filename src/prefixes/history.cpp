@@ -1,4 +1,4 @@
-#include "insight/prefixes/history.hpp"
+#include "prefixes/history.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 namespace {
 
@@ -166,4 +166,4 @@ Result<UsageHistory> UsageHistory::parse(std::string_view text) {
   }
 }
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

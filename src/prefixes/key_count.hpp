@@ -1,4 +1,4 @@
-// insight/prefixes/key_count.hpp: a count of all keys that is not complete yet.
+// prefixes/key_count.hpp: a count of all keys that is not complete yet.
 #pragma once
 
 #include <cstdint>
@@ -7,9 +7,9 @@
 
 #include "base/clock.hpp"
 #include "base/result.hpp"
-#include "insight/prefixes/usage.hpp"
+#include "prefixes/usage.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 /// Contains all that is needed to continue the count after a pause or a restart.
 struct KeyCount {
@@ -23,4 +23,4 @@ struct KeyCount {
   static Result<KeyCount> parse(std::string_view json);
 };
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

@@ -1,4 +1,4 @@
-// insight/prefixes/page.hpp: the answer of the API about the usage of prefixes over time.
+// prefixes/page.hpp: the answer of the API about the usage of prefixes over time.
 #pragma once
 
 #include <cstdint>
@@ -6,9 +6,9 @@
 #include <string>
 
 #include "base/clock.hpp"
-#include "insight/prefixes/history.hpp"
+#include "prefixes/history.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 /// How far a count is that has begun.
 struct CountProgress {
@@ -29,4 +29,4 @@ struct UsagePage {
 
 std::string to_json_text(const UsagePage& page, const UsageHistory& history);
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

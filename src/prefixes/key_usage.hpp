@@ -1,25 +1,26 @@
-// api/past/key_usage.hpp: GET /api/v1/kv/prefixes/history: the keys of each prefix over time.
+// prefixes/key_usage.hpp: GET /api/v1/kv/prefixes/history: the keys of each prefix over time.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "api/cluster/keys.hpp"
 #include "api/http/http_router.hpp"
 #include "api/view_source.hpp"
 #include "base/clock.hpp"
-#include "insight/prefixes/history.hpp"
-#include "insight/prefixes/page.hpp"
+#include "prefixes/history.hpp"
+#include "prefixes/page.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon::prefixes {
 
 /// The keys of a cluster as the monitor counts them on a schedule.
 struct KeyUsage {
-  const insight::UsageHistory& history;
+  const UsageHistory& history;
   std::optional<WallTime>
       next_at{};          ///< of the next count; nullopt: one runs, or counts are disabled
   std::string problem{};  ///< why there is no newer count; empty: none
-  std::optional<insight::CountProgress> progress{};  ///< nullopt: no count has begun
+  std::optional<CountProgress> progress{};  ///< nullopt: no count has begun
 };
 
 /// Threads: the loop only.
@@ -31,32 +32,28 @@ class KeyUsageSource {
   virtual KeyUsage key_usage(std::string_view cluster) const = 0;
 };
 
-/// How the keys with a prefix have changed.
-struct PrefixTrend {
-  std::optional<double> growth_bytes_per_day{};  ///< in the last week
-  double writes_per_second = 0;                  ///< at the last count
-};
 /// nullopt: no key with this prefix was counted.
-std::optional<PrefixTrend> find_trend(const insight::UsageHistory& history,
-                                      std::string_view prefix);
+std::optional<api::PrefixTrend> find_trend(const UsageHistory& history, std::string_view prefix);
 
 /// `?cluster=&from=&under=`: growth since `from`, by default in the last week. Needs the permission
 /// `keys`.
 ///
 /// Lifetime: outlives the router that it was added to; so do the references.
-class KeyUsageHistory {
+class KeyUsageHistory final : public api::TrendSource {
  public:
-  KeyUsageHistory(const KeyUsageSource& source, const ViewSource& views, const Clock& clock)
+  KeyUsageHistory(const KeyUsageSource& source, const api::ViewSource& views, const Clock& clock)
       : source_(source), views_(views), clock_(clock) {}
 
-  void add_to(HttpRouter& router);
+  void add_to(api::HttpRouter& router);
+  std::optional<api::PrefixTrend> trend(std::string_view cluster,
+                                        std::string_view prefix) const override;
 
  private:
-  net::Response answer(const net::Request& request, const Caller& caller) const;
+  net::Response answer(const net::Request& request, const api::Caller& caller) const;
 
   const KeyUsageSource& source_;
-  const ViewSource& views_;
+  const api::ViewSource& views_;
   const Clock& clock_;
 };
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::prefixes

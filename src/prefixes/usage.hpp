@@ -1,4 +1,4 @@
-// insight/prefixes/usage.hpp: counts the keys, bytes and writes of each prefix of a cluster.
+// prefixes/usage.hpp: counts the keys, bytes and writes of each prefix of a cluster.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +13,7 @@
 
 #include "base/clock.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 using PrefixSet = std::set<std::string, std::less<>>;
 
@@ -84,4 +84,4 @@ struct KeyVersion {
 /// nullptr: unknown, then the result is at least 1.
 std::int64_t writes_since(const KeyVersion& key, std::int64_t since, const KeyVersion* before);
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

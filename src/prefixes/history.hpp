@@ -1,4 +1,4 @@
-// insight/prefixes/history.hpp: the usage of the largest prefixes during the last 100 days.
+// prefixes/history.hpp: the usage of the largest prefixes during the last 100 days.
 #pragma once
 
 #include <cstddef>
@@ -12,9 +12,9 @@
 
 #include "base/clock.hpp"
 #include "base/result.hpp"
-#include "insight/prefixes/usage.hpp"
+#include "prefixes/usage.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 struct Growth {
   std::int64_t keys = 0;
@@ -65,4 +65,4 @@ class UsageHistory {
   PrefixSet merged_{};
 };
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

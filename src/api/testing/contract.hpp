@@ -1,4 +1,4 @@
-// api/detail/contract.hpp: compares JSON with the schemas in openapi.json, for tests.
+// api/testing/contract.hpp: compares JSON with the schemas in openapi.json, for tests.
 #pragma once
 
 #include <algorithm>

@@ -1,11 +1,11 @@
-#include "insight/prefixes/rapid_growth.hpp"
+#include "prefixes/rapid_growth.hpp"
 
 #include <cmath>
 #include <functional>
 
 #include <gtest/gtest.h>
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 namespace {
 
 using namespace std::chrono_literals;
@@ -80,4 +80,4 @@ TEST(WriteSample, NamesResourceNamespaceAndWriterOfMostBytes) {
 }
 
 }  // namespace
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

@@ -1,4 +1,4 @@
-#include "insight/prefixes/key_count.hpp"
+#include "prefixes/key_count.hpp"
 
 #include <chrono>
 #include <stdexcept>
@@ -8,7 +8,7 @@
 
 #include "base/base64.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon::prefixes {
 
 namespace {
 
@@ -67,4 +67,4 @@ Result<KeyCount> KeyCount::parse(std::string_view text) {
   }
 }
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon::prefixes

@@ -1,0 +1,68 @@
+#include "prefixes/key_usage.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include "api/http/cluster_parameter.hpp"
+#include "api/http/parameters.hpp"
+#include "base/key_prefix.hpp"
+
+namespace etcdmon::prefixes {
+
+namespace {
+
+constexpr std::chrono::days kTrendSpan{7};
+
+// `under` may also be a Kubernetes resource as kubectl names it: "pods".
+std::string prefix_named(std::string under, const UsageHistory& history) {
+  if (history.sum_below(under)) return under;
+  for (auto& prefix : resource_prefixes(under)) {
+    if (history.prefixes().contains(prefix)) return std::move(prefix);
+  }
+  return under;
+}
+
+}  // namespace
+
+std::optional<api::PrefixTrend> find_trend(const UsageHistory& history, std::string_view prefix) {
+  const auto series = history.sum_below(prefix);
+  if (!series) return std::nullopt;
+  const auto growth = history.growth(*series, history.at(history.times().back() - kTrendSpan));
+  return api::PrefixTrend{
+      .growth_bytes_per_day = growth ? std::optional(growth->bytes_per_day) : std::nullopt,
+      .writes_per_second = series->back().writes_per_second};
+}
+
+void KeyUsageHistory::add_to(api::HttpRouter& router) {
+  router.add({"GET", "/api/v1/kv/prefixes/history", api::Access::cluster(auth::Action::kKeys),
+              "keys, bytes, growth and writes of each prefix, as measured on a schedule"},
+             [this](const net::Request& request, const api::PathParameters&,
+                    const api::Caller& caller) { return api::answered(answer(request, caller)); });
+}
+
+std::optional<api::PrefixTrend> KeyUsageHistory::trend(std::string_view cluster,
+                                                       std::string_view prefix) const {
+  return find_trend(source_.key_usage(cluster).history, prefix);
+}
+
+net::Response KeyUsageHistory::answer(const net::Request& request,
+                                      const api::Caller& caller) const {
+  std::string cluster;
+  if (auto refused = api::choose_cluster(request, views_, caller, cluster))
+    return *std::move(refused);
+  const auto now = clock_.now().wall;
+  const auto from = api::time_parameter(request, "from", now, now - kTrendSpan);
+  if (!from) return api::refusal(request, from.error());
+  auto usage = source_.key_usage(cluster);
+  std::string under(request.parameter("under").value_or(""));
+  return api::json_response(200,
+                            to_json_text({.cluster = cluster,
+                                          .from = *from,
+                                          .under = prefix_named(std::move(under), usage.history),
+                                          .next = usage.next_at,
+                                          .problem = std::move(usage.problem),
+                                          .progress = usage.progress},
+                                         usage.history));
+}
+
+}  // namespace etcdmon::prefixes
