@@ -6,6 +6,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+// lint: allow(heavy-header): only tests include this header, and they parse JSON themselves.
 #include <nlohmann/json.hpp>
 
 #include "api/openapi.hpp"
