@@ -27,13 +27,13 @@ std::string join_names(Condition condition) {
 }
 
 // Only its host or its peers can prove that a silent member is down.
-model::Presence presence_in(const model::Verdict& verdict, const model::Assessment& assessment) {
-  using enum model::Presence;
+model::State member_state_in(const model::Verdict& verdict, const model::Assessment& assessment) {
+  using enum model::State;
   const auto* const member = assessment.find_member(verdict.subject);
   const bool is_unknown = verdict.check == model::Check::kMemberUnreachable && member != nullptr &&
-                          member->state == model::State::kUnknown;
+                          member->state == kUnknown;
   if (is_unknown) return kUnknown;
-  return verdict.monitor_only ? kWorks : kDown;
+  return verdict.monitor_only ? kOutOfReach : kDown;
 }
 
 void add_verdicts(model::Check check, const RuleInput& input, std::vector<Finding>& findings) {
@@ -47,7 +47,7 @@ void add_verdicts(model::Check check, const RuleInput& input, std::vector<Findin
                         .value = std::nullopt,
                         .threshold = std::nullopt,
                         .since = verdict.since,
-                        .presence = presence_in(verdict, input.assessment)});
+                        .member_state = member_state_in(verdict, input.assessment)});
   }
 }
 

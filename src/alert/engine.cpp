@@ -90,24 +90,25 @@ bool is_of(const Alert& alert, const ActiveRule& active) {
          alert.subject.ends_with(active.tag);
 }
 
-// True if the presence of the alert has changed.
-bool note_presence(AlertRecord& record, model::Presence found, Now now) {
-  using enum model::Presence;
-  const auto time_as = [&record](model::Presence presence) -> Duration& {
-    return record.time_by_presence.at(static_cast<std::size_t>(presence));
+// True if Alert::member_state has changed.
+bool note_member_state(AlertRecord& record, model::State found, Now now) {
+  using enum model::State;
+  const auto time_as = [&record](model::State state) -> Duration& {
+    const auto index = std::ranges::find(kSilentStates, state) - kSilentStates.begin();
+    return record.time_by_state.at(static_cast<std::size_t>(index));
   };
   auto& alert = record.alert;
   // Only the result is saved, so it stands for all the time before a restart.
   if (record.remembered)
-    time_as(alert.presence) = std::max<Duration>(now.wall - alert.pending_since, Duration(0));
+    time_as(alert.member_state) = std::max<Duration>(now.wall - alert.pending_since, Duration(0));
   time_as(found) +=
       record.remembered ? Duration(1) : std::max(now.steady - record.last_true, Duration(1));
-  const auto total = time_as(kUnknown) + time_as(kWorks) + time_as(kDown);
+  const auto total = time_as(kUnknown) + time_as(kOutOfReach) + time_as(kDown);
   auto mostly = kUnknown;
-  for (const auto known : {kWorks, kDown}) {
+  for (const auto known : {kOutOfReach, kDown}) {
     if (2 * time_as(known) > total) mostly = known;
   }
-  return std::exchange(alert.presence, mostly) != mostly;
+  return std::exchange(alert.member_state, mostly) != mostly;
 }
 
 }  // namespace
@@ -439,7 +440,7 @@ void Engine::found(Slot& slot, Finding finding, Now now, Events& events) {
   const bool may_fire = !finding.stays_pending || record.alert.state == AlertState::kFiring;
   if (may_fire && finding.since)
     note_return(record.alert, now.wall - (now.steady - *finding.since));
-  if (note_presence(record, finding.presence, now)) touch(record);
+  if (note_member_state(record, finding.member_state, now)) touch(record);
   renew(record, std::move(finding));
   hold(slot, record, severity, now, events, may_fire ? std::optional(severity) : std::nullopt);
 }

@@ -117,7 +117,7 @@ TEST(EndOfALostMember, SaysThatItWasDownOnlyIfThatWasProven) {
       watched.run(120s);
       if (restarts) {
         auto saved = watched.engine.state();
-        for (auto& [id, record] : saved) record.time_by_presence = {};
+        for (auto& [id, record] : saved) record.time_by_state = {};
         watched.engine.restore(std::move(saved), watched.scene.now.steady + 90s);
         member.state.kind = kUnknown;
         watched.run(10s);

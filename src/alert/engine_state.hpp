@@ -11,6 +11,10 @@
 
 namespace etcdmon::alert {
 
+/// The values of model::Alert::member_state.
+inline constexpr std::array kSilentStates{model::State::kUnknown, model::State::kOutOfReach,
+                                          model::State::kDown};
+
 /// A value that can be copied and saved.
 struct AlertRecord {
   static constexpr SteadyTime kNotHeld = SteadyTime::max();
@@ -23,9 +27,9 @@ struct AlertRecord {
   /// Since when the condition has held with at least this severity, by severity.
   std::array<SteadyTime, kSeverities> held_since{kNotHeld, kNotHeld, kNotHeld};
   model::Severity at_most = model::Severity::kCritical;  ///< as in the last Reading
-  /// How long its findings have had each model::Presence. Even a dead member seems to work for a
+  /// How long its findings have had each of kSilentStates. Even a dead member seems to work for a
   /// few seconds: until its peers notice, and between its start and the monitor's next attempt.
-  std::array<Duration, 3> time_by_presence{};
+  std::array<Duration, kSilentStates.size()> time_by_state{};
   bool remembered = false;    ///< restored after a restart and not found since
   bool has_own_next = false;  ///< the last Finding had a next step
   model::AlertPtr shown;      ///< `alert` as it was last published; null: it has changed since

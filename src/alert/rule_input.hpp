@@ -60,8 +60,8 @@ struct Finding {
   std::map<std::string, std::string> annotations = {};  ///< as in model::Alert
   std::optional<SteadyTime> since = {};                 ///< when the problem began; nullopt: now
   bool stays_pending = false;  ///< too little evidence to fire; an alert that fires continues
-  model::Presence presence = model::Presence::kDown;  ///< of a member that cannot be reached
-  std::optional<model::Advice> next = {};             ///< replaces the next step of the rule
+  model::State member_state = model::State::kDown;  ///< as in model::Alert, but at present
+  std::optional<model::Advice> next = {};           ///< replaces the next step of the rule
 };
 /// Findings that are made outside this module, by the name of their rule.
 using FindingsByRule = std::map<std::string, std::vector<Finding>, std::less<>>;

@@ -56,8 +56,9 @@ struct Alert {
   /// Of an outage that returned before its alert resolved: how long writes worked in between.
   Duration paused{0};
   std::optional<WallTime> returned_at{};  ///< of such an outage: when it last returned
-  /// Of a member that the monitor cannot reach: its state for most of that time.
-  Presence presence = Presence::kDown;
+  /// Of a member that the monitor cannot reach: whether it was down or only out of reach for most
+  /// of that time, or else kUnknown.
+  State member_state = State::kDown;
 };
 /// Shared by all views between two changes of the alert.
 using AlertPtr = std::shared_ptr<const Alert>;

@@ -20,10 +20,10 @@ struct IncidentEffect {
   std::string rule;     ///< empty: unknown, since release 0.2.0 did not save it
   std::string subject;  ///< as in Alert
   std::optional<double> threshold;
-  WallTime since;                       ///< when the problem began
-  std::optional<WallTime> until;        ///< when it ended
-  Duration paused{0};                   ///< how long it was over between `since` and `until`
-  Presence presence = Presence::kDown;  ///< as in Alert
+  WallTime since;                     ///< when the problem began
+  std::optional<WallTime> until;      ///< when it ended
+  Duration paused{0};                 ///< how long it was over between `since` and `until`
+  State member_state = State::kDown;  ///< as in Alert
 
   bool operator==(const IncidentEffect&) const = default;
 };

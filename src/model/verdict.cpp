@@ -85,18 +85,6 @@ bool is_cut(const PartitionAssessment& partition) {
          partition.kind != PartitionKind::kUnreachableFromUs;
 }
 
-std::string_view name_of(Presence presence) {
-  constexpr auto kNames = std::to_array<std::string_view>({"unknown", "works", "down"});
-  return kNames.at(static_cast<std::size_t>(presence));
-}
-
-Presence parse_presence(std::string_view name, Presence otherwise) {
-  for (const auto presence : {Presence::kUnknown, Presence::kWorks, Presence::kDown}) {
-    if (name_of(presence) == name) return presence;
-  }
-  return otherwise;
-}
-
 const MemberAssessment* Assessment::find_member(std::string_view name) const {
   const auto found = std::ranges::find(members, name, &MemberAssessment::name);
   return found == members.end() ? nullptr : &*found;

@@ -52,15 +52,6 @@ enum class Reach : std::uint8_t {
 };
 std::string_view name_of(Reach reach);  ///< "reachable", "backend_busy", …
 
-/// What a stored alert remembers of the State of a member that the monitor could not reach.
-enum class Presence : std::uint8_t {
-  kUnknown,  ///< no peer could report about it
-  kWorks,    ///< its peers heard it
-  kDown,
-};
-std::string_view name_of(Presence presence);  ///< "works"
-Presence parse_presence(std::string_view name, Presence otherwise);
-
 /// A member that lacks at most this many entries of the log has caught up.
 inline constexpr std::uint64_t kCaughtUp = 1'000;
 
@@ -74,7 +65,9 @@ struct MemberAssessment {
   SteadyTime since;    ///< of `reach`
   bool voter = true;
   bool leader = false;
-  std::optional<bool> healthy;  ///< nullopt: not known yet
+  /// No finding counts against it, such as an alarm or different data. `state` says whether it
+  /// works. nullopt: not known yet.
+  std::optional<bool> healthy;
   std::uint64_t restarts_15m = 0;
   std::optional<std::uint64_t> lag;  ///< leader's applied index − this one's, entries
   /// The network's round trip from the monitor, which is part of each probe. 0: too short to

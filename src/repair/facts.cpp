@@ -46,10 +46,6 @@ bool is_about_busy_leader(const model::ClusterView& view, const model::Verdict& 
          (stalls && !verdict.member.none() && view.assessment.leader.leader == verdict.member);
 }
 
-bool is_down(const model::MemberAssessment& member) {
-  return member.state == model::State::kDown;
-}
-
 // Verdicts that say no more than that a member is not available.
 bool is_about_absence(Check check) {
   constexpr std::array kChecks{Check::kMemberUnreachable, Check::kMemberHung,
@@ -66,7 +62,7 @@ std::optional<Wait> reason_of(const model::ClusterView& view, const model::Verdi
   const auto member = std::ranges::find(members, verdict.member, &model::MemberAssessment::id);
   if (!verdict.member.none() && member != members.end() && is_about_absence(verdict.check)) {
     if (!member->voter) return std::nullopt;
-    if (is_down(*member)) return Wait::kMemberDown;
+    if (member->state == model::State::kDown) return Wait::kMemberDown;
   }
   if (is_about_busy_leader(view, verdict)) return Wait::kBusyLeader;
   if (counts_against_health(verdict) || is_about_the_monitor(verdict)) return Wait::kFault;
@@ -76,7 +72,8 @@ std::optional<Wait> reason_of(const model::ClusterView& view, const model::Verdi
 std::string find_unready_member(const model::ClusterView& view) {
   for (const auto& member : view.assessment.members) {
     // Without an id, it is an endpoint that leads to no member.
-    if (member.id.none() || !member.voter || is_down(member) || is_busy_leader(view, member))
+    if (member.id.none() || !member.voter || member.state == model::State::kDown ||
+        is_busy_leader(view, member))
       continue;
     if (!member.state.has_status())
       return fmt::format("{} is {}", member.name, name_of(member.reach));
@@ -84,7 +81,7 @@ std::string find_unready_member(const model::ClusterView& view) {
   }
   for (std::size_t i = 0; i < view.observation.members.size(); ++i) {
     const auto& member = view.observation.members[i];
-    if (!member.metrics || is_down(view.assessment.members[i])) continue;
+    if (!member.metrics || view.assessment.members[i].state == model::State::kDown) continue;
     if (member.metrics->defrag_inflight.value_or(false))
       return fmt::format("{} is being defragmented", member.entry.name);
     if (member.metrics->snapshot_apply_inflight.value_or(false))
@@ -125,7 +122,8 @@ etcd::ClusterState state_of(const model::ClusterView& view) {
                              .learner = seen.entry.learner,
                              .endpoint = seen.endpoint};
     // The last answer of a dead member may claim an alarm or the leadership for ever.
-    if (const auto& status = seen.status; status && !is_down(view.assessment.members[i])) {
+    if (const auto& status = seen.status;
+        status && view.assessment.members[i].state != model::State::kDown) {
       member.up = view.assessment.members[i].state.has_status();
       member.leader = status->is_leader();
       member.follows = status->leader;
@@ -180,7 +178,7 @@ void update_disks(std::vector<DiskSpace>& disks, const std::vector<DiskSpace>& s
 std::vector<MemberId> find_down_members(const model::ClusterView& view) {
   std::vector<MemberId> down;
   for (const auto& member : view.assessment.members)
-    if (is_down(member)) down.push_back(member.id);
+    if (member.state == model::State::kDown) down.push_back(member.id);
   return down;
 }
 
@@ -200,7 +198,7 @@ Obstacles find_obstacles(const model::ClusterView& view, SteadyTime now) {
           {Wait::kBusyLeader, fmt::format("{} is {}", member.name, name_of(member.reach))});
   // The verdict CrashLoop ends as soon as the member responds again.
   for (const auto& member : judged.members)
-    if (member.voter && !is_down(member) && member.restarts_15m > 2)
+    if (member.voter && member.state != model::State::kDown && member.restarts_15m > 2)
       found.push_back({Wait::kRestarts, fmt::format("{} has restarted {} times within 15 minutes",
                                                     member.name, member.restarts_15m)});
   const auto& changes = judged.leader.history;

@@ -4,6 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "store/presence.hpp"
+
 namespace etcdmon::store {
 
 namespace {
@@ -115,7 +117,8 @@ Json encode(const Alert& alert) {
   put(out, "cleared_at", alert.cleared_at);
   put(out, "returned_at", alert.returned_at);
   if (alert.paused > Duration(0)) out["paused"] = alert.paused.count();
-  if (alert.presence != model::Presence::kDown) out["presence"] = name_of(alert.presence);
+  if (const auto presence = presence_of(alert.member_state); !presence.empty())
+    out["presence"] = presence;
   return out;
 }
 
@@ -135,7 +138,7 @@ Alert decode_alert(const Json& from) {
   get(from, "cleared_at", alert.cleared_at);
   get(from, "returned_at", alert.returned_at);
   alert.paused = Duration(from.value("paused", Duration::rep{0}));
-  get_named(from, "presence", model::Presence::kDown, alert.presence);
+  alert.member_state = state_of_presence(from.value("presence", ""));
   return alert;
 }
 

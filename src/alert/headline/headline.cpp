@@ -120,11 +120,11 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
 }
 
 // The same for a problem that is over.
-void add_past_state(model::Presence presence, Problem& problem) {
+void add_past_state(model::State state, Problem& problem) {
   using enum ProblemKind;
   if (problem.kind != kMemberDown && problem.kind != kOneMoreFailure) return;
-  if (presence == model::Presence::kWorks) problem.kind = kMonitorCutOff;
-  problem.is_unproven = presence == model::Presence::kUnknown;
+  if (state == model::State::kOutOfReach) problem.kind = kMonitorCutOff;
+  problem.is_unproven = state == model::State::kUnknown;
 }
 
 // After a start of the monitor, a silent member may be down, or may hang with its clients.
@@ -190,7 +190,7 @@ Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
 // Of an alert that still fires: the state of the cluster no longer adds to it.
 Problem recovered_problem(const model::Alert& alert, const ClusterView& cluster) {
   auto problem = problem_of(alert, nullptr);
-  add_past_state(alert.presence, problem);
+  add_past_state(alert.member_state, problem);
   problem.otherwise = effect_of_others(cluster);
   return problem;
 }
@@ -204,7 +204,7 @@ Problem problem_of(const model::Incident& incident) {
   problem.paused = effect.paused;
   problem.worst_of_incident = effect.level;
   problem.summary = incident.title;
-  add_past_state(effect.presence, problem);
+  add_past_state(effect.member_state, problem);
   return problem;
 }
 
@@ -506,7 +506,7 @@ Headline headline_of(const ClusterView& cluster) {
 Headline headline_of(const model::Alert& alert, const ClusterView* cluster) {
   auto problem = problem_of(alert, alert.resolved_at ? nullptr : cluster);
   if (alert.resolved_at) {
-    add_past_state(alert.presence, problem);
+    add_past_state(alert.member_state, problem);
     problem.otherwise = {};
     return describe_end(problem, end_of_problem(alert));
   }
@@ -557,7 +557,7 @@ void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {
   effect.threshold = alert.threshold;
   effect.since = alert.pending_since;
   effect.paused = {};
-  effect.presence = alert.presence;
+  effect.member_state = alert.member_state;
 }
 
 void end_effect(std::string_view rule, WallTime cleared_at, model::IncidentEffect& effect) {

@@ -371,7 +371,7 @@ void IncidentBook::resolve(const model::Alert& alert, Now now) {
   end_effect(alert.rule, alert.cleared_at.value_or(now.wall), effect);
   if (effect.rule == alert.rule && effect.subject == alert.subject) effect.paused += alert.paused;
   if (effect.subject == alert.subject && kind_of(alert.rule, {}) == ProblemKind::kMemberDown)
-    effect.presence = alert.presence;
+    effect.member_state = alert.member_state;
   if (entry.firing == decltype(entry.firing){}) {
     end(entry, now);
   } else if (incident != before) {

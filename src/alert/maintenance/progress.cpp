@@ -180,7 +180,8 @@ std::optional<Duration> estimate_wait(const Maintenance& maintenance, WallTime n
   return left > Duration(0) ? std::optional(round_up(left)) : std::nullopt;
 }
 
-bool is_down(const model::MemberAssessment& member) {
+// A member whose state is still unknown counts too: it may be the second one that is missing.
+bool may_be_missing(const model::MemberAssessment& member) {
   return member.state.is_silent() && member.state != model::State::kOutOfReach;
 }
 
@@ -245,7 +246,8 @@ void follow(const ClusterView& view, std::string_view other_work, Maintenance& m
   maintenance.has_unplanned_loss =
       std::ranges::any_of(judged, [&](const model::MemberAssessment& member) {
         // After a restart of the monitor, it is not known at once who does not answer.
-        return !member.id.none() && is_down(member) && !is_excused(maintenance, member.id, now);
+        return !member.id.none() && may_be_missing(member) &&
+               !is_excused(maintenance, member.id, now);
       });
   auto next = find_next_stop(view, maintenance.members, other_work);
   if (next.obstacle == StopObstacle::kMemberStopped ||

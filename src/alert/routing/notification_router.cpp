@@ -151,7 +151,7 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   auto& firing = found->second;
   firing.alert.paused = alert.paused;
   firing.alert.returned_at = alert.returned_at;
-  firing.alert.presence = alert.presence;
+  firing.alert.member_state = alert.member_state;
   const bool has_same_end =
       std::exchange(firing.alert.cleared_at, alert.cleared_at) == alert.cleared_at;
   const bool turned = std::exchange(firing.alert.evidence, alert.evidence) != alert.evidence;

@@ -203,7 +203,7 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
                        alert.cluster, duration);
   }
   if (rule->ended.describe_subject != nullptr) subject = rule->ended.describe_subject(subject);
-  if (alert.presence != model::Presence::kDown) {
+  if (alert.member_state != model::State::kDown) {
     return fmt::format("{} of {} is responding again. This monitor could not reach it for {}.",
                        subject, alert.cluster, duration);
   }

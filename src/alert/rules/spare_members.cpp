@@ -26,7 +26,8 @@ bool is_cut_off(const RuleInput& input, MemberId id) {
   return true;
 }
 
-bool is_down(const RuleInput& input, std::size_t i) {
+// As in etcd's own etcdMembersDown, a member also counts while it starts or is cut off.
+bool is_lost_to_peers(const RuleInput& input, std::size_t i) {
   const auto& member = input.assessment.members[i];
   // MemberUnstarted reports a member that was added and has never started.
   if (member.id.none() || input.assessment.has_verdict(model::Check::kMemberUnstarted, member.id))
@@ -38,7 +39,8 @@ bool is_down(const RuleInput& input, std::size_t i) {
 void members_down(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
   if (input.assessment.members.empty()) return;
   double down = 0;
-  for (std::size_t i = 0; i < input.assessment.members.size(); ++i) down += is_down(input, i);
+  for (std::size_t i = 0; i < input.assessment.members.size(); ++i)
+    down += is_lost_to_peers(input, i);
   readings.push_back({.value = down});
 }
 
@@ -47,7 +49,7 @@ void say_members_down(const RuleInput& input, const Reading& /*reading*/, double
   std::vector<std::string> names;
   bool runs = false;  // only its peers cannot reach it
   for (std::size_t i = 0; i < input.assessment.members.size(); ++i) {
-    if (!is_down(input, i)) continue;
+    if (!is_lost_to_peers(input, i)) continue;
     names.push_back(subject_of(input.seen.members[i]));
     runs = runs || input.assessment.members[i].state.responds();
   }

@@ -306,7 +306,7 @@ TEST(Texts, EveryRuleHasATextForItsEnd) {
   EXPECT_EQ(ended_text(scene.input(), alert_of("MemberUnreachable", "infra3", "3"), {220s}),
             "infra3 of prod is responding again. It was down for 3 min 40 s.");
   auto cut_off = alert_of("MemberUnreachable", "infra3", "3");
-  cut_off.presence = model::Presence::kWorks;
+  cut_off.member_state = model::State::kOutOfReach;
   EXPECT_EQ(ended_text(scene.input(), cut_off, {220s}),
             "infra3 of prod is responding again. This monitor could not reach it for 3 min 40 s.");
 }

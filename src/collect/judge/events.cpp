@@ -94,7 +94,7 @@ std::string describe_down(const Subject& subject, const ReachMemory& reach, bool
 
 void add_reach_events(const Subject& subject, MemberMemory& member, EventRecorder& recorder) {
   const auto& reach = member.reach;
-  const bool down = is_down(reach.reach);
+  const bool down = is_unresponsive(reach.reach);
   const auto connects = subject.facts->connection.connects;
   const bool reconnected = connects > member.reported.connects && member.reported.connects > 0 &&
                            subject.facts->connection.last_ended;

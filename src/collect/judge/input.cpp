@@ -210,7 +210,7 @@ bool has_fresh_status(const JudgeInput& input, const Subject& subject, const Mem
          input.now - status->received <= input.max_status_age();
 }
 
-bool is_down(model::Reach reach) {
+bool is_unresponsive(model::Reach reach) {
   return reach == model::Reach::kUnreachable || reach == model::Reach::kHung;
 }
 

@@ -67,8 +67,8 @@ void detect_own_suspension(JudgeInput& input, const EventMemory& reported, Monit
 
 /// True if the member is reachable and its last answer to Status is recent.
 bool has_fresh_status(const JudgeInput& input, const Subject& subject, const MemberMemory& memory);
-/// True if the member is unreachable or hangs.
-bool is_down(model::Reach reach);
+/// True if the member is unreachable or hangs for the monitor. It may still work for its peers.
+bool is_unresponsive(model::Reach reach);
 
 /// True if no process listens there, or it hangs; false if only the path to it may be cut.
 bool is_proven_dead(const ReachMemory& reach);

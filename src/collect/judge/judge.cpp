@@ -25,7 +25,7 @@ std::optional<bool> member_health(const Subject& subject, const MemberMemory& me
   if (reach.is_heard || reach.undecided) return std::nullopt;
   if (reach.reach == Reach::kNotAuthorised)
     return subject.facts->metrics ? subject.facts->metrics->has_leader : std::nullopt;
-  if (is_down(reach.reach)) return false;
+  if (is_unresponsive(reach.reach)) return false;
   return is_alive(reach.reach) ? std::optional(true) : std::nullopt;
 }
 

@@ -278,10 +278,10 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& reach = members[i].reach;
     reach.undecided = false;
-    if (!is_down(reach.reach) || reach.cause == Cause::kRefused || reach.is_gone ||
+    if (!is_unresponsive(reach.reach) || reach.cause == Cause::kRefused || reach.is_gone ||
         reach.is_starting)
       reach.worked_for_peers = false;
-    if (!is_down(reach.reach) || reach.is_starting || !input.subjects[i].listed ||
+    if (!is_unresponsive(reach.reach) || reach.is_starting || !input.subjects[i].listed ||
         !reach.down_since)
       continue;
     const auto reports = [&](const MemberMemory& peer) {
@@ -326,7 +326,7 @@ void find_heard(const JudgeInput& input, std::span<MemberMemory> members) {
       reach.lost_by_peers_at.reset();
       reach.has_broken_path = false;
     }
-    if (!is_down(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
+    if (!is_unresponsive(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
     // Its peers reach it after each start.
     if (members[i].starts.failed.is_crash_loop() || reach.is_starting) continue;
     const auto reports = reports_of_peers(input, members, members[i]);
@@ -443,8 +443,8 @@ bool needs_metrics_soon(const JudgeInput& input, MemberMemories members,
     // A refused connection proves that the process is gone; otherwise its peers may still reach it.
     const auto& samples = members[i].page.samples;
     wanted = wanted || (!samples.empty() && samples.back().at - samples.front().at < kFirstWindow);
-    wanted = wanted || (input.subjects[i].listed && is_down(reach.reach) && !reach.is_heard &&
-                        reach.cause != Cause::kRefused);
+    wanted = wanted || (input.subjects[i].listed && is_unresponsive(reach.reach) &&
+                        !reach.is_heard && reach.cause != Cause::kRefused);
   }
   if (!wanted) {
     links.metrics_needed_since.reset();

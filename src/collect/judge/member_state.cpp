@@ -65,7 +65,7 @@ bool is_evidence_pending(const CheckContext& context, std::size_t i, State state
            (read && !read->ok() && members[i].linearizable.refusals == 0);
   }
   // A member that cannot be asked has a reason.
-  if (!is_down(reach.reach)) return reach.reason.empty();
+  if (!is_unresponsive(reach.reach)) return reach.reason.empty();
   const auto lost_for = context.input.now - reach.since;
   if (reach.cause == Cause::kRefused) return lost_for < kShutdownTakes;
   if (reach.is_heard && reach.cause != Cause::kTimeout) return false;
@@ -77,7 +77,7 @@ bool is_evidence_pending(const CheckContext& context, std::size_t i, State state
 model::Contact contact_of(Reach reach) {
   using enum model::Contact;
   if (is_alive(reach)) return reach == Reach::kReachable ? kFull : kPartial;
-  return is_down(reach) || reach == Reach::kUnstarted ? kLost : kUntried;
+  return is_unresponsive(reach) || reach == Reach::kUnstarted ? kLost : kUntried;
 }
 
 }  // namespace
@@ -137,7 +137,7 @@ bool is_proven_down(const JudgeInput& input, MemberMemories members, const Membe
   const auto& reach = member.reach;
   if (reach.takes_part() || reach.undecided) return false;
   return reach.reach == Reach::kUnstarted || is_proven_dead(reach) ||
-         (is_down(reach.reach) && is_lost_by_peers(input, members, member.id));
+         (is_unresponsive(reach.reach) && is_lost_by_peers(input, members, member.id));
 }
 
 bool receives_snapshot(const JudgeInput& input, MemberMemories members, MemberId id) {

@@ -85,7 +85,8 @@ void report_unproven_outage(const CheckContext& context, VerdictCollector& verdi
     if (!input.subjects[i].voter) continue;
     // CertificateExpiry is critical itself.
     if (is_alive(reach.reach) || reach.expired_at) return;
-    if (is_down(reach.reach) && (last_lost == nullptr || reach.down_since > last_lost->down_since))
+    if (is_unresponsive(reach.reach) &&
+        (last_lost == nullptr || reach.down_since > last_lost->down_since))
       last_lost = &reach;
   }
   if (last_lost == nullptr || last_lost->down_since > input.now - kMembersAreReportedFirst) return;

@@ -158,7 +158,8 @@ bool may_have_majority(const Links& links, const std::vector<std::size_t>& cut_o
   int left = links.input.voters;
   for (std::size_t row = 0; row < links.size(); ++row) {
     const auto& reach = links.member(row).reach;
-    const bool is_lost = reach.is_own_silence || (!links.alive[row] && is_down(reach.reach));
+    const bool is_lost =
+        reach.is_own_silence || (!links.alive[row] && is_unresponsive(reach.reach));
     left -= links.input.subjects[links.rows[row]].voter &&
             (is_lost || std::ranges::count(cut_off, row) > 0);
   }

@@ -256,7 +256,7 @@ std::optional<SteadyTime> start_of_standstill(const CheckContext& context) {
         read->error && is_lack_of_quorum(*read->error) &&
         input.now - read->finished <= 2 * input.two_election_timeouts() + 2 * kPulseSlack;
     if (fails) since = std::max(since, std::optional(member.linearizable.failing_since));
-    const bool is_lost = is_down(reach.reach) && !reach.undecided && !reach.takes_part();
+    const bool is_lost = is_unresponsive(reach.reach) && !reach.undecided && !reach.takes_part();
     may_work -= fails || is_lost;
   }
   if (!since || may_work >= input.quorum) return std::nullopt;

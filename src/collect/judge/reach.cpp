@@ -335,7 +335,7 @@ bool were_seen_to_stop(const JudgeInput& input, MemberMemories members) {
     if (!input.subjects[i].listed || input.subjects[i].facts->endpoint.empty()) continue;
     const auto& reach = members[i].reach;
     ++asked;
-    down += is_down(reach.reach);
+    down += is_unresponsive(reach.reach);
     may_work += reach.worked_for_peers;
     closed += reach.closed_at && input.now - *reach.closed_at < kStopTakes;
   }
@@ -381,7 +381,7 @@ void recognise_start(const JudgeInput& input, MemberMemories members, std::size_
   const auto& facts = *input.subjects[i].facts;
   const auto& memory = members[i].reach;
   const bool accepts = found.reach == Reach::kHung || found.reach == Reach::kBackendBusy ||
-                       (is_down(found.reach) && !memory.is_forwarded &&
+                       (is_unresponsive(found.reach) && !memory.is_forwarded &&
                         only_host_answers(input, facts, found.cause));
   const bool is_new =
       memory.stopped_at && (!memory.is_forwarded || input.now - *memory.stopped_at < kSlowStart);
@@ -402,14 +402,14 @@ void attribute_silence(const JudgeInput& input, std::span<MemberMemory> members)
     // Each new silence begins with a handshake, whose result may not be there yet.
     if (reach.reach == Reach::kHung && facts.missed == 1) continue;
     reach.is_own_silence =
-        is_down(reach.reach) && !reach.is_starting &&
+        is_unresponsive(reach.reach) && !reach.is_starting &&
         only_host_answers(input, facts, reach.cause) &&
         (!reach.is_forwarded || is_slow_for_all_peers(input, members, members[i].id));
   }
 }
 
 void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memory) {
-  const bool was_down = is_down(memory.reach);
+  const bool was_down = is_unresponsive(memory.reach);
   const auto backoff = backoff_of_streams(memory, input.now);
   const auto not_well_since =
       memory.reach == Reach::kSuspect ? std::max(memory.since, input.now - kProofTakes) : input.now;
@@ -426,7 +426,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
   memory.is_gone = found.is_gone;
   memory.is_starting = found.is_starting;
   if (memory.reach == Reach::kReachable) memory.closed_at.reset();
-  if (is_down(memory.reach)) {
+  if (is_unresponsive(memory.reach)) {
     if (memory.cause == Cause::kRefused || memory.is_gone) memory.stopped_at = input.now;
     if (!memory.down_since) {
       memory.down_since = input.now;
@@ -463,17 +463,18 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
           std::max(memory.disturbed_at.value_or(*memory.last_ended), *memory.last_ended);
     }
     // A pod that has moved serves /metrics while the connection to its old host is still open.
-    if (is_down(memory.reach) && members[i].starts.shift_on(facts) != 0)
+    if (is_unresponsive(memory.reach) && members[i].starts.shift_on(facts) != 0)
       memory.stopped_at = input.now;
     results.push_back(classify(input, input.subjects[i], memory));
     recognise_stopped_container(input, members, facts, memory, results.back());
     discount_guessed_address(input, members, facts, results.back());
     const bool may_hang = facts.answers == 0 || memory.reach == Reach::kHung;
-    if (may_hang && is_down(results.back().reach) &&
+    if (may_hang && is_unresponsive(results.back().reach) &&
         only_host_answers(input, facts, results.back().cause))
       results.back().reach = Reach::kHung;
     recognise_start(input, members, i, results.back());
-    if (facts.answers == 0 && is_down(results.back().reach) && awaits_first_pages(input, memory))
+    if (facts.answers == 0 && is_unresponsive(results.back().reach) &&
+        awaits_first_pages(input, memory))
       results.back() = {};
   }
   detect_own_isolation(input, members, results, monitor);

@@ -33,7 +33,7 @@ void read_page(const model::MemberFacts& facts, SteadyTime now, ReachMemory& rea
   if (!facts.metrics || !facts.metrics->process_start_time || facts.metrics->at == starts.page_at)
     return;
   const double moved = starts.shift_on(facts);
-  const bool connection_ended = is_down(reach.reach) ||
+  const bool connection_ended = is_unresponsive(reach.reach) ||
                                 facts.connection.state != model::ConnectionFacts::State::kUp ||
                                 facts.connection.connects != starts.connects_at_page ||
                                 facts.connection.last_ended != starts.ended_at_page;

@@ -269,7 +269,7 @@ bool AlertNotifier::has_turned(const alert::EngineState& state) const {
 void AlertNotifier::update_values(const model::Alert& alert, Now now, store::Change& change) {
   // These change without an event, but the text of the end needs them after a restart too.
   const auto course_of = [](const model::Alert& one) {
-    return std::tie(one.paused, one.cleared_at, one.presence);
+    return std::tie(one.paused, one.cleared_at, one.member_state);
   };
   const auto* const known = router_.find_firing(alert.id);
   if (known != nullptr && course_of(*known) != course_of(alert)) add_record(alert, change);

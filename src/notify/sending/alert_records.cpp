@@ -9,6 +9,7 @@
 #include "notify/detail/json.hpp"
 #include "store/history/events.hpp"
 #include "store/json.hpp"
+#include "store/presence.hpp"
 
 namespace etcdmon::notify {
 
@@ -183,7 +184,8 @@ Json encode(const model::IncidentEffect& effect) {
             {"subject", effect.subject},
             {"since", count_of(effect.since)},
             {"paused", effect.paused.count()}};
-  if (effect.presence != model::Presence::kDown) json["presence"] = name_of(effect.presence);
+  if (const auto presence = store::presence_of(effect.member_state); !presence.empty())
+    json["presence"] = presence;
   if (effect.threshold) json["threshold"] = *effect.threshold;
   if (effect.until) json["until"] = count_of(*effect.until);
   return json;
@@ -197,7 +199,7 @@ model::IncidentEffect decode_effect(const Json& json) {
                                .since = time_of(json.at("since")),
                                .until = {},
                                .paused = Duration(json.value("paused", Duration::rep{0}))};
-  effect.presence = model::parse_presence(json.value("presence", ""), effect.presence);
+  effect.member_state = store::state_of_presence(json.value("presence", ""));
   if (const auto found = json.find("threshold"); found != json.end())
     effect.threshold = found->get<double>();
   if (const auto found = json.find("until"); found != json.end()) effect.until = time_of(*found);

@@ -177,7 +177,7 @@ TEST(IncidentRecord, IsReadAsItWasWritten) {
                               .since = kThen.wall,
                               .until = kLater.wall,
                               .paused = 1min,
-                              .presence = model::Presence::kUnknown},
+                              .member_state = model::State::kUnknown},
                    .outages = model::Outages{{{kThen.wall, kThen.wall + 4s}}, kThen.wall + 9s},
                    .notes = {{.at = kThen.wall, .by = "ann", .text = "on it", .acknowledges = true},
                              {kLater.wall, "ben", "done"}},
