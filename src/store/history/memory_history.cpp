@@ -150,6 +150,8 @@ class MemoryMetrics {
   EpochMs hidden_before_ = std::numeric_limits<EpochMs>::min();
 };
 
+// The events of all clusters, by id. Most queries ask for one cluster, and must not cost more
+// because the monitor watches others, so each cluster also has an index.
 class MemoryEvents {
  public:
   explicit MemoryEvents(std::size_t max_bytes) : max_bytes_(max_bytes) {}
@@ -159,7 +161,9 @@ class MemoryEvents {
     if (event.detail.size() > max_bytes_ / 4) std::string().swap(event.detail);
     if (const auto known = events_.find(event.id); known != events_.end()) remove(known);
     const auto id = event.id;
-    bytes_ += bytes_of(events_.emplace(id, std::move(event)).first->second);
+    const auto& added = events_.emplace(id, std::move(event)).first->second;
+    by_cluster_[added.cluster].emplace(id, &added);
+    bytes_ += bytes_of(added);
     while (bytes_ > max_bytes_) remove(events_.begin());
   }
 
@@ -170,14 +174,15 @@ class MemoryEvents {
 
   std::vector<EventLogEntry> find(const EventQuery& query) const {
     std::vector<EventLogEntry> found;
-    const auto [first, end] = id_range(query);
-    for (auto each = std::make_reverse_iterator(events_.lower_bound(end));
-         each != events_.rend() && each->first >= first && found.size() < query.limit; ++each) {
-      if (!matches(query, each->second)) continue;
-      auto& detail = found.emplace_back(each->second).detail;
-      if (detail.size() > query.max_detail) detail.clear();
+    if (query.clusters.empty()) {
+      add_newest(events_, query, found);
+      return found;
     }
-    return found;
+    for (const auto& name : query.clusters) {
+      const auto cluster = by_cluster_.find(name);
+      if (cluster != by_cluster_.end()) add_newest(cluster->second, query, found);
+    }
+    return to_page(std::move(found), query.limit).events;
   }
 
   std::optional<WallTime> since() const {
@@ -190,20 +195,43 @@ class MemoryEvents {
  private:
   using ById = std::map<std::int64_t, EventLogEntry>;
 
+  static const EventLogEntry& entry_of(const EventLogEntry& event) { return event; }
+  static const EventLogEntry& entry_of(const EventLogEntry* event) { return *event; }
+
+  // Adds up to `query.limit` events.
+  template <class Map>
+  static void add_newest(const Map& events, const EventQuery& query,
+                         std::vector<EventLogEntry>& found) {
+    const auto [first, end] = id_range(query);
+    std::size_t added = 0;
+    for (auto each = std::make_reverse_iterator(events.lower_bound(end));
+         each != events.rend() && each->first >= first && added < query.limit; ++each) {
+      const auto& event = entry_of(each->second);
+      if (!matches(query, event)) continue;
+      auto& detail = found.emplace_back(event).detail;
+      if (detail.size() > query.max_detail) detail.clear();
+      ++added;
+    }
+  }
+
   static std::size_t bytes_of(const EventLogEntry& event) {
-    constexpr std::size_t kOverhead = 96;  // of the map and the allocator
+    constexpr std::size_t kOverhead = 160;  // of the maps and the allocator
     return sizeof event + kOverhead + event.type.size() + event.cluster.size() +
            event.subject.size() + event.text.size() + event.detail.size();
   }
 
   void remove(ById::iterator event) {
     bytes_ -= bytes_of(event->second);
+    const auto cluster = by_cluster_.find(event->second.cluster);
+    cluster->second.erase(event->first);
+    if (cluster->second.empty()) by_cluster_.erase(cluster);
     events_.erase(event);
   }
 
   std::size_t max_bytes_;
   std::size_t bytes_ = 0;
   ById events_;
+  std::map<std::string, std::map<std::int64_t, const EventLogEntry*>> by_cluster_;
 };
 
 class MemoryHistory final : public HistoryBackend {

@@ -161,6 +161,21 @@ TEST(MemoryHistory, FindsEventsNewestFirst) {
   EXPECT_THAT(*history->events({}), ElementsAre(all[2]));
 }
 
+TEST(MemoryHistory, FindsTheEventsOfSomeClusters) {
+  const auto history = make_memory_history({});
+  std::vector<EventLogEntry> all;
+  for (const auto* cluster : {"prod", "test", "", "prod", "test"}) {
+    all.push_back(event_after(std::chrono::hours(all.size())));
+    all.back().cluster = cluster;
+  }
+  ASSERT_TRUE(history->write_events(all));
+  EXPECT_THAT(*history->events({.clusters = {"prod"}}), ElementsAre(all[3], all[0]));
+  EXPECT_THAT(*history->events({.clusters = {"prod", "", "prod"}, .limit = 2}),
+              ElementsAre(all[3], all[2]));
+  ASSERT_TRUE(history->maintain(kFirstRow + 5h, {.events = 90min}));
+  EXPECT_THAT(*history->events({.clusters = {"prod", "test"}}), ElementsAre(all[4]));
+}
+
 TEST(MemoryHistory, DeletesTheOldestEventsAtItsSizeLimit) {
   const auto history = make_memory_history({.events_bytes = 10'000});
   std::vector<EventLogEntry> all;
