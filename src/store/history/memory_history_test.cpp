@@ -172,7 +172,7 @@ TEST(MemoryHistory, FindsTheEventsOfSomeClusters) {
   EXPECT_THAT(*history->events({.clusters = {"prod"}}), ElementsAre(all[3], all[0]));
   EXPECT_THAT(*history->events({.clusters = {"prod", "", "prod"}, .limit = 2}),
               ElementsAre(all[3], all[2]));
-  ASSERT_TRUE(history->maintain(kFirstRow + 5h, {.events = 90min}));
+  ASSERT_TRUE(history->maintain(kFirstRow + 270min, {.events = 1h}));
   EXPECT_THAT(*history->events({.clusters = {"prod", "test"}}), ElementsAre(all[4]));
 }
 
