@@ -10,7 +10,7 @@ import sys
 import time
 
 from driver import (alerting, bench, burst, calls, check_perf, control, ctl, dashboards, detection, files, fleet, growth, history, honesty, largest,
-                    parse, report, rules, scraping, status_api)
+                    parse, previous, report, rules, scraping, status_api)
 from driver.machine import Missing
 
 NUMBERS = {
@@ -19,6 +19,7 @@ NUMBERS = {
     "control": (control.measure, "alerts while nothing is wrong, under load; CONTROL_MINUTES=60 for an hour"),
     "rules": (rules.measure, "CPU of rules: the engines, and all of it against Prometheus with rules"),
     "fleet": (fleet.measure, "CPU and memory of watching a thousand simulated members; the API meanwhile"),
+    "previous": (previous.measure, "the same beside the release in ETCDMON_RELEASED_PROGRAM"),
     "largest": (largest.measure, "CPU for ten thousand"),
     "largest_memory": (largest.measure_memory, "their memory after an hour"),
     "largest_page": (largest.measure_page, "the memory for reading their /metrics"),

@@ -9,10 +9,10 @@ from .machine import Http, Program, free_port, tool, wait_for
 
 
 class Monitor(Program):
-    def __init__(self, arguments: Sequence[str], folder: Path, read_stdout: bool = True, name: str = "monitor"):
+    def __init__(self, arguments: Sequence[str], folder: Path, read_stdout: bool = True, name: str = "monitor", program: str = ""):
         self.port = free_port()
         self.api = Http("127.0.0.1", self.port)
-        argv = [tool("etcd-monitor"), "--api-host=127.0.0.1", f"--api-port={self.port}", *arguments]
+        argv = [program or tool("etcd-monitor"), "--api-host=127.0.0.1", f"--api-port={self.port}", *arguments]
         super().__init__(argv, Path(folder) / f"{name}.log", read_stdout=read_stdout)
 
     def status(self, cluster: str = "") -> Dict:
