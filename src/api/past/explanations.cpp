@@ -13,7 +13,7 @@
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
 #include "auth/oidc_login.hpp"
-#include "insight/explain/moment.hpp"
+#include "base/moment.hpp"
 
 namespace etcdmon::api {
 
@@ -95,8 +95,8 @@ Task<net::Response> Explanations::answer(const net::Request& request, const Call
   if (auto refused = choose_cluster(request, views_, caller, cluster))
     co_return *std::move(refused);
   const auto now = clock_.now().wall;
-  const auto at = insight::parse_moment(request.parameter("at").value_or("0s"), now);
-  if (!at) co_return refusal(request, at.error());
+  const auto at = parse_moment(request.parameter("at").value_or("0s"), now);
+  if (!at) co_return refusal(request, with_context(at.error(), "at"));
   auto past = co_await past_.read(cluster, *at);
   if (!past) co_return refusal(request, past.error());
   auto evaluate = [known = *past]() -> Result<insight::Explanation> {

@@ -11,7 +11,7 @@
 
 namespace etcdmon::api {
 
-/// `?at=&cluster=`: the time in question, see insight/explain/moment.hpp; by default now. Reads
+/// `?at=&cluster=`: the time in question, see base/moment.hpp; by default now. Reads
 /// three hours of history.
 ///
 /// Threads:  the loop only; the history is evaluated on a thread of its own.

@@ -7,8 +7,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/moment.hpp"
 #include "base/rfc3339.hpp"
-#include "insight/explain/moment.hpp"
 
 namespace etcdmon::insight {
 namespace {
@@ -395,7 +395,7 @@ TEST(ParseMoment, AcceptsWhatOperatorsPaste) {
     const auto at = parse_moment(text, now);
     EXPECT_EQ(at ? to_rfc3339(*at) : "", expected) << text;
     if (!at) {
-      EXPECT_THAT(at.error().message, HasSubstr("at: "));
+      EXPECT_THAT(at.error().message, HasSubstr(" is "));
     }
   }
 }

@@ -1,4 +1,4 @@
-#include "insight/explain/moment.hpp"
+#include "base/moment.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -10,7 +10,7 @@
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
 
-namespace etcdmon::insight {
+namespace etcdmon {
 
 namespace {
 
@@ -54,15 +54,14 @@ Result<WallTime> parse_moment(std::string_view text, WallTime now) {
   if (!at) {
     return Error{
         ErrorCode::kInvalidArgument,
-        fmt::format("at: \"{}\" is not a time; use 03:12 or 2026-12-20T03:12Z (UTC), or how long "
+        fmt::format("\"{}\" is not a time; use 03:12 or 2026-12-20T03:12Z (UTC), or how long "
                     "ago: 2h",
                     text)};
   }
   if (*at > now) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("at: {} is in the future", to_rfc3339(*at))};
+    return Error{ErrorCode::kInvalidArgument, fmt::format("{} is in the future", to_rfc3339(*at))};
   }
   return *at;
 }
 
-}  // namespace etcdmon::insight
+}  // namespace etcdmon
