@@ -8,6 +8,7 @@
 
 #include "async/task_scope.hpp"
 #include "async/when_all.hpp"
+#include "net/detail/address_race.hpp"
 #include "net/testing/loop.hpp"
 
 namespace etcdmon::net {
@@ -156,6 +157,29 @@ TEST(Stream, ABlackHoleEndsAtTheDeadline) {
   EXPECT_EQ(error.cause, Cause::kTimeout);
   EXPECT_EQ(error.message, fmt::format("connect 127.0.0.1:{}: no response in time", hole.port()));
   EXPECT_LT(std::chrono::steady_clock::now() - start, 2s);
+}
+
+TEST(Stream, RacesTheAddressesOfAName) {
+  Loop loop;
+  const BlackHole hole(loop);
+  const Acceptor listener(loop, any_port(kLocal));
+  const auto at = [](std::uint16_t port) {
+    return tcp::endpoint(any_port(kLocal).address(), port);
+  };
+  const auto silent = at(hole.port());
+  const auto refusing = at(unused_port(loop));
+  const auto open = listener.local_endpoint();
+  const auto name = to("etcd.example", 2379).endpoint;
+  // Without a deadline, the addresses cannot be given shares of the time.
+  for (const auto& addresses : {std::vector{silent, open}, std::vector{refusing, silent, open},
+                                std::vector{open, silent}}) {
+    const auto connected = run(loop, detail::race_addresses(name, addresses, SteadyTime::max()));
+    ASSERT_TRUE(connected);
+    EXPECT_EQ(connected->address, open);
+  }
+  const auto failed = run(loop, detail::race_addresses(name, {refusing, silent}, in(200ms)));
+  ASSERT_FALSE(failed);
+  EXPECT_EQ(failed.error().cause, Cause::kRefused) << "a refusal says more than silence";
 }
 
 Task<> connect_for_ever(Loop& loop, std::uint16_t port, bool& cancelled) {

@@ -29,6 +29,11 @@ void close_socket(SocketHandle socket);
 
 /// Lets a restarted server bind its port at once, but no second server at the same time.
 void prepare_listener(SocketHandle socket);
+/// Whether a child process can listen on a port that this process has bound with SO_REUSEADDR. Only
+/// Linux allows that: BSD's kernels require SO_REUSEPORT of both, which Go does not set.
+bool children_can_share_ports();
+/// Before connecting to this machine. Windows otherwise repeats a refused SYN for two seconds.
+void report_refusal_at_once(SocketHandle socket);
 /// The connection fails if sent data is not acknowledged for this long.
 void set_acknowledgement_timeout(SocketHandle socket, std::chrono::milliseconds timeout);
 /// A hint not to report the socket as readable before it has this many bytes.

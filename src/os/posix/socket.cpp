@@ -48,6 +48,8 @@ void prepare_listener(SocketHandle socket) {
   set_socket_option(socket, SO_REUSEADDR, 1);
 }
 
+void report_refusal_at_once(SocketHandle /*socket*/) {}
+
 void set_low_water(SocketHandle socket, std::size_t bytes) {
   set_socket_option(socket, SO_RCVLOWAT, static_cast<int>(bytes));
 }

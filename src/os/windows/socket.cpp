@@ -60,6 +60,22 @@ void set_acknowledgement_timeout(SocketHandle socket, std::chrono::milliseconds 
                     static_cast<int>(timeout / std::chrono::seconds(1)));
 }
 
+bool children_can_share_ports() {
+  return false;
+}
+
+void report_refusal_at_once(SocketHandle socket) {
+  // SIO_TCP_INITIAL_RTO with TCP_INITIAL_RTO_UNSPECIFIED_RTT and _NO_SYN_RETRANSMISSIONS.
+  constexpr DWORD kInitialTimeout = _WSAIOW(IOC_VENDOR, 17);
+  struct {
+    USHORT round_trip = 0xFFFF;
+    UCHAR repetitions = 0xFE;
+  } parameters;
+  DWORD size = 0;
+  ::WSAIoctl(native(socket), kInitialTimeout, &parameters, sizeof parameters, nullptr, 0, &size,
+             nullptr, nullptr);
+}
+
 void set_low_water(SocketHandle /*socket*/, std::size_t /*bytes*/) {}
 
 std::optional<std::chrono::microseconds> round_trip_time(SocketHandle socket) {
