@@ -346,6 +346,8 @@ Result<void> LocalEtcd::launch(std::size_t i) {
   options.err = options.out;
   // Ctrl-C in the terminal must not reach the members, which are stopped last.
   options.own_group = slot.place.command.empty();
+  for (auto* const port : {&slot.client_port, &slot.peer_port, &slot.metrics_port})
+    port->hand_over();
   ETCDMON_TRY(slot.process, async::Subprocess::start(state_->executor, std::move(options)));
   return {};
 }

@@ -30,6 +30,10 @@ Result<ReservedPort> ReservedPort::take(const std::string& address) {
   return ReservedPort(static_cast<os::SocketHandle>(socket.release()), port);
 }
 
+void ReservedPort::hand_over() {
+  if (socket_ >= 0 && !os::children_can_share_ports()) os::close_socket(std::exchange(socket_, -1));
+}
+
 ReservedPort::~ReservedPort() {
   if (socket_ >= 0) os::close_socket(socket_);
 }

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "os/posix/system.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::os {
 
@@ -14,6 +15,10 @@ posix::ChildCall posix::parent_death_call() {
 
 Expected<File> posix::open_exit_descriptor(pid_t child) {
   return file_of(static_cast<int>(::syscall(SYS_pidfd_open, child, 0)));
+}
+
+bool children_can_share_ports() {
+  return true;
 }
 
 }  // namespace etcdmon::os

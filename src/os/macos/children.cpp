@@ -1,5 +1,6 @@
 // Selects the watchdog and the polling of posix/child.cpp. The preset `portable` tests both.
 #include "os/posix/system.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::os {
 
@@ -9,6 +10,10 @@ posix::ChildCall posix::parent_death_call() {
 
 Expected<File> posix::open_exit_descriptor(pid_t /*child*/) {
   return File();
+}
+
+bool children_can_share_ports() {
+  return false;
 }
 
 }  // namespace etcdmon::os
