@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 #include <wire/rpc.pb.h>
 
+#include "base/go_text.hpp"
 #include "base/trim.hpp"
 #include "ctl/command.hpp"
 #include "ctl/commands/commands.hpp"
@@ -23,12 +24,15 @@
 #include "ctl/shell/shell_line.hpp"
 #include "ctl/text/words.hpp"
 #include "os/posix/interactive.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::ctl {
 
 namespace {
 
 constexpr int kHistoryLines = 1000;
+// Linux limits a variable to 128 KiB.
+constexpr std::size_t kMaxTypedCommand = 100'000;
 
 Words keys_below(const Words& flags, const std::string& prefix) {
   Words words{"get", prefix, "--prefix", "--keys-only", "--limit=100", "--consistency=s"};
@@ -94,12 +98,18 @@ std::string history_file() {
   return error ? "" : (folder / "ctl_history").string();
 }
 
-// Runs a command in a child process, so that Ctrl-C ends the command but not the shell.
+// Runs a command in a child process, so that Ctrl-C ends the command but not the shell. The child
+// starts the program anew, since macOS cannot look up names in a mere copy of a process.
 int run_in_child(const Words& words) {
-  const auto code = os::posix::run_in_fork([&words] {
-    Session session(Session::Use::kOneCommand);
-    return run_command_line(words, {}, session);
-  });
+  std::string typed;
+  for (const auto& word : words) append_quoted(typed, word);
+  if (typed.size() > kMaxTypedCommand) {
+    fmt::print(stderr, "Error: the line is longer than 100 kB: pass it in a script instead\n");
+    return 1;
+  }
+  os::set_variable(kTypedCommandVariable, typed.c_str());
+  const auto code = os::posix::run_in_fork([]() -> int { os::restart_program(); });
+  os::set_variable(kTypedCommandVariable, nullptr);
   if (!code) fmt::print(stderr, "Error: cannot start a process: {}\n", code.error().message());
   return code.value_or(1);
 }

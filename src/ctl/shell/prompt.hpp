@@ -16,4 +16,8 @@ bool run_line(const std::string& text, const Words& flags, const RunCommand& run
 /// Defined only where os::kShellPrompt is supported.
 void run_prompt(const Words& flags);
 
+/// The prompt runs each command in a new process with the shell's own arguments. This variable has
+/// the words of that command, each in Go's quotes. As arguments, other users could read them.
+inline constexpr const char* kTypedCommandVariable = "ETCDMON_TYPED_COMMAND";
+
 }  // namespace etcdmon::ctl

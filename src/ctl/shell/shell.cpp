@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "base/trim.hpp"
 #include "ctl/command.hpp"
 #include "ctl/commands/commands.hpp"
@@ -15,6 +16,7 @@
 #include "ctl/terminal/terminal.hpp"
 #include "ctl/text/words.hpp"
 #include "os/platform.hpp"
+#include "os/process.hpp"
 #include "os/signals.hpp"
 #include "os/terminal.hpp"
 #include "wire/rpc.pb.h"
@@ -64,6 +66,15 @@ Exit run_script(const Words& flags) {
   }
 }
 
+// Runs the command that was typed at the prompt of the parent process.
+Exit run_typed_command(std::string_view typed) {
+  os::set_variable(kTypedCommandVariable, nullptr);
+  Words words;
+  while (auto word = take_quoted(typed)) words.push_back(*std::move(word));
+  Session session(Session::Use::kOneCommand);
+  return Exit{static_cast<ExitCode>(run_command_line(words, {}, session))};
+}
+
 }  // namespace
 
 bool run_line(const std::string& text, const Words& flags, const RunCommand& run, int& code) {
@@ -95,6 +106,8 @@ bool run_line(const std::string& text, const Words& flags, const RunCommand& run
 
 Exit run_shell(const Request& request, Printer& /*printer*/) {
   if (!request.arguments.empty()) return bad_arguments("shell command takes no arguments");
+  if (const auto typed = os::variable(kTypedCommandVariable); !typed.empty())
+    return run_typed_command(typed);
   const auto flags = given_global_flags(request.flags);
   if (!os::is_terminal(os::kStdin)) return run_script(flags);
   if constexpr (os::supports(os::kShellPrompt)) {
