@@ -233,6 +233,7 @@ alerts:
     blind_url: ""                    # used instead while no cluster can be reached; empty: url
     interval: 1m                     # 5s to 1h
     timeout: 10s
+    ca_file: ""                      # empty: the system CAs
   email:
     enabled: false
     min_severity: null               # less severe alerts are not sent: info, warning, critical; null: warning, plus a digest of info alerts
@@ -266,6 +267,7 @@ alerts:
     bot_token: ""                    # instead of a webhook: messages are edited when alerts change
     channel: ""                      # with bot_token only; webhooks of Slack apps ignore it
     api_url: https://slack.com/api
+    ca_file: ""                      # empty: the system CAs
   pagerduty:
     enabled: false
     min_severity: null               # less severe alerts are not sent: info, warning, critical; null: warning
@@ -275,6 +277,7 @@ alerts:
     #routing_key_file: /run/secrets/pagerduty-routing-key
     url: https://events.pagerduty.com/v2/enqueue
     changes: true                    # also send change events: members, versions, benchmarks, maintenance
+    ca_file: ""                      # empty: the system CAs
   webhook:
     enabled: false
     min_severity: null               # less severe alerts are not sent: info, warning, critical; null: warning
@@ -305,18 +308,21 @@ alerts:
     username: ""
     password: ""
     resend_every: 1m                 # 5s to 10m
+    ca_file: ""                      # empty: the system CAs
   teams:
     enabled: false
     min_severity: null               # less severe alerts are not sent: info, warning, critical; null: warning, plus a digest of info alerts
     send_resolved: true              # also send when an alert resolves
     timeout: 15s                     # per attempt; 1s to 2m
     webhook_url: ""                  # URL of a Teams workflow
+    ca_file: ""                      # empty: the system CAs
   discord:
     enabled: false
     min_severity: null               # less severe alerts are not sent: info, warning, critical; null: warning, plus a digest of info alerts
     send_resolved: true              # also send when an alert resolves
     timeout: 15s                     # per attempt; 1s to 2m
     webhook_url: ""
+    ca_file: ""                      # empty: the system CAs
   telegram:
     enabled: false
     min_severity: null               # less severe alerts are not sent: info, warning, critical; null: warning, plus a digest of info alerts
@@ -325,6 +331,7 @@ alerts:
     bot_token: ""
     chat_id: ""
     api_url: https://api.telegram.org
+    ca_file: ""                      # empty: the system CAs
   opsgenie:
     enabled: false
     min_severity: null               # less severe alerts are not sent: info, warning, critical; null: warning
@@ -332,6 +339,7 @@ alerts:
     timeout: 15s                     # per attempt; 1s to 2m
     api_key: ""
     api_url: https://api.opsgenie.com  # shuts down on 2027-04-05; Jira Service Management: https://api.atlassian.com/jsm/ops/integration
+    ca_file: ""                      # empty: the system CAs
   mattermost:
     enabled: false
     min_severity: null               # less severe alerts are not sent: info, warning, critical; null: warning, plus a digest of info alerts
@@ -340,6 +348,7 @@ alerts:
     webhook_url: ""                  # also works with Rocket.Chat
     channel: ""                      # empty: the webhook's default channel
     username: ""
+    ca_file: ""                      # empty: the system CAs
   ntfy:
     enabled: false
     min_severity: null               # less severe alerts are not sent: info, warning, critical; null: warning, plus a digest of info alerts
@@ -348,6 +357,7 @@ alerts:
     url: https://ntfy.sh
     topic: ""
     token: ""
+    ca_file: ""                      # empty: the system CAs
   exec:
     enabled: false
     min_severity: null               # less severe alerts are not sent: info, warning, critical; null: warning
@@ -424,7 +434,7 @@ backup:
     profile: ""                      # in the shared credentials file
     instance_credentials: false      # true: use only the EC2 instance's credentials
   scratch_directory: ""              # for test restores, and snapshots before upload or encryption; empty: see docs/backup-storage.md
-  interval: 6h                       # between backups of a cluster; 0: only `etcd-monitor backup now`, otherwise 1m to 30 days
+  interval: 6h                       # between backups of a cluster; 0: no scheduled backups, otherwise 1m to 30 days
   keep_count: 28                     # per cluster; 0: no limit; the newest good backup is never deleted
   keep_for: 30d                      # 0: no limit, otherwise at least 1h; the longest gap between backups does not count
   keep_daily: null                   # keep the first backup of this many days, as part of keep_count; null: 14, or 0 if keep_count is small
@@ -439,9 +449,14 @@ backup:
     enabled: false
     recipients: []                   # public keys: [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p]
   on_deletion:                       # save deleted values before the next compaction: docs/backups.md
-    enabled: true
+    enabled: null                    # null: only if the change log does not have the deletion; true: always; false: never
     max_per_hour: 4                  # per cluster, 1 to 60; mass deletions are counted separately
     keep_count: 6                    # in addition to backup.keep_count, 1 to 1000; mass deletions are counted separately
+  changes:                           # the change log: restore keys or the cluster to any time; docs/backups.md
+    enabled: null                    # null: true, unless on_deletion.enabled is false
+    interval: 1m                     # a change is stored within this time; 1s to 1h
+    keep_for: 7d                     # 1h to 365d
+    max_size: 0                      # per cluster; 0: twelve times the largest backup, but at least 256 MB
 
 # Key usage by prefix: docs/analysis.md
 key_usage:                           # reads all values, Secrets included, only to measure their size; skips clusters that are unhealthy, slow or busy

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "async/task.hpp"
@@ -49,6 +50,13 @@ struct ChannelDependencies {
   Executor executor;
   const Clock& clock;
   std::string external_url;  ///< of this monitor, for links; empty: no links
+  std::string ca_file{};     ///< of the channel; empty: the system's, or those of each request
+
+  /// Sends a request of the channel.
+  Task<Result<net::HttpReply>> send(net::HttpRequest request, Deadline deadline) const {
+    if (!ca_file.empty()) request.tls.ca_file = ca_file;
+    return http.send(std::move(request), deadline);
+  }
 };
 
 }  // namespace etcdmon::notify

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <concepts>
 #include <initializer_list>
 #include <optional>
 #include <string>
@@ -31,6 +32,14 @@ struct CommonOptions {
   bool takes_updates() const { return false; }
 };
 
+/// Base of the options of a channel that sends HTTP requests, unless it has a section `tls`.
+struct HttpServiceOptions : CommonOptions {
+  std::string ca_file;
+};
+
+inline constexpr const char* kAboutCaFile =
+    "CA certificates for verifying the server (PEM). Empty: the system's CAs.";
+
 /// The options of CommonOptions. `description` is that of `enabled`.
 std::vector<config::Field> common_fields(std::string description);
 
@@ -39,6 +48,10 @@ template <class T>
 config::Schema channel_schema(std::string description, std::vector<config::Field> own) {
   auto fields = config::inherited<T, CommonOptions>(common_fields(std::move(description)));
   for (auto& field : own) fields.push_back(std::move(field));
+  if constexpr (std::derived_from<T, HttpServiceOptions>) {
+    fields.push_back(
+        config::field("ca_file", static_cast<std::string T::*>(&T::ca_file), kAboutCaFile));
+  }
   return config::Schema::of<T>("Alerts", std::move(fields));
 }
 
@@ -60,7 +73,7 @@ config::ValueError header_error(const Secret& header);
 std::pair<std::string, Secret> split_header(const Secret& header);
 
 /// Options of a chat service that takes messages at the URL of an incoming webhook.
-struct ChatWebhookOptions : CommonOptions {
+struct ChatWebhookOptions : HttpServiceOptions {
   Secret webhook_url;
 
   std::vector<config::ValidationError> check() const;

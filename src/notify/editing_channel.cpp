@@ -60,7 +60,7 @@ Task<Outcome> EditingChannel::post(Notification notification, Deadline deadline)
 }
 
 Task<EditingChannel::Answer> EditingChannel::call(net::HttpRequest request, Deadline deadline) {
-  auto reply = co_await dependencies_.http.send(request, deadline);
+  auto reply = co_await dependencies_.send(request, deadline);
   Answer answer;
   if (reply) {
     answer.id = service_.id_of(reply->body);

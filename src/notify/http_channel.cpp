@@ -66,7 +66,7 @@ Task<Outcome> HttpChannel::send(model::Notification notification, Deadline deadl
   for (; next < requests.size(); ++next) {
     auto& request = requests[next];
     request.headers.insert(request.headers.end(), options_.headers.begin(), options_.headers.end());
-    auto reply = co_await dependencies_.http.send(request, deadline);
+    auto reply = co_await dependencies_.send(request, deadline);
     if (reply) redact_secrets(reply->body, request, options_.secrets);
     outcome = reply ? options_.outcome_of(*reply, dependencies_.clock.now().wall)
                     : outcome_of_error(reply.error());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <string>
+#include <type_traits>
 
 #include <fmt/format.h>
 
@@ -31,7 +32,11 @@ constexpr ChannelRow row() {
           [](const ChannelOptions& options) { return (options.*Member).warnings(); },
           [](const ChannelOptions& options) { return (options.*Member).takes_updates(); },
           [](const ChannelOptions& options, const ChannelDependencies& dependencies) {
-            return Make(options.*Member, dependencies);
+            auto own = dependencies;
+            if constexpr (std::is_convertible_v<decltype(&(options.*Member)),
+                                                const HttpServiceOptions*>)
+              own.ca_file = (options.*Member).ca_file;
+            return Make(options.*Member, own);
           }};
 }
 

@@ -117,7 +117,7 @@ std::vector<ChannelCase> cases() {
 
 class ChannelTest : public kit::LoopTest {
  protected:
-  void make(const ChannelCase& tested, const std::string& url) {
+  void make(const ChannelCase& tested, const std::string& url, const std::string& ca_file = {}) {
     notify::ChannelOptions options;
     tested.point_at(options, url);
     const auto row =
@@ -125,6 +125,12 @@ class ChannelTest : public kit::LoopTest {
     ASSERT_NE(row, notify::registry().end()) << "no channel " << tested.channel_name();
     for (const auto& error : row->errors(options))
       ADD_FAILURE() << "the case of " << tested.name << " does not set " << error.key;
+    options.webhook.tls.ca_file = ca_file;
+    const auto section = row->section();
+    for (const auto& field : section.nested().fields()) {
+      if (field.name != "ca_file") continue;
+      ASSERT_TRUE(field.store(section.section(&options, 0), config::Node::text_of(ca_file)));
+    }
     channel_ = row->make(options, dependencies_);
   }
   void make(const std::string& name) {
@@ -368,6 +374,17 @@ TEST_P(ChannelContract, ACertificateOfAnUnknownAuthorityIsRefused) {
   EXPECT_EQ(outcome.kind, Kind::kRetry);
   EXPECT_THAT(outcome.why, HasSubstr("certificate"));
   EXPECT_THAT(outcome.why, Not(HasSubstr(kSecret)));
+}
+
+TEST_P(ChannelContract, TheAuthorityInCaFileIsTrusted) {
+  const net::test::Authority authority("private authority");
+  const net::test::TempFolder folder;
+  const net::test::TlsPeer peer(
+      {.identity = authority.issue(),
+       .replies = {"HTTP/1.1 503 Busy\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"}});
+  make(GetParam(), "https://127.0.0.1:" + std::to_string(peer.port()),
+       folder.write("ca.pem", authority.pem()));
+  EXPECT_THAT(send(notify::test::firing()).why, HasSubstr("503"));
 }
 
 TEST_P(ChannelContract, NoErrorContainsASecret) {

@@ -98,7 +98,7 @@ class Alertmanager final : public Channel {
       auto request = json_request(Secret(url + "/api/v2/alerts"), body);
       request.user = options_.username;
       request.password = options_.password;
-      posts.push_back(dependencies_.http.send(std::move(request), deadline));
+      posts.push_back(dependencies_.send(std::move(request), deadline));
     }
     auto replies = co_await async::when_all(std::move(posts));
     Outcome failure;

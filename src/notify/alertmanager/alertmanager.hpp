@@ -13,7 +13,7 @@
 
 namespace etcdmon::notify {
 
-struct AlertmanagerOptions : CommonOptions {
+struct AlertmanagerOptions : HttpServiceOptions {
   std::vector<std::string> urls;
   std::string username;
   Secret password;

@@ -28,7 +28,8 @@ const Schema& HeartbeatOptions::schema() {
              "Receives the heartbeats instead while no cluster is responding. Empty: `url`.")
            .rule(http_url_error),
        field("interval", &T::interval, "Time between heartbeats.").min(5s).max(1h),
-       field("timeout", &T::timeout, "Timeout for each heartbeat.").min(1s).max(1min)});
+       field("timeout", &T::timeout, "Timeout for each heartbeat.").min(1s).max(1min),
+       field("ca_file", &T::ca_file, kAboutCaFile)});
   return kSchema;
 }
 
@@ -92,7 +93,8 @@ Task<> Heartbeat::beat(std::vector<ClusterStatus> clusters, Now now) {
     co_return;
   }
   const bool use_blind_url = all_unknown(clusters) && !options_.blind_url.empty();
-  net::HttpRequest request{.url = use_blind_url ? options_.blind_url : options_.url};
+  net::HttpRequest request{.url = use_blind_url ? options_.blind_url : options_.url,
+                           .tls = {.ca_file = options_.ca_file}};
   request.headers.emplace_back("Content-Type", Secret("application/json"));
   request.body = heartbeat_body(clusters, now.wall);
   const auto reply = co_await http_.send(std::move(request), now.steady + options_.timeout);

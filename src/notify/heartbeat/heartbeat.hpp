@@ -24,6 +24,7 @@ struct HeartbeatOptions {
   Secret blind_url;  ///< empty: `url`
   std::chrono::milliseconds interval{60'000};
   std::chrono::milliseconds timeout{10'000};
+  std::string ca_file{};
 
   static const config::Schema& schema();
   std::vector<config::ValidationError> check() const;

@@ -12,7 +12,7 @@
 
 namespace etcdmon::notify {
 
-struct NtfyOptions : CommonOptions {
+struct NtfyOptions : HttpServiceOptions {
   std::string url = "https://ntfy.sh";
   Secret topic;
   Secret token;

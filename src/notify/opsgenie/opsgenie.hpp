@@ -14,7 +14,7 @@
 
 namespace etcdmon::notify {
 
-struct OpsgenieOptions : CommonOptions {
+struct OpsgenieOptions : HttpServiceOptions {
   Secret api_key;
   std::string api_url = "https://api.opsgenie.com";
 

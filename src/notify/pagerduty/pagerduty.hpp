@@ -12,7 +12,7 @@
 
 namespace etcdmon::notify {
 
-struct PagerDutyOptions : CommonOptions {
+struct PagerDutyOptions : HttpServiceOptions {
   Secret routing_key;
   std::string url = "https://events.pagerduty.com/v2/enqueue";
   bool changes = true;

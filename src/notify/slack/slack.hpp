@@ -12,7 +12,7 @@
 
 namespace etcdmon::notify {
 
-struct SlackOptions : CommonOptions {
+struct SlackOptions : HttpServiceOptions {
   Secret webhook_url;
   Secret bot_token;
   std::string channel;

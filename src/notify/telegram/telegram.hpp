@@ -12,7 +12,7 @@
 
 namespace etcdmon::notify {
 
-struct TelegramOptions : CommonOptions {
+struct TelegramOptions : HttpServiceOptions {
   Secret bot_token;
   std::string chat_id;
   std::string api_url = "https://api.telegram.org";
