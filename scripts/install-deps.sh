@@ -47,10 +47,9 @@ build  libncurses-dev                                 the screen of `top`
 build  esbuild                                        bundles the dashboard
 build  node-react                                     the dashboard's components
 build  node-react-dom                                 the same, for browsers
-build  libgtest-dev                                   unit tests
-build  libgmock-dev                                   matchers of the unit tests
-build  libbenchmark-dev                               make perf
-build  librapidcheck-dev                              property tests
+unit   libgtest-dev                                   unit tests
+unit   libgmock-dev                                   matchers of the unit tests
+unit   librapidcheck-dev                              property tests
 demo   etcd-server                                    the etcd 3.4 that the tests watch
 demo   etcd-client                                    etcdctl, to compare with and to set clusters up
 test   python3-grpcio                                 a gRPC server that misbehaves on purpose
@@ -193,7 +192,22 @@ if [ "$(id -u)" -ne 0 ]; then
   command -v sudo >/dev/null || die "run me as root: there is no sudo"
   as_root=(sudo)
 fi
-apt() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -y -qq -o Dpkg::Use-Pty=0 "$@" </dev/null; }
+
+# Automatic upgrades hold apt's locks for minutes after a machine has started. apt's own option waits silently, and only for one of them.
+apt() {
+  local errors status since=$SECONDS said=no
+  while :; do
+    status=0
+    { errors=$("${as_root[@]}" env LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get -y -qq -o Dpkg::Use-Pty=0 "$@" </dev/null 2>&1 >&3); } 3>&1 || status=$?
+    [[ $status -ne 0 && $errors == *'Could not get lock'* ]] || break
+    [ $((SECONDS - since)) -lt 1800 ] || die "gave up after 30 minutes: ${errors%%$'\n'*}"
+    [ $said = yes ] || say "waiting for another program that installs packages (${errors%%$'\n'*})"
+    said=yes
+    sleep 2
+  done
+  [ -z "$errors" ] || printf '%s\n' "$errors" >&2
+  return $status
+}
 
 # Lists are fetched only where what is missing is not in them.
 choose() {
