@@ -6,6 +6,8 @@
 #include <vector>
 
 #include <fmt/format.h>
+
+#if __has_include(<kainjow/mustache.hpp>)
 #include <kainjow/mustache.hpp>
 
 namespace etcdmon::notify {
@@ -110,3 +112,16 @@ Result<std::string> fill_template(const std::string& text, const Json& values,
 }
 
 }  // namespace etcdmon::notify
+
+#else
+
+etcdmon::Result<std::string> etcdmon::notify::fill_template(const std::string& /*text*/,
+                                                            const detail::Json& /*values*/,
+                                                            std::string_view /*content_type*/) {
+  return Error{ErrorCode::kUnimplemented,
+               "needs the Mustache library, which this build does not have: remove `body`, or use "
+               "a program that was built on Debian",
+               Cause::kLocal};
+}
+
+#endif

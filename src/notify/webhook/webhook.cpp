@@ -147,6 +147,7 @@ ValueError body_error(const WebhookOptions& options) {
   const auto type = content_type(options.headers);
   const auto filled = fill_template(
       options.body, notification_json(example_notification(), "https://example.com"), type);
+  if (!kHasTemplates) return filled.error().message;
   if (!filled) return "is not a valid template: " + filled.error().message;
   if (type.find("json") == std::string::npos || Json::accept(*filled)) return std::nullopt;
   return "does not produce valid JSON: put values in quotes, and commas between alerts "

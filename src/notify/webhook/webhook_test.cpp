@@ -78,6 +78,7 @@ struct TemplateCase {
 };
 
 TEST(Template, FillsInTheFieldsOfTheBody) {
+  if (!kHasTemplates) GTEST_SKIP() << "this build has no Mustache";
   const auto values = detail::Json::parse(R"({
     "title": "a \"b\" <c>", "reason": "", "count": 2,
     "alerts": [{"rule": "A", "labels": {"team": "x"}}, {"rule": "B", "labels": {}}]})");
@@ -99,6 +100,7 @@ TEST(Template, FillsInTheFieldsOfTheBody) {
 }
 
 TEST(Template, NestedSectionsDoNotMultiplyTheText) {
+  if (!kHasTemplates) GTEST_SKIP() << "this build has no Mustache";
   const auto values =
       detail::Json::parse(R"({"title": "t", "alerts": [{"rule": "A"}, {"rule": "B"}]})");
   const auto nested = [](int levels, const std::string& name, const std::string& text) {
@@ -119,6 +121,11 @@ TEST(Webhook, CustomBodyIsTestedWithTheConfiguration) {
   WebhookOptions options;
   options.body =
       R"([{{#alerts}}{"rule": "{{rule}}", "s": "{{summary}}"}{{^last}},{{/last}}{{/alerts}}])";
+  if (!kHasTemplates) {
+    ASSERT_EQ(options.check().size(), 1U);
+    EXPECT_TRUE(options.check().front().message.starts_with("needs the Mustache library"));
+    return;
+  }
   EXPECT_TRUE(options.check().empty());
   for (const auto* bad : {R"({"text": {{title}}})", "{{#alerts}}", "summary={{title}}"}) {
     options.body = bad;
