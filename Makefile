@@ -4,13 +4,16 @@ DESTDIR ?=
 JOBS    ?= $(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
 ARGS    ?=
 
-# With apt, missing packages are installed. Elsewhere, such as on macOS, the preset `native` uses the compiler and libraries that it finds.
-APT := $(shell command -v apt-get)
-RELEASE = $(if $(APT),release,native)
-QUICK = $(if $(APT),quick,native)
+# Where compiler and libraries come from. With `apt` and `conda`, missing ones are installed; `system` uses those that CMake finds.
+PACKAGES := $(shell scripts/choose-packages.sh)
+APT = $(filter apt,$(PACKAGES))
+WITH = $(if $(filter conda,$(PACKAGES)),scripts/with-conda.sh )
+RELEASE = $(if $(APT),release,$(if $(WITH),conda,native))
+QUICK = $(if $(APT),quick,$(if $(WITH),conda-quick,native))
 BINARY = build/$(RELEASE)/bin/etcd-monitor
 # Cheap where nothing is missing: one question to dpkg a package.
 need = $(if $(APT),scripts/install-deps.sh --check $(1) 2>/dev/null || scripts/install-deps.sh $(1))
+need_etcd = $(if $(APT),command -v etcd >/dev/null || scripts/install-deps.sh --demo)
 
 .DEFAULT_GOAL := help
 .PHONY: help deps build build-release build-all build-windows build-taskmaster test test-all coverage lint fmt tidy run demo benchmark perf fuzz matrix nightly install uninstall package dist clean
@@ -30,7 +33,7 @@ have-test:
 build: build-release  ## Build bin/etcd-monitor
 
 build-release: have-build  ## The same: the release build
-	JOBS=$(JOBS) scripts/build.sh $(RELEASE) etcd-monitor
+	JOBS=$(JOBS) $(WITH)scripts/build.sh $(RELEASE) etcd-monitor
 	@mkdir -p bin && ln -sfn ../$(BINARY) bin/etcd-monitor
 
 # The preset of each platform.
@@ -53,7 +56,7 @@ build-taskmaster:  ## Build bin/task-master, which turns a requirements document
 test:  ## Run the unit tests, and the main jobs on real etcd; with PRESET or TESTS, the same as test-all
 ifeq ($(PRESET)$(value TESTS),)
 	@$(call need,--build --unit)
-	JOBS=$(JOBS) scripts/quick-test.sh $(QUICK)
+	JOBS=$(JOBS) $(WITH)scripts/quick-test.sh $(QUICK)
 else
 test: test-all
 endif
@@ -79,14 +82,14 @@ run: build  ## Build and run, with ARGS="--endpoints=..."
 # Optimising is most of a build from nothing, and a first look does without.
 LOOK = $(if $(wildcard $(BINARY)),$(RELEASE),$(QUICK))
 demo: have-build  ## Install what is missing, build, and start three local etcd members with the monitor on them
-	@command -v etcd >/dev/null || scripts/install-deps.sh --demo
-	JOBS=$(JOBS) scripts/build.sh $(LOOK) etcd-monitor
+	@$(need_etcd)
+	JOBS=$(JOBS) $(WITH)scripts/build.sh $(LOOK) etcd-monitor
 	@mkdir -p bin && ln -sfn ../build/$(LOOK)/bin/etcd-monitor bin/etcd-monitor
-	bin/etcd-monitor demo $(ARGS)
+	$(WITH)bin/etcd-monitor demo $(ARGS)
 
 benchmark: build  ## The product's benchmark on three local etcd members, with ARGS="write --clients=100"
-	@command -v etcd >/dev/null || scripts/install-deps.sh --demo
-	scripts/benchmark.sh $(ARGS)
+	@$(need_etcd)
+	$(WITH)scripts/benchmark.sh $(ARGS)
 
 perf: have-test  ## Measure: writes docs/development/performance.md
 	scripts/perf.sh
@@ -105,8 +108,8 @@ nightly:  ## What is too slow for every change; PARTS="tsan coverage", see scrip
 # The C++ libraries for other programs.
 LIBRARIES = $(if $(filter Linux,$(shell uname)),etcdmon etcdmon_client_library)
 install: build  ## Install below PREFIX (default /usr/local), honours DESTDIR
-	JOBS=$(JOBS) scripts/build.sh $(RELEASE) etcd-monitor $(LIBRARIES)
-	DESTDIR=$(DESTDIR) cmake --install build/$(RELEASE) --prefix $(PREFIX) $(if $(LIBRARIES),,--component program)
+	JOBS=$(JOBS) $(WITH)scripts/build.sh $(RELEASE) etcd-monitor $(LIBRARIES)
+	DESTDIR=$(DESTDIR) $(WITH)cmake --install build/$(RELEASE) --prefix $(PREFIX) $(if $(LIBRARIES),,--component program)
 
 MANIFEST = build/$(RELEASE)/install_manifest$(if $(LIBRARIES),,_program).txt
 uninstall:  ## Remove what install put there

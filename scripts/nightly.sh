@@ -36,6 +36,7 @@ arm64         the archives for Linux, and the program for arm64 in an emulator
 windows       the program for Windows and its unit tests under Wine
 macos         the program for macOS links, and needs only the system's libraries
 portable      the unit tests and main jobs with libc++, and without the system calls that macOS lacks
+conda         `make test` with the newest compiler and libraries of conda-forge
 headers       the lints, and each header compiled alone
 tidy          clang-tidy on all sources
 fuzz-1        the first half of the fuzzers
@@ -213,6 +214,7 @@ run_part() {
       build_for portable
       scripts/quick-test.sh portable
       ;;
+    conda) make test PACKAGES=conda ;;
     headers)
       scripts/lint.sh
       build_program

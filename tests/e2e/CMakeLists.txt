@@ -24,8 +24,10 @@ add_test(NAME Contract COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/cont
          $<TARGET_FILE:etcd-monitor> ${PROJECT_BINARY_DIR}/node)
 set_tests_properties(Contract PROPERTIES FIXTURES_REQUIRED node_tools LABELS e2e TIMEOUT 120 PROCESSORS 2)
 
+# `make test` also runs on systems without Debian's Python.
+find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter)
 # `make test` has no second try, so nothing runs beside its cluster.
-add_test(NAME MainJobs COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/main_jobs_test.py $<TARGET_FILE:etcd-monitor>)
+add_test(NAME MainJobs COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/main_jobs_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(MainJobs PROPERTIES LABELS main-jobs TIMEOUT 600 RUN_SERIAL ON)
 
 add_test(NAME ExplainLog COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/explain_log_test.py $<TARGET_FILE:etcd-monitor>)
@@ -92,7 +94,7 @@ foreach(part Restore Failures Encryption Compression BadDays)
   add_test(NAME Backups.${part} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/backup_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Backups.${part} PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2)
 endforeach()
-add_test(NAME Backups.Inspection COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/inspection_test.py)
+add_test(NAME Backups.Inspection COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/inspection_test.py)
 set_tests_properties(Backups.Inspection PROPERTIES LABELS unit TIMEOUT 120)
 # They wait for their clusters, so they start early. `make nightly` runs them on all versions of etcd.
 add_test(NAME Backups.RestorePlan COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor> --newest)

@@ -96,7 +96,7 @@ class Demo(Terminal):
         super().setUp()
         # `make demo` builds, links bin/etcd-monitor and runs this; the gate runs `make test`.
         self.assertEqual([line.split("  # ")[0].strip() for line in lines_of("README.md", "make")], ["make demo", "make test"])
-        self.assertIn("\n\tbin/etcd-monitor demo $(ARGS)\n", (ROOT / "Makefile").read_text())
+        self.assertIn("\n\t$(WITH)bin/etcd-monitor demo $(ARGS)\n", (ROOT / "Makefile").read_text())
         self.start("bin/etcd-monitor demo", ready="Ctrl-C")
 
     def next_step(self, part: str) -> str:
