@@ -12,6 +12,7 @@ etcdmon_test(integration_test
              LABEL integration)
 # Counts what its program allocates.
 etcdmon_test(bench_run_test SOURCES bench_run_test.cpp LIBS etcdmon_kit etcdmon_bench LABEL integration)
+etcdmon_test(busiest_client_test SOURCES busiest_client_test.cpp LIBS etcdmon_kit etcdmon_alert LABEL integration)
 etcdmon_test(key_usage_test SOURCES key_usage_test.cpp
              LIBS etcdmon_kit etcdmon_prefixes etcdmon_insight etcdmon_etcd etcdmon_wire etcdmon_net LABEL integration)
 

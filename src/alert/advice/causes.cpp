@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/advice/clients.hpp"
 #include "alert/advice/steps.hpp"
 #include "alert/cause/diagnosis.hpp"
 #include "alert/rule.hpp"
@@ -25,6 +26,7 @@ constexpr std::string_view kStalledDiskCommand =
 struct Inspection {
   std::string text;
   std::string command;
+  bool needs_host = true;  // false: the command runs anywhere
 };
 
 const AdvisedMember* member_named(const AdviceFacts& facts, const std::string& name) {
@@ -44,7 +46,7 @@ const AdvisedMember* member_to_inspect(const AdviceCase& about, bool prefers_lea
 }
 
 // gRPC's flow control stops etcd before the kernel queues anything, so Send-Q alone shows nothing.
-std::string list_clients(const AdvisedMember& member) {
+std::string list_silent_clients(const AdvisedMember& member) {
   return fmt::format(R"(ss -HtniO state established '( sport = :{} )' | awk '{{split("", v); )"
                      R"(for (i = 5; i <= NF; i++) {{split($i, f, ":"); v[f[1]] = f[2]}} )"
                      R"(printf "%.0f bytes sent to %s, silent for %d s\n", v["bytes_sent"], $4, )"
@@ -70,10 +72,11 @@ Inspection inspection_of(CauseKind kind, const AdviceFacts& facts, const Advised
                           member.name),
               fmt::format(kCpuCommand, distribution::process_name(*facts.run_by))};
     case CauseKind::kLargeReads:
-      return {"Find the client that receives the most bytes, and make it paginate its reads.",
-              list_clients(member)};
-    case CauseKind::kLoad:
-      return {"Find the busiest client, and slow it down.", list_clients(member)};
+    case CauseKind::kLoad: {
+      const auto load = kind == CauseKind::kLoad ? ClientLoad::kRequests : ClientLoad::kLargeReads;
+      auto step = find_busiest_client(facts, load, &member);
+      return {std::move(step.text), std::move(step.command), !step.host.empty()};
+    }
     case CauseKind::kNetwork: {
       const auto* const peer = member_named(facts, facts.cause.peer);
       const auto filter = peer == nullptr || peer->peer_urls.empty()
@@ -127,17 +130,20 @@ Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
   const auto* member = member_named(about.facts, cause.member);
   if (member == nullptr) member = member_to_inspect(about, true);
   if (member == nullptr) return {.text = cause.text};
-  auto [text, command] = inspection_of(cause.kind, about.facts, *member);
+  auto [text, command, needs_host] = inspection_of(cause.kind, about.facts, *member);
   if (cause.alternative != CauseKind::kUnknown) {
     const auto other = inspection_of(cause.alternative, about.facts, *member);
     text += ' ' + other.text;
     if (!command.empty() && !other.command.empty()) command += '\n';
     command += other.command;
+    needs_host |= other.needs_host;
   }
   const bool is_doubtful = !cause.is_confident() && cause.alternative == CauseKind::kUnknown;
-  return step_on(*member,
-                 fmt::format("{}{} {}", is_doubtful ? "Possible cause: " : "", cause.text, text),
-                 std::move(command));
+  auto step = step_on(
+      *member, fmt::format("{}{} {}", is_doubtful ? "Possible cause: " : "", cause.text, text),
+      std::move(command));
+  if (!needs_host) step.host.clear();
+  return step;
 }
 
 }  // namespace
@@ -190,8 +196,8 @@ Advice find_why_member_fails(const AdviceCase& about) {
 Advice look_at_disk(const AdviceCase& about) {
   const auto* const member = member_to_inspect(about, false);
   if (member == nullptr) return test_peer_ports(about);
-  auto [text, command] = inspection_of(CauseKind::kDisk, {}, *member);
-  return step_on(*member, std::move(text), std::move(command));
+  auto disk = inspection_of(CauseKind::kDisk, {}, *member);
+  return step_on(*member, std::move(disk.text), std::move(disk.command));
 }
 
 Advice find_frozen_watcher(const AdviceCase& about) {
@@ -199,7 +205,8 @@ Advice find_frozen_watcher(const AdviceCase& about) {
   const std::string text =
       "Find the client that is not reading its events, and restart it: it has received many bytes, "
       "and has been silent since.";
-  return member == nullptr ? Advice{.text = text} : step_on(*member, text, list_clients(*member));
+  if (member == nullptr) return {.text = text};
+  return step_on(*member, text, list_silent_clients(*member));
 }
 
 }  // namespace etcdmon::alert

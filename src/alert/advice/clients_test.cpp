@@ -1,0 +1,50 @@
+#include "alert/advice/clients.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "alert/advice/testing/advised_cluster.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using model::CauseKind;
+
+TEST(Advice, FindsTheBusiestClientWithWhatTheHostHas) {
+  const struct {
+    const char* distribution;
+    CauseKind cause;
+    const char* host;
+    bool reads_sockets;
+    bool explains_log;
+    bool names_audit_log;
+  } table[] = {
+      {"systemd", CauseKind::kLoad, "10.0.0.2", true, false, false},
+      {"systemd", CauseKind::kLargeReads, "10.0.0.2", true, true, false},
+      {"kubeadm", CauseKind::kLargeReads, "10.0.0.2", true, true, true},
+      {"docker", CauseKind::kLargeReads, "", false, true, false},
+  };
+  for (const auto& row : table) {
+    SCOPED_TRACE(row.distribution);
+    AdvisedCluster cluster;
+    cluster.facts.run_by = &distribution::find(row.distribution);
+    cluster.facts.cause = {
+        .kind = row.cause, .text = "Busy.", .certainty = model::Certainty::kLikely, .member = "s2"};
+    const auto step = cluster.advice("HighLatency", "s2");
+    EXPECT_EQ(step.host, row.host);
+    EXPECT_EQ(step.command.find("ss -") != std::string::npos, row.reads_sockets) << step.command;
+    EXPECT_EQ(step.command.find("explain-log") != std::string::npos, row.explains_log);
+    EXPECT_EQ(step.text.find("audit log") != std::string::npos, row.names_audit_log);
+  }
+}
+
+TEST(Advice, LooksForTheBusiestClientOnAMemberThatRuns) {
+  AdvisedCluster cluster;
+  EXPECT_EQ(find_busiest_client(cluster.facts, ClientLoad::kRequests).host, "10.0.0.1");
+  EXPECT_EQ(find_busiest_client(cluster.down("s1").facts, ClientLoad::kRequests).host, "10.0.0.2");
+  EXPECT_EQ(find_busiest_client(cluster.down("s2").down("s3").facts, ClientLoad::kRequests).command,
+            "");
+}
+
+}  // namespace
+}  // namespace etcdmon::alert
