@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -19,8 +20,10 @@ constexpr std::uint64_t kMaxCountedLag = 5'000;
 
 std::string find_slowness(const model::ClusterView& view) {
   const auto cause = alert::diagnose(alert::symptoms_of(view));
-  // Members that are far from each other are no slower for a client of one of them.
-  if (cause.is_known() && cause.kind != model::CauseKind::kNetwork)
+  // Members that are far from each other are no slower for a client of one of them, and a
+  // full database is no slower to read.
+  if (cause.is_known() && cause.kind != model::CauseKind::kNetwork &&
+      cause.kind != model::CauseKind::kQuota)
     return cause.text.substr(0, cause.text.find_last_not_of('.') + 1);
   const auto slow = std::ranges::find_if(*view.alerts, [](const model::AlertPtr& alert) {
     const auto* const rule = alert::find_rule(alert->rule);
@@ -32,10 +35,11 @@ std::string find_slowness(const model::ClusterView& view) {
 }
 
 std::string find_count_obstacle(const model::ClusterView& view, SteadyTime now) {
-  if (auto obstacle = repair::find_obstacle(view, now); !obstacle.empty()) return obstacle;
-  // A repair may begin in spite of a NOSPACE alarm, a count may not.
-  if (!view.assessment.healthy.value_or(false)) return "the cluster is unhealthy";
-  if (view.assessment.quorum.failures_tolerated < 1)
+  // These are all faults except a full database.
+  if (auto obstacles = repair::find_obstacles(view, now); !obstacles.empty())
+    return std::move(obstacles.front().text);
+  const auto& quorum = view.assessment.quorum;
+  if (quorum.failures_tolerated < 1 && quorum.available < quorum.voters)
     return "the cluster would lose its quorum if one more member failed";
   return find_slowness(view);
 }
@@ -46,12 +50,15 @@ CountedMember choose_counted_member(const model::ClusterView& view, SteadyTime n
                                     MemberId current) {
   CountedMember chosen{.obstacle = find_count_obstacle(view, now)};
   if (!chosen.obstacle.empty()) return chosen;
+  const auto voters = view.assessment.quorum.voters;
+  chosen.is_needed_for_writes = voters < 3;
   auto least_lag = kMaxCountedLag + 1;
   const auto& members = view.assessment.members;
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto lag = members[i].lag.value_or(0);
     const bool is_wanted = current.none() || members[i].id == current;
-    if (!is_wanted || !members[i].voter || members[i].leader || lag >= least_lag) continue;
+    const bool may_be_read = members[i].voter && (!members[i].leader || voters == 1);
+    if (!is_wanted || !may_be_read || lag >= least_lag) continue;
     chosen.id = members[i].id;
     chosen.endpoint = view.observation.members[i].endpoint;
     least_lag = lag;

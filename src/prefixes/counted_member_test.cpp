@@ -56,12 +56,21 @@ TEST(CountedMember, IsAFollowerOfAClusterWithNothingElseToDo) {
   };
   const Case cases[] = {
       {"Idle", [](ClusterView&) {}, ""},
-      {"Unhealthy, also if only because it is full",
+      {"Full",
        [](ClusterView& v) {
          v.assessment.healthy = false;
-         v.assessment.verdicts = {{.check = model::Check::kAlarmNospace, .summary = "Full."}};
+         v.assessment.verdicts = {
+             {.check = model::Check::kAlarmNospace, .severity = model::Severity::kCritical}};
        },
-       "unhealthy"},
+       ""},
+      {"Corrupt",
+       [](ClusterView& v) {
+         v.assessment.healthy = false;
+         v.assessment.verdicts = {{.check = model::Check::kAlarmCorrupt,
+                                   .severity = model::Severity::kCritical,
+                                   .summary = "m2 is corrupt."}};
+       },
+       "m2 is corrupt"},
       {"NoLeader", [](ClusterView& v) { v.assessment.leader.leader.reset(); }, "no leader"},
       {"AfterAnElection",
        [](ClusterView& v) {
@@ -73,7 +82,11 @@ TEST(CountedMember, IsAFollowerOfAClusterWithNothingElseToDo) {
          model::set_reach(v.assessment.members[1], model::Reach::kDefragmenting);
        },
        "m2 is defragmenting"},
-      {"NoReserve", [](ClusterView& v) { v.assessment.quorum.failures_tolerated = 0; },
+      {"NoReserve",
+       [](ClusterView& v) {
+         v.assessment.quorum.available = 2;
+         v.assessment.quorum.failures_tolerated = 0;
+       },
        "one more member"},
       {"SlowDisk", [](ClusterView& v) { set_slow_disk(v, 2); }, "disk of m3 is slow"},
       {"SlowReads",
@@ -98,6 +111,27 @@ TEST(CountedMember, IsAFollowerOfAClusterWithNothingElseToDo) {
     EXPECT_EQ(chosen.obstacle.empty(), *c.obstacle == '\0') << chosen.obstacle;
     EXPECT_EQ(chosen.endpoint, *c.obstacle == '\0' ? "http://m3" : "");
   }
+}
+
+TEST(CountedMember, IsReadGentlyInAClusterOfOneOrTwo) {
+  auto view = idle_cluster();
+  EXPECT_FALSE(choose_counted_member(view, kJudgedAt).is_needed_for_writes);
+  for (const int voters : {2, 1}) {
+    view.assessment.members.pop_back();
+    view.observation.members.pop_back();
+    view.members.pop_back();
+    view.assessment.quorum = {.voters = voters,
+                              .quorum_size = voters,
+                              .available = voters,
+                              .failures_tolerated = 0,
+                              .has_quorum = true};
+    const auto chosen = choose_counted_member(view, kJudgedAt);
+    EXPECT_EQ(chosen.obstacle, "");
+    EXPECT_EQ(chosen.endpoint, voters == 2 ? "http://m2" : "http://m1");
+    EXPECT_TRUE(chosen.is_needed_for_writes);
+  }
+  set_slow_disk(view, 0);
+  EXPECT_THAT(choose_counted_member(view, kJudgedAt).obstacle, testing::HasSubstr("is slow"));
 }
 
 TEST(CountedMember, StaysTheSameDuringACount) {

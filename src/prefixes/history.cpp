@@ -52,6 +52,10 @@ void UsageHistory::add(const Measurement& measurement) {
   while (!times_.empty() && times_.back() >= measurement.at) erase(times_.size() - 1);
   merge(measurement.merged);
   merged_ = measurement.merged;
+  database_ = measurement.database;
+  // Users can request any number of counts.
+  if (times_.size() > 1 && measurement.at - times_[times_.size() - 2] < 10min)
+    erase(times_.size() - 1);
   times_.push_back(measurement.at);
   total_.push_back(measurement.total);
   for (const auto& [prefix, usage] : measurement.prefixes) {
@@ -131,7 +135,9 @@ std::optional<Growth> UsageHistory::growth(const Series& series, std::size_t fro
   const auto bytes = series.back().bytes - series[from].bytes;
   return Growth{.keys = series.back().keys - series[from].keys,
                 .bytes = bytes,
-                .bytes_per_day = static_cast<double>(bytes) / days.count()};
+                .bytes_per_day = days < 1h
+                                     ? std::nullopt
+                                     : std::optional(static_cast<double>(bytes) / days.count())};
 }
 
 std::string UsageHistory::to_json() const {
@@ -140,11 +146,9 @@ std::string UsageHistory::to_json() const {
     times.push_back(std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count());
   auto prefixes = json::object();
   for (const auto& [prefix, series] : prefixes_) prefixes[prefix] = to_array(series);
-  const json document{{"format", kFormat},
-                      {"times", std::move(times)},
-                      {"merged", merged_},
-                      {"total", to_array(total_)},
-                      {"prefixes", std::move(prefixes)}};
+  const json document{{"format", kFormat},         {"times", std::move(times)},
+                      {"merged", merged_},         {"database", encode_size(database_)},
+                      {"total", to_array(total_)}, {"prefixes", std::move(prefixes)}};
   return document.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
@@ -155,6 +159,7 @@ Result<UsageHistory> UsageHistory::parse(std::string_view text) {
     for (const auto& time : document.at("times"))
       history.times_.emplace_back(std::chrono::seconds(time.get<std::int64_t>()));
     const auto size = history.times_.size();
+    history.database_ = decode_size(document);
     history.total_ = to_series(document.at("total"), size);
     for (const auto& prefix : document.at("merged"))
       history.merged_.insert(prefix.get<std::string>());

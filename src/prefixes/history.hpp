@@ -19,10 +19,10 @@ namespace etcdmon::prefixes {
 struct Growth {
   std::int64_t keys = 0;
   std::int64_t bytes = 0;
-  double bytes_per_day = 0;
+  std::optional<double> bytes_per_day{};  ///< nullopt: the counts are less than an hour apart
 };
 
-/// Keeps every measurement for two days, then the last one of each day.
+/// Keeps at most two measurements in ten minutes for two days, then the last one of each day.
 class UsageHistory {
  public:
   /// The smallest of the others are forgotten, since each count may have other prefixes.
@@ -40,6 +40,8 @@ class UsageHistory {
   const std::map<std::string, Series, std::less<>>& prefixes() const { return prefixes_; }
   /// For the next UsageCounter.
   const PrefixSet& merged() const { return merged_; }
+  /// At the newest measurement.
+  const DatabaseSize& database() const { return database_; }
   /// Position of the newest measurement that is not after `time`, or else of the oldest one.
   std::size_t at(WallTime time) const;
 
@@ -63,6 +65,7 @@ class UsageHistory {
   Series total_{};
   std::map<std::string, Series, std::less<>> prefixes_{};
   PrefixSet merged_{};
+  DatabaseSize database_{};
 };
 
 }  // namespace etcdmon::prefixes

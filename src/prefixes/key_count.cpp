@@ -42,6 +42,7 @@ std::string KeyCount::to_json() const {
   for (const auto& prefix : counts.merged) merged.push_back(encode_base64(prefix));
   return json{{"begun", std::chrono::floor<std::chrono::seconds>(begun).time_since_epoch().count()},
               {"expected", expected},
+              {"database", encode_size(database)},
               {"next", encode_base64(next)},
               {"total", encode_usage(counts.total)},
               {"merged", std::move(merged)},
@@ -61,7 +62,8 @@ Result<KeyCount> KeyCount::parse(std::string_view text) {
         .begun = WallTime(std::chrono::seconds(document.at("begun").get<std::int64_t>())),
         .expected = document.at("expected").get<std::int64_t>(),
         .next = decode_key(document.at("next").get<std::string>()),
-        .counter = UsageCounter::restore(std::move(counts))};
+        .counter = UsageCounter::restore(std::move(counts)),
+        .database = decode_size(document)};
   } catch (const std::exception& error) {
     return Error{ErrorCode::kDataLoss, error.what()};
   }

@@ -17,6 +17,7 @@ struct KeyCount {
   std::int64_t expected = 0;  ///< keys of the cluster at the beginning; 0: not known yet
   std::string next{};         ///< the first key that was not read; empty: none was
   UsageCounter counter{{}};
+  DatabaseSize database{};  ///< at the beginning
 
   std::string to_json() const;
   /// Errors: kDataLoss.

@@ -7,8 +7,10 @@
 #include <fmt/format.h>
 
 #include "alert/rules/prefix_growth.hpp"
+#include "async/event.hpp"
 #include "base/units.hpp"
 #include "etcd/member_connections.hpp"
+#include "prefixes/count_schedule.hpp"
 #include "prefixes/growth.hpp"
 
 namespace etcdmon::prefixes {
@@ -18,10 +20,10 @@ using std::chrono::steady_clock;
 
 namespace {
 
-// Until the monitor knows the cluster, and how often its keys are written.
-constexpr auto kFirstMeasurement = 3min;
 constexpr auto kRetryAfter = 10min;
 constexpr auto kCheckEvery = 1min;
+// For a count that has not begun. Each attempt to continue a paused one saves it.
+constexpr auto kCheckObstacleEvery = 10s;
 // An unfinished count is continued until then. Its first keys may have changed since.
 constexpr auto kMaxCountAge = 12h;
 constexpr auto kSaveCountEvery = 1min;
@@ -72,7 +74,8 @@ struct KeyCounter::Cluster {
   std::string name;
   UsageHistory history{};
   RecentRevisions revisions{};
-  SteadyTime not_before{};          ///< of the next attempt to count
+  CountSchedule schedule{};
+  async::Event rescheduled{};
   std::string problem{};            ///< why no keys are read although a count is due
   std::optional<KeyCount> count{};  ///< unfinished
   SteadyTime count_saved{};
@@ -91,15 +94,14 @@ Result<void> KeyCounter::reload() {
   if (clusters_.size() < parts_.views.clusters().size()) {
     ETCDMON_TRY(records, parts_.store.load(store::Kind::kMonitor));
   }
-  changed_.set();
-  changed_.reset();
+  for (const auto& [name, cluster] : clusters_) cluster->rescheduled.set();
   for (const auto& name : parts_.views.clusters()) {
     if (clusters_.contains(name)) continue;
     auto& cluster = *(clusters_[name] = std::make_unique<Cluster>());
     cluster.name = name;
-    cluster.not_before = SystemClock{}.now().steady + kFirstMeasurement;
     cluster.history = parse_saved<UsageHistory>(records, usage_key(cluster.name), parts_.logger)
                           .value_or(UsageHistory());
+    cluster.schedule = CountSchedule(cluster.history, steady_clock::now());
     cluster.count = parse_saved<KeyCount>(records, count_key(cluster.name), parts_.logger);
     cluster.scope = std::make_unique<async::TaskScope>(parts_.executor, parts_.logger);
     cluster.scope->spawn("key usage of " + cluster.name, run(cluster));
@@ -128,6 +130,7 @@ void KeyCounter::add(const model::ClusterView& view) {
   for (const auto& member : view.observation.members)
     if (member.status) revision = std::max(revision, member.status->revision);
   if (revision > 0) cluster->revisions.add({view.observation.at.steady, revision});
+  if (cluster->schedule.follow(view)) cluster->rescheduled.set();
   // The findings of the time before a restart.
   if (!cluster->is_judged && view.metrics.db_quota) {
     cluster->is_judged = true;
@@ -141,13 +144,7 @@ KeyCounter::Cluster* KeyCounter::find(std::string_view name) const {
 }
 
 std::optional<WallTime> KeyCounter::next_at(const Cluster& cluster) const {
-  const Duration interval = parts_.settings.interval;
-  if (interval == 0s) return std::nullopt;
-  const auto now = SystemClock{}.now();
-  const auto earliest = now.wall + (cluster.not_before - now.steady);
-  // The second condition: the clock was set back.
-  if (cluster.history.empty() || cluster.history.times().back() > now.wall) return earliest;
-  return std::max(earliest, cluster.history.times().back() + interval);
+  return cluster.schedule.next_at(SystemClock{}.now(), parts_.settings.interval);
 }
 
 CountedMember KeyCounter::choose_member(const Cluster& cluster, MemberId current) const {
@@ -161,17 +158,21 @@ CountedMember KeyCounter::choose_member(const Cluster& cluster, MemberId current
 
 Task<> KeyCounter::run(Cluster& cluster) {
   while (true) {
-    const auto now = SystemClock{}.now().wall;
+    cluster.rescheduled.reset();
     const auto next = next_at(cluster);
+    const auto now = SystemClock{}.now().wall;
     if (next && *next <= now) {
       co_await measure(cluster);
       continue;
     }
+    // The size may have returned to that of the last count.
+    if (!cluster.count && !cluster.schedule.is_retrying(steady_clock::now()))
+      cluster.problem.clear();
     // The last count may have become too old, or counts are off now.
     if (cluster.is_judged) judge(cluster);
     // The wall clock may change.
     const auto wait = next ? std::min<Duration>(*next - now, kCheckEvery) : kCheckEvery;
-    co_await changed_.wait_until(steady_clock::now() + wait);
+    co_await cluster.rescheduled.wait_until(steady_clock::now() + wait);
   }
 }
 
@@ -190,8 +191,10 @@ Task<> KeyCounter::measure(Cluster& cluster) {
     postpone(cluster, read.error());
     co_return;
   }
-  cluster.not_before = steady_clock::now() + kRetryAfter;
-  cluster.history.add(cluster.count->counter.take(cluster.count->begun));
+  auto measurement = cluster.count->counter.take(cluster.count->begun);
+  measurement.database = cluster.count->database;
+  cluster.history.add(measurement);
+  cluster.schedule.counted(cluster.history, steady_clock::now());
   cluster.count.reset();
   parts_.writer.add(store::Change{
       .put = {{store::Kind::kMonitor, usage_key(cluster.name), cluster.history.to_json()}},
@@ -201,7 +204,8 @@ Task<> KeyCounter::measure(Cluster& cluster) {
 
 void KeyCounter::postpone(Cluster& cluster, const Error& why) const {
   const bool is_obstacle = why.code == ErrorCode::kFailedPrecondition;
-  cluster.not_before = steady_clock::now() + (is_obstacle ? Duration(kCheckEvery) : kRetryAfter);
+  const Duration pause = cluster.count ? Duration(kCheckEvery) : kCheckObstacleEvery;
+  cluster.schedule.retry_at(steady_clock::now() + (is_obstacle ? pause : kRetryAfter));
   auto problem = explain(why);
   if (problem != cluster.problem)
     parts_.logger.info(cluster.count ? "the key count is paused" : "the keys cannot be counted now",
@@ -222,7 +226,9 @@ void KeyCounter::begin_count(Cluster& cluster) const {
   const bool is_recent =
       cluster.count && cluster.count->begun <= now && now - cluster.count->begun < kMaxCountAge;
   if (!is_recent)
-    cluster.count = KeyCount{.begun = now, .counter = UsageCounter(cluster.history.merged())};
+    cluster.count = KeyCount{.begun = now,
+                             .counter = UsageCounter(cluster.history.merged()),
+                             .database = cluster.schedule.size()};
 }
 
 Task<Result<void>> KeyCounter::read_keys(Cluster& cluster, CountedMember member) {
@@ -243,10 +249,12 @@ Task<Result<void>> KeyCounter::read_keys(Cluster& cluster, CountedMember member)
                       {"counted_before", cluster.count->counter.counts().total.keys}});
   PrefixReader reader(**connection, cluster.revisions, *cluster.count,
                       {.bytes_per_second = parts_.settings.bytes_per_second.value,
-                       .obstacle = [this, &cluster, id = member.id] {
-                         report_progress(cluster);
-                         return choose_member(cluster, id).obstacle;
-                       }});
+                       .obstacle =
+                           [this, &cluster, id = member.id] {
+                             report_progress(cluster);
+                             return choose_member(cluster, id).obstacle;
+                           },
+                       .is_gentle = member.is_needed_for_writes});
   auto read = co_await reader.read();
   const auto& cost = reader.cost();
   if (read)
@@ -285,12 +293,25 @@ void KeyCounter::judge(const Cluster& cluster) const {
   parts_.on_findings(cluster.name, std::move(findings));
 }
 
+Result<void> KeyCounter::request_count(std::string_view name) {
+  auto* const cluster = find(name);
+  if (cluster == nullptr) return Error{ErrorCode::kFailedPrecondition, "the cluster was removed"};
+  if (const auto member = choose_member(*cluster); !member.obstacle.empty())
+    return Error{ErrorCode::kFailedPrecondition,
+                 fmt::format("the keys cannot be counted now: {}", member.obstacle)};
+  cluster->schedule.request(steady_clock::now());
+  cluster->rescheduled.set();
+  return {};
+}
+
 KeyUsage KeyCounter::key_usage(std::string_view name) const {
   const auto& cluster = *find(name);
   const auto next = next_at(cluster);
   KeyUsage usage{.history = cluster.history,
                  .next_at = cluster.connections ? std::nullopt : next,
-                 .problem = next ? cluster.problem : "disabled: key_usage.interval is 0"};
+                 .problem = next ? cluster.problem : "disabled: key_usage.interval is 0",
+                 .outdated = cluster.schedule.why_outdated(SystemClock{}.now().wall,
+                                                           parts_.settings.interval)};
   if (next && cluster.count)
     usage.progress = CountProgress{.begun = cluster.count->begun,
                                    .keys = cluster.count->counter.counts().total.keys,

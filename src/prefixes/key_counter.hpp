@@ -12,7 +12,6 @@
 #include "alert/rule_input.hpp"
 #include "api/cluster/key_reader.hpp"
 #include "api/view_source.hpp"
-#include "async/event.hpp"
 #include "async/semaphore.hpp"
 #include "async/task_scope.hpp"
 #include "net/resolver.hpp"
@@ -25,8 +24,8 @@
 
 namespace etcdmon::prefixes {
 
-/// Counts the keys of each cluster every `key_usage.interval`, one cluster at a time, and keeps the
-/// results in state.db. A count that was interrupted continues, also after a restart.
+/// Counts the keys of each cluster when its CountSchedule says so, one cluster at a time, and keeps
+/// the results in state.db. A count that was interrupted continues, also after a restart.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction.
@@ -61,6 +60,7 @@ class KeyCounter final : public KeyUsageSource {
   void add(const model::ClusterView& view);
 
   KeyUsage key_usage(std::string_view cluster) const override;
+  Result<void> request_count(std::string_view cluster) override;
 
  private:
   struct Cluster;
@@ -85,7 +85,6 @@ class KeyCounter final : public KeyUsageSource {
   Parts parts_;
   std::map<std::string, std::unique_ptr<Cluster>, std::less<>> clusters_;  ///< by name
   async::Semaphore places_{1};
-  async::Event changed_;  ///< settings
 };
 
 }  // namespace etcdmon::prefixes

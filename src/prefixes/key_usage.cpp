@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/http/cluster_parameter.hpp"
+#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "base/key_prefix.hpp"
 
@@ -28,9 +29,8 @@ std::optional<api::PrefixTrend> find_trend(const UsageHistory& history, std::str
   const auto series = history.sum_below(prefix);
   if (!series) return std::nullopt;
   const auto growth = history.growth(*series, history.at(history.times().back() - kTrendSpan));
-  return api::PrefixTrend{
-      .growth_bytes_per_day = growth ? std::optional(growth->bytes_per_day) : std::nullopt,
-      .writes_per_second = series->back().writes_per_second};
+  return api::PrefixTrend{.growth_bytes_per_day = growth ? growth->bytes_per_day : std::nullopt,
+                          .writes_per_second = series->back().writes_per_second};
 }
 
 void KeyUsageHistory::add_to(api::HttpRouter& router) {
@@ -38,11 +38,29 @@ void KeyUsageHistory::add_to(api::HttpRouter& router) {
               "keys, bytes, growth and writes of each prefix, as measured on a schedule"},
              [this](const net::Request& request, const api::PathParameters&,
                     const api::Caller& caller) { return api::answered(answer(request, caller)); });
+  router.add({"POST", "/api/v1/kv/prefixes/count", api::Access::cluster(auth::Action::kOperate),
+              "count the keys of each prefix now", api::HttpRouter::Changes::kNothingSaved},
+             [this](const net::Request& request, const api::PathParameters&,
+                    const api::Caller& caller) { return api::answered(count(request, caller)); });
+}
+
+net::Response KeyUsageHistory::count(const net::Request& request, const api::Caller& caller) {
+  std::string cluster;
+  if (auto refused = api::choose_cluster(request, views_, caller, cluster))
+    return *std::move(refused);
+  if (const auto requested = source_.request_count(cluster); !requested)
+    return net::problem(409, net::reason_phrase(409), requested.error().message, request.path);
+  api::JsonWriter out;
+  out.begin_object().member("cluster", cluster).end_object();
+  return api::json_response(202, out.take());
 }
 
 std::optional<api::PrefixTrend> KeyUsageHistory::trend(std::string_view cluster,
                                                        std::string_view prefix) const {
-  return find_trend(source_.key_usage(cluster).history, prefix);
+  const auto usage = source_.key_usage(cluster);
+  // It would be shown beside sizes that were read just now.
+  if (!usage.outdated.empty()) return std::nullopt;
+  return find_trend(usage.history, prefix);
 }
 
 net::Response KeyUsageHistory::answer(const net::Request& request,
@@ -61,7 +79,8 @@ net::Response KeyUsageHistory::answer(const net::Request& request,
                                           .under = prefix_named(std::move(under), usage.history),
                                           .next = usage.next_at,
                                           .problem = std::move(usage.problem),
-                                          .progress = usage.progress},
+                                          .progress = usage.progress,
+                                          .outdated = std::move(usage.outdated)},
                                          usage.history));
 }
 

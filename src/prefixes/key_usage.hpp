@@ -1,4 +1,4 @@
-// prefixes/key_usage.hpp: GET /api/v1/kv/prefixes/history: the keys of each prefix over time.
+// prefixes/key_usage.hpp: the routes that show the keys of each prefix over time, and count them.
 #pragma once
 
 #include <optional>
@@ -21,6 +21,7 @@ struct KeyUsage {
       next_at{};          ///< of the next count; nullopt: one runs, or counts are disabled
   std::string problem{};  ///< why there is no newer count; empty: none
   std::optional<CountProgress> progress{};  ///< nullopt: no count has begun
+  std::string outdated{};                   ///< why the last count is; empty: it is not
 };
 
 /// Threads: the loop only.
@@ -30,18 +31,21 @@ class KeyUsageSource {
 
   /// `cluster` is a configured one.
   virtual KeyUsage key_usage(std::string_view cluster) const = 0;
+  /// Succeeds if a count is running already.
+  /// Errors: kFailedPrecondition: counts are disabled, or the cluster cannot bear one now.
+  virtual Result<void> request_count(std::string_view cluster) = 0;
 };
 
 /// nullopt: no key with this prefix was counted.
 std::optional<api::PrefixTrend> find_trend(const UsageHistory& history, std::string_view prefix);
 
 /// `?cluster=&from=&under=`: growth since `from`, by default in the last week. Needs the permission
-/// `keys`.
+/// `keys`. Requesting a count needs `operate`, since it causes load and shows no keys.
 ///
 /// Lifetime: outlives the router that it was added to; so do the references.
 class KeyUsageHistory final : public api::TrendSource {
  public:
-  KeyUsageHistory(const KeyUsageSource& source, const api::ViewSource& views, const Clock& clock)
+  KeyUsageHistory(KeyUsageSource& source, const api::ViewSource& views, const Clock& clock)
       : source_(source), views_(views), clock_(clock) {}
 
   void add_to(api::HttpRouter& router);
@@ -50,8 +54,9 @@ class KeyUsageHistory final : public api::TrendSource {
 
  private:
   net::Response answer(const net::Request& request, const api::Caller& caller) const;
+  net::Response count(const net::Request& request, const api::Caller& caller);
 
-  const KeyUsageSource& source_;
+  KeyUsageSource& source_;
   const api::ViewSource& views_;
   const Clock& clock_;
 };

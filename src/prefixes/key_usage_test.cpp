@@ -78,6 +78,39 @@ TEST_F(KeyUsageTest, SaysWhyThereIsNoNewerCount) {
   EXPECT_EQ(page["problem"], "the cluster is unhealthy");
 }
 
+TEST_F(KeyUsageTest, MarksAnOutdatedCount) {
+  EXPECT_EQ(json::parse(ask("").body)["outdated"], nullptr);
+  EXPECT_TRUE(endpoint_.trend("prod", "/a/"));
+  source_.outdated = "the database has become full";
+  EXPECT_EQ(json::parse(ask("").body)["outdated"], source_.outdated);
+  EXPECT_FALSE(endpoint_.trend("prod", "/a/"));
+}
+
+TEST_F(KeyUsageTest, DoesNotPredictADayFromMinutes) {
+  const Usage usage{.keys = 5, .bytes = 21'000};
+  source_.history.add({.at = kNoon + 1min, .total = usage, .prefixes = {{"/a/", usage}}});
+  const auto page = json::parse(ask("?from=0s").body);
+  EXPECT_EQ(page["growth_bytes"], 1'000);
+  EXPECT_EQ(page["growth_bytes_per_day"], nullptr);
+}
+
+TEST_F(KeyUsageTest, CountsOnRequestOfAnOperatorIfTheClusterCanBearIt) {
+  const auto post = [this](Action action) {
+    return api::test::answer_of(
+        router_.dispatch(api::test::request_to("POST", "/api/v1/kv/prefixes/count"),
+                         api::test::caller_on("prod", {Action::kRead, action})));
+  };
+  EXPECT_EQ(post(Action::kKeys).status, 403);
+  const auto accepted = post(Action::kOperate);
+  EXPECT_EQ(accepted.status, 202);
+  EXPECT_EQ(json::parse(accepted.body), json({{"cluster", "prod"}})) << "no names of keys";
+  source_.problem = "the cluster has no leader";
+  const auto refused = post(Action::kOperate);
+  EXPECT_EQ(refused.status, 409);
+  EXPECT_THAT(refused.body, testing::HasSubstr(source_.problem));
+  EXPECT_EQ(source_.requests, 1);
+}
+
 TEST_F(KeyUsageTest, NeedsThePermissionForKeys) {
   EXPECT_EQ(ask("", api::test::caller_on("prod", {Action::kRead})).status, 403);
   EXPECT_EQ(ask("", api::test::caller_on("prod", {Action::kRead, Action::kKeys})).status, 200);

@@ -31,8 +31,9 @@ void add_usage(Json& out, const UsageHistory& history, const UsageHistory::Serie
   out["bytes"] = now.bytes;
   out["growth_keys"] = growth ? Json(growth->keys) : Json();
   out["growth_bytes"] = growth ? Json(growth->bytes) : Json();
-  out["growth_bytes_per_day"] =
-      growth ? Json(static_cast<std::int64_t>(growth->bytes_per_day)) : Json();
+  out["growth_bytes_per_day"] = growth && growth->bytes_per_day
+                                    ? Json(static_cast<std::int64_t>(*growth->bytes_per_day))
+                                    : Json();
   out["writes_per_second"] = now.writes_per_second;
 }
 
@@ -82,6 +83,7 @@ std::string to_json_text(const UsagePage& page, const UsageHistory& history) {
   const auto from = history.at(page.from);
   Json out{{"cluster", page.cluster},
            {"measured_at", history.empty() ? Json() : time_or_null(times.back())},
+           {"outdated", text_or_null(page.outdated)},
            {"next_at", time_or_null(page.next)},
            {"problem", text_or_null(page.problem)},
            {"progress", progress_of(page.progress)},

@@ -25,6 +25,7 @@ struct UsagePage {
   std::optional<WallTime> next{};  ///< time of the next measurement
   std::string problem{};           ///< why there is no newer one; empty: none
   std::optional<CountProgress> progress{};
+  std::string outdated{};  ///< why the last count is; empty: it is not
 };
 
 std::string to_json_text(const UsagePage& page, const UsageHistory& history);

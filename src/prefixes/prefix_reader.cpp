@@ -26,6 +26,8 @@ constexpr std::int64_t kMaxKeys = 500;
 constexpr std::int64_t kMaxMixedKeys = 200;
 constexpr std::int64_t kPageSize = 1 << 20;
 constexpr int kPausePerWork = 9;
+constexpr int kGentlePausePerWork = 19;
+constexpr int kGentlePagesPerPage = 4;
 
 KeyVersion version_of(const wire::KeyValue& kv) {
   return {.key = kv.key(),
@@ -71,7 +73,11 @@ PrefixReader::PrefixReader(etcd::ClusterConnection& connection, const RecentRevi
       count_(count),
       options_(std::move(options)),
       ranges_(count.next),
-      page_keys_(kFirstKeys) {}
+      page_keys_(scaled(kFirstKeys)) {}
+
+std::int64_t PrefixReader::scaled(std::int64_t amount) const {
+  return options_.is_gentle ? amount / kGentlePagesPerPage : amount;
+}
 
 Task<Result<wire::RangeResponse>> PrefixReader::request(etcd::GetOptions options) {
   options.consistency = etcd::Consistency::kSerializable;
@@ -90,7 +96,8 @@ Task<> PrefixReader::pause(Duration busy, std::int64_t bytes) const {
   const std::chrono::duration<double> transfer(static_cast<double>(bytes) /
                                                static_cast<double>(options_.bytes_per_second));
   const auto rest = std::chrono::duration_cast<Duration>(transfer) - busy;
-  co_await async::sleep_until(steady_clock::now() + std::max(kPausePerWork * busy, rest));
+  const int factor = options_.is_gentle ? kGentlePausePerWork : kPausePerWork;
+  co_await async::sleep_until(steady_clock::now() + std::max(factor * busy, rest));
 }
 
 // The latest revision, because a compaction may remove an earlier one during the measurement.
@@ -142,11 +149,12 @@ void PrefixReader::advance(const wire::RangeResponse& page) {
   if (page.more()) {
     similar_ = similar_prefix(page);
     const auto key_size = 1 + static_cast<std::int64_t>(page.ByteSizeLong()) / page.kvs_size();
-    const auto most = similar_.empty() ? kMaxMixedKeys : kMaxKeys;
-    page_keys_ = std::clamp<std::int64_t>(kPageSize / key_size, 1, std::min(most, 4 * page_keys_));
+    const auto most = scaled(similar_.empty() ? kMaxMixedKeys : kMaxKeys);
+    page_keys_ =
+        std::clamp<std::int64_t>(scaled(kPageSize) / key_size, 1, std::min(most, 4 * page_keys_));
   }
   ranges_.advance(page, similar_);
-  if (!ranges_.prefix().starts_with(similar_)) page_keys_ = kFirstKeys;
+  if (!ranges_.prefix().starts_with(similar_)) page_keys_ = scaled(kFirstKeys);
 }
 
 Task<Result<void>> PrefixReader::read() {

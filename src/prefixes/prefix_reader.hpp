@@ -48,6 +48,8 @@ class PrefixReader {
     /// Called before each page. Why nothing may be read now: "the cluster is unhealthy"; empty: it
     /// may.
     std::function<std::string()> obstacle{};
+    /// For a member that every write waits for: smaller pages, and a twentieth of its time.
+    bool is_gentle = false;
   };
 
   PrefixReader(etcd::ClusterConnection& connection, const RecentRevisions& revisions,
@@ -71,6 +73,8 @@ class PrefixReader {
   Task<> add(wire::RangeResponse page);
   void advance(const wire::RangeResponse& page);
   Task<> pause(Duration busy, std::int64_t bytes) const;
+  /// The keys or bytes of a page, reduced if the reader is gentle.
+  std::int64_t scaled(std::int64_t amount) const;
 
   etcd::Kv kv_;
   const RecentRevisions& revisions_;

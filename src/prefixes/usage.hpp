@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "prefixes/database_size.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -39,6 +40,7 @@ struct Measurement {
   Usage total{};
   std::vector<PrefixUsage> prefixes{};  ///< the largest first, at most kMaxPrefixes
   PrefixSet merged{};                   ///< see UsageCounter
+  DatabaseSize database{};              ///< when the count began
 };
 
 /// Groups keys by Kubernetes resource, others by their first two path segments.

@@ -47,10 +47,13 @@ add_test(NAME CtlFiles.AllVersionsNightly COMMAND /usr/bin/python3 -B ${CMAKE_CU
          --all-versions Files Undelete Deletions Dependents ClusterChecks SavedHistory Room)
 set_tests_properties(CtlFiles.InterruptionsNightly CtlFiles.AllVersionsNightly PROPERTIES LABELS nightly TIMEOUT 900)
 
-foreach(part Secured Flags Expected Objects)
+foreach(part Secured Flags Expected Shares Objects)
   add_test(NAME NoticedDeletions.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/noticed_deletions_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(NoticedDeletions.${part} PROPERTIES LABELS e2e TIMEOUT 300)
 endforeach()
+
+add_test(NAME KeyCount COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/key_count_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(KeyCount PROPERTIES LABELS e2e TIMEOUT 300)
 
 add_test(NAME Top COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/top_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Top PROPERTIES LABELS e2e TIMEOUT 120 PROCESSORS 2)

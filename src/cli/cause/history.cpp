@@ -182,6 +182,7 @@ Result<Exit> print_prefixes(const MonitorClient& monitor, const PrefixOptions& o
   if (!options.arguments.empty()) path = with_parameter(path, "under", options.arguments[0]);
   ETCDMON_TRY(const auto page, monitor.get(path));
   const auto& format = *options.output;
+  if (format == "csv") fmt::print(stderr, "{}", outdated_note(page));
   fmt::print("{}", format == "json" ? page.dump(2) + "\n" : prefixes_text(page, format));
   return Exit::kOk;
 }

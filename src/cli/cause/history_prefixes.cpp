@@ -100,6 +100,13 @@ std::string state_text(const json& page) {
 
 }  // namespace
 
+std::string outdated_note(const json& page) {
+  // A monitor of release 0.5.0 does not send it.
+  const auto why = page.find("outdated");
+  if (why == page.end() || !why->is_string()) return {};
+  return fmt::format("This count is outdated: {}.\n", printable_line(why->get<std::string>()));
+}
+
 std::string prefixes_text(const json& page, const std::string& format) {
   auto rows = page["prefixes"].get<std::vector<json>>();
   std::ranges::stable_sort(rows, std::greater{}, [](const json& row) {
@@ -115,6 +122,7 @@ std::string prefixes_text(const json& page, const std::string& format) {
           ? fmt::format("; growth since {}", timeline_time(page["from"].get<std::string>()))
           : "; growth will be shown after the next count",
       state);
+  out += outdated_note(page);
   std::vector<std::vector<std::string>> table{
       {"PREFIX OR RESOURCE", "KEYS", "SIZE", "GROWTH", "PER DAY", "WRITES/S"}};
   for (std::size_t i = 0; i < std::min(rows.size(), kShownPrefixes); ++i)

@@ -33,6 +33,14 @@ TEST(HistoryPrefixes, ListsTheFastestGrowingFirst) {
   EXPECT_THAT(csv, HasSubstr("\r\n/registry/pods/,pods,12000,50000000,5,7000000,1000000,4.26\r\n"));
 }
 
+TEST(HistoryPrefixes, MarksAnOutdatedCount) {
+  auto page = usage_page();
+  EXPECT_EQ(outdated_note(page), "");
+  page["outdated"] = "the database has become full";
+  EXPECT_THAT(prefixes_text(page, "simple"),
+              HasSubstr("This count is outdated: the database has become full.\n"));
+}
+
 struct StateCase {
   const char* name;
   const char* change;  ///< of the page
