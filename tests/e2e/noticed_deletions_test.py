@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""noticed_deletions_test.py ETCD_MONITOR Secured|Flags|Expected|Objects: the monitor notices deletions on real etcd, and saves their values."""
+"""noticed_deletions_test.py ETCD_MONITOR Secured|Flags|Expected|Shares|Objects: the monitor notices deletions on real etcd, and saves their values."""
 
 import json
 import os
@@ -174,6 +174,58 @@ class Expected(DeletionCase):
         self.assertEqual(self.watchers("m1"), 0)
         self.compact()
         self.wait("the compaction", lambda: "may be lost" in self.deletions()[0]["recovery"])
+
+
+class Shares(DeletionCase):
+    def test_a_small_cluster_warns_when_its_lasting_keys_are_gone(self) -> None:
+        self.start_cluster()
+        lease = self.ctl("lease", "grant", "900").split()[1]
+        self.put_keys("/service/pg/config{}", 8)
+        self.put_keys("/service/pg/members/{}", 8, f"--lease={lease}")
+        self.start_monitor({})
+        self.wait_for_keys(16)
+        self.ctl("lease", "revoke", lease)
+        self.wait_for_keys(8)
+        self.assertEqual(self.deletions(), [])
+        self.put_keys("/service/pg/members/{}", 8, "--lease=" + self.ctl("lease", "grant", "900").split()[1])
+        self.wait_for_keys(16)
+        self.ctl("del", "--prefix", "/service/")
+        self.assertEqual(self.alert()["summary"], "8 of 8 long-lived keys were deleted from prod, under /service/pg/.")
+
+    def test_leases_are_found_behind_lasting_keys(self) -> None:
+        self.start_cluster()
+        lease = self.ctl("lease", "grant", "900").split()[1]
+        self.put_keys("/app/shop/config/{}", 30)
+        self.put_keys("/app/shop/sessions/{}", 120, f"--lease={lease}")
+        self.start_monitor({})
+        self.wait_for_keys(150)
+        self.ctl("lease", "revoke", lease)
+        self.wait_for_keys(30)
+        self.ctl("del", "--prefix", "/app/")
+        self.assertEqual(self.alert()["summary"], "30 of 30 keys were deleted from prod, under /app/shop/.")
+        self.assertEqual(len(self.deletions()), 1)
+
+    def test_events_do_not_dilute_the_share_under_another_etcd_prefix(self) -> None:
+        self.start_cluster()
+        self.ctl("put", "/calico/node", "up")
+        for name in ("default", "shop"):
+            self.ctl("put", f"/clusters/a/namespaces/{name}", "{}")
+        for name in "abcde":
+            self.put_keys(f"/clusters/a/events/{name}/{{}}", 100)
+        self.put_keys("/clusters/a/secrets/shop/{}", 40)
+        api_server = self.enterContext(subprocess.Popen([*self.etcdctl, "watch", "-i"], stdin=subprocess.PIPE, bufsize=0))
+        self.addCleanup(api_server.kill)
+        api_server.stdin.write(b"".join(b"watch resource%d\n" % number for number in range(20)))
+        self.start_monitor({})
+        self.wait("the watches of the monitor", lambda: self.watchers("m1") == 22)
+        self.wait_for_keys(543)
+        self.ctl("del", "/clusters/a/events/a", "/clusters/a/events/c")
+        self.wait_for_keys(343)
+        self.assertEqual(self.deletions(), [])
+        self.ctl("del", "--prefix", "/clusters/a/secrets/")
+        self.assertEqual(self.alert()["summary"], "40 of 43 long-lived keys were deleted from prod, under /clusters/a/secrets/.")
+        self.ctl("del", "/clusters/a/namespaces/shop")
+        self.wait("the namespace", lambda: self.deletions()[0]["target"] == "namespace/shop")
 
 
 class Objects(DeletionCase):

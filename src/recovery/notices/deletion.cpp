@@ -28,7 +28,7 @@ bool leases_explain(const Fall& fall) {
 
 void continue_deletion(NoticedDeletion& first, const NoticedDeletion& rest) {
   first.until = rest.until;
-  first.keys = std::min(first.keys + rest.keys, first.keys_before);
+  first.keys = std::min(first.keys + rest.keys, first.lasting_before());
   first.percent += (100 - first.percent) * rest.percent / 100;
   first.has_other_prefixes |= rest.has_other_prefixes || rest.prefixes.empty();
   for (const auto& prefix : rest.prefixes)
@@ -44,7 +44,7 @@ std::string top_of(const NoticedDeletion& deletion) {
 
 // The same accident may happen twice, so only the third time is regular.
 bool is_regular(const std::vector<DeletionLog::Drain>& drains, const NoticedDeletion& deletion) {
-  const auto left = deletion.keys_before - deletion.keys;
+  const auto left = deletion.lasting_before() - deletion.keys;
   return std::ranges::count_if(drains, [&](const auto& drain) {
            return deletion.until - drain.at < kDrainsKeptFor && drain.prefix == top_of(deletion) &&
                   drain.keys_left - left < std::max(kFewestKeys, drain.keys_left / 10);
@@ -74,6 +74,8 @@ NoticedDeletion deletion_of(const Fall& fall, const std::optional<Losses>& losse
     // The comparison is later than the scrape, so it may have found more.
     deletion.keys = std::clamp<std::int64_t>(
         std::max(fall.keys(), losses->total) - losses->transient, 0, fall.keys());
+    deletion.transient_before = std::min(std::max(losses->transient_before, losses->transient),
+                                         deletion.keys_before - deletion.keys);
     std::int64_t named = 0;
     for (const auto& prefix : prefixes) {
       if (deletion.prefixes.size() == kNamedPrefixes) break;
@@ -85,14 +87,16 @@ NoticedDeletion deletion_of(const Fall& fall, const std::optional<Losses>& losse
   } else if (leases_explain(fall)) {
     deletion.keys = 0;
   }
-  deletion.percent = fall.percent(deletion.keys);
+  auto known = fall;
+  known.lasting = deletion.lasting_before();
+  deletion.percent = known.percent(deletion.keys);
   return deletion;
 }
 
 bool DeletionLog::add(NoticedDeletion deletion) {
   const bool is_mass = deletion.is_mass();
   if (is_mass) {
-    const Drain drain{deletion.until, deletion.keys_before - deletion.keys, top_of(deletion)};
+    const Drain drain{deletion.until, deletion.lasting_before() - deletion.keys, top_of(deletion)};
     if (!drains.empty() && drains.back().at == deletion.from) drains.pop_back();
     const bool repeats = is_regular(drains, deletion);
     drains.push_back(drain);
@@ -127,6 +131,7 @@ std::string DeletionLog::to_json() const {
                                 {"saved", each.was_saved},
                                 {"keys", each.keys},
                                 {"keys_before", each.keys_before},
+                                {"transient_before", each.transient_before},
                                 {"percent", each.percent},
                                 {"prefixes", each.prefixes},
                                 {"other_prefixes", each.has_other_prefixes},
@@ -154,6 +159,7 @@ Result<DeletionLog> DeletionLog::parse(std::string_view text) {
                                .was_saved = each.at("saved"),
                                .keys = each.at("keys"),
                                .keys_before = each.at("keys_before"),
+                               .transient_before = each.value("transient_before", std::int64_t{0}),
                                .percent = each.at("percent"),
                                .prefixes = each.at("prefixes").get<std::vector<std::string>>(),
                                .has_other_prefixes = each.at("other_prefixes"),

@@ -26,12 +26,14 @@ struct NoticedDeletion {
   // Only of a mass deletion.
   std::int64_t keys = 0;
   std::int64_t keys_before = 0;
+  std::int64_t transient_before = 0;    ///< the part of `keys_before` that is meant to disappear
   double percent = 0;                   ///< the value of the rule KeysDeleted
   std::vector<std::string> prefixes{};  ///< that lost the most keys; empty: unknown
   bool has_other_prefixes = false;
   bool is_over = false;  ///< its alert has ended
 
   bool is_mass() const { return target.empty(); }
+  std::int64_t lasting_before() const { return keys_before - transient_before; }
   bool operator==(const NoticedDeletion&) const = default;
 };
 
@@ -41,9 +43,10 @@ struct Losses {
     std::string name{};
     std::int64_t keys = 0;
   };
-  std::int64_t total = 0;          ///< less the keys that were created
-  std::int64_t transient = 0;      ///< keys that are meant to disappear
-  std::vector<Prefix> prefixes{};  ///< of the others; may be incomplete
+  std::int64_t total = 0;             ///< less the keys that were created
+  std::int64_t transient = 0;         ///< keys that are meant to disappear
+  std::vector<Prefix> prefixes{};     ///< of the others; may be incomplete
+  std::int64_t transient_before = 0;  ///< such keys before the fall, as far as they were counted
 };
 
 /// The part of a fall that was not expected. `losses` nullopt: the keys could not be read.

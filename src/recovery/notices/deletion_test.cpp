@@ -13,50 +13,76 @@ using namespace std::chrono_literals;
 
 constexpr WallTime kEvening{490'000h};
 
-// One scrape a minute. `change` applies to the last one. Returns the percentage of its fall.
-double last_fall(const std::vector<double>& keys,
-                 const std::function<void(model::MemberFacts&)>& change) {
+// A cluster of one member, with one scrape a minute.
+struct ScrapedCluster {
   model::Observation seen;
-  seen.at.wall = kEvening;
-  auto& member = seen.members.emplace_back();
-  member.entry.id = MemberId{1};
-  member.status = model::StatusSample{.member_id = MemberId{1}, .leader = MemberId{1}};
-  member.metrics = model::MetricsFacts{.process_start_time = 1};
-  std::vector<model::MemberView> views(1);
+  std::vector<model::MemberView> views{1};
   KeyCounts counts;
-  for (const auto& count : keys) {
+
+  ScrapedCluster() {
+    seen.at.wall = kEvening;
+    auto& member = seen.members.emplace_back();
+    member.entry.id = MemberId{1};
+    member.status = model::StatusSample{.member_id = MemberId{1}, .leader = MemberId{1}};
+    member.metrics = model::MetricsFacts{.process_start_time = 1};
+  }
+
+  std::optional<Fall> scrape(double keys,
+                             const std::function<void(model::MemberFacts&)>& change = {}) {
+    auto& member = seen.members[0];
     member.metrics->at = seen.at.steady += 1min;
     seen.at.wall += 1min;
     member.status->revision += 100;
-    views[0].values.set(model::Metric::kKeys, count);
-    if (&count == &keys.back() && change) change(member);
+    views[0].values.set(model::Metric::kKeys, keys);
+    if (change) change(member);
     counts.add(seen, views);
+    return counts.fall();
   }
-  const auto fall = counts.fall();
+};
+
+// `change` applies to the last scrape. Returns the percentage of its fall.
+double last_fall(const std::vector<double>& keys,
+                 const std::function<void(model::MemberFacts&)>& change) {
+  ScrapedCluster cluster;
+  for (std::size_t i = 0; i + 1 < keys.size(); ++i) cluster.scrape(keys[i]);
+  const auto fall = cluster.scrape(keys.back(), change);
   return fall ? fall->percent(fall->keys()) : 0;
 }
 
 TEST(KeyCounts, UseTheLeasesSinceTheStartIfTheyCannotBeListed) {
-  model::Observation seen;
-  seen.at.wall = kEvening;
-  auto& member = seen.members.emplace_back();
-  member.entry.id = MemberId{1};
-  member.status = model::StatusSample{.member_id = MemberId{1}, .leader = MemberId{1}};
-  member.metrics = model::MetricsFacts{.process_start_time = 1};
-  std::vector<model::MemberView> views(1);
+  ScrapedCluster cluster;
   const auto counters = std::make_shared<model::MemberCounters>();
-  views[0].counters = counters;
-  KeyCounts counts;
-  for (const double keys : {1000, 0}) {
-    member.metrics->at = seen.at.steady += 1min;
-    views[0].values.set(model::Metric::kKeys, keys);
-    counters->least_leases = 500;
-    if (keys == 0) views[0].values.set(model::Metric::kLeases, 7);
-    counts.add(seen, views);
-  }
-  ASSERT_TRUE(counts.fall());
-  EXPECT_EQ(counts.fall()->from.leases, 500);
-  EXPECT_EQ(counts.fall()->to.leases, 7);
+  counters->least_leases = 500;
+  cluster.views[0].counters = counters;
+  cluster.scrape(1000);
+  cluster.views[0].values.set(model::Metric::kLeases, 7);
+  const auto fall = cluster.scrape(0);
+  ASSERT_TRUE(fall);
+  EXPECT_EQ(fall->from.leases, 500);
+  EXPECT_EQ(fall->to.leases, 7);
+}
+
+TEST(KeyCounts, AskForAnInspectionOnlyIfTheLastingKeysMayHaveFallen) {
+  constexpr double kLimit = 20;
+  ScrapedCluster cluster;
+  const auto needs_inspection = [&cluster](double keys) {
+    const auto fall = cluster.scrape(keys);
+    return fall && fall->may_exceed(kLimit);
+  };
+  EXPECT_FALSE(needs_inspection(23'000));
+  EXPECT_FALSE(needs_inspection(22'990));
+  ASSERT_TRUE(needs_inspection(22'550)) << "the number of Events is not known";
+  auto fall = *cluster.counts.fall();
+  fall.lasting = 3'000;
+  cluster.counts.accept(fall, 450, kLimit);
+  ASSERT_TRUE(needs_inspection(22'100)) << "15 % twice";
+  fall = *cluster.counts.fall();
+  cluster.counts.accept(fall, 890, kLimit);
+  EXPECT_FALSE(needs_inspection(22'000)) << "it was found before";
+  for (int i = 0; i < 5; ++i) cluster.scrape(22'000);
+  EXPECT_TRUE(needs_inspection(21'500)) << "a quarter of those that are left";
+  for (int i = 0; i < 60; ++i) cluster.scrape(21'500);
+  EXPECT_TRUE(needs_inspection(21'450)) << "their number may have changed";
 }
 
 TEST(KeyCounts, FindOnlySuddenFallsOfLastingKeys) {
@@ -69,7 +95,11 @@ TEST(KeyCounts, FindOnlySuddenFallsOfLastingKeys) {
       {"all at once", {1000, 1000, 0}, 100},
       {"over two scrapes", {1000, 850, 700}, 30},
       {"slowly", {1200, 1150, 1100, 1050, 1000, 950, 900}, 10},
-      {"a few keys", {19, 19, 0}, 0},
+      {"all keys of a small cluster", {16, 16, 0}, 100},
+      {"nearly all of them", {16, 16, 2}, 87.5},
+      {"half of them", {16, 16, 8}, 0},
+      {"its two locks", {2, 2, 0}, 0},
+      {"its queue", {1, 16, 1}, 0},
       {"a queue", {100, 5000, 9000, 100}, 0},
       {"a queue and all others", {100, 5000, 9000, 0}, 100},
       {"loaded six minutes before", {0, 500, 500, 500, 500, 500, 500, 0}, 100},
@@ -110,6 +140,46 @@ TEST(NoticedDeletion, LeavesOutWhatIsMeantToDisappear) {
                     .baseline = 1000};
     EXPECT_EQ(deletion_of(fall, row.losses).keys, row.keys) << row.name;
   }
+}
+
+TEST(NoticedDeletion, IsAShareOfTheLastingKeys) {
+  const struct {
+    const char* name;
+    std::int64_t before;
+    Losses losses;
+    double percent;
+  } table[] = {
+      {"all objects, beside Events", 23'000, {.total = 3'000, .transient_before = 20'000}, 100},
+      {"some objects", 23'000, {.total = 300, .transient_before = 20'000}, 10},
+      {"Events", 23'000, {.total = 9'000, .transient = 9'000, .transient_before = 20'000}, 0},
+      {"with their Pods", 4'000, {.total = 1'100, .transient = 600, .transient_before = 3'000}, 50},
+      {"Patroni", 16, {.total = 16, .transient = 8, .transient_before = 8}, 100},
+      {"Patroni, whose members are back", 16, {.total = 8, .transient_before = 8}, 100},
+      {"the leases of Patroni", 16, {.total = 8, .transient = 8, .transient_before = 8}, 0},
+      {"beside sessions that end", 1'000, {.total = 950, .transient = 900}, 50},
+  };
+  for (const auto& row : table) {
+    const Fall fall{.from = {.keys = row.before},
+                    .to = {.keys = row.before - row.losses.total},
+                    .baseline = row.before};
+    EXPECT_TRUE(fall.may_exceed(20)) << row.name;
+    EXPECT_EQ(deletion_of(fall, row.losses).percent, row.percent) << row.name;
+  }
+}
+
+TEST(DeletionLog, RecognisesARegularQueueWhateverTheNumberOfEvents) {
+  DeletionLog log;
+  for (const int day : {0, 1, 2}) {
+    const std::int64_t events = 30'000 - std::int64_t{10'000} * day;
+    const bool is_new = log.add({.from = kEvening + day * 24h,
+                                 .until = kEvening + day * 24h + 10s,
+                                 .keys = 500,
+                                 .keys_before = 1'000 + events,
+                                 .transient_before = events,
+                                 .prefixes = {"/registry/argoproj.io/workflows/"}});
+    EXPECT_EQ(is_new, day < 2);
+  }
+  EXPECT_EQ(*DeletionLog::parse(log.to_json()), log);
 }
 
 NoticedDeletion mass_at(Duration time, std::int64_t keys, std::string prefix) {

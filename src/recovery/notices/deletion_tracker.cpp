@@ -124,8 +124,7 @@ void DeletionTracker::look_for_fall(Cluster& cluster, const model::ClusterView& 
   auto fall = cluster.counts.fall();
   if (!fall) return;
   const auto limit = parts_.host.limit(cluster.name);
-  if (!limit || fall->percent(fall->keys()) <= *limit) return;
-  cluster.counts.accept();
+  if (!limit || !fall->may_exceed(*limit)) return;
   fall->to.revision = cluster.counts.revision();
   if (const auto* const member = serving_member(view)) {
     if (auto connection = connect(cluster.name, member->endpoint))
@@ -139,12 +138,17 @@ void DeletionTracker::look_for_fall(Cluster& cluster, const model::ClusterView& 
 Task<> DeletionTracker::inspect(Cluster& cluster, Fall fall, double limit) {
   Result<Losses> losses = Error{ErrorCode::kUnavailable, "no member is available"};
   if (cluster.connection) {
-    losses = co_await read_losses(*cluster.connection, fall.from.revision,
-                                  parts_.host.benchmark_prefix());
+    LossQuery query{.fall = fall,
+                    .limit = limit,
+                    .benchmark_prefix = parts_.host.benchmark_prefix(),
+                    .kubernetes_root = cluster.objects ? cluster.objects->root() : ""};
+    losses = co_await read_losses(*cluster.connection, std::move(query));
     co_await cluster.connection->close();
     cluster.connection.reset();
   }
   auto deletion = deletion_of(fall, losses ? std::optional(*losses) : std::nullopt);
+  fall.lasting = deletion.lasting_before();
+  cluster.counts.accept(fall, deletion.keys, limit);
   if (!losses) {
     // A revision from the future has the same error code.
     deletion.is_compacted = cluster.counts.compact_revision() > deletion.intact_revision ||

@@ -12,6 +12,11 @@ namespace {
 
 constexpr std::chrono::minutes kSudden{2};
 constexpr std::chrono::minutes kBaselineOver{5};
+// Within this time, small falls do not make the monitor read the keys again.
+constexpr std::chrono::hours kLastingKeysKnownFor{1};
+// One Patroni cluster has four keys without a lease.
+constexpr std::int64_t kFewestOfAllKeys = 3;
+constexpr double kNearlyAllPercent = 75;
 
 // A metrics page may contain any number.
 std::int64_t as_count(std::optional<double> value) {
@@ -50,8 +55,17 @@ std::optional<double> leases_of(const model::MemberView& member) {
 
 double Fall::percent(std::int64_t deleted) const {
   const auto missing = std::min(deleted, baseline - to.keys);
-  if (missing < kFewestKeys) return 0;
-  return 100 * static_cast<double>(missing) / static_cast<double>(baseline);
+  if (missing < kFewestOfAllKeys) return 0;
+  const auto all = std::clamp(lasting.value_or(baseline), missing, baseline);
+  const double share = 100 * static_cast<double>(missing) / static_cast<double>(all);
+  return missing >= kFewestKeys || share >= kNearlyAllPercent ? share : 0;
+}
+
+bool Fall::may_exceed(double limit) const {
+  if (lasting) return percent(keys()) > limit;
+  // All other keys may be Events, or have a lease.
+  const auto missing = std::min(keys(), baseline - to.keys);
+  return missing >= (from.keys <= kKeysOfSmallCluster ? kFewestOfAllKeys : kFewestKeys);
 }
 
 bool KeyCounts::add(const model::Observation& seen, const std::vector<model::MemberView>& members) {
@@ -67,7 +81,10 @@ bool KeyCounts::add(const model::Observation& seen, const std::vector<model::Mem
     const bool restarted = facts.entry.id == member_
                                ? page.process_start_time != member_started_
                                : started_around(page.process_start_time, counts_.back().at.wall);
-    if (restarted || revision_ < counts_.back().revision) counts_.clear();
+    if (restarted || revision_ < counts_.back().revision) {
+      counts_.clear();
+      lasting_.reset();
+    }
   }
   scraped_at_ = page.at;
   member_ = facts.entry.id;
@@ -97,10 +114,15 @@ std::optional<Fall> KeyCounts::fall() const {
   for (auto each = peak; each != counts_.rend(); ++each)
     if (peak->at.steady - each->at.steady <= kBaselineOver)
       found.baseline = std::min(found.baseline, each->keys);
-  return found.percent(found.keys()) > 0 ? std::optional(found) : std::nullopt;
+  if (newest.at.steady - accepted_at_ < kLastingKeysKnownFor) found.lasting = lasting_;
+  return found.may_exceed(0) ? std::optional(found) : std::nullopt;
 }
 
-void KeyCounts::accept() {
+void KeyCounts::accept(const Fall& fall, std::int64_t deleted, double limit) {
+  accepted_at_ = fall.to.at.steady;
+  lasting_ = fall.lasting;
+  if (!fall.may_exceed(limit)) return;
+  if (lasting_) *lasting_ -= deleted;
   if (!counts_.empty()) counts_.erase(counts_.begin(), counts_.end() - 1);
 }
 

@@ -9,8 +9,10 @@
 
 namespace etcdmon::recovery {
 
-/// A smaller fall is never a mass deletion, however small the cluster is.
+/// A smaller fall is a mass deletion only if it takes nearly all lasting keys.
 inline constexpr std::int64_t kFewestKeys = 20;
+/// The leases of so few keys are found by reading all of them.
+inline constexpr std::int64_t kKeysOfSmallCluster = 40;
 
 struct KeyCount {
   Now at{};
@@ -24,10 +26,15 @@ struct Fall {
   KeyCount to{};
   /// The lowest count of the five minutes before. A queue that fills and drains returns to it.
   std::int64_t baseline = 0;
+  /// The keys before the fall that are not meant to disappear; nullopt: unknown.
+  std::optional<std::int64_t> lasting{};
 
   std::int64_t keys() const { return from.keys - to.keys; }
-  /// How far the count is below the baseline, if only `deleted` of the missing keys matter.
+  /// The share of the lasting keys that is missing from the baseline, if `deleted` of the missing
+  /// keys are lasting ones. While their number is unknown, all keys count as lasting.
   double percent(std::int64_t deleted) const;
+  /// Whether percent() can be above `limit`, so that the keys must be read.
+  bool may_exceed(double limit) const;
 };
 
 /// Follows the scrapes of the leader, and starts over after a restore.
@@ -41,8 +48,9 @@ class KeyCounts {
   }
   /// Since the highest count of the last two minutes; nullopt: there is none below the baseline.
   std::optional<Fall> fall() const;
-  /// Makes the newest count the baseline, so that a fall is found only once.
-  void accept();
+  /// Takes what reading the keys has shown: `fall` has its `lasting` keys, and `deleted` of them
+  /// are gone. A fall is found only once, unless it is small enough to be the start of a deletion.
+  void accept(const Fall& fall, std::int64_t deleted, double limit);
 
   std::int64_t keys() const { return counts_.empty() ? 0 : counts_.back().keys; }
   /// Otherwise revision() may lag.
@@ -51,7 +59,9 @@ class KeyCounts {
   std::int64_t compact_revision() const { return compact_revision_; }
 
  private:
-  std::vector<KeyCount> counts_;  ///< the last of each run of equal counts, oldest first
+  std::vector<KeyCount> counts_;         ///< the last of each run of equal counts, oldest first
+  std::optional<std::int64_t> lasting_;  ///< after the last accept()
+  SteadyTime accepted_at_{};
   SteadyTime scraped_at_{};
   bool has_fallen_ = false;  ///< in the last scrape
   bool is_of_leader_ = false;

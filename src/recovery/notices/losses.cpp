@@ -5,9 +5,11 @@
 #include <chrono>
 #include <map>
 #include <utility>
+#include <vector>
 
 #include "base/key_prefix.hpp"
 #include "etcd/kv.hpp"
+#include "recovery/notices/kubernetes_root.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::recovery {
@@ -16,21 +18,31 @@ namespace {
 
 constexpr int kMaxPrefixes = 200;
 constexpr int kMaxSiblings = 8;
+constexpr std::int64_t kComparedKeys = 500;
 constexpr std::int64_t kSampledKeys = 16;
 constexpr std::size_t kMaxPrefixBytes = 200;
 // Kubernetes deletes these by itself, all day.
-constexpr auto kTransientResources =
-    std::to_array<std::string_view>({"/events/", "/pods/", "/jobs/", "/leases/", "/masterleases/"});
+constexpr auto kTransientResources = std::to_array<std::string_view>(
+    {"events/", "pods/", "jobs/", "leases/", "masterleases/", "cilium.io/ciliumendpoints/"});
 
 class LossReader {
  public:
-  LossReader(etcd::ClusterConnection& connection, std::int64_t before, std::string benchmark_prefix)
-      : kv_(connection), before_(before), benchmark_prefix_(std::move(benchmark_prefix)) {}
+  LossReader(etcd::ClusterConnection& connection, LossQuery query)
+      : kv_(connection), query_(std::move(query)), before_(query_.fall.from.revision) {
+    if (query_.kubernetes_root.empty())
+      roots_.assign(kUsualRoots.begin(), kUsualRoots.end());
+    else
+      roots_ = {query_.kubernetes_root};
+  }
 
   Task<Result<Losses>> read() {
     auto rest = co_await read_from(std::string(1, '\0'));
     if (!rest) co_return std::move(rest).error();
     losses_.total = rest->lost;
+    auto counted = co_await count_transient_objects();
+    if (!counted) co_return std::move(counted).error();
+    if (losses_.transient_before == 0 && is_small()) co_await count_all_leased();
+    if (deletion_of(query_.fall, losses_).percent <= query_.limit) co_return losses_;
     for (int i = 0; i < kMaxPrefixes && !rest->first_key.empty(); ++i) {
       const auto prefix = prefix_of(rest->first_key);
       const etcd::KeyRange range{rest->first_key, etcd::KeyRange::prefix(prefix).end};
@@ -73,15 +85,61 @@ class LossReader {
     co_return rest;
   }
 
+  Task<Result<void>> count_transient_objects() {
+    for (const auto& root : roots_) {
+      for (const auto resource : kTransientResources) {
+        etcd::GetOptions options{.range = etcd::KeyRange::prefix(root + std::string(resource)),
+                                 .revision = before_,
+                                 .count_only = true};
+        const auto before = co_await get(options);
+        if (!before) co_return before.error();
+        if (before->count() == 0) continue;
+        options.revision = after_;
+        const auto after = co_await get(options);
+        if (!after) co_return after.error();
+        losses_.transient_before += before->count();
+        losses_.transient += std::max<std::int64_t>(0, before->count() - after->count());
+      }
+    }
+    co_return Result<void>{};
+  }
+
+  // With values, since etcd 3.7 leaves out the leases otherwise.
+  Task<> count_all_leased() {
+    etcd::GetOptions options{
+        .range = etcd::KeyRange::all(), .limit = kKeysOfSmallCluster, .revision = before_};
+    const auto all = co_await get(std::move(options));
+    if (!all) co_return;
+    losses_.transient_before =
+        std::ranges::count_if(all->kvs(), [](const auto& kv) { return kv.lease() != 0; });
+  }
+
+  bool is_small() const { return query_.fall.from.keys <= kKeysOfSmallCluster; }
+
   bool is_of_benchmark(std::string_view key) const {
-    return !benchmark_prefix_.empty() && key.starts_with(benchmark_prefix_);
+    return !query_.benchmark_prefix.empty() && key.starts_with(query_.benchmark_prefix);
+  }
+
+  bool is_transient_resource(std::string_view prefix) const {
+    return std::ranges::any_of(roots_, [prefix](const std::string& root) {
+      return prefix.starts_with(root) &&
+             std::ranges::count(kTransientResources, prefix.substr(root.size())) > 0;
+    });
+  }
+
+  // Empty: not a key of Kubernetes.
+  std::string_view resource_of(std::string_view key) const {
+    const auto& root = query_.kubernetes_root;
+    if (root.empty() || !key.starts_with(root)) return kubernetes_prefix(key);
+    const auto usual = kUsualRoots.front();
+    const auto moved = std::string(usual).append(key.substr(root.size()));
+    return key.substr(0, kubernetes_prefix(moved).size() - usual.size() + root.size());
   }
 
   std::string prefix_of(std::string_view key) {
-    if (is_of_benchmark(key)) return benchmark_prefix_;
+    if (is_of_benchmark(key)) return query_.benchmark_prefix;
     key = key.substr(0, kMaxPrefixBytes);
-    if (const auto resource = kubernetes_prefix(key); !resource.empty())
-      return std::string(resource);
+    if (const auto resource = resource_of(key); !resource.empty()) return std::string(resource);
     std::string top(path_prefix(key, "", 1));
     // The prefix "/" would include all other prefixes.
     if (top.size() < 2) return std::string(key.substr(0, top.size() + 3));
@@ -90,35 +148,51 @@ class LossReader {
     return std::string(top == "/registry/" ? key : path_prefix(key, "", 2));
   }
 
-  // Of `lost` keys, how many had a lease, by a sample.
-  Task<std::int64_t> count_leased(const etcd::KeyRange& range, std::int64_t lost) {
-    etcd::GetOptions options{.range = range, .limit = kSampledKeys, .revision = before_};
+  // Those among the first keys of `range` that have disappeared, in order.
+  Task<std::vector<std::string>> find_gone(const etcd::KeyRange& range) {
+    etcd::GetOptions options{
+        .range = range, .limit = kComparedKeys, .revision = before_, .keys_only = true};
     const auto before = co_await get(options);
     options.revision = after_;
-    options.keys_only = true;
     const auto after = co_await get(options);
-    if (!before || !after || before->kvs().empty()) co_return 0;
-    std::int64_t leased = 0;
-    std::int64_t gone = 0;
-    std::int64_t leased_and_gone = 0;
+    std::vector<std::string> gone;
+    if (!before || !after) co_return gone;
+    auto other = after->kvs().begin();
     for (const auto& kv : before->kvs()) {
-      const bool is_gone = std::ranges::none_of(
-          after->kvs(), [&kv](const auto& other) { return other.key() == kv.key(); });
-      leased += kv.lease() != 0 ? 1 : 0;
-      gone += is_gone ? 1 : 0;
-      leased_and_gone += is_gone && kv.lease() != 0 ? 1 : 0;
+      while (other != after->kvs().end() && other->key() < kv.key()) ++other;
+      if (other == after->kvs().end() && after->more()) break;
+      if (other == after->kvs().end() || other->key() != kv.key()) gone.push_back(kv.key());
     }
-    co_return gone > 0 ? lost* leased_and_gone / gone : lost* leased / before->kvs_size();
+    co_return gone;
+  }
+
+  // Of `lost` keys, how many had a lease, by a sample of those that have disappeared.
+  Task<std::int64_t> count_leased(const etcd::KeyRange& range, std::int64_t lost) {
+    const auto gone = co_await find_gone(range);
+    etcd::GetOptions options{.range = range,
+                             .limit = is_small() ? kKeysOfSmallCluster : kSampledKeys,
+                             .revision = before_};
+    if (!gone.empty()) options.range.key = gone.front();
+    const auto sample = co_await get(std::move(options));
+    if (!sample) co_return 0;
+    std::int64_t sampled = 0;
+    std::int64_t leased = 0;
+    for (const auto& kv : sample->kvs()) {
+      if (!gone.empty() && !std::ranges::binary_search(gone, kv.key())) continue;
+      ++sampled;
+      if (kv.lease() != 0) ++leased;
+    }
+    if (sampled == 0) co_return 0;
+    co_return (lost * leased) / sampled;
   }
 
   Task<> add(const std::string& prefix, const etcd::KeyRange& range, std::int64_t lost) {
+    if (is_transient_resource(prefix)) co_return;  // counted already
     std::int64_t transient = 0;
     if (is_of_benchmark(prefix)) {
       transient = lost;
-    } else if (kubernetes_prefix(range.key).empty()) {
+    } else if (resource_of(range.key).empty()) {
       transient = co_await count_leased(range, lost);
-    } else if (std::ranges::count(kTransientResources, prefix.substr(prefix.find('/', 1))) > 0) {
-      transient = lost;
     }
     losses_.transient += transient;
     if (transient == lost || !prefix.ends_with('/')) co_return;
@@ -130,9 +204,10 @@ class LossReader {
   }
 
   etcd::Kv kv_;
+  LossQuery query_;
+  std::vector<std::string> roots_;  // under which Kubernetes may store its objects
   std::int64_t before_;
   std::int64_t after_ = 0;
-  std::string benchmark_prefix_;
   Deadline deadline_ = std::chrono::steady_clock::now() + std::chrono::seconds(8);
   std::map<std::string, int> siblings_;  // by the first segment
   Losses losses_;
@@ -140,9 +215,8 @@ class LossReader {
 
 }  // namespace
 
-Task<Result<Losses>> read_losses(etcd::ClusterConnection& connection, std::int64_t revision,
-                                 std::string benchmark_prefix) {
-  LossReader reader(connection, revision, std::move(benchmark_prefix));
+Task<Result<Losses>> read_losses(etcd::ClusterConnection& connection, LossQuery query) {
+  LossReader reader(connection, std::move(query));
   co_return co_await reader.read();
 }
 

@@ -8,6 +8,7 @@
 
 #include "distribution/distribution.hpp"
 #include "etcd/watch.hpp"
+#include "recovery/notices/kubernetes_root.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
@@ -19,7 +20,6 @@ namespace {
 // One API server has more than 50. WatchesLost uses the same limit.
 constexpr double kWatchesOfApiServer = 20;
 constexpr std::size_t kMaxObjectName = 253;
-constexpr std::array kRoots{"/registry/", "/kubernetes.io/"};
 constexpr std::chrono::seconds kBetweenConnections{5};
 constexpr std::chrono::minutes kAfterFailedRead{1};
 
@@ -104,24 +104,9 @@ Task<> ObjectWatch::stop() {
   if (connection_) co_await connection_->close();
 }
 
-Task<Result<std::string>> ObjectWatch::find_root() {
-  etcd::Kv kv(*connection_);
-  Result<std::string> none = std::string();
-  for (const auto* const root : kRoots) {
-    etcd::GetOptions options{.range = etcd::KeyRange::prefix(std::string(root) + "namespaces/"),
-                             .consistency = etcd::Consistency::kSerializable,
-                             .count_only = true};
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
-    const auto found = co_await kv.get(std::move(options), deadline);
-    if (found && found->count() > 0) co_return std::string(root);
-    if (!found) none = found.error();
-  }
-  co_return none;
-}
-
 Task<> ObjectWatch::run(std::int64_t keys) {
   if (root_.empty()) {
-    const auto root = co_await find_root();
+    const auto root = co_await find_kubernetes_root(*connection_);
     if (root) root_ = *root;
     if (!root && !etcd::is_not_authorised(root.error())) {
       not_before_ += kAfterFailedRead;

@@ -43,11 +43,11 @@ class ObjectWatch {
   /// Connects again, since the login may have changed.
   void reload();
   Task<> stop();
+  /// See find_kubernetes_root(); also empty until that has answered.
+  const std::string& root() const { return root_; }
 
  private:
   Task<> run(std::int64_t keys);
-  /// "/registry/"; empty: there are no namespaces.
-  Task<Result<std::string>> find_root();
   Task<> watch(std::string prefix, std::string kind, std::int64_t& position);
   void log_refusal(const std::string& prefix, const Error& error) const;
 

@@ -64,7 +64,7 @@ std::string why_not_saved(const NoticedDeletion& deletion, const DeletionLog& lo
   const auto& settings = backups.settings;
   if (!settings.is_configured()) return "Backups are off.";
   if (deletion.was_saved) return "The backup of this deletion has expired or is damaged.";
-  if (!settings.on_deletion.enabled) return "`backup.on_deletion.enabled` is false.";
+  if (settings.on_deletion.enabled == false) return "`backup.on_deletion.enabled` is false.";
   if (backups.is_saving && (deletion.is_compacted || !is_limited(deletion, log, backups, now) ||
                             log.attempts.back().at >= deletion.until))
     return {};
@@ -99,7 +99,7 @@ bool is_saved(const NoticedDeletion& deletion, std::span<const BackupRecord> rec
 Reason due_backup(const DeletionLog& log, const BackupState& backups, std::int64_t compact_revision,
                   WallTime now) {
   const auto& settings = backups.settings;
-  if (!settings.is_configured() || !settings.on_deletion.enabled || backups.is_saving)
+  if (!settings.is_configured() || settings.on_deletion.enabled == false || backups.is_saving)
     return Reason::kNone;
   auto due = Reason::kNone;
   for (const auto& deletion : log.deletions) {
@@ -155,9 +155,10 @@ std::string summary_of(const NoticedDeletion& deletion, std::string_view cluster
     if (deletion.has_other_prefixes) places.emplace_back("elsewhere");
     where = ", under " + printable_line(alert::join_with_and(places));
   }
-  return fmt::format("{} of {} keys were deleted from {}{}.",
+  return fmt::format("{} of {} {}keys were deleted from {}{}.",
                      human_number(static_cast<double>(deletion.keys)),
-                     human_number(static_cast<double>(deletion.keys_before)), cluster, where);
+                     human_number(static_cast<double>(deletion.lasting_before())),
+                     deletion.transient_before > 0 ? "long-lived " : "", cluster, where);
 }
 
 std::string ctl_arguments(const NoticedDeletion& deletion) {
