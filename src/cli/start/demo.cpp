@@ -23,6 +23,7 @@
 #include "async/run_on.hpp"
 #include "base/shell_word.hpp"
 #include "base/standard_streams.hpp"
+#include "base/units.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/output.hpp"
 #include "os/platform.hpp"
@@ -72,6 +73,11 @@ struct DemoLogOptions : DemoOptions {
                   number_in(1, kMaxDemoLogLines)};
 };
 
+struct DemoStormOptions : DemoOptions {
+  Flag<Duration> duration{
+      *this, {"duration", "duration", "How long the storm lasts.", "1m"}, positive_duration};
+};
+
 // The address of the dashboard comes first: it shows the rest.
 void print_suggestions(launcher::LocalEtcd& etcd, const app::Daemon& daemon) {
   const auto last = etcd.size() - 1;
@@ -82,6 +88,7 @@ void print_suggestions(launcher::LocalEtcd& etcd, const app::Daemon& daemon) {
       "      etcd-monitor demo kill {2}     the member dies, as with kill -9 {3}\n"
       "      etcd-monitor demo hang {2}     it stops responding\n"
       "      etcd-monitor demo start {2}    it recovers\n"
+      "      etcd-monitor demo storm       a client floods it with writes\n"
       "      etcd-monitor demo fill        the database runs out of space\n"
       "      etcd-monitor demo ctl del --prefix /shop/\n"
       "      etcd-monitor demo ctl deletions\n"
@@ -276,6 +283,24 @@ Result<Exit> fill_demo(const DemoOptions& options) {
   return Exit::kOk;
 }
 
+Result<Exit> storm_demo(const DemoStormOptions& options) {
+  ETCDMON_TRY(const auto demo, options.ask({"describe"}));
+  print_notice(fmt::format("Flooding the cluster with writes for {}...\n",
+                           human_duration(*options.duration)));
+  Loop loop(1);
+  net::Resolver resolver(loop.get_executor());
+  etcd::ClusterConnection connection(loop.get_executor(), resolver, demo_connection(demo.endpoints),
+                                     Logger{});
+  const auto writes = run_on(loop, run_demo_storm(connection, *options.duration));
+  run_on(loop, connection.close());
+  if (!writes) return writes.error();
+  fmt::print(
+      "The storm has ended after {} writes. The dashboard and `etcd-monitor history writes` "
+      "show which keys they went to.\n",
+      *writes);
+  return Exit::kOk;
+}
+
 Result<Exit> run_ctl_on_demo(const DemoOptions& options) {
   ETCDMON_TRY(const auto demo, options.ask({"describe"}));
   // As after `demo env`, so that `ctl` finds the demo's backups and its monitor.
@@ -325,6 +350,7 @@ Command demo_command() {
                       {"hang", "MEMBER", "suspend the member's process", control_demo_member},
                       {"start", "MEMBER", "start or resume the member", control_demo_member},
                       {"log", "MEMBER", "print the end of the member's log", print_demo_log},
+                      {"storm", "", "flood the cluster with writes for a minute", storm_demo},
                       {"fill", "", "write until the database is full", fill_demo},
                       {.name = "ctl",
                        .arguments = "[COMMAND...]",

@@ -24,6 +24,9 @@ Task<Result<void>> seed_demo_keys(etcd::ClusterConnection& connection);
 Task<> run_demo_workload(etcd::ClusterConnection& connection);
 /// Overwrites one large value until etcd raises NOSPACE, so that a compaction frees the space.
 Task<Result<void>> fill_demo_database(etcd::ClusterConnection& connection);
+/// Rewrites the keys below /shop/carts/ about 300 times a second, as a client in a loop does.
+/// Returns the number of writes. Errors: the first one of a write.
+Task<Result<std::int64_t>> run_demo_storm(etcd::ClusterConnection& connection, Duration duration);
 
 // demo_control.cpp: requests to a running demo, through a socket in its private folder.
 

@@ -1,9 +1,12 @@
 // The application of the demo: a shop with settings, products and orders.
+#include <algorithm>
 #include <chrono>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
+#include "async/when_all.hpp"
 #include "cli/start/demo.hpp"
 #include "etcd/kv.hpp"
 #include "wire/rpc.pb.h"
@@ -58,6 +61,27 @@ Task<> run_demo_workload(etcd::ClusterConnection& connection) {
     }
     co_await async::sleep_for(kBetweenDemoReads);
   }
+}
+
+Task<Result<std::int64_t>> run_demo_storm(etcd::ClusterConnection& connection, Duration duration) {
+  constexpr int kCarts = 15;
+  constexpr std::chrono::milliseconds kBetweenRounds{50};
+  etcd::Kv kv(connection);
+  const auto end = std::chrono::steady_clock::now() + duration;
+  std::int64_t writes = 0;
+  for (auto now = std::chrono::steady_clock::now(); now < end;
+       now = std::chrono::steady_clock::now()) {
+    std::vector<Task<Result<wire::PutResponse>>> puts;
+    for (int cart = 0; cart < kCarts; ++cart)
+      puts.push_back(kv.put({.key = fmt::format("/shop/carts/{:02}", cart),
+                             .value = fmt::format(R"({{"items":[],"attempt":{}}})", ++writes)},
+                            demo_request_deadline()));
+    const auto results = co_await async::when_all(std::move(puts));
+    for (const auto& result : results)
+      if (!result) co_return result.error();
+    co_await async::sleep_until(std::min(now + kBetweenRounds, end));
+  }
+  co_return writes;
 }
 
 Task<Result<void>> fill_demo_database(etcd::ClusterConnection& connection) {
