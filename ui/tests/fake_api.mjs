@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import { fileURLToPath } from "node:url";
 import { incidentId, incidentsOf, storyOf } from "./fake_incidents.mjs";
 import { FakeMaintenance } from "./fake_maintenance.mjs";
+import { writeHistory } from "./fake_writes.mjs";
 
 const HOUR = 3_600_000;
 
@@ -649,6 +650,7 @@ function prefixHistory(each) {
   return {
     cluster: each.name,
     measured_at: ago(2 * HOUR),
+    outdated: null,
     next_at: ago(-4 * HOUR),
     problem: null,
     progress: null,
@@ -694,6 +696,46 @@ function deletions(each) {
   return { cluster: each.name, deletions: each.name === "prod-eu" ? ["shop", "ci-1", "ci-2", "ci-3"].map(of) : [] };
 }
 
+function changeLog(each) {
+  const covered = (from, until, proven) => ({
+    from: ago(from * HOUR),
+    until: ago(until * HOUR),
+    first_revision: 48_213_377 - from * 1000,
+    last_revision: 48_213_377 - Math.ceil(until * 1000),
+    backup: `${each.name}-${from}h.db`,
+    proof: proven ? "proven" : "not_proven",
+    proven_until: proven ? ago(proven * HOUR) : null,
+    proof_detail: proven ? null : "the next backup will verify these changes",
+  });
+  return {
+    state: "capturing",
+    why: null,
+    member: "infra3",
+    revision: 48_213_377,
+    stored_revision: 48_213_300,
+    lag_revisions: 0,
+    lag_seconds: 34,
+    covered: [covered(15, 5, 9), covered(3, 0.01, null)],
+    gaps: [
+      { from: ago(5 * HOUR), until: ago(3 * HOUR), after_revision: 48_208_377, why: "etcd compacted its history" },
+    ],
+    segments: 780,
+    bytes: 1.2e9,
+    max_bytes: 30.8e9,
+    keep_seconds: 7 * 86_400,
+    encrypted: false,
+  };
+}
+
+function pointInTimeCommands({ name }) {
+  const config = "--config=/etc/etcd-monitor/config.yaml";
+  return {
+    get: `etcd-monitor ctl ${config} --cluster-name=${name} get --at=TIME KEY`,
+    revert: `etcd-monitor ctl ${config} --cluster-name=${name} revert --to=TIME PREFIX`,
+    restore: `etcd-monitor backup restore-plan --at=TIME --scripts=restore-${name} ${config} --cluster=${name}`,
+  };
+}
+
 function backups(each) {
   const of = (hours, state, why = null) => ({
     format: 1,
@@ -722,6 +764,8 @@ function backups(each) {
     activity: null,
     last_error: null,
     restore_command: `etcd-monitor backup restore-plan --scripts=restore-${each.name} --config=/etc/etcd-monitor/config.yaml --cluster=${each.name}`,
+    point_in_time_commands: pointInTimeCommands(each),
+    changes: changeLog(each),
     backups: [
       isTested ? of(3, "restored") : of(3, "not_verified", "needs etcd 3.6"),
       of(9, "failed", "the hash of the keys differs"),
@@ -1204,6 +1248,7 @@ export function serveFake(clusters, port = 0) {
     "kv/prefixes": prefixes,
     "kv/deletions": deletions,
     "kv/prefixes/history": prefixHistory,
+    writes: (each, parameters) => writeHistory(each.name, parameters, time(), started),
   };
   const server = createServer((request, response) => {
     const url = new URL(request.url, "http://localhost");

@@ -1,5 +1,5 @@
 // What changed during an incident or planned work: who led, who was down, and some metrics.
-import { useMemo } from "react";
+import { type ReactNode, useMemo } from "react";
 import { address } from "../address";
 import { Axis, MarkLabels } from "../charts/axis";
 import { chartOf } from "../charts/metrics";
@@ -10,6 +10,7 @@ import { useEvents, useMembers } from "../data/cluster";
 import { useHistory, type Window } from "../data/history";
 import { useNow } from "../data/page";
 import type { IncidentChart } from "../data/types";
+import type { Times } from "../data/writes";
 import { MARKED, type Mark, marksOf } from "../judge/events";
 import { minute, parse } from "../text/time";
 import { ChartName } from "./chart_name";
@@ -61,9 +62,11 @@ interface Props {
   charts: readonly IncidentChart[];
   /** Lines through all charts, beside those of events. */
   marks: readonly Mark[];
+  /** More about the same time. */
+  children?: (times: Times, range: Range) => ReactNode;
 }
 
-export function WhatChanged({ cluster, charts, marks: own }: Props) {
+export function WhatChanged({ cluster, charts, marks: own, children }: Props) {
   const now = useNow(STEP);
   const from = parse(charts[0]?.from) ?? now;
   const end = parse(charts[0]?.to);
@@ -105,6 +108,7 @@ export function WhatChanged({ cluster, charts, marks: own }: Props) {
         <Axis range={range} />
       </div>
       <HistoryNote />
+      {children?.(shown, range)}
     </section>
   );
 }

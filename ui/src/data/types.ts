@@ -81,6 +81,7 @@ export type Maintenance = Schemas["Maintenance"];
 export type MaintenancePlan = Schemas["MaintenancePlan"];
 export type MaintainedMember = Schemas["MaintainedMember"];
 export type Backups = Schemas["Backups"];
+export type ChangeLog = Schemas["ChangeLog"];
 export type Deletions = Schemas["Deletions"];
 export type BackupRecord = Schemas["BackupRecord"];
 export type Explanation = Schemas["Explanation"];
@@ -93,6 +94,10 @@ export type Forecast = Schemas["Forecast"];
 export type PrefixHistory = Schemas["KeyUsage"];
 /** What etcd has now. */
 export type Prefixes = Schemas["KeyPrefixes"];
+
+export type WriteHistory = Schemas["WriteHistory"];
+export type WriteGroup = Schemas["WriteGroup"];
+export type WriteRates = Schemas["WriteRates"];
 
 export type UnusualValue = Schemas["AnomalyMark"];
 export type WatchedSeries = Schemas["WatchedSeries"];

@@ -30,7 +30,5 @@ test("a backup that was not restored in a test is never called good", () => {
   });
   for (const verification of [null, "not verified: needs etcd 3.5"])
     expect(restoreText({ ...backup, verification })).toEqual({ text: "not verified", isVerified: false });
-  expect(verificationText({ state: "not_verified", why: "needs etcd 3.5", at: null, restore_seconds: null })).toBe(
-    "not verified: needs etcd 3.5",
-  );
+  expect(verificationText({ state: "not_verified", why: "needs etcd 3.5" })).toBe("not verified: needs etcd 3.5");
 });

@@ -20,7 +20,7 @@ const WORDS: Record<Verification["state"], string> = {
 };
 
 /** "not verified: needs etcd 3.5" */
-export function verificationText({ state, why }: Verification): string {
+export function verificationText({ state, why }: Pick<Verification, "state" | "why">): string {
   return why ? `${WORDS[state]}: ${why}` : WORDS[state];
 }
 

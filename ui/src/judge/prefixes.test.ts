@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { largestText, type PrefixRow, sorted } from "./prefixes";
+import type { PrefixHistory } from "../data/types";
+import { countState, largestText, type PrefixRow, sorted } from "./prefixes";
 
 const rowOf = (name: string, bytes: number, growth: number | null): PrefixRow => ({
   key: name,
@@ -26,4 +27,21 @@ test.each([
   ],
 ])("the title names only what is really the largest: %#", (rows, text) => {
   expect(largestText({ rows, bytes: 1000 })).toBe(text);
+});
+
+const progress = { begun_at: "", keys: 420, expected_keys: 1000 };
+test.each<[Partial<PrefixHistory>, string, number | null, boolean]>([
+  [{ progress }, "Counting keys: 420 of 1000.", 0.42, true],
+  [{ progress: { ...progress, expected_keys: null } }, "Counting keys: 420.", null, true],
+  [{ progress, problem: "no leader" }, "Counting keys: 420 of 1000. Paused: no leader.", 0.42, false],
+  [
+    { problem: "no leader", next_at: "1970-01-01T00:00:00Z" },
+    "The keys are not being counted: no leader.",
+    null,
+    false,
+  ],
+  [{ next_at: "1970-01-01T00:00:00Z" }, "Starting a count.", null, true],
+  [{ next_at: "1970-01-01T00:10:00Z" }, expect.stringMatching(/^Next count: /), null, false],
+])("the state of the count: %j", (history, text, share, isRunning) => {
+  expect(countState(history as PrefixHistory, 1000)).toEqual({ text, share, isRunning });
 });

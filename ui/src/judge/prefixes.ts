@@ -1,6 +1,7 @@
 // How much each prefix takes and how fast it grows, from the monitor's own measurements or from a reading of etcd.
 import type { Prefixes, PrefixHistory } from "../data/types";
-import { percent, UNKNOWN } from "../text/units";
+import { parse, since } from "../text/time";
+import { integer, percent, UNKNOWN } from "../text/units";
 
 export interface PrefixRow {
   key: string;
@@ -45,6 +46,29 @@ export function read(answer: Prefixes): PrefixUse {
     writes: each.writes_per_second,
   }));
   return { keys: answer.keys, bytes: answer.bytes, growth: null, rows };
+}
+
+export interface CountState {
+  /** "Counting keys: 420000 of 1000000." */
+  text: string;
+  /** How much is counted, from 0 to 1; null: unknown. */
+  share: number | null;
+  /** Or about to start. */
+  isRunning: boolean;
+}
+
+export function countState({ progress, problem, next_at }: PrefixHistory, now: number): CountState {
+  if (progress) {
+    const { keys, expected_keys: expected } = progress;
+    const all = expected === null ? "" : ` of ${integer(expected)}`;
+    const text = `Counting keys: ${integer(keys)}${all}.${problem ? ` Paused: ${problem}.` : ""}`;
+    return { text, share: expected ? keys / expected : null, isRunning: !problem };
+  }
+  if (problem) return { text: `The keys are not being counted: ${problem}.`, share: null, isRunning: false };
+  const next = parse(next_at);
+  const isDue = next !== undefined && next <= now;
+  const text = isDue ? "Starting a count." : next === undefined ? "" : `Next count: ${since(next, now)}.`;
+  return { text, share: null, isRunning: isDue };
 }
 
 export type Order = "size" | "growth";

@@ -17,6 +17,7 @@ import type { BackupRecord, Backups, Deletions } from "../data/types";
 import { restoreTitle, TONES, verificationText } from "../judge/backup";
 import { since } from "../text/time";
 import { duration, integer, size } from "../text/units";
+import { ChangeLogSection } from "./backups/change_log";
 
 const PATH = "/api/v1/backups";
 
@@ -90,11 +91,14 @@ function BackUpNow({ page: { cluster, location, activity } }: { page: Backups })
   );
 }
 
-function Restore({ command }: { command: string }) {
+function Restore({ command, hasChanges }: { command: string; hasChanges: boolean }) {
   return (
     <section className="section half">
-      <h2>Restore</h2>
-      <p className="second">Run this on the monitor’s host. It plans the restore, and does not change the cluster.</p>
+      <h2>Restore a backup</h2>
+      <p className="second">
+        Run this on the monitor’s host. It plans the restore, and does not change the cluster.
+        {hasChanges && " To keep the writes after the backup, use point-in-time recovery instead."}
+      </p>
       <Command text={command} />
     </section>
   );
@@ -151,7 +155,7 @@ function DeletionEvents({ cluster, now }: { cluster: string; now: number }) {
 
 export function BackupsScreen({ cluster }: { cluster: string }) {
   const now = useNow(MINUTE);
-  const answer = useResource<Backups>(query(PATH, { cluster }), { every: 30_000, topics: ["event"] });
+  const answer = useResource<Backups>(query(PATH, { cluster }), { every: 10_000, topics: ["event"] });
   const { known, may } = useRights();
   const RecentDeletions = may("keys", cluster) ? DeletionList : DeletionEvents;
   usePageTitle(`Backups · ${cluster}`);
@@ -179,29 +183,33 @@ export function BackupsScreen({ cluster }: { cluster: string }) {
               </div>
             </div>
             {known && <RecentDeletions cluster={cluster} now={now} />}
+            {page.restore_command && (
+              <Restore command={page.restore_command} hasChanges={page.changes?.covered.length > 0} />
+            )}
+            {/* Monitors up to 0.5.0 do not send `changes`. */}
+            {page.location && page.changes && (
+              <ChangeLogSection log={page.changes} commands={page.point_in_time_commands} />
+            )}
             {page.backups.length > 0 && (
-              <>
-                {page.restore_command && <Restore command={page.restore_command} />}
-                <table className="section backups">
-                  <thead>
-                    <tr>
-                      <th>Taken</th>
-                      <th>Verification</th>
-                      <th className="num">Test restore</th>
-                      <th className="num">Size</th>
-                      <th className="num">Keys</th>
-                      <th className="num">Revision</th>
-                      <th>Member</th>
-                      <th>File</th>
-                    </tr>
-                  </thead>
-                  <tbody>
-                    {page.backups.map((backup) => (
-                      <Row key={backup.name} backup={backup} now={now} />
-                    ))}
-                  </tbody>
-                </table>
-              </>
+              <table className="section backups">
+                <thead>
+                  <tr>
+                    <th>Taken</th>
+                    <th>Verification</th>
+                    <th className="num">Test restore</th>
+                    <th className="num">Size</th>
+                    <th className="num">Keys</th>
+                    <th className="num">Revision</th>
+                    <th>Member</th>
+                    <th>File</th>
+                  </tr>
+                </thead>
+                <tbody>
+                  {page.backups.map((backup) => (
+                    <Row key={backup.name} backup={backup} now={now} />
+                  ))}
+                </tbody>
+              </table>
             )}
           </>
         );

@@ -7,6 +7,7 @@ import { Link } from "../components/link";
 import { NextStep } from "../components/next_step";
 import { usePageTitle } from "../components/title";
 import { WhatChanged } from "../components/what_changed";
+import { WritesSection } from "../components/writes/writes";
 import { Problem } from "../data/client";
 import { useIncident } from "../data/incidents";
 import { MINUTE, useConnection, useNow } from "../data/page";
@@ -95,7 +96,11 @@ function Incident({ story }: { story: IncidentStory }) {
         {hasEnded && <End story={story} />}
       </div>
       <div className={story.charts.length > 0 ? "split section grow" : "section grow"}>
-        {story.charts.length > 0 && <WhatChanged cluster={story.cluster} charts={story.charts} marks={marks} />}
+        {story.charts.length > 0 && (
+          <WhatChanged cluster={story.cluster} charts={story.charts} marks={marks}>
+            {(times, range) => <WritesSection cluster={story.cluster} times={times} range={range} />}
+          </WhatChanged>
+        )}
         <div>
           {silencing && firing[0] && (
             <SilenceForm matchers={matchersOf(firing[0])} alerts={firing} onClose={() => setSilencing(false)} />

@@ -1,21 +1,25 @@
 // Keys of a cluster, and how much each prefix takes.
-import { type FormEvent, useState } from "react";
+import { type FormEvent, useMemo, useState } from "react";
 import { setParameters, useView } from "../address";
 import { Block } from "../components/block";
 import { Moment } from "../components/moment";
 import { MoreButton, usePages } from "../components/pages";
 import { Pick } from "../components/pick";
-import { Prose } from "../components/prose";
 import { Rows } from "../components/rows";
+import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
+import { WritesSection } from "../components/writes/writes";
 import { Problem, query } from "../data/client";
+import { HOUR, rangeOf, timesOf, useFittedWindow } from "../data/history";
 import { MINUTE, useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import type { Key, Keys, Prefixes, PrefixHistory } from "../data/types";
 import { largestText, measured, type PrefixUse, read, sorted } from "../judge/prefixes";
-import { since } from "../text/time";
-import { count, duration, integer, size, UNKNOWN } from "../text/units";
+import { sentence } from "../text/sentence";
+import { count, duration, size, UNKNOWN } from "../text/units";
+import { COUNT_PATH, Count } from "./keys/count";
 import { growthText, PrefixTable } from "./keys/prefixes";
+import { LENGTHS } from "./metrics/ranges";
 
 const nameOf = (key: Key) => key.key ?? `base64:${key.key_base64 ?? UNKNOWN}`;
 function Value({ cluster, name, onClose }: { cluster: string; name: string; onClose: () => void }) {
@@ -106,10 +110,10 @@ const ORDERS = [
 
 /** What the monitor has measured; below a prefix, what etcd says now. */
 function usePrefixes(cluster: string, under: string, from: string, mayRead: boolean) {
-  const history = useResource<PrefixHistory>(
-    under === "" ? query("/api/v1/kv/prefixes/history", { cluster, from }) : null,
-    { every: 60_000 },
-  );
+  const history = useResource<PrefixHistory>(under === "" ? query(COUNT_PATH, { cluster, from }) : null, {
+    every: 15_000,
+    topics: ["alert"],
+  });
   const isMeasured = history.data !== undefined && history.data.measured_at !== null;
   // Reading all keys is expensive, so a lost connection does not cause it.
   const isMissing = under !== "" || history.problem instanceof Problem || (history.data && !isMeasured);
@@ -134,21 +138,34 @@ function Source({ history, answer }: { history: PrefixHistory | undefined; answe
   }
   return (
     <p className="second">
-      Measured at <Moment at={history?.measured_at ?? null} now={now} text={since} />. Sizes exclude old revisions and
-      free pages.
+      {history?.outdated ? <b>Outdated: counted at</b> : "Counted at"}{" "}
+      <Moment at={history?.measured_at ?? null} now={now} />. Sizes exclude old revisions and free pages.
     </p>
   );
 }
 
-/** "Counting keys: 420,000 of 1,000,000." */
-function countText({ progress, problem }: PrefixHistory): string | null {
-  if (!progress) return problem && `Growth is unknown: ${problem}.`;
-  const all = progress.expected_keys === null ? "" : ` of ${integer(progress.expected_keys)}`;
-  const pause = problem ? ` Paused: ${problem}.` : "";
-  return `Counting keys: ${integer(progress.keys)}${all}.${pause}`;
+function RecentWrites({ cluster, prefix }: { cluster: string; prefix: string }) {
+  const value = useView().parameters.get("writes");
+  const chosen = LENGTHS.find((each) => each.value === value)?.length;
+  const fitted = useFittedWindow(chosen ? null : cluster, { length: HOUR, end: null }).length;
+  const length = chosen ?? fitted;
+  const now = useNow(Math.max(5000, length / 360));
+  const range = useMemo(() => rangeOf({ length, end: null }, now), [length, now]);
+  return (
+    <WritesSection cluster={cluster} under={prefix} times={timesOf({ length, end: null })} range={range}>
+      <Pick
+        label="Range of the writes"
+        choices={LENGTHS}
+        value={LENGTHS.find((each) => each.length === length)?.value ?? ""}
+        onPick={(writes) => setParameters({ writes }, true)}
+      />
+    </WritesSection>
+  );
 }
 
-function titleOf(use: PrefixUse): [string, string] {
+function titleOf(cluster: string, use: PrefixUse | undefined, outdated: string | null | undefined): [string, string] {
+  if (outdated) return ["The last count of the keys is outdated.", sentence(outdated)];
+  if (!use || use.rows.length === 0) return ["Keys", `in ${cluster}`];
   const grows = use.growth === null ? "" : `, ${growthText(use.growth)} per day`;
   return [`${size(use.bytes)} in ${count(use.keys, "key")}${grows}.`, largestText(use)];
 }
@@ -161,8 +178,8 @@ export function KeysScreen({ cluster }: { cluster: string }) {
   const rights = useRights();
   const may = rights.may("keys", cluster);
   const { use, now, history } = usePrefixes(cluster, prefix, from, may);
-  const counting = history && countText(history);
-  const [title, rest] = use && use.rows.length > 0 ? titleOf(use) : ["Keys", `in ${cluster}`];
+  const outdated = history?.outdated;
+  const [title, rest] = titleOf(cluster, use, outdated);
   usePageTitle(`Keys · ${cluster}`);
   const find = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
@@ -173,14 +190,11 @@ export function KeysScreen({ cluster }: { cluster: string }) {
       <div className="title">
         <div>
           <h1>
+            {outdated && <Sign tone="unknown" />}
             {title} <span>{rest}</span>
           </h1>
           <p>{may ? "Values are read when a key is opened." : rights.why("keys")}</p>
-          {counting && (
-            <p>
-              <Prose text={counting} />
-            </p>
-          )}
+          {history && <Count history={history} />}
         </div>
         {may && (
           <form className="push" onSubmit={find}>
@@ -198,7 +212,7 @@ export function KeysScreen({ cluster }: { cluster: string }) {
         )}
       </div>
       {use && use.rows.length > 0 && (
-        <PrefixTable use={{ ...use, rows: sorted(use.rows, order) }} canOpen={may}>
+        <PrefixTable use={{ ...use, rows: sorted(use.rows, order) }} canOpen={may} isOutdated={Boolean(outdated)}>
           <div className="tools">
             <Pick label="Order" choices={ORDERS} value={order} onPick={(sort) => setParameters({ sort }, true)} />
             {!now && (
@@ -213,6 +227,7 @@ export function KeysScreen({ cluster }: { cluster: string }) {
           </div>
         </PrefixTable>
       )}
+      <RecentWrites cluster={cluster} prefix={prefix} />
       {may && <Content key={prefix} cluster={cluster} prefix={prefix} />}
     </>
   );

@@ -4,11 +4,13 @@ import { address, go, setParameters, useView } from "../address";
 import { Axis } from "../charts/axis";
 import { type Chart, metricsOf, withValues } from "../charts/metrics";
 import type { Range } from "../charts/scale";
+import { ChartArea, useSelection } from "../charts/selection";
 import { ChartState } from "../components/chart_state";
 import { useColumns } from "../components/columns";
 import { HistoryNote } from "../components/history_note";
 import { usePageTitle } from "../components/title";
 import { UnusualSeries } from "../components/unusual_series";
+import { Writes } from "../components/writes/writes";
 import { useUnusualValues } from "../data/anomalies";
 import { query } from "../data/client";
 import { useCurrentMetrics, useEvents, useMembers } from "../data/cluster";
@@ -35,7 +37,6 @@ import { Legend } from "./metrics/legend";
 import { PanelChart } from "./metrics/panel";
 import { GROUPS, LARGE, MEMBER_METRICS, metricsIn, OTHER_METRICS, PANELS, type Panel } from "./metrics/panels";
 import { offsetOf, otherWindow, parametersOf, type Ranges, rangesIn, windowOf, zoomed } from "./metrics/ranges";
-import { ChartArea, useSelection } from "./metrics/selection";
 import { PickedRange, Tools } from "./metrics/tools";
 import { QuotaForecast } from "./quota_forecast";
 
@@ -134,6 +135,7 @@ function Charts({ enlarged, ...props }: ChartsProps & { enlarged: Panel | undefi
         ) : (
           <>
             <Grid panels={LARGE} size="large" shared={shared} />
+            <Writes {...{ cluster, range, selection }} times={timesOf(window)} />
             <Health {...shared} window={window} />
             {Object.entries(GROUPS).map(([name, panels]) => (
               <Fragment key={name}>

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { partsOf } from "./names";
+import { partsOf, printable } from "./names";
 
 test.each([
   ["prod-eu", "prod-eu", ""],
@@ -9,4 +9,8 @@ test.each([
   const parts = partsOf(name, 24);
   expect(parts).toMatchObject({ start, end });
   expect(parts.start + parts.middle + parts.end).toBe(name);
+});
+
+test("control characters become visible, and other characters stay", () => {
+  expect(printable("/a\n\u202egnp.exe/é👩‍💻")).toBe("/a\\u000a\\u202egnp.exe/é👩‍💻");
 });

@@ -1,4 +1,8 @@
-// Names of clusters and members.
+// Names of clusters, members and keys.
+
+/** Clients of etcd choose the names of keys. Control characters could hide or reorder the text around them. */
+export const printable = (text: string): string =>
+  text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 export interface NameParts {
   start: string;

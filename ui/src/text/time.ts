@@ -47,9 +47,9 @@ export const zone = (time: number) =>
   formats.zone.formatToParts(time).find((part) => part.type === "timeZoneName")?.value ?? "";
 
 /** For a field of the type datetime-local, in the time zone of the page. */
-export function fieldText(time: number): string {
+export function fieldText(time: number, withSeconds = false): string {
   const offset = isUtc ? 0 : new Date(time).getTimezoneOffset() * 60_000;
-  return new Date(time - offset).toISOString().slice(0, 16);
+  return new Date(time - offset).toISOString().slice(0, withSeconds ? 19 : 16);
 }
 
 /** NaN if the field is empty. */

@@ -76,14 +76,15 @@ interface Props {
   use: PrefixUse;
   /** A prefix can be read from etcd. */
   canOpen: boolean;
+  isOutdated: boolean;
   /** Where the values come from. */
   children: ReactNode;
 }
 
-export function PrefixTable({ use, canOpen, children }: Props) {
+export function PrefixTable({ use, canOpen, isOutdated, children }: Props) {
   const largest = Math.max(1, ...use.rows.map((each) => each.bytes));
   return (
-    <section className="section">
+    <section className={isOutdated ? "section outdated" : "section"}>
       {children}
       <PrefixMap use={use} />
       <table className="prefix-table">

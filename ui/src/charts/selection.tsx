@@ -1,6 +1,6 @@
 // A part of the time that the user marks in the charts, by dragging or with Shift and the arrows.
 import { type KeyboardEvent, type PointerEvent, type ReactNode, useCallback, useRef, useState } from "react";
-import type { Range } from "../../charts/scale";
+import type { Range } from "./scale";
 
 const KEY_STEPS = 60;
 /** Shorter drags are clicks. */
@@ -8,7 +8,8 @@ const MIN_PIXELS = 5;
 
 const ordered = (a: number, b: number): Range => ({ from: Math.min(a, b), to: Math.max(a, b) });
 
-const plotAt = ({ target }: PointerEvent) => (target as Element).closest(".plots, .tenure")?.getBoundingClientRect();
+const plotAt = ({ target }: PointerEvent) =>
+  (target as Element).closest(".plots, .tenure, .heat")?.getBoundingClientRect();
 
 export interface Selection {
   /** The time under the pointer, or of the arrow keys. */
@@ -96,21 +97,22 @@ export function useSelection(range: Range, zoom: (picked: Range) => void): Selec
 
 interface AreaProps {
   className: string;
+  name?: string;
   selection: Selection;
-  onZoomOut: () => void;
+  onZoomOut?: () => void;
   children: ReactNode;
 }
 
 /** The charts in which a range can be marked. */
-export const ChartArea = ({ className, selection, onZoomOut, children }: AreaProps) => (
+export const ChartArea = ({ className, name = "Charts", selection, onZoomOut, children }: AreaProps) => (
   <section
     className={className}
-    aria-label="Charts: arrow keys move the cursor, Shift and an arrow key select a range, Enter zooms in"
+    aria-label={`${name}: arrow keys move the cursor, Shift and an arrow key select a range, Enter zooms in`}
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the arrow keys choose a time
     tabIndex={0}
     {...selection.handlers}
     onDoubleClick={(event) => {
-      if (!(event.target as Element).closest("a, button, select, table, p, dialog")) onZoomOut();
+      if (!(event.target as Element).closest("a, button, select, table, p, dialog")) onZoomOut?.();
     }}
   >
     {children}

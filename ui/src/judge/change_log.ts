@@ -1,0 +1,85 @@
+// What the change log covers, and the commands that go back to a time in it.
+import type { Range } from "../charts/scale";
+import type { ChangeLog } from "../data/types";
+import { quoted } from "../text/shell";
+import { moment, parse } from "../text/time";
+import type { Tone } from "./member";
+
+type Covered = ChangeLog["covered"][number];
+
+export const STATES: Record<NonNullable<ChangeLog["state"]>, [text: string, tone: Tone]> = {
+  off: ["Off", "info"],
+  starting: ["Starting", "unknown"],
+  capturing: ["Capturing", "ok"],
+  catching_up: ["Catching up", "info"],
+  awaiting_backup: ["Waiting for a backup", "unknown"],
+  stalled: ["Stalled", "warn"],
+};
+
+export interface Period {
+  from: number;
+  /** Null: a gap that lasts until the next backup. */
+  to: number | null;
+  isGap: boolean;
+  tone: Tone;
+  text: string;
+}
+
+function proofOf({ proof, proven_until, proof_detail }: Covered, now: number): Pick<Period, "tone" | "text"> {
+  const detail = proof_detail ? `: ${proof_detail}` : "";
+  const until = parse(proven_until);
+  if (proof === "failed") return { tone: "crit", text: `Verification failed${detail}` };
+  if (proof !== "proven" || until === undefined) return { tone: "unknown", text: `Covered, not proven${detail}` };
+  return { tone: "ok", text: `Covered, proven up to ${moment(until, now)}` };
+}
+
+/** Covered times and gaps, the newest first. */
+export function periodsOf({ covered, gaps }: ChangeLog, now: number): Period[] {
+  const times = (from: string, until: string | null) => ({ from: parse(from) ?? 0, to: parse(until) ?? null });
+  const periods: Period[] = [
+    ...covered.map((each) => ({ ...times(each.from, each.until), isGap: false, ...proofOf(each, now) })),
+    ...gaps.map((gap) => ({
+      ...times(gap.from, gap.until),
+      isGap: true,
+      tone: "warn" as const,
+      text: `Gap: ${gap.why}`,
+    })),
+  ];
+  return periods.sort((a, b) => b.from - a.from || (b.to ?? now) - (a.to ?? now));
+}
+
+/** Of all periods; not empty, even if they are. */
+export function rangeOf(periods: readonly Period[], now: number): Range {
+  const from = Math.min(...periods.map((each) => each.from));
+  return { from, to: Math.max(from + 1000, ...periods.map((each) => each.to ?? now)) };
+}
+
+/** The last whole second that is covered. */
+export function latestTime(periods: readonly Period[]): number | undefined {
+  const ends = periods.flatMap(({ from, to, isGap }) => {
+    const end = Math.floor((to ?? 0) / 1000) * 1000;
+    return isGap || end < from ? [] : end;
+  });
+  return ends.length > 0 ? Math.max(...ends) : undefined;
+}
+
+/** Why the cluster cannot be restored to this time, or not safely; null: it can. */
+export function doubtAbout(time: number, periods: readonly Period[]): string | null {
+  const around = periods.filter(({ from, to }) => from <= time && time <= (to ?? Infinity));
+  const covered = around.find(({ isGap }) => !isGap);
+  if (covered) return covered.tone === "crit" ? "The changes around this time failed verification." : null;
+  if (around.length > 0) return "This time is in a gap of the change log.";
+  return periods.every(({ from }) => time < from)
+    ? "This time is before the oldest covered time."
+    : "The changes up to this time are not stored yet.";
+}
+
+/** Fills in a command of the monitor. A placeholder stays if its value is missing. */
+export function withValues(command: string, key: string, time: number): string {
+  const at = Number.isNaN(time) ? "TIME" : new Date(time).toISOString().replace(/\.\d+Z$/, "Z");
+  // A key that begins with a dash would be taken for a flag.
+  const word = key.startsWith("-") ? `-- ${quoted(key)}` : quoted(key);
+  return command.replace(/ (--at|--to)=TIME(?: (KEY|PREFIX))?/, (_, flag: string, name?: string) =>
+    name ? ` ${flag}=${at} ${key ? word : name}` : ` ${flag}=${at}`,
+  );
+}

@@ -1,0 +1,66 @@
+import { expect, test } from "vitest";
+import type { WriteGroup, WriteHistory, WriteRates } from "../data/types";
+import { type Measure, rateAt, rowsIn, stripsOf } from "./writes";
+
+const ratesOf = (writes: number, bytes = 1): WriteRates => ({
+  writes_per_second: writes,
+  deletes_per_second: 0,
+  bytes_per_second: bytes,
+  writes_per_second_before: 1,
+  bytes_per_second_before: null,
+  writes_over_time: [writes, null, 0],
+  bytes_over_time: [bytes, null, 0],
+});
+const groupOf = (prefix: string | null, writes: number, bytes = 1, more: Partial<WriteGroup> = {}): WriteGroup => ({
+  ...{ name: prefix ?? "others", prefix, resource: null, writer: null, parts: [], keys: [] },
+  rates: ratesOf(writes, bytes),
+  ...more,
+});
+const answerOf = (groups: WriteGroup[], more: Partial<WriteHistory> = {}) =>
+  ({
+    times: [0, 60_000, 120_000].map((time) => new Date(time).toISOString()),
+    step_seconds: 60,
+    total: ratesOf(1),
+    shows_keys: true,
+    groups,
+    ...more,
+  }) as WriteHistory;
+
+test.each<[Measure, string[]]>([
+  ["writes", ["/many/", "/large/", "others"]],
+  ["bytes", ["/large/", "/many/", "others"]],
+])("rows are sorted by %s, with the smaller groups last", (measure, names) => {
+  const answer = answerOf([groupOf("/many/", 50, 5), groupOf("/large/", 1, 900), groupOf(null, 70, 1000)]);
+  expect(rowsIn(answer, undefined, measure).map(({ name }) => name)).toEqual(names);
+});
+
+test("a namespace and a key of the same name are two rows, and keys need the permission", () => {
+  const detail = [{ name: "shop", writer: null, rates: ratesOf(1) }];
+  const groups = [groupOf("/registry/pods/", 1, 1, { resource: "pods", parts: detail, keys: detail })];
+  const details = (shows_keys: boolean) => rowsIn(answerOf(groups, { shows_keys }), undefined, "writes")[0]?.details;
+  expect(new Set(details(true)?.map(({ id }) => id)).size).toBe(2);
+  expect(details(false)?.map(({ kind }) => kind)).toEqual(["namespace"]);
+});
+
+test.each([
+  ["0 if the period lists all groups", answerOf([groupOf("/b/", 7)]), 0],
+  ["unknown if it may be among the others", answerOf([groupOf("/b/", 7), groupOf(null, 1)]), null],
+  ["unknown in a gap", answerOf([], { total: null }), null],
+])("the rate of a row that the selected period lacks is %s", (_, period, rate) => {
+  const rows = rowsIn(answerOf([groupOf("/a/", 9), groupOf("/b/", 1)]), period, "writes");
+  expect(rows.find(({ name }) => name === "/a/")).toMatchObject({ rate, before: null });
+  expect(rows.filter(({ name }) => name === "/b/")).toHaveLength(1);
+});
+
+test("strips share one scale, and a step without samples is unknown rather than 0", () => {
+  const whole = answerOf([groupOf("/a/", 400), groupOf("/b/", 25)]);
+  const period = answerOf([groupOf("/b/", 400), groupOf("/c/", 100)]);
+  const strips = stripsOf(whole, period, "writes");
+  const [b = [], c = [], a = []] = rowsIn(whole, period, "writes").map(({ id }) => strips.get(id));
+  expect([a, b, c].map((steps) => steps.map(({ shade }) => shade))).toEqual([
+    [16, 0],
+    [4, 0],
+    [8, 0],
+  ]);
+  expect([30_000, 90_000, 150_000, 200_000].map((time) => rateAt(a, time))).toEqual([400, null, 0, null]);
+});

@@ -1,0 +1,104 @@
+// The rows of the table of writes, by the number of writes or by their size.
+import { type Cell, shadeOf } from "../charts/heat";
+import type { Range } from "../charts/scale";
+import type { WriteGroup, WriteHistory, WriteRates } from "../data/types";
+import { printable } from "../text/names";
+import { parse } from "../text/time";
+
+export type Measure = "writes" | "bytes";
+
+export interface WriteRow {
+  /** The same in the answers for all periods. */
+  id: string;
+  name: string;
+  /** What a row below a group is; empty for a group. */
+  kind: "" | "namespace" | "prefix" | "key";
+  /** Where the Keys page shows its keys. */
+  prefix: string | null;
+  writer: string | null;
+  /** Per second; null: unknown. */
+  rate: number | null;
+  before: number | null;
+  /** One value for each time of the answer; null: nothing was sampled. */
+  series: readonly (number | null)[];
+  details: WriteRow[];
+}
+
+const valuesOf = (rates: WriteRates, measure: Measure) => ({
+  rate: rates[`${measure}_per_second`],
+  before: rates[`${measure}_per_second_before`],
+  series: rates[`${measure}_over_time`],
+});
+
+const byRate = (a: WriteRow, b: WriteRow) => (b.rate ?? 0) - (a.rate ?? 0);
+
+function rowOf(group: WriteGroup, measure: Measure, showsKeys: boolean): WriteRow {
+  const common = (id: unknown[], { name, writer, rates }: WriteGroup["parts"][number]) => ({
+    id: JSON.stringify([group.prefix, ...id]),
+    name: printable(name),
+    writer: writer && printable(writer),
+    ...valuesOf(rates, measure),
+  });
+  const details = (kind: WriteRow["kind"], all: WriteGroup["parts"]) =>
+    all.map((each): WriteRow => ({ ...common([kind, each.name], each), kind, prefix: null, details: [] })).sort(byRate);
+  return {
+    ...common([], group),
+    kind: "",
+    prefix: group.prefix || null,
+    details: [
+      ...details(group.resource === null ? "prefix" : "namespace", group.parts),
+      ...details("key", showsKeys ? group.keys : []),
+    ],
+  };
+}
+
+/** The highest rate first, and the sum of the smaller groups last. */
+function rowsOf({ groups, shows_keys }: WriteHistory, measure: Measure): WriteRow[] {
+  const rows = (isRest: boolean) =>
+    groups.filter(({ prefix }) => (prefix === null) === isRest).map((group) => rowOf(group, measure, shows_keys));
+  return [...rows(false).sort(byRate), ...rows(true)];
+}
+
+/** The rows of the selected period, then the other rows of the whole range, whose strips can still be selected in. */
+export function rowsIn(whole: WriteHistory, period: WriteHistory | undefined, measure: Measure): WriteRow[] {
+  if (!period) return rowsOf(whole, measure);
+  const rows = rowsOf(period, measure);
+  // Without samples, or if the row may be part of the sum of the smaller groups, its rate is unknown.
+  const rate = period.total === null || period.groups.some(({ prefix }) => prefix === null) ? null : 0;
+  const absent = rowsOf(whole, measure).filter(({ id }) => !rows.some((row) => row.id === id));
+  return [...rows, ...absent.map((row) => ({ ...row, rate, before: null, writer: null, details: [] }))];
+}
+
+/** A row's rate in one step of time. */
+export type Step = Cell & { rate: number };
+
+function stepsOf(answer: WriteHistory, { series }: WriteRow, highest: number): Step[] {
+  return answer.times.flatMap((time, index) => {
+    const [from, rate] = [parse(time), series[index]];
+    if (from === undefined || rate == null) return [];
+    return { from, to: from + 1000 * answer.step_seconds, rate, shade: shadeOf(rate, highest) };
+  });
+}
+
+/**
+ * The strips of all rows by their id, on one scale. A row that only the selected period has is too small to be listed
+ * for the whole range, so its strip is unknown outside of that period.
+ */
+export function stripsOf(whole: WriteHistory, period: WriteHistory | undefined, measure: Measure): Map<string, Step[]> {
+  const highest = Math.max(0, ...rowsOf(whole, measure).flatMap(({ series }) => series.map((rate) => rate ?? 0)));
+  const strips = (answer: WriteHistory) =>
+    rowsOf(answer, measure)
+      .flatMap((row) => [row, ...row.details])
+      .map((row): [string, Step[]] => [row.id, stepsOf(answer, row, highest)]);
+  return new Map([...(period ? strips(period) : []), ...strips(whole)]);
+}
+
+/** Null: nothing was sampled then. */
+export const rateAt = (steps: readonly Step[], time: number): number | null =>
+  steps.findLast(({ from, to }) => from <= time && time <= to)?.rate ?? null;
+
+/** The period as the monitor evaluated it: in whole steps. */
+export const periodOf = ({ from, to }: { from: string; to: string }): Range => ({
+  from: parse(from) ?? 0,
+  to: parse(to) ?? 0,
+});

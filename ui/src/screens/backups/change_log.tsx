@@ -1,0 +1,110 @@
+// The change log of a cluster: its state, and the times that it covers.
+import { type ReactNode, useMemo, useState } from "react";
+import { Axis } from "../../charts/axis";
+import { HeatStrip } from "../../charts/heat_strip";
+import { Prose } from "../../components/prose";
+import { Sign } from "../../components/sign";
+import { useNow } from "../../data/page";
+import type { Backups, ChangeLog } from "../../data/types";
+import { type Period, periodsOf, rangeOf, STATES } from "../../judge/change_log";
+import { sentence } from "../../text/sentence";
+import { moment, utc } from "../../text/time";
+import { age, count, exact, size, UNKNOWN } from "../../text/units";
+import { PointInTime } from "./point_in_time";
+
+const FIRST_PERIODS = 5;
+const COVERED_SHADE = 4;
+
+const Fact = ({ name, note, children }: { name: string; note: string; children: ReactNode }) => (
+  <div>
+    <dt>{name}</dt>
+    <dd>{children}</dd>
+    <dd>{note}</dd>
+  </div>
+);
+
+function Facts({ log }: { log: ChangeLog }) {
+  const [state, tone] = log.state ? STATES[log.state] : (["Unknown", "unknown"] as const);
+  return (
+    <dl className="facts four">
+      <Fact name="State" note={log.member ? `watching ${log.member}` : ""}>
+        <Sign tone={tone} />
+        {state}
+      </Fact>
+      <Fact
+        name="Lag"
+        note={log.lag_revisions ? `${count(log.lag_revisions, "revision")} behind` : "up to 60 s is normal"}
+      >
+        {age(log.lag_seconds)}
+      </Fact>
+      <Fact name="Size" note={`${count(log.segments, "file")}${log.encrypted ? ", encrypted" : ""}`}>
+        {size(log.bytes)} of {size(log.max_bytes)}
+      </Fact>
+      <Fact name="Retention" note="or until the size limit is reached">
+        {exact(log.keep_seconds)}
+      </Fact>
+    </dl>
+  );
+}
+
+function Periods({ periods, now }: { periods: readonly Period[]; now: number }) {
+  const [showsAll, setShowsAll] = useState(false);
+  const range = rangeOf(periods, now);
+  const cells = periods.flatMap(({ from, to, isGap }) => (isGap ? [] : { from, to: to ?? now, shade: COVERED_SHADE }));
+  // A failed verification is never folded away.
+  const shown = periods.filter(({ tone }, index) => showsAll || index < FIRST_PERIODS || tone === "crit");
+  const time = (at: number) => <time title={utc(at)}>{moment(at, now)}</time>;
+  return (
+    <div className="coverage">
+      <HeatStrip cells={cells} range={range} />
+      <Axis range={range} count={4} />
+      <ul className="lines">
+        {shown.map(({ from, to, isGap, tone, text }) => (
+          <li key={`${from} ${isGap}`}>
+            <span>
+              {time(from)} to {to === null ? "the next backup" : time(to)}
+            </span>
+            <span className={tone === "crit" ? "crit" : undefined}>
+              <Sign tone={tone} />
+              <Prose text={text} />
+            </span>
+            <span className="muted">{to === null ? UNKNOWN : exact((to - from) / 1000)}</span>
+          </li>
+        ))}
+      </ul>
+      {shown.length < periods.length && (
+        <button type="button" onClick={() => setShowsAll(true)}>
+          Show all {periods.length} periods
+        </button>
+      )}
+    </div>
+  );
+}
+
+export function ChangeLogSection({ log, commands }: { log: ChangeLog; commands: Backups["point_in_time_commands"] }) {
+  const now = useNow(10_000);
+  const periods = useMemo(() => periodsOf(log, now), [log, now]);
+  const isOff = log.state === "off";
+  const why = log.why ? `: ${log.why}` : "";
+  return (
+    <>
+      <section className="section half" aria-label="Change log">
+        <h2>
+          Change log <small>every write between the backups</small>
+        </h2>
+        {!isOff && <Facts log={log} />}
+        {(isOff || log.why) && (
+          <p className={log.state === "stalled" ? "page-note warn" : "page-note second"}>
+            <Prose text={sentence(isOff ? `The change log is off${why}` : log.why)} />
+          </p>
+        )}
+        {periods.length > 0 ? (
+          <Periods periods={periods} now={now} />
+        ) : (
+          !isOff && <p className="page-note second">The change log does not cover any time yet.</p>
+        )}
+      </section>
+      {commands && log.covered.length > 0 && <PointInTime commands={commands} periods={periods} now={now} />}
+    </>
+  );
+}

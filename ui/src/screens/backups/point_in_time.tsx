@@ -1,0 +1,58 @@
+// The commands that get a key, a prefix or the cluster back as it was at a time.
+import { useState } from "react";
+import { Command } from "../../components/command";
+import { Sign } from "../../components/sign";
+import type { Backups } from "../../data/types";
+import { doubtAbout, latestTime, type Period, withValues } from "../../judge/change_log";
+import { fieldText, fieldTime, zone } from "../../text/time";
+
+const PURPOSES = {
+  get: "Read the key as it was (read-only):",
+  revert: "Undo the changes to this key or prefix since then. The command shows its plan before it writes:",
+  restore: "Plan a restore of the whole cluster to that time. The command does not change the cluster:",
+};
+
+interface Props {
+  commands: NonNullable<Backups["point_in_time_commands"]>;
+  periods: readonly Period[];
+  now: number;
+}
+
+export function PointInTime({ commands, periods, now }: Props) {
+  // There is no default: the latest time may be after the accident.
+  const [field, setField] = useState("");
+  const latest = latestTime(periods);
+  const [key, setKey] = useState("");
+  const time = fieldTime(field);
+  const doubt = Number.isNaN(time) ? null : doubtAbout(time, periods);
+  return (
+    <section className="section half" aria-label="Point-in-time recovery">
+      <h2>
+        Point-in-time recovery <small>run these commands on the monitor’s host</small>
+      </h2>
+      <div className="point-in-time">
+        <label>
+          Time ({zone(Number.isNaN(time) ? now : time)})
+          <input type="datetime-local" step={1} value={field} onChange={(event) => setField(event.target.value)} />
+        </label>
+        <button type="button" disabled={latest === undefined} onClick={() => setField(fieldText(latest ?? now, true))}>
+          Latest
+        </button>
+        <label>
+          Key or prefix
+          <input value={key} spellCheck={false} autoCapitalize="off" onChange={(event) => setKey(event.target.value)} />
+        </label>
+      </div>
+      <p className="warn" role="status">
+        {doubt && <Sign tone="warn" />}
+        {doubt}
+      </p>
+      {(["get", "revert", "restore"] as const).map((name) => (
+        <div key={name}>
+          <p className="second">{PURPOSES[name]}</p>
+          <Command text={withValues(commands[name], key, time)} />
+        </div>
+      ))}
+    </section>
+  );
+}

@@ -1,0 +1,58 @@
+// The count of the keys: its progress, why there is none, and the button that starts one.
+import { useEffect, useState } from "react";
+import { ProblemText } from "../../components/block";
+import { Progress } from "../../components/level";
+import { Prose } from "../../components/prose";
+import { change, query } from "../../data/client";
+import { resources, useNow } from "../../data/page";
+import { useRights } from "../../data/rights";
+import type { PrefixHistory } from "../../data/types";
+import { countState } from "../../judge/prefixes";
+import { sentence } from "../../text/sentence";
+
+export const COUNT_PATH = "/api/v1/kv/prefixes/history";
+
+export function Count({ history }: { history: PrefixHistory }) {
+  const { cluster, measured_at } = history;
+  const { may, why } = useRights();
+  const { text, share, isRunning } = countState(history, useNow());
+  const [isSending, setSending] = useState(false);
+  const [refusal, setRefusal] = useState<{ problem: Error; after: string | null }>();
+  useEffect(() => {
+    if (!isRunning) return;
+    const timer = setInterval(() => resources.refresh(COUNT_PATH), 1000);
+    return () => clearInterval(timer);
+  }, [isRunning]);
+  const start = async () => {
+    // A disabled button would lose the focus.
+    if (isSending || isRunning) return;
+    setSending(true);
+    setRefusal(undefined);
+    try {
+      await change("POST", query("/api/v1/kv/prefixes/count", { cluster }));
+    } catch (error) {
+      setRefusal({ problem: new Error(sentence((error as Error).message)), after: measured_at });
+    }
+    resources.refresh(COUNT_PATH);
+    setSending(false);
+  };
+  const isRefused = refusal?.after === measured_at && !isRunning;
+  return (
+    <div className="key-count">
+      {may("operate", cluster) && (
+        <button type="button" aria-disabled={isSending || isRunning} onClick={start}>
+          Count now
+        </button>
+      )}
+      {share !== null && <Progress part={share} />}
+      {isRefused ? (
+        <ProblemText problem={refusal.problem} />
+      ) : (
+        <p role="status">
+          <Prose text={text} />
+          {history.outdated && !may("operate", cluster) && ` You cannot start a count. ${why("operate")}`}
+        </p>
+      )}
+    </div>
+  );
+}
