@@ -1,7 +1,8 @@
 # What the compiler and the linker need on each platform.
 set(ETCDMON_DROP_UNUSED -Wl,--gc-sections)
 if(WIN32)
-  add_compile_definitions(WIN32_LEAN_AND_MEAN NOMINMAX NOGDI _USE_MATH_DEFINES _POSIX_THREAD_SAFE_FUNCTIONS _FILE_OFFSET_BITS=64)
+  add_compile_definitions(WIN32_LEAN_AND_MEAN NOMINMAX NOGDI _USE_MATH_DEFINES _POSIX_THREAD_SAFE_FUNCTIONS _FILE_OFFSET_BITS=64
+                          CERT_CHAIN_PARA_HAS_EXTRA_FIELDS)
   # The limits on nested input assume the stack size of Linux.
   add_link_options(-Wl,--stack,8388608 -Wl,--no-insert-timestamp)
 elseif(APPLE)

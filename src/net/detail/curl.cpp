@@ -1,7 +1,9 @@
 #include "net/detail/curl.hpp"
 
 #include "base/assert.hpp"
+#include "net/detail/system_trust.hpp"
 #include "os/machine.hpp"
+#include "os/platform.hpp"
 #include "os/shared_library.hpp"
 
 namespace etcdmon::net::detail {
@@ -42,6 +44,13 @@ const Curl& curl() {
 void set_authorities(CURL* handle, const std::string& ca_file) {
   if (!ca_file.empty()) {
     curl().easy_setopt(handle, CURLOPT_CAINFO, ca_file.c_str());
+  } else if (os::kPlatform == os::Platform::kWindows) {
+    // Without a file, this build of curl reads the one in SSL_CERT_FILE.
+    const curl_ssl_ctx_callback prepare = [](CURL* /*handle*/, void* context, void* /*argument*/) {
+      trust_what_the_system_trusts(static_cast<SSL_CTX*>(context));
+      return CURLE_OK;
+    };
+    curl().easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, prepare);
   } else if (const auto& pem = os::system_authorities()) {
     curl_blob all{const_cast<char*>(pem->data()), pem->size(), CURL_BLOB_NOCOPY};
     curl().easy_setopt(handle, CURLOPT_CAINFO_BLOB, &all);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.hpp"
+#include "net/detail/system_trust.hpp"
 #include "net/detail/tls_client_stream.hpp"
 
 namespace etcdmon::net {
@@ -87,6 +88,7 @@ Result<void> OpensslClientContext::load_authorities(SSL_CTX* context) const {
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
   ETCDMON_TRY(const auto authorities, shared_authorities(options_.ca_file));
   SSL_CTX_set1_cert_store(context, authorities.get());
+  if (options_.ca_file.empty()) trust_what_the_system_trusts(context);
   return {};
 }
 
