@@ -204,6 +204,37 @@ class Monitor(WindowsCase):
         self.assertIn("Healthy", self.command("status"))
 
 
+class Service(WindowsCase):
+    def control(self, *words):
+        return subprocess.run(["wine64", "sc", words[0], "etcd-monitor", *words[1:]], capture_output=True, text=True, timeout=PATIENCE).stdout
+
+    def install(self):
+        program = output_of("wine64", "winepath", "--windows", "etcd-monitor.exe").strip()
+        self.control("create", "binPath=", f'"{program}" --endpoints=localhost:2379 --api-port=8080')
+        self.addCleanup(self.control, "delete")
+        self.addCleanup(self.control, "stop")
+
+    def test_starts_in_its_own_folder_and_stops(self):
+        self.start_etcd()
+        self.configure(storage={"directory": "state"}, backup={"directory": "backups"})
+        self.install()
+        self.control("start")
+        self.expect("a healthy cluster", lambda: self.api.json("/api/v1/cluster/status")["healthy"])
+        self.assertIn("RUNNING", self.control("query"))
+        self.expect("a backup, which a child process takes", lambda: list(Path("backups").glob("**/*.json")))
+        self.assertTrue(Path("state/state.db-wal").exists())
+        self.control("stop")
+        self.expect("the stop", lambda: "STOPPED" in self.control("query"))
+        self.assertRegex(self.control("query"), r"WIN32_EXIT_CODE +: 0 ")
+        self.assertFalse(Path("state/state.db-wal").exists(), "SQLite deletes it when the database is closed")
+
+    def test_an_invalid_configuration_is_a_failure(self):
+        self.configure(no_such_section={})
+        self.install()
+        self.control("start")
+        self.expect("the failure", lambda: "1066" in self.control("query"), lambda: self.control("query"))
+
+
 class Channels(WindowsCase):
     def test_only_known_authorities_are_trusted(self):
         webhook = self.start_webhook(make_certificate("büro"))

@@ -73,6 +73,10 @@ std::wstring windows::stop_event_name(DWORD process) {
   return L"etcd-monitor-stop-" + std::to_wstring(process);
 }
 
+bool windows::request_termination() {
+  return request_stop(kSigTerm);
+}
+
 std::string signal_name(int number) {
   if (number == kSigInt) return "SIGINT";
   if (number == kSigTerm) return "SIGTERM";

@@ -50,5 +50,7 @@ std::error_code write_handle(HANDLE handle, std::string_view bytes);
 SECURITY_ATTRIBUTES* private_access();
 /// The event that replaces SIGTERM.
 std::wstring stop_event_name(DWORD process);
+/// As if this process had received SIGTERM. False: it has no StopRequests.
+bool request_termination();
 
 }  // namespace etcdmon::os::windows
