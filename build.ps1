@@ -1,12 +1,15 @@
 # build.ps1 -Command build [-Arguments "--endpoints=..."]: the targets of the Makefile, for PowerShell.
 # On Windows, make runs inside WSL. There, build produces bin\etcd-monitor.exe, which does not need WSL, and run and benchmark start it.
+# build.cmd starts it where the execution policy refuses scripts.
 # It is tested with PowerShell 7 on Linux and a stand-in for wsl. It has not been run on Windows.
 [CmdletBinding()] # rejects surplus arguments, which a plain script ignores
 param(
     [ValidateSet('help', 'deps', 'build', 'build-all', 'build-taskmaster', 'test', 'test-all', 'coverage', 'lint', 'fmt', 'run', 'demo', 'benchmark', 'package', 'dist', 'clean')]
     [string]$Command = 'help',
     # For run, demo and benchmark: the flags of the program, with double quotes around values that contain spaces.
-    [string]$Arguments = ''
+    [string]$Arguments = '',
+    # The WSL distribution to build in. WSL's default is usually Ubuntu, which lacks some of the packages.
+    [string]$Distribution = 'Debian'
 )
 $ErrorActionPreference = 'Stop'
 $target = $Command.ToLowerInvariant()
@@ -28,7 +31,7 @@ function Invoke-Linux([string[]]$Words) {
     }
     if ($onWindows) {
         # --exec: no shell in between that would split the arguments.
-        & wsl --cd $PSScriptRoot --exec @Words
+        & wsl --distribution $Distribution --cd $PSScriptRoot --exec @Words
         return
     }
     $program, [string[]]$rest = $Words
@@ -43,7 +46,7 @@ if ($target -eq 'deps') {
 }
 $found = Invoke-Linux 'sh', '-c', 'command -v make || echo missing'
 if ($LASTEXITCODE -ne 0) {
-    throw "Cannot run a Linux command: $found"
+    throw "Cannot run a Linux command: $found`nIf WSL has no distribution named $Distribution, run ""wsl --install -d Debian"", or name your Debian with -Distribution."
 }
 if ($found -eq 'missing') {
     throw 'make is missing: run this script with "-Command deps" first.'

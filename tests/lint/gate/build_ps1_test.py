@@ -15,6 +15,8 @@ COMMANDS = re.findall(r"'([\w-]+)'", re.search(r"ValidateSet\((.*)\)", (ROOT / "
 
 # As in wsl.exe, --exec runs a program of the distribution without a shell.
 WSL = """#!/bin/sh
+[ "$1 $2" = "--distribution Debian" ] || { echo "There is no distribution with the supplied name."; exit 255; }
+shift 2
 [ "$1" = --cd ] && [ "$3" = --exec ] || { echo "wsl: unexpected arguments: $*" >&2; exit 99; }
 cd "$2" && shift 3 && PATH=$DISTRIBUTION exec "$@"
 """
@@ -117,6 +119,9 @@ class BuildScript(unittest.TestCase):
         for system in ("windows", "linux"):
             self.assertEqual(self.started("deps", system=system), [["install-deps.sh"]])
             self.assert_refused(self.build("build", system=system), "-Command deps")
+
+    def test_a_missing_distribution_is_named(self):
+        self.assert_refused(self.build("build -Distribution Trixie"), "Trixie")
 
     def test_wsl_is_missing(self):
         os.remove(self.folder / "windows/wsl")
