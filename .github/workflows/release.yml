@@ -66,3 +66,37 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
           NOTES: "[Changes](https://github.com/${{ github.repository }}/blob/${{ github.ref_name }}/CHANGELOG.md)"
+
+  # The repository's variable REGISTRY names the host. GitHub's own accepts the workflow's token; another one needs the secret REGISTRY_TOKEN.
+  registry:
+    name: image and chart
+    if: github.ref_type == 'tag' && github.event_name == 'push'
+    needs: [gate, archive]
+    permissions: {contents: read, packages: write}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    env:
+      REGISTRY: ${{ vars.REGISTRY }}
+    steps:
+      - uses: actions/checkout@v7
+        with: {persist-credentials: false}
+      - name: Build
+        run: |
+          : "${REGISTRY:?set this variable in the settings of the repository}"
+          version=${GITHUB_REF_NAME#v}
+          grep -qx "appVersion: $version" deploy/helm/etcd-monitor/Chart.yaml
+          docker build -t "$REGISTRY/${GITHUB_REPOSITORY,,}:$version" .
+          docker build -t "$REGISTRY/${GITHUB_REPOSITORY,,}:$version-debian" --build-arg FLAVOR=debian .
+          docker run --rm "$REGISTRY/${GITHUB_REPOSITORY,,}:$version" --version
+          # The published chart uses the published image.
+          sed -i "/^image:/,/^[a-z]/ { s|^  registry: .*|  registry: $REGISTRY|; s|^  repository: .*|  repository: ${GITHUB_REPOSITORY,,}|; }" \
+            deploy/helm/etcd-monitor/values.yaml
+          helm package deploy/helm/etcd-monitor --destination chart
+      - name: Publish
+        run: |
+          docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          helm registry login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          docker push --all-tags "$REGISTRY/${GITHUB_REPOSITORY,,}"
+          helm push chart/*.tgz "oci://$REGISTRY/${GITHUB_REPOSITORY_OWNER,,}/charts"
+        env:
+          TOKEN: ${{ secrets.REGISTRY_TOKEN || github.token }}

@@ -40,7 +40,9 @@ class Archive(unittest.TestCase):
         self.program = self.unpack(sys.argv[1], "*/bin/etcd-monitor")
         client, peer, self.port = free_ports(3)
         self.url, peer_url = f"http://127.0.0.1:{client}", f"http://127.0.0.1:{peer}"
-        self.etcd = self.start(self.unpack(sys.argv[2], "*/etcd"), "--log-level=error", f"--initial-cluster=default={peer_url}",
+        self.endpoints = f"--endpoints=localhost:{client}"  # as in the specification; most systems try ::1 first
+        self.etcd_program = self.unpack(sys.argv[2], "*/etcd")
+        self.etcd = self.start(self.etcd_program, "--log-level=error", f"--initial-cluster=default={peer_url}",
                                f"--listen-client-urls={self.url}", f"--advertise-client-urls={self.url}",
                                f"--listen-peer-urls={peer_url}", f"--initial-advertise-peer-urls={peer_url}")
         self.wait_for("etcd", lambda: get(f"{self.url}/health"))
@@ -52,8 +54,8 @@ class Archive(unittest.TestCase):
             program.chmod(0o755)
         return program
 
-    def start(self, *command):
-        process = subprocess.Popen(command, cwd=self.folder, creationflags=subprocess.CREATE_NEW_PROCESS_GROUP if WINDOWS else 0)
+    def start(self, *command, env=None):
+        process = subprocess.Popen(command, cwd=self.folder, env=env, creationflags=subprocess.CREATE_NEW_PROCESS_GROUP if WINDOWS else 0)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
         return process
@@ -70,7 +72,7 @@ class Archive(unittest.TestCase):
         self.fail(f"timed out waiting for {what}; last error: {error}")
 
     def output(self, *arguments, given=b""):
-        return subprocess.run([self.program, *arguments, f"--endpoints={self.url}"], cwd=self.folder, input=given, stdout=subprocess.PIPE,
+        return subprocess.run([self.program, *arguments, self.endpoints], cwd=self.folder, input=given, stdout=subprocess.PIPE,
                               check=True, timeout=120).stdout
 
     def test_client_commands(self):
@@ -84,7 +86,7 @@ class Archive(unittest.TestCase):
     def test_monitor(self):
         config = {"storage": {"directory": "state"}, "backup": {"directory": "backups"}}
         (self.folder / "config.yaml").write_text(json.dumps(config))
-        monitor = self.start(self.program, "--config=config.yaml", f"--endpoints={self.url}", "--api-host=127.0.0.1", f"--api-port={self.port}")
+        monitor = self.start(self.program, "--config=config.yaml", self.endpoints, "--api-host=127.0.0.1", f"--api-port={self.port}")
         api = f"http://127.0.0.1:{self.port}"
 
         def is_healthy():
@@ -99,6 +101,24 @@ class Archive(unittest.TestCase):
         self.wait_for("the outage", lambda: not is_healthy())
         monitor.send_signal(signal.CTRL_BREAK_EVENT if WINDOWS else signal.SIGINT)
         self.assertEqual(monitor.wait(60), 0)
+
+    def test_demo(self):
+        if WINDOWS:
+            self.assertIn(b"not supported on Windows", subprocess.run([self.program, "demo"], capture_output=True, timeout=120).stderr)
+            return
+        for tool in self.etcd_program.parent.glob("etcd[cu]tl"):
+            tool.chmod(0o755)
+        path = f"{self.etcd_program.parent}{os.pathsep}{os.environ['PATH']}"
+        demo = self.start(self.program, "demo", "--api-host=127.0.0.1", f"--api-port={self.port}", env={**os.environ, "PATH": path})
+
+        def has_three_members():
+            self.assertIsNone(demo.poll())
+            status = json.loads(get(f"http://127.0.0.1:{self.port}/api/v1/cluster/status"))
+            return status["healthy"] and status["member_count"] == 3
+
+        self.wait_for("the demo's cluster", has_three_members)
+        demo.send_signal(signal.SIGINT)
+        self.assertEqual(demo.wait(60), 0)
 
 
 if __name__ == "__main__":
