@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "app/cluster_options.hpp"
-#include "app/daemon/backup_command.hpp"
 #include "app/daemon/backups.hpp"
+#include "archiver/backup_command.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::app {
@@ -32,12 +32,13 @@ std::string find_backup_with(const Backups& backups, const std::string& cluster,
   return {};
 }
 
-Task<Result<BackupOutput>> run_backup(Executor executor, BackupInput input,
-                                      std::chrono::seconds limit) {
-  auto child = start_backup_command(executor, {"now", "--no-verify"});
+Task<Result<archiver::BackupOutput>> run_backup(Executor executor, archiver::BackupInput input,
+                                                std::chrono::seconds limit) {
+  auto child = archiver::start_backup_command(executor, {"now", "--no-verify"});
   if (!child) co_return child.error();
   const auto deadline = std::chrono::steady_clock::now() + limit;
-  auto output = co_await finish_backup_command(*std::move(child), std::move(input), deadline);
+  auto output =
+      co_await archiver::finish_backup_command(*std::move(child), std::move(input), deadline);
   if (!output && output.error().code == ErrorCode::kDeadlineExceeded)
     output.error().message = fmt::format("it took longer than {}", human_duration(limit));
   co_return output;
@@ -59,7 +60,8 @@ Task<std::string> back_up_for_repair(RepairBackup request) {
   settings.backup.compression = backup::CompressionFormat::kNone;
   auto configuration = child_configuration(settings, request.cluster);
   if (!configuration) co_return fmt::format(kNone, configuration.error().message);
-  BackupInput input{.cluster = request.cluster, .configuration = *std::move(configuration)};
+  archiver::BackupInput input{.cluster = request.cluster,
+                              .configuration = *std::move(configuration)};
   const auto output = co_await run_backup(request.executor, std::move(input), limit);
   if (!output) co_return fmt::format(kNone, output.error().message);
   std::string text = "A backup was taken before the history was deleted.";

@@ -1,11 +1,11 @@
-#include "app/daemon/restore_step.hpp"
+#include "archiver/restore_step.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "backup/testing/records.hpp"
 
-namespace etcdmon::app {
+namespace etcdmon::archiver {
 namespace {
 
 using backup::test::kNow;
@@ -53,6 +53,15 @@ TEST(StepAfterLoss, NamesTheLastGoodBackupFromBeforeIt) {
   }
 }
 
+// The dashboard replaces exactly these placeholders.
+TEST(PointInTimeCommands, NameTheClusterAndHavePlaceholders) {
+  const auto commands = point_in_time_commands({.cluster = "prod"});
+  EXPECT_EQ(commands.get, "etcd-monitor ctl --cluster-name=prod get --at=TIME KEY");
+  EXPECT_EQ(commands.revert, "etcd-monitor ctl --cluster-name=prod revert --to=TIME PREFIX");
+  EXPECT_EQ(commands.restore,
+            "etcd-monitor backup restore-plan --at=TIME --scripts=restore-prod --cluster=prod");
+}
+
 TEST(StepAfterLoss, SaysWhatIsUnknownAboutTheBackups) {
   auto loss = kNoticedLoss;
   loss.intact_at = loss.noticed_at;
@@ -69,4 +78,4 @@ TEST(StepAfterLoss, SaysWhatIsUnknownAboutTheBackups) {
 }
 
 }  // namespace
-}  // namespace etcdmon::app
+}  // namespace etcdmon::archiver

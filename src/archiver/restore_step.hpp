@@ -1,4 +1,4 @@
-// app/daemon/restore_step.hpp: the next step after a cluster has lost its data.
+// archiver/restore_step.hpp: the next step after a cluster has lost its data.
 #pragma once
 
 #include <cstdint>
@@ -8,11 +8,12 @@
 #include <string_view>
 
 #include "alert/advice/facts.hpp"
+#include "backup/page.hpp"
 #include "backup/record.hpp"
 #include "model/advice.hpp"
 #include "model/cluster_view.hpp"
 
-namespace etcdmon::app {
+namespace etcdmon::archiver {
 
 /// collect::DataLoss, with wall times.
 struct NoticedLoss {
@@ -35,7 +36,9 @@ const backup::BackupRecord* backup_before(const NoticedLoss& loss,
 /// The command that plans the restore of `backup`; empty: the command chooses one.
 std::string restore_command(const alert::EtcdAccess& access, std::string_view backup);
 
+backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& access);
+
 model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss& loss,
                               const KnownBackups& backups);
 
-}  // namespace etcdmon::app
+}  // namespace etcdmon::archiver

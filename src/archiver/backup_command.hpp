@@ -1,4 +1,4 @@
-// app/daemon/backup_command.hpp: `etcd-monitor backup` as a child process, so that neither a large
+// archiver/backup_command.hpp: `etcd-monitor backup` as a child process, so that neither a large
 // snapshot nor a faulty disk can disturb the monitor.
 #pragma once
 
@@ -11,7 +11,7 @@
 #include "base/clock.hpp"
 #include "base/result.hpp"
 
-namespace etcdmon::app {
+namespace etcdmon::archiver {
 
 /// The child waits for its configuration. `arguments`: "verify" and the name of a backup.
 /// Errors: see async::Subprocess::start().
@@ -32,4 +32,4 @@ struct BackupOutput {
 Task<Result<BackupOutput>> finish_backup_command(std::shared_ptr<async::Subprocess> child,
                                                  BackupInput input, Deadline deadline);
 
-}  // namespace etcdmon::app
+}  // namespace etcdmon::archiver

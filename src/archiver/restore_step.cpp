@@ -1,4 +1,4 @@
-#include "app/daemon/restore_step.hpp"
+#include "archiver/restore_step.hpp"
 
 #include <chrono>
 #include <utility>
@@ -10,7 +10,7 @@
 #include "base/rfc3339.hpp"
 #include "base/shell_word.hpp"
 
-namespace etcdmon::app {
+namespace etcdmon::archiver {
 
 namespace {
 
@@ -26,6 +26,14 @@ bool is_from_before(const NoticedLoss& loss, const backup::BackupRecord& backup)
 
 std::string to_the_second(WallTime time) {
   return to_rfc3339(std::chrono::floor<std::chrono::seconds>(time));
+}
+
+std::string restore_plan_command(const alert::EtcdAccess& access, const std::string& argument) {
+  std::string command = "backup restore-plan";
+  if (!argument.empty()) command += " " + argument;
+  // Scripts need a shell, which the container does not have.
+  if (access.enter.empty()) command += " --scripts=" + shell_word("restore-" + access.cluster);
+  return alert::own_command(access, command);
 }
 
 model::Advice plan_restore_of(const alert::EtcdAccess& access, std::string_view backup,
@@ -53,11 +61,13 @@ const backup::BackupRecord* backup_before(const NoticedLoss& loss,
 }
 
 std::string restore_command(const alert::EtcdAccess& access, std::string_view backup) {
-  std::string command = "backup restore-plan";
-  if (!backup.empty()) command += " " + shell_word(backup);
-  // Scripts need a shell, which the container does not have.
-  if (access.enter.empty()) command += " --scripts=" + shell_word("restore-" + access.cluster);
-  return alert::own_command(access, command);
+  return restore_plan_command(access, backup.empty() ? std::string() : shell_word(backup));
+}
+
+backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& access) {
+  return {.get = alert::own_command(access, "ctl get --at=TIME KEY"),
+          .revert = alert::own_command(access, "ctl revert --to=TIME PREFIX"),
+          .restore = restore_plan_command(access, "--at=TIME")};
 }
 
 model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss& loss,
@@ -94,4 +104,4 @@ model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss
       .touches = "nothing in the cluster"};
 }
 
-}  // namespace etcdmon::app
+}  // namespace etcdmon::archiver

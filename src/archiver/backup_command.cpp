@@ -1,4 +1,4 @@
-#include "app/daemon/backup_command.hpp"
+#include "archiver/backup_command.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -12,7 +12,7 @@
 #include "os/process.hpp"
 #include "os/signals.hpp"
 
-namespace etcdmon::app {
+namespace etcdmon::archiver {
 
 namespace {
 
@@ -72,4 +72,4 @@ Task<Result<BackupOutput>> finish_backup_command(std::shared_ptr<async::Subproce
   co_return Error{ErrorCode::kUnavailable, messages.empty() ? to_string(status) : messages.back()};
 }
 
-}  // namespace etcdmon::app
+}  // namespace etcdmon::archiver

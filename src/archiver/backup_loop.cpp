@@ -1,0 +1,438 @@
+#include "archiver/backup_loop.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "alert/rules/reported.hpp"
+#include "archiver/backup_command.hpp"
+#include "archiver/restore_step.hpp"
+#include "async/when_all.hpp"
+#include "backup/summary.hpp"
+#include "base/printable_text.hpp"
+#include "base/units.hpp"
+
+namespace etcdmon::archiver {
+
+namespace {
+
+using namespace std::chrono_literals;
+using backup::Reason;
+using backup::Verification;
+using std::chrono::steady_clock;
+
+// Other programs and users may also make backups.
+constexpr Duration kReadInterval = 10min;
+constexpr auto kStopGrace = 1500ms;
+// Beyond `backup.timeout`, which the child applies itself.
+constexpr Duration kExtraTime = 1min;
+
+Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
+  const auto json = nlohmann::json::parse(page, nullptr, false);
+  if (!json.is_object() || !json.contains("backups"))
+    return Error{ErrorCode::kInternal, "unexpected output from `backup list`"};
+  std::vector<backup::BackupRecord> records;
+  for (const auto& item : json["backups"]) {
+    ETCDMON_TRY(auto record, backup::parse_record(item.dump()));
+    records.push_back(std::move(record));
+  }
+  return records;
+}
+
+// Or requested by a user. The backup of a deletion must not postpone the schedule.
+const backup::BackupRecord* newest_scheduled(const std::vector<backup::BackupRecord>& backups) {
+  const auto found = std::ranges::find(backups, false, &backup::BackupRecord::follows_deletion);
+  return found == backups.end() ? nullptr : &*found;
+}
+
+std::string location_in(const std::string& page) {
+  return nlohmann::json::parse(page).value("location", std::string());
+}
+
+}  // namespace
+
+BackupLoop::BackupLoop(Executor executor, Host& host, store::StateStore& store,
+                       const Logger& logger)
+    : executor_(executor),
+      host_(host),
+      logger_(logger),
+      tracker_(
+          executor, store,
+          [this](const std::string& cluster, const model::BackupFacts& backup) {
+            host_.set_backup(cluster, backup);
+          },
+          logger) {}
+
+Result<void> BackupLoop::add_new() {
+  auto added = host_.backup_directories();
+  std::erase_if(added, [this](const auto& each) { return clusters_.contains(each.first); });
+  if (added.empty()) return {};
+  if (auto tracked = tracker_.add(added); !tracked) return tracked;
+  for (const auto& [name, directory] : added) {
+    auto& cluster = clusters_[name];
+    cluster.page.cluster = name;
+    cluster.schedule = tracker_.failures(name);
+    cluster.schedule.retries_at_once = true;
+    report_failures(name, failures_in_a_row(cluster.schedule, {}));
+    cluster.scope = std::make_unique<async::TaskScope>(executor_, logger_);
+    cluster.scope->spawn("backups of " + name, serve(name));
+  }
+  return {};
+}
+
+Task<> BackupLoop::remove(std::string name) {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end()) co_return;
+  const auto child = found->second.child;
+  found->second.scope->cancel();
+  if (child) static_cast<void>(co_await child->stop(kStopGrace));
+  co_await found->second.scope->close();
+  clusters_.erase(found);
+  tracker_.remove(name);
+}
+
+Task<> BackupLoop::stop() {
+  std::vector<Task<>> ends;
+  for (const auto& [name, cluster] : clusters_) {
+    cluster.scope->cancel();
+    ends.push_back(remove(name));
+  }
+  co_await async::when_all(std::move(ends));
+  co_await tracker_.stop(steady_clock::now() + 100ms);
+}
+
+std::span<const backup::BackupRecord> BackupLoop::records(const std::string& cluster) const {
+  const auto found = clusters_.find(cluster);
+  if (found == clusters_.end()) return {};
+  return found->second.page.backups;
+}
+
+std::string BackupLoop::page(const std::string& cluster, WallTime now) const {
+  const auto found = clusters_.find(cluster);
+  if (found == clusters_.end()) return {};
+  auto shown = found->second.page;
+  if (found->second.is_requested && shown.activity.empty()) shown.activity = "backup";
+  const auto* const access = host_.access(cluster);
+  if (access != nullptr && !shown.backups.empty()) {
+    const auto loss = host_.loss(cluster);
+    const auto* const before = loss ? backup_before(*loss, shown.backups) : nullptr;
+    shown.restore_command =
+        restore_command(*access, before == nullptr ? std::string() : before->name);
+    shown.point_in_time_commands = point_in_time_commands(*access);
+  }
+  return to_json_text(shown, now);
+}
+
+model::Advice BackupLoop::restore_step(const std::string& name) const {
+  const auto loss = host_.loss(name);
+  if (!loss) return {};
+  const auto own = state(name);
+  return step_after_loss(*host_.access(name), *loss,
+                         {.own = own.records,
+                          .is_listed = own.is_listed || !own.settings.is_configured(),
+                          .newest = host_.view(name)->backup});
+}
+
+Result<void> BackupLoop::request_backup(const std::string& name) {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end() || !host_.settings().is_configured())
+    return Error{ErrorCode::kFailedPrecondition,
+                 "backups are not configured; set `backup.directory` or `backup.s3`"};
+  auto& cluster = found->second;
+  if (cluster.is_requested || cluster.page.activity == "backup")
+    return Error{ErrorCode::kFailedPrecondition, "a backup is already in progress"};
+  cluster.is_requested = true;
+  cluster.changed.set();
+  return {};
+}
+
+bool BackupLoop::save_deletion(const std::string& name, Reason reason) {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end()) return false;
+  auto& cluster = found->second;
+  cluster.deletion = reason;
+  // A verification can be repeated, but the next compaction does not wait.
+  if (cluster.page.activity == "verification") {
+    interrupt(name);
+    cluster.verified.clear();
+  }
+  cluster.changed.set();
+  return true;
+}
+
+recovery::BackupState BackupLoop::state(const std::string& name) const {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end()) return {.settings = host_.settings(), .is_listed = false};
+  const auto& cluster = found->second;
+  return {.settings = host_.settings(),
+          .records = cluster.page.backups,
+          .is_saving = cluster.deletion != Reason::kNone,
+          .has_failed = !cluster.page.last_error.empty(),
+          .is_listed = cluster.reported.has_value()};
+}
+
+Task<> BackupLoop::serve(std::string name) {
+  auto& changed = clusters_.at(name).changed;
+  while (true) {
+    changed.reset();
+    const auto next = co_await step(name);
+    const auto wait = std::clamp<Duration>(next - SystemClock{}.now().wall, 1s, kReadInterval);
+    co_await changed.wait_until(steady_clock::now() + wait);
+  }
+}
+
+Task<WallTime> BackupLoop::step(std::string name) {
+  auto& cluster = clusters_.at(name);
+  const auto later = SystemClock{}.now().wall + kReadInterval;
+  if (!host_.settings().is_configured()) {
+    cluster.page = {.cluster = name};
+    cluster.is_requested = false;
+    cluster.deletion = Reason::kNone;
+    tracker_.forget_made(name);
+    forget_failures(name, cluster);
+    report_failures(name, {});
+    co_return later;
+  }
+  const Duration interval = host_.settings().interval;
+  if (interval == Duration(0)) forget_failures(name, cluster);
+  const auto deletion = cluster.deletion;
+  if (deletion != Reason::kNone) co_await make_backup(name, deletion);
+  const bool is_requested = cluster.is_requested;
+  if (is_requested) co_await make_backup(name);
+  const auto known = co_await read_backups(name);
+  if (is_requested) cluster.is_requested = false;
+  if (deletion != Reason::kNone) cluster.deletion = Reason::kNone;
+  if (!known) {
+    if (interval == Duration(0)) co_return later;
+    const auto now = SystemClock{}.now().wall;
+    if (next_backup(cluster.schedule, interval, now) <= now)
+      note_failure(name, cluster, known.error().message);
+    co_return next_backup(cluster.schedule, interval, now);
+  }
+  if (host_.settings().verify.enabled) co_await verify_new(name);
+  const auto now = SystemClock{}.now().wall;
+  if (cluster.deletion != Reason::kNone) co_return now;
+  cluster.page.next.reset();
+  if (interval == Duration(0)) {
+    co_await repeat_verification(name);
+    co_return later;
+  }
+  cluster.page.next = next_backup(cluster.schedule, interval, now);
+  if (*cluster.page.next > now) {
+    co_await repeat_verification(name);
+    co_return *cluster.page.next;
+  }
+  co_await make_backup(name);
+  co_return now;
+}
+
+Task<> BackupLoop::verify_new(std::string name) {
+  auto& cluster = clusters_.at(name);
+  std::set<std::string> pending;
+  const auto* const newest = newest_scheduled(cluster.page.backups);
+  for (const auto& backup : cluster.page.backups) {
+    if ((&backup == newest || backup.follows_deletion()) &&
+        backup.verification.state == Verification::State::kPending)
+      pending.insert(backup.name);
+  }
+  // If the file changes after its verification, it is verified again.
+  std::erase_if(cluster.verified,
+                [&pending](const auto& tried) { return !pending.contains(tried); });
+  for (const auto& each : pending) {
+    if (cluster.deletion != Reason::kNone || !cluster.verified.insert(each).second) continue;
+    // The result is in the record of the backup.
+    (void)co_await run(name, "verify", each);
+    if (cluster.deletion == Reason::kNone) (void)co_await read_backups(name);
+  }
+}
+
+Task<> BackupLoop::repeat_verification(std::string name) {
+  auto& cluster = clusters_.at(name);
+  const auto& verify = host_.settings().verify;
+  const Duration interval = verify.repeat_interval;
+  const auto now = SystemClock{}.now();
+  // The record of the last one may have been deleted since.
+  const bool is_early = cluster.next_repeat && now.steady < *cluster.next_repeat;
+  if (!verify.enabled || interval == Duration(0) || is_early) co_return;
+  const auto* const backup =
+      next_repeated_verification(cluster.page.backups, cluster.repeated, interval, now.wall);
+  if (backup == nullptr) {
+    cluster.repeated.clear();
+    co_return;
+  }
+  cluster.next_repeat = now.steady + interval;
+  const auto chosen = backup->name;
+  cluster.repeated.insert(chosen);
+  (void)co_await run(name, "verify", chosen);
+  const auto known = co_await read_backups(name);
+  if (!known) co_return;
+  const auto& backups = cluster.page.backups;
+  const auto result = std::ranges::find(backups, chosen, &backup::BackupRecord::name);
+  if (result != backups.end() && result->is_bad()) {
+    logger_.error("an older backup is damaged",
+                  {{"cluster", name}, {"backup", chosen}, {"why", result->verification.why}});
+  }
+}
+
+Task<Result<void>> BackupLoop::read_backups(std::string name) {
+  auto& cluster = clusters_.at(name);
+  const auto output = co_await run(name, "list");
+  auto records = output ? records_in(*output) : output.error();
+  if (!records) {
+    cluster.page.last_error = "reading the backups: " + records.error().message;
+    publish(name, cluster);
+    co_return Error{records.error().code, cluster.page.last_error};
+  }
+  cluster.page.backups = *std::move(records);
+  cluster.page.location = location_in(*output);
+  cluster.schedule.newest.reset();
+  if (const auto* const newest = newest_scheduled(cluster.page.backups))
+    cluster.schedule.newest = newest->taken_at;
+  // Also after `etcd-monitor backup now`.
+  if (cluster.schedule.newest > cluster.schedule.last_failure &&
+      !backup::is_from_future(*cluster.schedule.newest, SystemClock{}.now().wall))
+    forget_failures(name, cluster);
+  cluster.page.last_error = cluster.schedule.why;
+  publish(name, cluster);
+  log_wrong_clock(name, cluster);
+  report_new_backup(name, cluster);
+  co_return Result<void>{};
+}
+
+void BackupLoop::log_warnings(const std::string& name, Cluster& cluster,
+                              std::vector<std::string> warnings) const {
+  for (const auto& warning : warnings) {
+    if (warning != cluster.notice && std::ranges::count(cluster.warnings, warning) == 0)
+      logger_.warn("the backup succeeded with a warning", {{"cluster", name}, {"why", warning}});
+  }
+  cluster.warnings = std::move(warnings);
+}
+
+void BackupLoop::log_wrong_clock(const std::string& name, Cluster& cluster) const {
+  auto notice = clock_notice(cluster.page.backups, SystemClock{}.now().wall);
+  if (!notice.empty() && notice != cluster.notice)
+    logger_.warn("a backup has an incorrect timestamp", {{"cluster", name}, {"why", notice}});
+  cluster.notice = std::move(notice);
+}
+
+void BackupLoop::report_new_backup(const std::string& name, Cluster& cluster) const {
+  const auto& backups = cluster.page.backups;
+  const auto newest = backups.empty() ? WallTime() : backups.front().taken_at;
+  // The clock was set back, and the next backup must have its event.
+  if (cluster.reported && backup::is_from_future(*cluster.reported, SystemClock{}.now().wall))
+    cluster.reported = newest;
+  // If the newest backup was deleted, an older one takes its place in the list.
+  if (cluster.reported && newest > *cluster.reported) {
+    const auto& made = backups.front();
+    auto text = fmt::format("Backup {} was created{}: {}, revision {}.", made.name,
+                            made.follows_deletion() ? " after a deletion" : "",
+                            human_bytes(made.bytes), made.revision);
+    if (made.lacks_v2_data.value_or(false)) text += fmt::format(" {}", backup::kLacksV2Data);
+    publish_event(name, std::move(text));
+  }
+  cluster.reported = std::max(newest, cluster.reported.value_or(newest));
+}
+
+void BackupLoop::publish_event(const std::string& cluster, std::string text) const {
+  host_.publish({.kind = model::EventKind::kBackupMade,
+                 .severity = model::Severity::kInfo,
+                 .cluster = cluster,
+                 .subject = cluster,
+                 .text = std::move(text),
+                 .at = SystemClock{}.now().wall});
+}
+
+Task<Result<void>> BackupLoop::report(std::string cluster, WallTime at) {
+  auto reported = co_await tracker_.report(cluster, at);
+  if (reported) publish_event(cluster, "An external backup was reported.");
+  co_return reported;
+}
+
+Task<> BackupLoop::make_backup(std::string name, Reason reason) {
+  auto& cluster = clusters_.at(name);
+  auto flag = reason == Reason::kNone ? std::string() : fmt::format("--reason={}", name_of(reason));
+  const auto output = co_await run(name, "now", std::move(flag));
+  if (output) {
+    forget_failures(name, cluster);
+    logger_.info("backup created", {{"cluster", name}});
+  } else {
+    note_failure(name, cluster, output.error().message);
+  }
+}
+
+void BackupLoop::note_failure(const std::string& name, Cluster& cluster, const std::string& why) {
+  auto& schedule = cluster.schedule;
+  schedule = {.newest = schedule.newest,
+              .failures = schedule.failures + 1,
+              .last_failure = SystemClock{}.now().wall,
+              .why = why};
+  tracker_.set_failures(name, schedule);
+  cluster.page.last_error = why;
+  logger_.error("backup failed", {{"cluster", name}, {"why", why}});
+  publish(name, cluster);
+}
+
+void BackupLoop::forget_failures(const std::string& name, Cluster& cluster) {
+  if (cluster.schedule.failures == 0) return;
+  cluster.schedule = {.newest = cluster.schedule.newest};
+  cluster.page.last_error.clear();
+  tracker_.set_failures(name, cluster.schedule);
+}
+
+void BackupLoop::report_failures(const std::string& name, const backup::Failures& failures) const {
+  std::vector<alert::Finding> findings;
+  if (failures.count > 0) {
+    auto& finding = findings.emplace_back();
+    finding.summary = printable_line(
+        failures.count == 1 ? fmt::format("The last backup of {} failed: {}.", name, failures.why)
+                            : fmt::format("The last {} backups of {} failed: {}.", failures.count,
+                                          name, failures.why));
+    finding.value = failures.count;
+    finding.stays_pending = failures.count == 1;
+  }
+  host_.set_findings(name, alert::kBackupFailing, std::move(findings));
+}
+
+Task<BackupLoop::Output> BackupLoop::run(std::string name, std::string subcommand,
+                                         std::string argument) {
+  auto& cluster = clusters_.at(name);
+  auto& places = cluster.deletion == Reason::kNone ? places_ : deletion_places_;
+  const auto place = co_await places.acquire(Deadline::max());
+  auto configuration = host_.configuration_of(name);
+  if (!configuration) co_return std::move(configuration).error();
+  const auto& settings = host_.settings();
+  // The child verifies, encrypts and stores an encrypted backup, each within `backup.timeout`.
+  const int parts = settings.encryption.enabled && subcommand == "now" ? 4 : 1;
+  const auto limit = steady_clock::now() + parts * Duration(settings.timeout) + kExtraTime;
+  std::vector<std::string> arguments{subcommand};
+  // The verification is a step of its own, which a repair may interrupt without losing the backup.
+  if (subcommand == "now") arguments.emplace_back("--no-verify");
+  if (!argument.empty()) arguments.push_back(std::move(argument));
+  auto child = start_backup_command(executor_, std::move(arguments));
+  if (!child) co_return std::move(child).error();
+  cluster.child = *std::move(child);
+  if (subcommand != "list") cluster.page.activity = subcommand == "now" ? "backup" : "verification";
+  BackupInput input{.cluster = name, .configuration = *std::move(configuration)};
+  auto output = co_await finish_backup_command(cluster.child, std::move(input), limit);
+  cluster.child.reset();
+  cluster.page.activity.clear();
+  if (!output && output.error().code == ErrorCode::kDeadlineExceeded)
+    co_return Error{ErrorCode::kDeadlineExceeded, "took longer than `backup.timeout`"};
+  if (!output) co_return std::move(output).error();
+  if (subcommand == "now") log_warnings(name, cluster, std::move(output->warnings));
+  co_return std::move(output->json);
+}
+
+void BackupLoop::publish(const std::string& name, const Cluster& cluster) {
+  auto facts = summarize(cluster.page.backups, cluster.page.location);
+  if (!cluster.page.last_error.empty())
+    facts.trouble = "the last backup failed: " + cluster.page.last_error;
+  tracker_.set_made(name, std::move(facts));
+  report_failures(name, failures_in_a_row(cluster.schedule, cluster.page.backups));
+}
+
+}  // namespace etcdmon::archiver

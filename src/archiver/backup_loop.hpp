@@ -1,0 +1,125 @@
+// archiver/backup_loop.hpp: makes and verifies the scheduled backups of all clusters, and knows the
+// last backup of each.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "api/cluster/backups.hpp"
+#include "archiver/host.hpp"
+#include "async/event.hpp"
+#include "async/semaphore.hpp"
+#include "async/subprocess.hpp"
+#include "async/task_scope.hpp"
+#include "backup/backup_tracker.hpp"
+#include "backup/page.hpp"
+#include "backup/schedule.hpp"
+#include "base/log.hpp"
+#include "os/signals.hpp"
+#include "recovery/notices/recovery.hpp"
+
+namespace etcdmon::archiver {
+
+/// Runs `etcd-monitor backup list`, `now` and `verify` as child processes, so that neither a large
+/// snapshot nor a faulty disk can disturb the monitor. At most two run at a time, plus one that
+/// saves a deletion. Each receives its configuration, with the secrets, on standard input.
+///
+/// Threads:  the loop only.
+/// Lifetime: stop() must have completed before destruction; the references outlive it.
+class BackupLoop : public api::BackupService {
+ public:
+  BackupLoop(Executor executor, Host& host, store::StateStore& store, const Logger& logger);
+
+  /// Begins with the configured clusters that it does not have yet. Blocks while it loads their
+  /// reported backups. Errors: kDataLoss.
+  Result<void> add_new();
+  /// Ends the running backup of the cluster. Nothing of it remains.
+  Task<> remove(std::string name);
+  /// The same for all clusters.
+  Task<> stop();
+  /// Applies changed settings soon.
+  void reload() {
+    for (auto& [name, cluster] : clusters_) cluster.changed.set();
+  }
+
+  Task<Result<void>> report(std::string cluster, WallTime at) override;
+  Result<void> request_backup(const std::string& name) override;
+  /// Takes a backup before any other work on the cluster. False: there is no such cluster.
+  bool save_deletion(const std::string& name, backup::Reason reason);
+  recovery::BackupState state(const std::string& name) const;
+  /// No text: the cluster has not lost its data.
+  model::Advice restore_step(const std::string& name) const;
+  /// Whether a backup is being made or verified.
+  bool is_running(const std::string& cluster) const {
+    const auto found = clusters_.find(cluster);
+    return found != clusters_.end() && !found->second.page.activity.empty();
+  }
+  /// Ends a backup or a verification that runs.
+  void interrupt(const std::string& cluster) const {
+    const auto found = clusters_.find(cluster);
+    if (found != clusters_.end() && found->second.child)
+      (void)found->second.child->signal(os::kSigTerm);
+  }
+  /// The newest first. Empty: there are none, or they could not be read.
+  std::span<const backup::BackupRecord> records(const std::string& cluster) const;
+  /// Empty: there is no such cluster.
+  std::string page(const std::string& cluster, WallTime now) const override;
+
+ private:
+  struct Cluster {
+    backup::BackupsPage page{};
+    backup::ScheduleState schedule{};
+    std::set<std::string> verified{};  ///< pending backups whose verification was tried
+    std::set<std::string> repeated{};  ///< older ones whose verification was repeated
+    std::optional<SteadyTime> next_repeat{};
+    std::string notice{};                 ///< the last one of clock_notice()
+    std::vector<std::string> warnings{};  ///< of the last backup; they are not logged again
+    /// When the newest backup was made that needs no event any more; nullopt: not read yet.
+    std::optional<WallTime> reported{};
+    std::shared_ptr<async::Subprocess> child{};  ///< null: none runs
+    bool is_requested = false;  ///< by a user; until that backup is listed or has failed
+    backup::Reason deletion = backup::Reason::kNone;  ///< the same for save_deletion()
+    async::Event changed{};                           ///< another step is due
+    std::unique_ptr<async::TaskScope> scope{};
+  };
+  /// The output of a child process, or why it failed.
+  using Output = Result<std::string>;
+
+  Task<> serve(std::string name);
+  /// Returns when the next backup or verification may be due.
+  Task<WallTime> step(std::string name);
+  Task<Result<void>> read_backups(std::string name);
+  Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone);
+  /// The newest backup, and all that follow a deletion.
+  Task<> verify_new(std::string name);
+  /// Verifies an older backup again, if that is due.
+  Task<> repeat_verification(std::string name);
+  Task<Output> run(std::string name, std::string subcommand, std::string argument = {});
+  void note_failure(const std::string& name, Cluster& cluster, const std::string& why);
+  void forget_failures(const std::string& name, Cluster& cluster);
+  void report_failures(const std::string& name, const backup::Failures& failures) const;
+  void publish(const std::string& name, const Cluster& cluster);
+  void log_warnings(const std::string& name, Cluster& cluster,
+                    std::vector<std::string> warnings) const;
+  /// Logs once that a backup has a time in the future.
+  void log_wrong_clock(const std::string& name, Cluster& cluster) const;
+  /// Also for a backup that an operator made with `etcd-monitor backup now`.
+  void report_new_backup(const std::string& name, Cluster& cluster) const;
+  void publish_event(const std::string& cluster, std::string text) const;
+
+  Executor executor_;
+  Host& host_;
+  Logger logger_;
+  backup::BackupTracker tracker_;
+  std::map<std::string, Cluster> clusters_;
+  async::Semaphore places_{2};
+  async::Semaphore deletion_places_{1};
+};
+
+}  // namespace etcdmon::archiver
