@@ -12,24 +12,14 @@
 #include "base/stable_hash.hpp"
 #include "os/file.hpp"
 #include "os/memory.hpp"
+#include "snapshot/detail/bolt_format.hpp"
 
 namespace etcdmon::snapshot {
 
 namespace {
 
-static_assert(std::endian::native == std::endian::little, "bbolt uses the byte order of its host");
+using namespace bolt;
 
-constexpr std::uint32_t kMagic = 0xED0CDAED;
-constexpr std::uint32_t kVersion = 2;
-constexpr std::uint16_t kBranchPage = 0x01;
-constexpr std::uint16_t kLeafPage = 0x02;
-constexpr std::uint16_t kMetaPage = 0x04;
-constexpr std::uint32_t kBucketElement = 0x01;
-constexpr std::size_t kPageHeader = 16;
-constexpr std::size_t kElement = 16;
-constexpr std::size_t kBucketHeader = 16;
-constexpr std::size_t kMetaSize = 64;
-constexpr std::size_t kMetaSum = 56;
 // Each page has at least two children, so a deeper tree contains a cycle.
 constexpr int kMaxDepth = 64;
 

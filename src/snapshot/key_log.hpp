@@ -47,6 +47,7 @@ class KeyLog {
   std::int64_t missing_revision() const { return missing_revision_; }
   /// Of the pages in use.
   std::uint64_t size() const { return file_.size(); }
+  const BoltFile& file() const { return file_; }
 
   /// 0 becomes revision(). Errors: kOutOfRange: compacted, or in the future.
   Result<std::int64_t> readable_revision(std::int64_t revision) const;

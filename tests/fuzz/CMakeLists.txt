@@ -14,3 +14,4 @@ etcdmon_fuzz(api_query SOURCES api_query_fuzz.cpp LIBS etcdmon_prefixes etcdmon_
 etcdmon_fuzz(etcd_log SOURCES etcd_log_fuzz.cpp LIBS etcdmon_etcdlog)
 etcdmon_fuzz(database SOURCES database_fuzz.cpp LIBS etcdmon_snapshot)
 etcdmon_fuzz(kubernetes SOURCES kubernetes_fuzz.cpp LIBS etcdmon_snapshot nlohmann_json::nlohmann_json)
+etcdmon_fuzz(segment SOURCES segment_fuzz.cpp LIBS etcdmon_snapshot ZLIB::ZLIB)

@@ -10,7 +10,8 @@
 
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace etcdmon::etcd;
+  using etcdmon::etcd::KeyRange;
+  using namespace etcdmon::snapshot;
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   std::set<std::string_view> expected;
   const auto contents =

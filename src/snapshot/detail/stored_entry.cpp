@@ -1,6 +1,6 @@
 #include "snapshot/detail/stored_entry.hpp"
 
-#include <optional>
+#include "snapshot/detail/varint.hpp"
 
 namespace etcdmon::snapshot {
 
@@ -12,27 +12,15 @@ constexpr std::size_t kRevisionKey = 17;
 // The fields of a serialized KeyValue: number and wire type.
 constexpr std::uint64_t kKeyField = 1U << 3U | 2U;
 constexpr std::uint64_t kCreateRevisionField = 2U << 3U;
+constexpr std::uint64_t kModRevisionField = 3U << 3U;
 constexpr std::uint64_t kVersionField = 4U << 3U;
 constexpr std::uint64_t kValueField = 5U << 3U | 2U;
 constexpr std::uint64_t kLeaseField = 6U << 3U;
 
-// Removes a protobuf varint from the beginning of `rest`; nullopt: damaged.
-std::optional<std::uint64_t> take_stored_varint(std::string_view& rest) {
-  std::uint64_t value = 0;
-  for (unsigned shift = 0; shift < 64; shift += 7) {
-    if (rest.empty()) return std::nullopt;
-    const auto byte = static_cast<std::uint8_t>(rest.front());
-    rest.remove_prefix(1);
-    value |= std::uint64_t{byte & 0x7FU} << shift;
-    if ((byte & 0x80U) == 0) return value;
-  }
-  return std::nullopt;
-}
-
 bool read_entry_fields(std::string_view message, KeyEntry& entry) {
   while (!message.empty()) {
-    const auto field = take_stored_varint(message);
-    const auto number = take_stored_varint(message);  // the value itself, or the length of bytes
+    const auto field = take_varint(message);
+    const auto number = take_varint(message);  // the value itself, or the length of bytes
     if (!field || !number) return false;
     if (*field == kCreateRevisionField) entry.create_revision = static_cast<std::int64_t>(*number);
     if (*field == kVersionField) entry.version = static_cast<std::int64_t>(*number);
@@ -44,6 +32,22 @@ bool read_entry_fields(std::string_view message, KeyEntry& entry) {
     message.remove_prefix(*number);
   }
   return true;
+}
+
+// Like protobuf, these omit a field that has its default value.
+void append_number_field(std::string& message, std::uint64_t field, std::int64_t value) {
+  if (value == 0) return;
+  append_varint(message, field);
+  append_varint(message, static_cast<std::uint64_t>(value));
+}
+
+void append_bytes_field(std::string& message, std::uint64_t field, std::string_view bytes) {
+  append_number_field(message, field, static_cast<std::int64_t>(bytes.size()));
+  message += bytes;
+}
+
+void append_big_endian(std::string& bytes, std::int64_t number) {
+  for (int shift = 56; shift >= 0; shift -= 8) bytes += static_cast<char>(number >> shift);
 }
 
 }  // namespace
@@ -67,6 +71,38 @@ Result<KeyEntry> parse_key_entry(std::string_view revision, std::string_view mes
     return Error{ErrorCode::kDataLoss,
                  "damaged: unreadable entry at revision " + std::to_string(entry.revision)};
   return entry;
+}
+
+void StoredItem::set_change(const KeyEntry& entry, std::int64_t sub_revision) {
+  key.clear();
+  value.clear();
+  append_big_endian(key, entry.revision);
+  key += '_';
+  append_big_endian(key, sub_revision);
+  append_bytes_field(value, kKeyField, entry.key);
+  if (entry.is_deletion) {
+    key += 't';
+    return;
+  }
+  append_number_field(value, kCreateRevisionField, entry.create_revision);
+  append_number_field(value, kModRevisionField, entry.revision);
+  append_number_field(value, kVersionField, entry.version);
+  append_bytes_field(value, kValueField, entry.value);
+  append_number_field(value, kLeaseField, entry.lease);
+}
+
+std::string stored_revision(std::int64_t revision) {
+  StoredItem item;
+  item.set_change({.revision = revision}, 0);
+  return item.key;
+}
+
+StoredItem stored_lease(std::int64_t id, std::int64_t ttl_seconds) {
+  StoredItem item;
+  append_big_endian(item.key, id);
+  append_number_field(item.value, 1U << 3U, id);
+  append_number_field(item.value, 2U << 3U, ttl_seconds);
+  return item;
 }
 
 }  // namespace etcdmon::snapshot

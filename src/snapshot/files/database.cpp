@@ -39,14 +39,6 @@ Result<os::File> open_unused(const std::string& path) {
   return std::move(*file);
 }
 
-// A member on the same disk would stop if the disk were full even for a moment.
-bool is_nearly_full(const std::string& directory) {
-  constexpr std::uint64_t kReserve = 200'000'000;
-  std::error_code unknown;
-  const auto disk = std::filesystem::space(directory, unknown);
-  return !unknown && disk.available < std::min<std::uint64_t>(kReserve, disk.capacity / 20);
-}
-
 Result<MappedDatabase> map_copy(const os::File& file, const std::string& path,
                                 const UnpackOptions& options) {
   const auto directory =
@@ -140,6 +132,13 @@ Result<DatabaseKind> check_database(std::string_view bytes) {
 
 Result<DatabaseKind> check_database_file(const std::string& path, const UnpackOptions& options) {
   return naming(path, check_unnamed(path, options));
+}
+
+bool is_nearly_full(const std::string& directory) {
+  constexpr std::uint64_t kReserve = 200'000'000;
+  std::error_code unknown;
+  const auto disk = std::filesystem::space(directory, unknown);
+  return !unknown && disk.available < std::min<std::uint64_t>(kReserve, disk.capacity / 20);
 }
 
 }  // namespace etcdmon::snapshot

@@ -41,4 +41,8 @@ Result<DatabaseKind> check_database(std::string_view bytes);
 Result<DatabaseKind> check_database_file(const std::string& path,
                                          const UnpackOptions& options = {});
 
+/// Whether a large temporary file must stop growing in `directory`: a member on the same disk would
+/// stop if the disk were full even for a moment.
+bool is_nearly_full(const std::string& directory);
+
 }  // namespace etcdmon::snapshot
