@@ -4,6 +4,8 @@
 #include <array>
 #include <cmath>
 
+#include <fmt/ranges.h>
+
 #include "config/suggest.hpp"
 #include "os/from_chars.hpp"
 

@@ -1,6 +1,7 @@
 #include "etcdlog/log_reader.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 
 #include "base/rfc3339.hpp"

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"

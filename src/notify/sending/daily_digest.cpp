@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "alert/routing/notification_router.hpp"
 #include "alert/rules/reported.hpp"
