@@ -64,11 +64,12 @@ std::vector<alert::Finding> find_deletion(const SimulatedCluster& cluster,
                                           recovery::KeyCounts& counts, recovery::DeletionLog& log) {
   const auto limit = alert::find_rule(alert::kKeysDeleted)
                          ->tuning.limits[static_cast<std::size_t>(model::Severity::kWarning)];
-  const auto fall = counts.add(cluster.seen(), cluster.members()) ? counts.fall() : std::nullopt;
-  if (fall && fall->percent(fall->keys()) > limit) {
-    counts.accept();
-    if (auto deletion = deletion_of(*fall, std::nullopt); deletion.percent > limit)
-      log.add(std::move(deletion));
+  auto fall = counts.add(cluster.seen(), cluster.members()) ? counts.fall() : std::nullopt;
+  if (fall && limit && fall->may_exceed(*limit)) {
+    auto deletion = deletion_of(*fall, std::nullopt);
+    fall->lasting = deletion.lasting_before();
+    counts.accept(*fall, deletion.keys, *limit);
+    if (deletion.percent > limit) log.add(std::move(deletion));
   }
   if (log.deletions.empty()) return {};
   auto& newest = log.deletions.back();
