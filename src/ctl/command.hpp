@@ -16,7 +16,8 @@
 
 namespace etcdmon::recovery {
 struct DatabaseFile;
-}
+class MonitorData;
+}  // namespace etcdmon::recovery
 
 namespace etcdmon::ctl {
 
@@ -54,7 +55,8 @@ struct Request {
   FlagValues flags;  ///< of the command, and the global ones
   std::vector<std::string> arguments;
   std::optional<std::size_t> separator;                  ///< the number of arguments before "--"
-  std::shared_ptr<const recovery::DatabaseFile> file{};  ///< of --file; null: not given
+  std::shared_ptr<const recovery::DatabaseFile> file{};  ///< of --file or --at; null: neither
+  const recovery::MonitorData* monitor = nullptr;        ///< null in a line of `txn`
 };
 /// Whether the command reads --file instead of a cluster.
 bool reads_only_file(std::string_view command, const Request& request);

@@ -41,7 +41,7 @@ tl::expected<OutputOptions, Exit> read_output_flags(std::string_view command,
 
 Result<void> open_file_flag(Request& request) {
   if (!request.flags.is_set("file")) return {};
-  ETCDMON_TRY(request.file, recovery::open_database(request.flags.text("file")));
+  ETCDMON_TRY(request.file, recovery::open_database(*request.monitor, request.flags.text("file")));
   if (!request.file->has_checksum) {
     fmt::print(stderr,
                "Warning: {} is a member's database file, not a snapshot. It may be missing the "
@@ -64,7 +64,8 @@ int run_local(const LocalCommand& command, const Request& request, Printer& prin
 }  // namespace
 
 int run_command_line(const std::vector<std::string>& words, Environment environment,
-                     Session& session, const std::function<void()>& on_default_endpoint) {
+                     Session& session, const recovery::MonitorData& monitor,
+                     const std::function<void()>& on_default_endpoint) {
   auto line = parse_command_line(words, environment);
   if (!line) {
     const int code = print_error({ExitCode::kError, line.error().message});
@@ -81,7 +82,8 @@ int run_command_line(const std::vector<std::string>& words, Environment environm
   Printer printer(*output, {[](std::string_view text) { return write_all(os::kStdout, text); },
                             [](std::string_view text) { return write_all(os::kStderr, text); }});
   std::fflush(stdout);
-  Request request{std::move(line->flags), std::move(line->arguments), line->separator};
+  Request request{std::move(line->flags), std::move(line->arguments), line->separator, nullptr,
+                  &monitor};
   const auto path = line->command->path;
   const auto local = std::ranges::find(local_commands(), path, &LocalCommand::path);
   if (const auto opened = open_file_flag(request); !opened) {
@@ -94,7 +96,8 @@ int run_command_line(const std::vector<std::string>& words, Environment environm
       (local == local_commands().end() && !reads_only_file(path, request)) || path == "shell";
   const bool has_target =
       request.flags.is_set("endpoints") || request.flags.is_set("discovery-srv");
-  if (connects && !has_target && on_default_endpoint) on_default_endpoint();
+  if (connects && !has_target && !request.flags.is_set("at") && on_default_endpoint)
+    on_default_endpoint();
   if (local != local_commands().end()) return run_local(*local, request, printer);
   const auto command = std::ranges::find(commands(), path, &CtlCommand::path);
   if (command == commands().end())

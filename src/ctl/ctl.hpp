@@ -14,6 +14,7 @@ namespace etcdmon::ctl {
 /// Returns the exit code. Used by `ctl`, and by its shell for every line.
 /// `on_default_endpoint` is called before a command connects to the default endpoint.
 int run_command_line(const std::vector<std::string>& words, Environment environment,
-                     Session& session, const std::function<void()>& on_default_endpoint = {});
+                     Session& session, const recovery::MonitorData& monitor,
+                     const std::function<void()>& on_default_endpoint = {});
 
 }  // namespace etcdmon::ctl

@@ -15,6 +15,7 @@
 
 #include "async/run_on.hpp"
 #include "base/connection_fix.hpp"
+#include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/terminal/interruptible_write.hpp"
@@ -65,9 +66,18 @@ Task<Exit> run_command(Run& run) {
     if (opened.error().code == ErrorCode::kInvalidArgument) exit.code = ExitCode::kBadArguments;
     co_return exit;
   }
-  // `undelete` and `deletions` look names up in a snapshot that they save first.
-  if (run.request.flags.find("namespace") != nullptr && run.command.path != "undelete" &&
-      run.command.path != "deletions") {
+  const auto path = run.command.path;
+  if (run.request.flags.is_set("at")) {
+    auto failure = co_await apply_at_flag(run.context, run.request);
+    // For `diff`, exit code 1 means a difference.
+    if (failure && path == "diff" && failure->code == ExitCode::kError)
+      failure->code = ExitCode::kBadConnection;
+    if (failure) co_return *std::move(failure);
+  }
+  // These look names up in the history that they read first.
+  const bool reads_history =
+      path == "undelete" || path == "deletions" || path == "revert" || path == "history";
+  if (run.request.flags.find("namespace") != nullptr && !reads_history) {
     auto wrong = co_await replace_object_names(run.context, run.command.path, run.request);
     if (wrong) co_return *std::move(wrong);
   }

@@ -538,6 +538,21 @@ class Deletions(CtlCase):
         self.undo(namespace)
         self.assertEqual(self.contents(), before)
 
+    def test_a_key_that_only_a_backup_has(self) -> None:
+        config = self.configure(directory=str(self.folder / "backups"))
+        self.put({"/app/deleted": "precious", "/app/overwritten": "precious"})
+        self.back_up_and_compact()
+        self.delete("/app/deleted")
+        self.put({"/app/overwritten": "bad"})
+        self.compact()
+        self.ctl("history", "/app/overwritten", config, says="precious")
+        for words in (["/typo"], ["/typo", "--deletion=2"]):
+            done = subprocess.run(self.command("undelete", *words, config), env=self.environment, cwd=self.folder, capture_output=True, text=True)
+            self.assertRegex(done.stderr.splitlines()[-1], r"^Error: (?!.*--config).*backups and change log do not have it")
+        self.ctl("undelete", "/app/deleted", config, code=1, says="refused: the values may be outdated")
+        self.ctl("undelete", "/app/deleted", config, "--yes", says="From the backup")
+        self.assertEqual(self.contents(), {"/app/deleted": "precious", "/app/overwritten": "bad"})
+
     def test_times_from_the_monitor(self) -> None:
         start = self.put({"/a/1": "", "/a/2": ""})
         self.delete("/a/1", "/a/2")
@@ -784,6 +799,7 @@ class SavedHistory(CtlCase):
         after = self.compact()
         self.ctl("history", "/k", says="deleted at an unknown revision")
         self.ctl("undelete", "/k", code=1, says=f"--rev={revision} ")
+        self.ctl("undelete", "/k", code=1, says="refused: the values may be outdated")
         self.ctl("undelete", "/k", f"--rev={revision + 1}", code=1, says="has been compacted")
         self.ctl("undelete", "/k", f"--rev={after}", code=1, says="has no keys")
         self.ctl("undelete", "/k", f"--rev={revision}")
@@ -799,7 +815,7 @@ class SavedHistory(CtlCase):
                 began = self.put({WIDGET: stored("Widget", "widget", terminating=True)}) if terminates else self.delete(WIDGET)
                 self.call("kv/compaction", revision=began, physical=True)
                 self.delete(WIDGET)
-                self.ctl("undelete", WIDGET, "--yes", code=1, says="were compacted")
+                self.ctl("undelete", WIDGET, *["--yes"] * terminates, code=1, says="were compacted" if terminates else "may be outdated")
                 self.assertEqual(self.contents(), {})
 
     def test_an_old_accident_does_not_hide_a_new_one(self) -> None:

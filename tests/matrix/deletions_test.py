@@ -1,9 +1,11 @@
 #!/usr/bin/python3
-"""deletions_test.py ETCD_MONITOR [-k accidents|churn]: on a real Kubernetes, the monitor saves a deleted namespace before the compaction, and does not
-report 20 minutes of ordinary churn. Needs root."""
+"""deletions_test.py ETCD_MONITOR [-k accidents|small|churn]: on a real Kubernetes, deleted and overwritten objects return after a compaction, and the
+monitor does not report 20 minutes of ordinary churn. Needs root."""
 
 import json
 import os
+import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -50,6 +52,10 @@ class Deletions(unittest.TestCase):
         run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         cls.node = start_kubernetes(folder, "--event-ttl=7m")
         cls.node.write("/etc/etcd-monitor/config.yaml", json.dumps(CONFIG))
+        cls.start_monitor()
+
+    @classmethod
+    def start_monitor(cls):
         cls.node.spawn("etcd-monitor", "--config=/etc/etcd-monitor/config.yaml", log="/var/log/etcd-monitor.log")
         require(lambda: cls.api("backups").get("backups"), 120, "the scheduled backup")
 
@@ -70,10 +76,42 @@ class Deletions(unittest.TestCase):
         node.run(f"{CTL} compaction {revision} --physical; {CTL} defrag")
         deletions = self.api("kv/deletions")["deletions"]
         self.assertEqual([each["target"] for each in deletions], ["crd/widgets.example.com", "namespace/shop"])
+        self.assertEqual({each["recovery"] for each in deletions}, {"The deleted values are saved in the change log."})
+        self.assertEqual(len(self.api("backups")["backups"]), 1, "a whole change log needs no backup")
         for each in deletions:
             print(each["summary"], each["recovery"], each["command"], sep="\n", flush=True)
             print(node.run(f"{each['command']} --yes 2>&1"), flush=True)
         require(lambda: node.run(read) == before, 100, "the Secret and the Widget")
+
+    def test_small_mistakes_are_undone_from_the_change_log(self):
+        node, ctl = self.node, "etcd-monitor ctl --config=/etc/etcd-monitor/config.yaml"
+
+        def apply(arguments):
+            node.run(f"kubectl -n pay create {arguments} --dry-run=client -o yaml | kubectl apply -f -")
+
+        def type_command(pattern, output, suffix=""):
+            command = re.findall(rf"^  (etcd-monitor .*{pattern}.*)$", output, re.M)[-1]
+            print(output, node.run(f"{command}{suffix} 2>&1"), sep="\n", flush=True)
+
+        node.run("kubectl create namespace pay")
+        for arguments in ("secret generic other --from-literal=a=b", "secret generic login --from-literal=password=first",
+                          "secret generic login --from-literal=password=rotated", "configmap settings --from-literal=mode=good"):
+            apply(arguments)
+        read = "kubectl -n pay get secret/login configmap/settings -o jsonpath={.items[*].data} || true"
+        before = node.run(read)
+        time.sleep(2)
+        moment = time.strftime("%H:%M:%S", time.gmtime())
+        node.run("kubectl -n pay delete secret/login")
+        apply("configmap settings --from-literal=mode=bad --from-literal=extra=1")
+        for pid in node.pids("etcd-monitor", "--config=/etc/etcd-monitor/config.yaml"):
+            os.kill(pid, signal.SIGTERM)
+        require(lambda: not node.pids("etcd-monitor"), 60, "the end of the monitor")
+        self.start_monitor()
+        revision = json.loads(node.run(f"{CTL} get / -w json"))["header"]["revision"]
+        node.run(f"{CTL} compaction {revision} --physical; {CTL} defrag")
+        type_command("undelete .*secrets/pay/login", node.run(f"{ctl} deletions 2>&1"), " --yes")
+        type_command("kubectl", node.run(f"{ctl} revert configmap/settings -n pay --to={moment} 2>&1 || true"))
+        require(lambda: node.run(read) == before, 100, "the Secret and the ConfigMap")
 
     def test_churn_is_not_reported(self):
         counts, begun = [], time.monotonic()

@@ -40,13 +40,13 @@ Result<Exit> run_ctl(const Options& options) {
   const auto& environment = call.environment;
   const std::vector<std::pair<std::string, std::string>> variables(environment.begin(),
                                                                    environment.end());
-  let_ctl_read_monitor(call);
+  const auto monitor = monitor_data_for(call);
   ctl::Session session(ctl::Session::Use::kOneCommand);
   const auto warn = [&environment] {
     const auto warning = warning_about_configuration(environment, read_regular_file);
     if (!warning.empty()) fmt::print(stderr, "Warning: {}\n", warning);
   };
-  const int code = ctl::run_command_line(call.arguments, variables, session, warn);
+  const int code = ctl::run_command_line(call.arguments, variables, session, *monitor, warn);
   if (arguments == std::vector<std::string>{"options"}) fmt::print("{}", kCtlClusterHelp);
   return Exit{code};
 }

@@ -10,6 +10,8 @@
 #include <fmt/ranges.h>
 
 #include "async/subprocess.hpp"
+#include "async/when_all.hpp"
+#include "backup/changes/segment_store.hpp"
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
 #include "backup/work_directory.hpp"
@@ -22,8 +24,6 @@
 #include "cli/target/monitor_client.hpp"
 #include "launcher/scratch_dir.hpp"
 #include "os/paths.hpp"
-#include "recovery/history/database_file.hpp"
-#include "recovery/history/monitor_records.hpp"
 
 namespace etcdmon::cli {
 
@@ -49,10 +49,15 @@ Result<T> run_for_ctl(Loop& loop, Task<Result<T>> task) {
   return *std::move(result);
 }
 
+std::string age_key_file() {
+  const char* const path = std::getenv("AGE_KEY_FILE");
+  return path == nullptr ? "" : path;
+}
+
 Task<Result<void>> decrypt_for_ctl(const backup::BackupRecord& record, std::string from,
                                    std::string to) {
-  const char* const identity = std::getenv("AGE_KEY_FILE");
-  if (identity == nullptr || *identity == '\0') {
+  const auto identity = age_key_file();
+  if (identity.empty()) {
     std::vector<std::string> keys;
     for (const auto& key : record.encryption->recipients)
       keys.push_back(backup::short_name_of(key));
@@ -134,9 +139,14 @@ Task<Result<snapshot::MappedFile>> map_named_backup(Loop& loop, BackupLookup loo
   };
   if (!loaded.issues.empty())
     co_return missing("the configuration is invalid: " + config::to_string(loaded.issues.front()));
-  if (!loaded.settings.backup.is_configured())
-    co_return missing(
-        "no backups are configured: specify the monitor's configuration with --config");
+  if (!loaded.settings.backup.is_configured()) {
+    const bool has_config = std::ranges::any_of(lookup.load.arguments, [](const std::string& each) {
+      return each.starts_with("--config=");
+    });
+    co_return missing(has_config ? "no backups are configured"
+                                 : "no backups are configured: specify the monitor's "
+                                   "configuration with --config");
+  }
   const BackupRequest request{.loop = loop, .settings = loaded.settings};
   const auto clusters = lookup.clusters_in(loaded.settings);
   for (const auto& cluster : clusters) {
@@ -161,30 +171,33 @@ Result<snapshot::MappedFile> map_for_ctl(const BackupLookup& lookup, const std::
                      is_name ? map_named_backup(loop, lookup, name) : map_encrypted_file(name));
 }
 
-Result<std::vector<recovery::ListedBackup>> list_for_ctl(const BackupLookup& lookup,
-                                                         std::uint64_t cluster_id) {
-  const auto loaded = app::load_settings(lookup.load);
-  const auto clusters = lookup.clusters_in(loaded.settings);
-  std::vector<recovery::ListedBackup> listed;
-  // ./config.yaml may belong to another program. An invalid --config was reported before.
-  if (!loaded.issues.empty() || !loaded.settings.backup.is_configured()) return listed;
-  if (clusters.size() != 1)
-    return Error{ErrorCode::kInvalidArgument, "choose a cluster with --cluster-name"};
+// The connections to a bucket, and its credentials, serve all segments of a command.
+struct OpenChangeLog {
+  OpenChangeLog(const backup::BackupSettings& settings, const std::string& cluster)
+      : store(backup::open_segment_store(loop.get_executor(), settings, cluster)) {}
+
   Loop loop{1};
-  const BackupRequest request{.loop = loop, .settings = loaded.settings};
-  ETCDMON_TRY(const auto storage, open_backup_storage(request, clusters[0]));
-  ETCDMON_TRY(auto records, run_for_ctl(loop, storage->list()));
-  std::ranges::stable_partition(records, [](const backup::BackupRecord& each) {
-    return each.reason == backup::Reason::kMassDeletion;
-  });
-  for (const auto& each : records) {
-    if (each.cluster_id && each.cluster_id->value != cluster_id) continue;
-    listed.push_back({.name = each.name,
-                      .revision = each.revision,
-                      .bytes = each.bytes,
-                      .follows_deletion = each.follows_deletion()});
-  }
-  return listed;
+  std::unique_ptr<backup::SegmentStore> store;
+};
+
+// The root file system of a container is often read-only.
+std::string spool_directory(const BackupRequest& request, const std::string& cluster,
+                            const backup::BackupStorage& storage) {
+  if (!request.settings.backup.scratch_directory.empty())
+    return request.settings.backup.scratch_directory;
+  auto usual = os::large_temporary_directory();
+  if (launcher::ScratchDir::make(usual, launcher::ScratchDir::Fate::kRemove)) return usual;
+  auto other = receiving_directory(request, cluster, storage);
+  return backup::make_private_directory(other) ? other : usual;
+}
+
+Task<Result<std::vector<Result<snapshot::Segment>>>> read_segments_for_ctl(
+    backup::SegmentStore& store, std::span<const backup::StoredSegment> segments) {
+  std::vector<Task<Result<snapshot::Segment>>> reads;
+  for (const auto& each : segments)
+    reads.push_back(backup::read_segment(store, each, age_key_file()));
+  auto results = co_await async::when_all(std::move(reads));
+  co_return results;
 }
 
 Result<std::vector<recovery::RevisionTimes::Interval>> revision_intervals_in(
@@ -204,13 +217,12 @@ Result<std::vector<recovery::RevisionTimes::Interval>> revision_intervals_in(
   return Error{ErrorCode::kInternal, error.what()};
 }
 
-Result<recovery::RevisionTimes> read_revision_times(const BackupLookup& lookup) {
+Result<void> read_revision_times(const BackupLookup& lookup, recovery::RevisionTimes& times) {
   const auto loaded = app::load_settings(lookup.load);
   ETCDMON_TRY(const auto monitor, MonitorClient::from({.timeout = std::chrono::seconds(3)}, loaded,
                                                       lookup.load.environment));
   const auto clusters = lookup.clusters_in(loaded.settings);
-  recovery::RevisionTimes times(SystemClock{}.now().wall);
-  if (clusters.size() != 1) return times;
+  if (clusters.size() != 1) return {};
   for (const auto* const period : {"5h&step=10s", "32h&step=1m", "720h&step=1h"}) {
     const auto answer = monitor.get(
         fmt::format("/api/v1/metrics/history?metric=revision&member=cluster&cluster={}&from={}",
@@ -222,37 +234,91 @@ Result<recovery::RevisionTimes> read_revision_times(const BackupLookup& lookup) 
     ETCDMON_TRY(auto intervals, revision_intervals_in(*answer));
     times.add(std::move(intervals));
   }
-  return times;
+  return {};
 }
 
-}  // namespace
-
-void let_ctl_read_monitor(const CtlCall& call) {
-  auto& records = recovery::monitor_records() = {.configured_flags = call.configured_flags};
-  BackupLookup lookup{
-      .load = {.arguments = call.completing_flags, .environment = config::process_environment()}};
-  for (const auto& [flag, value] : call.monitor_flags) {
-    records.flags += fmt::format(" {}={}", flag, shell_word(value));
-    if (flag == "--cluster-name") {
-      lookup.cluster = value;
-    } else {
-      lookup.load.arguments.push_back(fmt::format("{}={}", flag, value));
+class ConfiguredMonitor final : public recovery::MonitorData {
+ public:
+  explicit ConfiguredMonitor(const CtlCall& call)
+      : lookup_{.load = {.arguments = call.completing_flags,
+                         .environment = config::process_environment()}},
+        configured_flags_(call.configured_flags) {
+    for (const auto& [flag, value] : call.monitor_flags) {
+      flags_ += fmt::format(" {}={}", flag, shell_word(value));
+      if (flag == "--cluster-name") {
+        lookup_.cluster = value;
+      } else {
+        lookup_.load.arguments.push_back(fmt::format("{}={}", flag, value));
+      }
     }
   }
-  recovery::set_backup_source(
-      [lookup](const std::string& name) { return map_for_ctl(lookup, name); });
-  records.backups = [lookup](std::uint64_t id) { return list_for_ctl(lookup, id); };
-  // Without these flags, a monitor on this host may be watching another cluster.
-  if (call.monitor_flags.empty()) return;
-  records.times = [lookup] {
-    auto times = read_revision_times(lookup);
-    if (times) return *std::move(times);
+
+  std::string flags() const override { return flags_; }
+
+  bool sets_flag(std::string_view name) const override {
+    return std::ranges::count(configured_flags_, name) > 0;
+  }
+
+  Result<snapshot::MappedFile> map(const std::string& name) const override {
+    return map_for_ctl(lookup_, name);
+  }
+
+  Result<std::optional<recovery::StoredFiles>> list() const override {
+    const auto loaded = app::load_settings(lookup_.load);
+    const auto& settings = loaded.settings.backup;
+    const auto clusters = lookup_.clusters_in(loaded.settings);
+    // ./config.yaml may belong to another program. An invalid --config was reported before.
+    if (!loaded.issues.empty() || !settings.is_configured()) return std::nullopt;
+    if (clusters.size() != 1)
+      return Error{ErrorCode::kInvalidArgument, "choose a cluster with --cluster-name"};
+    auto& log = log_.emplace(settings, clusters[0]);
+    const BackupRequest request{.loop = log.loop, .settings = loaded.settings};
+    ETCDMON_TRY(const auto storage, open_backup_storage(request, clusters[0]));
+    recovery::StoredFiles files;
+    ETCDMON_TRY(files.backups, run_for_ctl(log.loop, storage->list()));
+    ETCDMON_TRY(files.segments, run_for_ctl(log.loop, log.store->list()));
+    if (!files.segments.empty())
+      files.scratch_directory = spool_directory(request, clusters[0], *storage);
+    if (settings.logs_changes()) files.segment_interval = settings.changes.interval;
+    return files;
+  }
+
+  Result<std::vector<Result<snapshot::Segment>>> read(
+      std::span<const backup::StoredSegment> segments) const override {
+    if (!log_) return Error{ErrorCode::kInternal, "the change log was not listed"};
+    const bool lacks_key = age_key_file().empty() &&
+                           std::ranges::any_of(segments, [](const backup::StoredSegment& each) {
+                             return each.name.is_encrypted;
+                           });
+    if (!lacks_key) return run_for_ctl(log_->loop, read_segments_for_ctl(*log_->store, segments));
+    return Error{
+        ErrorCode::kFailedPrecondition,
+        "it is encrypted: set AGE_KEY_FILE to the file with the secret key of the backups"};
+  }
+
+  void add_observed_times(recovery::RevisionTimes& times) const override {
+    // Without these flags, a monitor on this host may be watching another cluster.
+    if (flags_.empty()) return;
+    const auto read = read_revision_times(lookup_, times);
+    if (read || std::exchange(has_warned_, true)) return;
     fmt::print(stderr,
                "Times from the monitor's history are not available (set ETCD_MONITOR_SERVER and "
                "ETCD_MONITOR_TOKEN if needed): {}\n",
-               times.error().message);
-    return recovery::RevisionTimes();
-  };
+               read.error().message);
+  }
+
+ private:
+  BackupLookup lookup_;
+  std::vector<std::string> configured_flags_;
+  std::string flags_;
+  mutable std::optional<OpenChangeLog> log_;
+  mutable bool has_warned_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<recovery::MonitorData> monitor_data_for(const CtlCall& call) {
+  return std::make_unique<ConfiguredMonitor>(call);
 }
 
 }  // namespace etcdmon::cli

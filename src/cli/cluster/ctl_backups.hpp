@@ -1,12 +1,15 @@
-// cli/cluster/ctl_backups.hpp: lets `ctl` read the monitor's backups and history.
+// cli/cluster/ctl_backups.hpp: lets `ctl` read the monitor's backups, change log and history.
 #pragma once
 
+#include <memory>
+
 #include "cli/cluster/ctl_cluster.hpp"
+#include "recovery/history/monitor_data.hpp"
 
 namespace etcdmon::cli {
 
-/// From now on, --file also accepts the name of a backup, and the path of a compressed or encrypted
-/// one. Also sets recovery::monitor_records().
-void let_ctl_read_monitor(const CtlCall& call);
+/// Reads the configuration only when a command needs it. Its map() also accepts the name of a
+/// backup, and the path of a compressed or encrypted one.
+std::unique_ptr<recovery::MonitorData> monitor_data_for(const CtlCall& call);
 
 }  // namespace etcdmon::cli

@@ -56,10 +56,11 @@ Result<std::string> choose(std::string_view group, const std::string& word) {
   for (const auto& name : names) {
     if (name.starts_with(word)) possible.push_back(name);
   }
-  // `h` and `u` mean `help` and `user`, as in etcdctl.
+  // `h`, `r` and `u` mean `help`, `role` and `user`, as in etcdctl.
   if (possible.size() > 1)
-    std::erase_if(possible,
-                  [](const auto& name) { return name == "history" || name == "undelete"; });
+    std::erase_if(possible, [](const auto& name) {
+      return name == "history" || name == "revert" || name == "undelete";
+    });
   // A mistyped `del`, such as `delet KEY`, must not succeed.
   std::erase(possible, "deletions");
   if (possible.size() == 1) return possible.front();

@@ -34,6 +34,8 @@ constexpr Flag kNamespace = {"namespace", kText, "",
 // For commands that can read a file.
 constexpr Flag kFileFlag =
     text("file", "", "read from this snapshot, monitor backup, or member/snap/db");
+constexpr Flag kAtFlag =
+    text("at", "", "read from the monitor's change log: 03:12 (UTC), 10m (ago), or r48211");
 
 constexpr std::array kGlobal = {
     text("auth-jwt-token", "", "authenticate with this token instead of --user"),
@@ -77,10 +79,12 @@ constexpr std::array kCompaction = {
     kYes};
 constexpr std::array kDecode = {
     kAllNamespaces,
+    kAtFlag,
     text("consistency", "l", "l: linearizable; s: serializable, without quorum"),
     kFileFlag,
     kFromKey,
     number("limit", "0", "maximum number of keys; 0: all"),
+    toggle("manifest", "omit what the API server sets, for `kubectl replace -f -`"),
     kNamespace,
     kPrefix,
     number("rev", "0", "revision to read; 0: the latest")};
@@ -96,6 +100,7 @@ constexpr std::array kDel = {kAllNamespaces,
                              toggle("range", "delete a range without the two-second delay"),
                              kYes};
 constexpr std::array kDiff = {
+    kAtFlag,
     kCluster,
     text("dest-cacert", "", "CA file to verify the other cluster"),
     text("dest-cert", "", "client certificate file for the other cluster"),
@@ -110,6 +115,7 @@ constexpr std::array kDiff = {
     number("rev", "0", "revision to read in --file; 0: the latest")};
 constexpr std::array kDu = {
     kAllNamespaces,
+    kAtFlag,
     number("depth", "2", "number of path segments below the prefix to group by"),
     kFileFlag,
     kNamespace,
@@ -123,6 +129,7 @@ constexpr std::array kHashKv = {kCluster,
                                 number("rev", "0", "hash up to this revision; 0: the latest")};
 constexpr std::array kGet = {
     kAllNamespaces,
+    kAtFlag,
     text("consistency", "l", "l: linearizable; s: serializable, without quorum"),
     toggle("count-only", "print only the number of keys (with -w fields)"),
     kFileFlag,
@@ -203,6 +210,15 @@ constexpr std::array kUndelete = {
     number("rev", "0", "select the keys that existed at this revision"),
     kSnapshotDir,
     kYes};
+constexpr std::array kRevertFlags = {
+    kAllNamespaces,
+    toggle("delete-newer", "also delete the keys that were created since then"),
+    kDryRun,
+    kNamespace,
+    kAlwaysPrefix,
+    kSnapshotDir,
+    text("to", "", "a time in UTC (03:12), how long ago (10m), or a revision (r48211)"),
+    kYes};
 constexpr std::array kUserAdd = {
     Flag{"interactive", kSwitch, "true",
          "ask for the password; false: read it from standard input"},
@@ -256,37 +272,53 @@ constexpr std::string_view kDuDetails =
 constexpr std::string_view kGetDetails =
     "With range_end: all keys from <key> up to, but not including, range_end.\n\n"
     "  get foo\n  get --prefix /app/ --keys-only --limit 10\n  get --rev 100 foo\n"
-    "  get pods -n default --keys-only\n  get --file backup.db --prefix /app/";
+    "  get pods -n default --keys-only\n  get --file backup.db --prefix /app/\n"
+    "  get --at=03:12 foo --config monitor.yaml";
 constexpr std::string_view kHistoryDetails =
-    "Lists the changes since the last compaction, oldest first. `get --rev` and `decode --rev` "
-    "print\n"
-    "a whole version, and so does -w json, in base64. Without --file, a member scans its history.\n"
-    "Earlier changes come from the snapshots that `undelete` and `deletions` saved.\n"
-    "Times come from deletionTimestamp or, with --config, from the running monitor.\n"
-    "Exit code 1: the key has no stored versions.\n\n"
+    "Lists the changes of a key, oldest first. `get` and `decode` print a whole version with "
+    "--rev\n"
+    "or --at, and so does -w json, in base64. Without --file, a member scans its history. Earlier\n"
+    "changes come from saved snapshots and, with --config, from the monitor's change log and\n"
+    "backups, also if the cluster is down. Encrypted ones need AGE_KEY_FILE.\n"
+    "Exit code 1: the key has no stored versions, or the list may be incomplete.\n\n"
     "  history /app/config\n  history deployment/web -n shop --file backup.db";
 constexpr std::string_view kDeletionsDetails =
     "Lists deletions, oldest first, each with the command that undoes it. Without --file, saves\n"
-    "a snapshot and searches it, those of earlier runs and, with --config, up to 32 backups or\n"
-    "8 GB. Encrypted backups need AGE_KEY_FILE. Times come from deletionTimestamp or, with\n"
-    "--config, from the running monitor.\n\n"
+    "a snapshot and searches it, those of earlier runs and, with --config, the monitor's change "
+    "log\n"
+    "and up to 32 backups or 8 GB, also if the cluster is down. Encrypted ones need "
+    "AGE_KEY_FILE.\n\n"
     "A namespace, a custom resource definition or a Helm release is one deletion. Other deletes\n"
-    "are grouped if they are in the same namespace or folder, at most 10 revisions apart, and not\n"
-    "known to be over a minute apart. Range deletes are not grouped with deletes of single keys.\n"
-    "Keys with a lease and pods with an owner are not listed.\n"
-    "Exit code 1: the history or a backup could not be read.\n\n"
+    "are grouped if they are at most 5 seconds apart, or in the same namespace or folder and at\n"
+    "most 10 revisions and a minute apart. Times come from the change log, the running monitor or\n"
+    "deletionTimestamp. Keys with a lease and pods with an owner are not listed.\n"
+    "Exit code 1: the list may be incomplete.\n\n"
     "  deletions\n  deletions /app/ -w json\n  deletions namespace/shop --config monitor.yaml\n"
     "  deletions crd/widgets.example.com --file backup.db";
 constexpr std::string_view kUndeleteDetails =
     "Prints what it can and cannot restore, and asks for confirmation. Never overwrites a key.\n"
     "Without --file, searches the same history as `deletions`. If several deletions match, asks\n"
-    "which one; --yes undoes all that the newest matching snapshot or backup has.\n"
+    "which one; --yes undoes all in the newest matching snapshot or backup, or the last one in "
+    "the\n"
+    "change log. With --deletion, the argument is optional.\n"
     "With --file, takes the keys that exist in the file. Skips keys with a lease, and pods\n"
     "with an owner. After an interruption, run it again. Exit code 1: no keys were found, or some\n"
     "could not be restored.\n\n"
     "  undelete /app/ --dry-run\n  undelete namespace/shop\n"
     "  undelete crd/widgets.example.com --deletion 48211 --config monitor.yaml\n"
     "  undelete deployment/web -n shop --file backup.db";
+constexpr std::string_view kRevertDetails =
+    "Undoes overwrites and deletions. Saves a snapshot, prints its plan and asks for "
+    "confirmation;\n"
+    "scripts need --yes to replace a value. A key that changes after the plan is left alone. Keys\n"
+    "that were created since then stay, unless --delete-newer is given. A key that had a lease is\n"
+    "written only if it still has that lease. For a Kubernetes object, it writes nothing, and "
+    "prints\n"
+    "the old manifest with a kubectl command. A time needs the monitor's change log (--config); a\n"
+    "revision may also be in the cluster or a backup. Exit code 1: some keys were not reverted.\n\n"
+    "  revert /app/ --to=03:12 --config monitor.yaml --dry-run\n"
+    "  revert /app/config --to=r48211\n"
+    "  revert configmap/settings -n shop --to=10m --config monitor.yaml";
 constexpr std::string_view kPutDetails =
     "Without <value>, reads it from standard input. Write -- before a value that begins with a\n"
     "dash. Refuses to write the placeholder that a terminal shows for a Kubernetes Secret.\n\n"
@@ -369,6 +401,8 @@ constexpr std::array kCommandSpecs = {
     CommandSpec{"move-leader", "<id>", "transfer leadership to another member"},
     CommandSpec{"options", "", "print the global flags"},
     CommandSpec{"put", "<key> [value]", "write a key", kPutDetails, kPut},
+    CommandSpec{"revert", "<key or prefix> --to=TIME", "restore the earlier values of keys",
+                kRevertDetails, kRevertFlags},
     CommandSpec{"role add", "<role>", "add a role"},
     CommandSpec{"role delete", "<role>", "delete a role"},
     CommandSpec{"role get", "<role>", "print the permissions of a role"},

@@ -44,6 +44,7 @@ constexpr std::array kCommands = {
     CtlCommand{"member update", &run_member_update},
     CtlCommand{"move-leader", &run_move_leader},
     CtlCommand{"put", &run_put},
+    CtlCommand{"revert", &run_revert},
     CtlCommand{"role add", &run_role_add},
     CtlCommand{"role delete", &run_role_delete},
     CtlCommand{"role get", &run_role_get},

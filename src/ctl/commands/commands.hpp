@@ -42,6 +42,7 @@ Task<Exit> run_member_remove(CommandContext& context, const Request& request, Pr
 Task<Exit> run_member_update(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_move_leader(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_put(CommandContext& context, const Request& request, Printer& printer);
+Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_role_add(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_role_delete(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_role_get(CommandContext& context, const Request& request, Printer& printer);

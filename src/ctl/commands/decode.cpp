@@ -3,16 +3,16 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
-#include "config/node.hpp"
 #include "ctl/command_line/command_table.hpp"
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/files/key_pages.hpp"
+#include "ctl/output/object_text.hpp"
 #include "ctl/text/go_json_writer.hpp"
 #include "etcd/redact.hpp"
+#include "recovery/history/stored_object.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 
@@ -20,29 +20,11 @@ namespace etcdmon::ctl {
 
 namespace {
 
-using Json = nlohmann::ordered_json;
-
-// Indenting is recursive, and its output grows with the square of the depth.
-constexpr int kMaxDepth = 200;
-
-// NOLINTNEXTLINE(misc-no-recursion): limited by kMaxDepth
-config::Node to_node(const Json& value) {
-  if (value.is_string()) return config::Node::text_of(value.get<std::string>());
-  if (!value.is_structured()) return config::Node::plain(value.dump());
-  auto node = value.is_array() ? config::Node::list() : config::Node::map();
-  for (const auto& item : value.items()) {
-    if (value.is_array())
-      node.add(to_node(item.value()));
-    else
-      node.set(item.key(), to_node(item.value()));
-  }
-  return node;
-}
-
 /// Prints values. Errors go to standard error, so that standard output contains only objects.
 class Decoder {
  public:
-  Decoder(Printer& printer, std::string format) : printer_(printer), format_(std::move(format)) {}
+  Decoder(Printer& printer, std::string format, bool as_manifest)
+      : printer_(printer), format_(std::move(format)), as_manifest_(as_manifest) {}
 
   bool is_empty() const { return seen_ == 0; }
 
@@ -50,8 +32,13 @@ class Decoder {
     ++seen_;
     if (!printer_.shows_secrets() && etcd::is_secret(kv))
       return skip(kv, "it is a Secret, hidden on a terminal: --show-secrets prints it");
-    const auto json = snapshot::kubernetes_json(kv.value());
+    auto json = snapshot::kubernetes_json(kv.value());
     if (!json) return skip(kv, json.error().message);
+    if (as_manifest_) {
+      auto manifest = recovery::manifest_of(kv.value());
+      if (!manifest) return skip(kv, "it cannot be fully decoded, so a manifest would lose fields");
+      json = *std::move(manifest);
+    }
     if (format_ != "json") return print_indented(kv, *json);
     std::string line;
     GoJsonWriter out(line);
@@ -68,18 +55,12 @@ class Decoder {
 
  private:
   void print_indented(const wire::KeyValue& kv, const std::string& json) {
-    bool is_too_deep = false;
-    const auto object =
-        Json::parse(json, [&is_too_deep](int depth, Json::parse_event_t, const Json&) {
-          is_too_deep = is_too_deep || depth > kMaxDepth;
-          return !is_too_deep;
-        });
-    if (is_too_deep)
-      return skip(kv, fmt::format("it has more than {} levels of nesting: use -w json", kMaxDepth));
-    if (format_ == "simple") return printer_.line(object.dump(2));
-    auto yaml = config::to_yaml(to_node(object));
-    yaml.pop_back();
-    printer_.line(seen_ - skipped_ > 1 ? "---\n" + yaml : yaml);
+    const auto text = indented_object(json, format_ == "yaml");
+    if (!text) {
+      return skip(
+          kv, fmt::format("it has more than {} levels of nesting: use -w json", kMaxObjectDepth));
+    }
+    printer_.line(format_ == "yaml" && seen_ - skipped_ > 1 ? "---\n" + *text : *text);
   }
 
   void skip(const wire::KeyValue& kv, std::string_view reason) {
@@ -90,13 +71,14 @@ class Decoder {
 
   Printer& printer_;
   std::string format_;
+  bool as_manifest_;
   std::size_t seen_ = 0;
   std::size_t skipped_ = 0;
 };
 
 Task<Exit> decode_input(CommandContext& context, const FlagValues& flags, Decoder& decoder) {
   for (const auto& flag : find_command_spec("decode")->flags) {
-    if (flags.is_set(flag.name))
+    if (flags.is_set(flag.name) && flag.name != "manifest")
       co_return bad_arguments(fmt::format("--{} needs a key as the argument", flag.name));
   }
   auto text = co_await context.terminal().read_rest();
@@ -118,7 +100,7 @@ Task<Exit> run_decode(CommandContext& context, const Request& request, Printer& 
     co_return Exit{ExitCode::kBadFeature,
                    "decode supports the output formats simple (indented JSON), json (one line per "
                    "key) and yaml"};
-  Decoder decoder(printer, std::string(format));
+  Decoder decoder(printer, std::string(format), flags.on("manifest"));
   if (request.arguments.empty()) co_return co_await decode_input(context, flags, decoder);
   auto range = parse_range(flags, request.arguments);
   if (!range) co_return std::move(range).error();

@@ -2,17 +2,19 @@
 #include <fmt/format.h>
 
 #include "ctl/commands/commands.hpp"
+#include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/output/time_fields.hpp"
 #include "ctl/text/go_json_writer.hpp"
-#include "ctl/undelete/deletion_text.hpp"
+#include "recovery/undo/deletion_text.hpp"
 #include "recovery/undo/selection.hpp"
 
 namespace etcdmon::ctl {
 
 namespace {
 
-std::string deletions_json(const FlagValues& flags, const DeletionSearch& search,
+std::string deletions_json(const recovery::KeyHistory& history,
+                           const recovery::FoundDeletions& search,
                            const std::vector<std::string>& notes) {
   std::string out;
   GoJsonWriter json(out);
@@ -28,9 +30,11 @@ std::string deletions_json(const FlagValues& flags, const DeletionSearch& search
     json.field("prefix", each.prefix).field("keys", each.keys);
     json.field("recreated_keys", each.keys - each.missing).key("resources").open('{');
     for (const auto& [resource, count] : each.resources) json.field(resource, count);
-    json.close('}').field("command", undelete_command(flags, search.target, each)).close('}');
+    json.close('}')
+        .field("command", recovery::undelete_command(history.commands, search.target, each))
+        .close('}');
   }
-  json.close(']').field("compact_revision", search.history.newest().compact_revision());
+  json.close(']').field("compact_revision", history.newest().compact_revision());
   json.key("notes").open('[');
   for (const auto& note : notes) json.value(note);
   json.close(']').close('}');
@@ -42,32 +46,48 @@ std::string deletions_json(const FlagValues& flags, const DeletionSearch& search
 Task<Exit> run_deletions(CommandContext& context, const Request& request, Printer& printer) {
   if (request.arguments.size() > (has_object_names(request.flags) ? 2U : 1U))
     co_return bad_arguments("deletions takes at most one key, prefix or object");
-  const auto search = co_await search_deletions(context, "deletions", request);
+  recovery::HistoryReader reader(*request.monitor, reader_options(request));
+  const auto& history = reader.history();
+  bool is_down = false;
+  const auto search = co_await find_deletions(context, request, reader, &is_down);
   if (!search) co_return search.error();
   const auto& deleted = search->deleted;
   auto notes = recovery::notes_on_gaps(deleted, 0);
   notes.insert(notes.end(), search->target.notes.begin(), search->target.notes.end());
   if (deleted.obstacle) notes.push_back(fmt::format("Warning: {}.", deleted.obstacle->message));
+  const auto coverage = reader.describe_coverage();
   if (request.flags.text("write-out") == "json") {
-    printer.line(deletions_json(request.flags, *search, notes));
+    notes.insert(notes.end(), coverage.begin(), coverage.end());
+    printer.line(deletions_json(history, *search, notes));
   } else {
-    if (const auto compacted = search->history.newest().compact_revision(); compacted > 0) {
-      Terminal::note(fmt::format("The history before revision {} has been compacted.{}", compacted,
-                                 request.file ? ""
-                                              : " Earlier deletions are listed only if a saved "
-                                                "snapshot or a backup (--config) has them."));
+    if (const auto compacted = history.newest().compact_revision(); compacted > 0 && !is_down) {
+      Terminal::note(fmt::format(
+          "The history before revision {} has been compacted.{}", compacted,
+          request.file ? ""
+                       : fmt::format(" Earlier deletions are listed only if a saved snapshot, a "
+                                     "backup or the change log{} has them.",
+                                     reader.has_stored_files() || !request.monitor->flags().empty()
+                                         ? ""
+                                         : " (--config)")));
     }
+    for (const auto& line : coverage) Terminal::note(line);
     std::vector<const recovery::Deletion*> all;
     for (const auto& each : deleted.deletions) all.push_back(&each);
     if (all.empty()) printer.line("No deletions that can be undone were found.");
-    const auto lines = all.empty() ? describe_overwrites(*search)
-                                   : describe_deletions(request.flags, search->target, all);
+    const auto lines = all.empty()
+                           ? recovery::describe_overwrites(history, deleted)
+                           : recovery::describe_deletions(history.commands, search->target, all);
     for (const auto& line : lines) printer.line(line);
     for (const auto& note : notes) printer.line(note);
   }
-  if (search->is_complete) co_return Exit{};
+  if (is_down) {
+    co_return Exit{ExitCode::kError,
+                   fmt::format("the list ends at revision {}, because the cluster cannot be read",
+                               history.newest().revision())};
+  }
+  if (reader.is_complete()) co_return Exit{};
   co_return Exit{ExitCode::kError,
-                 "the list may be incomplete, because a backup could not be read"};
+                 "the list may be incomplete, because a backup or a segment could not be read"};
 }
 
 }  // namespace etcdmon::ctl

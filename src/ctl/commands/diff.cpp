@@ -266,7 +266,8 @@ std::optional<Exit> check_diff_flags(const Request& request) {
   const bool two_clusters = !request.arguments.empty();
   if (request.file && (two_clusters || request.flags.is_set("cluster")))
     return bad_arguments(
-        "--file is compared with --endpoints: omit --cluster and the other cluster");
+        fmt::format("--{} is compared with --endpoints: omit --cluster and the other cluster",
+                    request.flags.is_set("at") ? "at" : "file"));
   if (!request.file && request.flags.is_set("rev")) return bad_arguments("--rev needs --file");
   for (const auto& flag : request.flags.flags()) {
     if (!request.flags.is_set(flag.name)) continue;

@@ -18,11 +18,12 @@ namespace etcdmon::ctl {
 
 namespace {
 
-Result<void> measure_file(const snapshot::KeyLog& log, const etcd::GetOptions& options,
-                          UsageReport& report) {
-  report.show_old_revisions();
-  const auto add_old = [&report](const snapshot::KeyEntry& entry) {
-    report.add_old(entry.key, entry.value.size());
+Result<void> measure_file(const recovery::JoinedLog& log, const etcd::GetOptions& options,
+                          bool shows_old, UsageReport& report) {
+  // The change log does not tell which old revisions the database had.
+  if (shows_old) report.show_old_revisions();
+  const auto add_old = [&](const snapshot::KeyEntry& entry) {
+    if (shows_old) report.add_old(entry.key, entry.value.size());
   };
   ETCDMON_TRY(const auto keys, log.keys_at(options.range, options.revision, add_old));
   for (const auto key : keys) {
@@ -43,7 +44,8 @@ Task<Exit> run_du(CommandContext& context, const Request& request, Printer& prin
                               .revision = std::max<std::int64_t>(0, request.flags.number("rev")),
                               .consistency = etcd::Consistency::kSerializable};
   if (request.file) {
-    const auto measured = measure_file(request.file->log, keys, report);
+    const auto measured =
+        measure_file(request.file->log, keys, !request.flags.is_set("at"), report);
     if (!measured) co_return failed(measured.error());
     printer.line(to_text(report, options->top, options->format));
     co_return Exit{};

@@ -1,6 +1,6 @@
 // `ctl history`: prints every stored version and deletion of a key.
 #include <chrono>
-#include <map>
+#include <limits>
 #include <memory>
 #include <utility>
 
@@ -10,17 +10,14 @@
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "ctl/commands/commands.hpp"
+#include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/files/key_pages.hpp"
 #include "ctl/output/time_fields.hpp"
 #include "ctl/text/go_json_writer.hpp"
-#include "ctl/undelete/deletion_text.hpp"
-#include "ctl/undelete/history_snapshots.hpp"
 #include "etcd/redact.hpp"
 #include "etcd/watch.hpp"
-#include "recovery/history/database_file.hpp"
-#include "recovery/history/monitor_records.hpp"
 #include "recovery/undo/undelete_plan.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
@@ -41,7 +38,7 @@ std::string summary_of_value(const wire::KeyValue& kv) {
   if (const auto encryption = recovery::encryption_of(value); !encryption.empty())
     return "encrypted with " + go_quoted(encryption);
   if (const auto object = recovery::read_object(value)) {
-    const auto writer = snapshot::writer_of(value);
+    const auto writer = snapshot::last_manager_of(value);
     return fmt::format("{}{}{}", go_quoted(object->kind),
                        object->is_terminating ? ", terminating" : "",
                        writer.empty() ? "" : ", last managed by " + go_quoted(writer));
@@ -53,8 +50,8 @@ std::string summary_of_value(const wire::KeyValue& kv) {
 /// Prints one line for each change.
 class HistoryLines {
  public:
-  HistoryLines(Printer& printer, bool as_json, recovery::RevisionTimes times)
-      : printer_(printer), as_json_(as_json), times_(std::move(times)) {}
+  HistoryLines(Printer& printer, bool as_json, recovery::HistoryReader& reader)
+      : printer_(printer), as_json_(as_json), reader_(reader) {}
 
   /// The revision of the last line; 0: there is none.
   std::int64_t revision() const { return revision_; }
@@ -64,18 +61,17 @@ class HistoryLines {
   /// The key was deleted after the last line, at an unknown revision.
   void set_deleted() { exists_ = false; }
 
-  /// The next lines are from this file, or from the cluster if it is empty.
-  void set_source(std::string file, std::int64_t compacted) {
-    file_ = std::move(file);
-    compacted_ = compacted;
-  }
+  /// Of the next lines.
+  void set_source(recovery::ValueSource source) { source_ = std::move(source); }
+  /// The error with which reading the times of the lines has ended.
+  const Result<void>& timed() const { return timed_; }
 
   /// Prints the value that the last line replaced. Empty: that line is not an update.
-  std::string command_for_old_value(const FlagValues& flags) const {
+  std::string command_for_old_value() const {
     if (!exists_ || previous_.kv.create_revision() != last_.kv.create_revision()) return {};
     return recovery::command_to_read(
-        ctl_for_same_cluster(flags), previous_.file,
-        {previous_.kv.key(), previous_.kv.value(), previous_.readable_at});
+        reader_.history().commands, previous_.source,
+        {previous_.kv.key(), previous_.kv.value(), previous_.kv.mod_revision()});
   }
 
   void print(wire::KeyValue kv, bool is_deletion) {
@@ -86,10 +82,13 @@ class HistoryLines {
                                     : kv.version() == 1 ? "created"
                                                         : "updated";
     const auto size = kv.value().size();
-    previous_ = std::exchange(last_, {kv, file_, std::max(revision_, compacted_)});
-    auto time = times_.of(revision_);
+    previous_ = std::exchange(last_, {kv, source_});
+    if (timed_ && !reader_.times().is_logged(revision_))
+      timed_ = reader_.add_times({&revision_, 1});
+    auto time = reader_.times().of(revision_);
     const auto deleted = recovery::deletion_time_of(kv.value());
-    if (deleted && !recovery::is_terminating_object(previous_.kv.value()))
+    const bool is_exact = time && time->earliest == time->latest;
+    if (deleted && !is_exact && !recovery::is_terminating_object(previous_.kv.value()))
       time = recovery::ChangeTime{*deleted, *deleted};
     const auto when = time ? "  at " + recovery::time_text(*time) : std::string();
     if (!printer_.shows_secrets()) etcd::redact(kv);
@@ -103,8 +102,7 @@ class HistoryLines {
  private:
   struct Version {
     wire::KeyValue kv{};
-    std::string file{};
-    std::int64_t readable_at = 0;
+    recovery::ValueSource source{};
   };
 
   void row(std::string_view revision, std::string_view change, std::string_view version,
@@ -129,26 +127,57 @@ class HistoryLines {
 
   Printer& printer_;
   bool as_json_;
-  recovery::RevisionTimes times_;
-  std::string file_;
-  std::int64_t compacted_ = 0;
+  recovery::HistoryReader& reader_;
+  recovery::ValueSource source_;
+  Result<void> timed_;
   Version previous_;
   Version last_;
   std::int64_t revision_ = 0;
   bool exists_ = false;
 };
 
-// These return the compacted revision.
-
-Result<std::int64_t> print_file_history(const recovery::DatabaseFile& file, const std::string& key,
-                                        HistoryLines& lines) {
-  const auto& log = file.log;
-  lines.set_source(file.name, log.compact_revision());
-  const auto done = log.visit(etcd::KeyRange::one(key), [&lines](const snapshot::KeyEntry& entry) {
+// Prints the changes before `end`. Says where they are from, and where some may be missing.
+Result<void> print_stored_history(const recovery::KeyHistory& history, const std::string& key,
+                                  std::int64_t end, bool names_sources, HistoryLines& lines) {
+  std::vector<std::pair<const recovery::KeyHistory::Part*, std::int64_t>> last_in;
+  auto done = history.visit(etcd::KeyRange::one(key), [&](const snapshot::KeyEntry& entry) {
+    if (entry.revision >= end) return;
+    lines.set_source(history.source_of(entry.key));
     lines.print(to_key_value(entry), entry.is_deletion);
+    const auto* const part = &history.part_of(entry.key);
+    if (last_in.empty() || last_in.back().first != part) last_in.emplace_back(part, 0);
+    last_in.back().second = entry.revision;
   });
-  if (!done) return done.error();
-  return log.compact_revision();
+  if (!names_sources) return done;
+  for (const auto& [part, revision] : last_in) {
+    Terminal::note(fmt::format(
+        "Changes up to revision {} are from {}", revision,
+        part->file->log.has_changes()
+            ? fmt::format("the backup {} and the change log.", part->path)
+            : fmt::format("{}: --file={}", part->is_backup ? "a backup" : "a saved snapshot",
+                          shell_word(part->path))));
+  }
+  return done;
+}
+
+// Adds the change log, and the backups that may have versions from before `end` that it lacks.
+Result<void> read_stored_history(recovery::HistoryReader& reader, const std::string& key,
+                                 std::int64_t end) {
+  const auto range = etcd::KeyRange::one(key);
+  auto done = reader.add_changes({{0, end}, recovery::NeededChanges::kAll, range});
+  if (!done) return done;
+  ETCDMON_TRY(const auto backups, reader.unread_backups());
+  for (const auto& backup : backups) {
+    if (backup.compact_revision >= end ||
+        reader.history().contains(backup.compact_revision, std::min(backup.revision, end)))
+      continue;
+    ETCDMON_TRY(const bool is_read, reader.add_backup(backup));
+    if (is_read) continue;
+    Terminal::note(fmt::format("The backup {} and older ones were not searched. --file reads them.",
+                               backup.name));
+    break;
+  }
+  return {};
 }
 
 Task<> keep_requesting_progress(std::weak_ptr<etcd::Watch> weak) {
@@ -184,61 +213,45 @@ Task<Result<void>> print_past_events(CommandContext& context, etcd::Watch& watch
   co_return Result<void>{};
 }
 
-// Whether the snapshot has those of the cluster's keys that have not changed since its revision.
-bool has_unchanged_keys(const snapshot::KeyLog& log, const wire::RangeResponse& live) {
-  std::map<std::string_view, std::int64_t> expected;
-  for (const auto& kv : live.kvs())
-    if (kv.mod_revision() <= log.revision()) expected.emplace(kv.key(), kv.mod_revision());
-  std::map<std::string_view, std::int64_t> found;
-  const auto done = log.visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
-    if (expected.contains(entry.key)) found[entry.key] = entry.revision;
-  });
-  return done && log.revision() <= live.header().revision() && found == expected;
+// The reader needs some keys to tell which files belong to the cluster's history.
+Task<Result<void>> sample_cluster(CommandContext& context, recovery::HistoryReader& reader,
+                                  const wire::RangeResponse& own) {
+  etcd::Kv kv(context.cluster());
+  etcd::GetOptions first{.range = etcd::KeyRange::all(), .limit = kComparedKeys, .keys_only = true};
+  const auto sample = co_await kv.get(std::move(first), context.deadline());
+  if (!sample && sample.error().code != ErrorCode::kPermissionDenied) co_return sample.error();
+  // The user may be allowed to read only this key.
+  reader.use_sample(sample ? *sample : own);
+  co_return Result<void>{};
 }
 
 // Prints the changes up to the compaction. `oldest`: the key at that revision.
-Task<Result<void>> print_saved_history(CommandContext& context, const FlagValues& flags,
-                                       const etcd::GetOptions& at,
-                                       const wire::RangeResponse& oldest, HistoryLines& lines) {
-  const HistorySnapshots snapshots(flags, oldest.header().cluster_id());
-  if (snapshots.paths().empty()) co_return Result<void>{};
-  etcd::Kv kv(context.cluster());
-  etcd::GetOptions first{.range = etcd::KeyRange::all(), .limit = kComparedKeys, .keys_only = true};
-  auto sample = co_await kv.get(std::move(first), context.deadline());
-  // The user may be allowed to read only this key.
-  const etcd::GetOptions own{.range = at.range};
-  if (!sample) sample = co_await kv.get(own, context.deadline());
-  if (!sample) co_return sample.error();
-  const auto saved = snapshots.read([&](const snapshot::KeyLog& log) {
-    return log.compact_revision() <= at.revision && has_unchanged_keys(log, *sample);
-  });
-  const auto end = oldest.kvs().empty() ? at.revision + 1 : oldest.kvs(0).mod_revision();
-  std::map<std::string, std::int64_t> last_in;
-  auto done = saved.visit(at.range, [&](const snapshot::KeyEntry& entry) {
-    if (entry.revision >= end) return;
-    const auto& part = saved.part_of(entry.key);
-    lines.set_source(part.path, part.file->log.compact_revision());
-    lines.print(to_key_value(entry), entry.is_deletion);
-    last_in[part.path] = entry.revision;
-  });
-  for (const auto& [path, revision] : last_in) {
-    Terminal::note(fmt::format("Changes up to revision {} are from a saved snapshot: --file={}",
-                               revision, shell_word(path)));
-  }
+Result<void> print_compacted_history(recovery::HistoryReader& reader, const std::string& key,
+                                     const wire::RangeResponse& oldest, std::int64_t compacted,
+                                     HistoryLines& lines) {
+  const auto end = oldest.kvs().empty() ? compacted + 1 : oldest.kvs(0).mod_revision();
+  auto done = read_stored_history(reader, key, end);
+  if (done) done = print_stored_history(reader.history(), key, end, true, lines);
   if (lines.exists() && oldest.kvs().empty()) {
     lines.set_deleted();
     Terminal::note(fmt::format("The key was deleted at an unknown revision between {} and {}.",
-                               lines.revision(), at.revision));
+                               lines.revision(), compacted));
   }
-  co_return done;
+  lines.set_source({.compact_revision = compacted});
+  if (done && !oldest.kvs().empty()) lines.print(oldest.kvs(0), false);
+  return done;
 }
 
-Task<Result<std::int64_t>> print_live_history(CommandContext& context, const FlagValues& flags,
-                                              std::string key, HistoryLines& lines) {
+// Returns the compacted revision.
+Task<Result<std::int64_t>> print_live_history(CommandContext& context,
+                                              recovery::HistoryReader& reader, std::string key,
+                                              HistoryLines& lines) {
   etcd::Kv kv(context.cluster());
-  etcd::GetOptions options{.range = etcd::KeyRange::one(std::move(key))};
+  etcd::GetOptions options{.range = etcd::KeyRange::one(key)};
   const auto now = co_await kv.get(options, context.deadline());
   if (!now) co_return now.error();
+  const auto sampled = co_await sample_cluster(context, reader, *now);
+  if (!sampled) co_return sampled.error();
   std::int64_t compacted = 0;
   // Only a watch reveals the compacted revision: it is cancelled if it begins before that.
   for (std::int64_t start = 1; start <= now->header().revision(); start = compacted + 1) {
@@ -251,19 +264,64 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context, const Fla
     options.revision = compacted = watch->compact_revision();
     const auto oldest = co_await kv.get(options, context.deadline());
     if (!oldest) co_return oldest.error();
-    const auto saved = co_await print_saved_history(context, flags, options, *oldest, lines);
+    reader.add_saved_snapshots(compacted);
+    const auto saved = print_compacted_history(reader, key, *oldest, compacted, lines);
     if (!saved) co_return saved.error();
-    lines.set_source({}, compacted);
-    if (!oldest->kvs().empty()) lines.print(oldest->kvs(0), false);
   }
   co_return compacted;
 }
 
+// With a file in the request, the reader has its history already.
 Task<Result<std::int64_t>> print_key_history(CommandContext& context, const Request& request,
-                                             HistoryLines& lines) {
+                                             recovery::HistoryReader& reader, HistoryLines& lines) {
   const auto& key = request.arguments[0];
-  if (request.file) co_return print_file_history(*request.file, key, lines);
-  co_return co_await print_live_history(context, request.flags, key, lines);
+  if (!request.file) co_return co_await print_live_history(context, reader, key, lines);
+  const bool is_stored = !request.flags.is_set("file");
+  constexpr auto kEnd = std::numeric_limits<std::int64_t>::max();
+  auto done = is_stored ? read_stored_history(reader, key, kEnd) : Result<void>();
+  if (done) done = print_stored_history(reader.history(), key, kEnd, is_stored, lines);
+  if (!done) co_return done.error();
+  co_return is_stored ? 0 : request.file->log.compact_revision();
+}
+
+// If the cluster is down, sets `request.file` to its newest backup, in which names are looked up.
+Task<Result<void>> choose_history_source(CommandContext& context, Request& request,
+                                         recovery::HistoryReader& reader) {
+  if (request.file) {
+    reader.use_file(request.file);
+    co_return Result<void>{};
+  }
+  etcd::Kv kv(context.cluster());
+  etcd::GetOptions any{.range = etcd::KeyRange::one(request.arguments[0]), .count_only = true};
+  const auto now = co_await kv.get(std::move(any), context.deadline());
+  if (now || !recovery::is_cluster_down(now.error())) co_return Result<void>{};
+  const auto newest = reader.use_newest_backup();
+  if (!newest) co_return newest.error();
+  if (!*newest) co_return now.error();
+  Terminal::note("Warning: the cluster cannot be read: " + now.error().message);
+  request.file = *newest;
+  co_return Result<void>{};
+}
+
+Exit finish_history(const Request& request, const recovery::HistoryReader& reader,
+                    const HistoryLines& lines, std::int64_t compacted) {
+  if (compacted > 0)
+    Terminal::note(fmt::format("The history before revision {} has been compacted.", compacted));
+  for (const auto& line : reader.describe_coverage()) Terminal::note(line);
+  if (const auto command = lines.command_for_old_value(); !command.empty())
+    Terminal::note("This command prints the previous value:\n  " + command);
+  if (request.file && !request.flags.is_set("file")) {
+    return {ExitCode::kError,
+            fmt::format("the list ends at revision {}, because the cluster cannot be read",
+                        reader.history().newest().revision())};
+  }
+  if (!reader.is_complete()) {
+    return {ExitCode::kError,
+            "the list may be incomplete, because a backup or a segment could not be read"};
+  }
+  if (lines.revision() != 0) return {};
+  return {ExitCode::kError,
+          fmt::format("{} has no stored versions", go_quoted(request.arguments[0]))};
 }
 
 // "node/a" names an object if no key has that name. nullopt: there is no such resource.
@@ -279,31 +337,35 @@ Task<std::optional<Request>> as_object_request(CommandContext& context, Request 
 }  // namespace
 
 Task<Exit> run_history(CommandContext& context, const Request& request, Printer& printer) {
-  if (request.arguments.size() != 1 || request.arguments[0].empty())
+  const std::size_t most = has_object_names(request.flags) ? 2 : 1;
+  if (request.arguments.empty() || request.arguments.size() > most || request.arguments[0].empty())
     co_return bad_arguments("history command needs one key");
   if (request.file && request.flags.is_set("snapshot-dir"))
     co_return bad_arguments("--snapshot-dir has no effect with --file");
   const auto format = request.flags.text("write-out");
   if (format != "simple" && format != "json")
     co_return Exit{ExitCode::kBadFeature, "history supports the output formats simple and json"};
-  const auto& key = request.arguments[0];
-  const auto& times = recovery::monitor_records().times;
-  HistoryLines lines(printer, format == "json",
-                     times && !request.file ? times() : recovery::RevisionTimes());
-  auto compacted = co_await print_key_history(context, request, lines);
+  recovery::HistoryReader reader(*request.monitor, reader_options(request));
+  auto resolved = request;
+  const auto chosen = co_await choose_history_source(context, resolved, reader);
+  if (!chosen) co_return reading_failed(context, chosen.error());
+  auto wrong = co_await replace_object_names(context, "history", resolved);
+  if (wrong) co_return *std::move(wrong);
+  if (resolved.arguments.size() != 1) co_return bad_arguments("history command needs one key");
+  HistoryLines lines(printer, format == "json", reader);
+  auto compacted = co_await print_key_history(context, resolved, reader, lines);
   if (lines.revision() == 0 &&
       (compacted || compacted.error().code == ErrorCode::kPermissionDenied)) {
-    const auto named = co_await as_object_request(context, request);
-    if (named) compacted = co_await print_key_history(context, *named, lines);
+    const auto named = co_await as_object_request(context, resolved);
+    if (named) {
+      reader.forget_changes();
+      compacted = co_await print_key_history(context, *named, reader, lines);
+    }
   }
   if (!printer.flush()) co_return output_closed();
-  if (!compacted) co_return failed(compacted.error());
-  if (*compacted > 0)
-    Terminal::note(fmt::format("The history before revision {} has been compacted.", *compacted));
-  if (const auto command = lines.command_for_old_value(request.flags); !command.empty())
-    Terminal::note("This command prints the previous value:\n  " + command);
-  if (lines.revision() != 0) co_return Exit{};
-  co_return Exit{ExitCode::kError, fmt::format("{} has no stored versions", go_quoted(key))};
+  if (!compacted) co_return reading_failed(context, compacted.error());
+  if (!lines.timed()) co_return reading_failed(context, lines.timed().error());
+  co_return finish_history(resolved, reader, lines, *compacted);
 }
 
 }  // namespace etcdmon::ctl

@@ -34,6 +34,7 @@ Parsed<wire::RequestOp> to_operation(const TxnOperation& line) {
     if (!options) return tl::unexpected(options.error());
     return etcd::operation(*std::move(options));
   }
+  if (line.request.flags.is_set("at")) return misuse("txn does not support get --at");
   auto options = parse_get(line.request);
   if (!options) return tl::unexpected(options.error());
   return etcd::operation(*std::move(options));

@@ -15,11 +15,12 @@
 #include "ctl/changes/confirmation.hpp"
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
+#include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/text/go_json_writer.hpp"
-#include "ctl/undelete/cluster_checks.hpp"
-#include "ctl/undelete/deletion_text.hpp"
-#include "ctl/undelete/missing_key_writer.hpp"
+#include "recovery/undo/cluster_checks.hpp"
+#include "recovery/undo/deletion_text.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
 
@@ -27,16 +28,46 @@ namespace {
 
 constexpr std::size_t kListedUndeleteKeys = 30;
 
-struct UndeleteSource : DeletionSearch {
+using recovery::WrittenKeys;
+
+struct UndeleteSource : recovery::FoundDeletions {
+  const recovery::HistoryReader& reader;
+  const recovery::KeyHistory& history;
+  std::string title{};  ///< of the history, for messages
+  bool is_file = false;
   recovery::Selection selection{};
+  bool has_unknown_deletion = false;  ///< the keys are missing after a gap
 };
+
+struct CheckedPlan : RoomCheck {
+  recovery::UndeletePlan plan{};
+  std::int64_t revision = 0;  ///< of the cluster, if it lacks room
+};
+
+Task<Result<CheckedPlan>> make_undelete_plan(CommandContext& context,
+                                             const UndeleteSource& source) {
+  auto plan = co_await recovery::plan_undelete(context, source.history, source.selection);
+  if (!plan) co_return plan.error();
+  auto room = co_await check_room(context, plan->writes);
+  if (!room) co_return room.error();
+  plan->notes.insert(plan->notes.end(), room->room.unknown.begin(), room->room.unknown.end());
+  CheckedPlan checked{*std::move(room), *std::move(plan)};
+  if (checked.room.shortage.empty()) co_return checked;
+  etcd::Kv kv(context.cluster());
+  etcd::GetOptions any{.range = etcd::KeyRange::one(std::string(checked.plan.writes[0].entry.key))};
+  const auto now = co_await kv.get(std::move(any), context.deadline());
+  if (!now) co_return now.error();
+  checked.revision = now->header().revision();
+  co_return checked;
+}
 
 std::optional<Exit> check_undelete_request(const Request& request) {
   const auto& flags = request.flags;
   const auto& words = request.arguments;
-  if (words.empty() || words.size() > (has_object_names(flags) ? 2U : 1U))
+  if ((words.empty() && !flags.is_set("deletion")) ||
+      words.size() > (has_object_names(flags) ? 2U : 1U))
     return bad_arguments("undelete needs one key, prefix or object, or namespace/NAME");
-  if (words[0].empty() && !flags.on("prefix"))
+  if (!words.empty() && words[0].empty() && !flags.on("prefix"))
     return bad_arguments("the key is empty: add --prefix to undelete all keys");
   if (flags.number("rev") < 0) return bad_arguments("--rev must be 0 or more");
   if (flags.is_set("deletion") && flags.number("deletion") < 1)
@@ -50,20 +81,32 @@ void print_undelete_notes(const std::vector<std::string>& lines) {
   for (const auto& line : lines) Terminal::note(line);
 }
 
+std::string advice_for_older(const UndeleteSource& source) {
+  const auto& reader = source.reader;
+  if (source.is_file) return "specify an earlier backup with --file";
+  return reader.advice_for_older() + (reader.has_stored_files()
+                                          ? "; --file reads any other snapshot"
+                                          : "; you can also specify an earlier backup with --file");
+}
+
 tl::unexpected<Exit> nothing_written(const std::string& reason) {
   return tl::unexpected(Exit{ExitCode::kError, "nothing was written: " + reason});
 }
 
-Parsed<recovery::ChosenDeletions> deletion_at(const FlagValues& flags, const DeletionSearch& search,
-                                              std::int64_t revision) {
+Parsed<recovery::ChosenDeletions> deletion_at(const UndeleteSource& search, std::int64_t revision) {
   const auto& deleted = search.deleted;
   const auto found = deleted.at(revision);
   if (deleted.obstacle && (found.size() != 1 || !found[0]->cascade))
     return tl::unexpected(failed(*deleted.obstacle));
-  const auto lines =
-      describe_deletions(flags, search.target, found.empty() ? deleted.choices({}) : found);
+  const auto lines = recovery::describe_deletions(search.history.commands, search.target,
+                                                  found.empty() ? deleted.choices({}) : found);
   if (found.size() == 1) {
     Terminal::note(lines.front());
+    if (const auto others = deleted.around(*found[0]); !others.empty()) {
+      Terminal::note("Not included, although they were deleted at about the same time:");
+      print_undelete_notes(
+          recovery::describe_deletions(search.history.commands, search.target, others));
+    }
     return recovery::ChosenDeletions{found};
   }
   print_undelete_notes(lines);
@@ -74,10 +117,9 @@ Parsed<recovery::ChosenDeletions> deletion_at(const FlagValues& flags, const Del
   }
   print_undelete_notes(recovery::notes_on_gaps(deleted, 0));
   if (revision <= search.history.part_at(revision).file->log.compact_revision()) {
-    return nothing_written(fmt::format(
-        "the history of revision {} has been compacted. --config searches the monitor's backups; "
-        "--file without --deletion restores the keys of an earlier backup",
-        revision));
+    print_undelete_notes(search.reader.describe_coverage());
+    return nothing_written(fmt::format("the history of revision {} has been compacted: {}",
+                                       revision, advice_for_older(search)));
   }
   return nothing_written(
       fmt::format("revision {} is not part of a deletion of {} that can be undone", revision,
@@ -86,13 +128,14 @@ Parsed<recovery::ChosenDeletions> deletion_at(const FlagValues& flags, const Del
 
 Task<Parsed<recovery::ChosenDeletions>> choose_deletions(Terminal& terminal,
                                                          const FlagValues& flags,
-                                                         const DeletionSearch& search) {
-  if (flags.is_set("deletion")) co_return deletion_at(flags, search, flags.number("deletion"));
+                                                         const UndeleteSource& search) {
+  if (flags.is_set("deletion")) co_return deletion_at(search, flags.number("deletion"));
   if (search.deleted.obstacle) co_return tl::unexpected(failed(*search.deleted.obstacle));
   const auto choices = search.deleted.choices(search.target.parent);
   auto chosen = recovery::default_deletions(search.history, search.target, search.deleted);
   if (choices.size() < 2) co_return chosen;
-  print_undelete_notes(describe_deletions(flags, search.target, choices));
+  print_undelete_notes(
+      recovery::describe_deletions(search.history.commands, search.target, choices));
   if (flags.on("yes") || flags.on("dry-run")) {
     Terminal::note(fmt::format(
         "Warning: {} separate deletions match, and some may have been intended. --yes undoes {} of "
@@ -112,11 +155,11 @@ Task<Parsed<recovery::ChosenDeletions>> choose_deletions(Terminal& terminal,
   const auto* const end = answer.data() + answer.size();
   if (std::from_chars(answer.data(), end, revision).ptr != end || revision < 1)
     co_return nothing_written(go_quoted(answer) + " is not a revision");
-  co_return deletion_at(flags, search, revision);
+  co_return deletion_at(search, revision);
 }
 
 // A file that has the keys is a backup from before their deletion.
-bool takes_existing_keys(const Request& request, const DeletionSearch& search) {
+bool takes_existing_keys(const Request& request, const UndeleteSource& search) {
   if (request.flags.number("rev") != 0) return true;
   if (!request.file || request.flags.is_set("deletion") || search.deleted.obstacle) return false;
   const auto* const own = search.deleted.last_of(search.target.parent);
@@ -152,13 +195,13 @@ void note_saved_values(const UndeleteSource& source, recovery::UndeletePlan& pla
       may_be_stale |= selected_at(*selected, source.selection) <= history.end_of_gaps();
   }
   for (const auto& [part, count] : counts) {
-    const auto kind =
-        part->is_backup ? std::string("backup")
-                        : fmt::format("snapshot that was saved {} ago in", age_of_file(part->path));
+    std::string kind = part->file->log.has_changes() ? "change log and the backup" : "backup";
+    if (!part->is_backup)
+      kind = fmt::format("snapshot that was saved {} ago in", age_of_file(part->path));
     plan.notes.push_back(
         fmt::format("From the {} {}: {}.", kind, part->path, recovery::key_count(count)));
   }
-  if (!may_be_stale) return;
+  if (!may_be_stale || source.has_unknown_deletion) return;
   plan.notes.emplace_back(
       "Part of the history since then was compacted, so it is unknown whether these keys had newer "
       "values in between.");
@@ -171,7 +214,7 @@ std::vector<std::string> advice_for_room(const Request& request,
   const auto& saved = history.newest();
   auto revision = saved.revision() > saved.compact_revision() ? saved.revision() : 0;
   if (request.file) revision = checked.revision;
-  return recovery::steps_to_make_room(checked.state, ctl_for_same_cluster(request.flags), revision);
+  return recovery::steps_to_make_room(checked.state, history.commands.ctl, revision);
 }
 
 Exit refuse_for_room(const Request& request, const recovery::KeyHistory& history,
@@ -184,8 +227,7 @@ Exit refuse_for_room(const Request& request, const recovery::KeyHistory& history
 Task<std::optional<Exit>> check_plan_again(CommandContext& context, const Request& request,
                                            const UndeleteSource& source,
                                            const recovery::UndeletePlan& confirmed) {
-  const auto ctl = ctl_for_same_cluster(request.flags);
-  const auto now = co_await plan_undelete(context, source.history, source.selection, ctl);
+  const auto now = co_await make_undelete_plan(context, source);
   if (!now) co_return failed(now.error());
   if (!now->room.shortage.empty()) co_return refuse_for_room(request, source.history, *now);
   if (!now->plan.has_kubernetes_objects() && !confirmed.has_kubernetes_objects())
@@ -209,14 +251,12 @@ Task<std::optional<Exit>> check_plan_again(CommandContext& context, const Reques
 Exit nothing_selected(const Request& request, const UndeleteSource& source) {
   auto text = fmt::format("{} has no {}keys for {}", source.title,
                           !request.file && source.selection.revision == 0 ? "deleted " : "",
-                          go_quoted(request.arguments[0]));
+                          go_quoted(request.arguments.empty() ? "" : request.arguments[0]));
   if (const auto compacted = source.history.newest().compact_revision(); compacted > 0)
-    text += fmt::format(
-        ". It begins at revision {}: specify an earlier backup with --file, or the monitor's "
-        "backups with --config",
-        compacted);
+    text += fmt::format(". It begins at revision {}: {}", compacted, advice_for_older(source));
+  print_undelete_notes(source.reader.describe_coverage());
   print_undelete_notes(source.selection.notes);
-  print_undelete_notes(describe_overwrites(source));
+  print_undelete_notes(recovery::describe_overwrites(source.history, source.deleted));
   return {ExitCode::kError, std::move(text)};
 }
 
@@ -282,8 +322,8 @@ std::string undelete_json(const recovery::UndeletePlan& plan, const WrittenKeys*
 
 Exit report_undelete(const Request& request, const recovery::KeyHistory& history,
                      recovery::UndeletePlan& plan, const WrittenKeys& written, Printer& printer) {
-  plan.existing += written.existing.size();
-  for (const auto& old : written.existing) {
+  plan.existing += written.changed.size();
+  for (const auto& old : written.changed) {
     plan.different.push_back(recovery::DifferentKey::of(old, history));
     Terminal::note(fmt::format("{} was created in the meantime, and was kept. Its old value: {}",
                                go_quoted(old.key), plan.different.back().command));
@@ -294,8 +334,7 @@ Exit report_undelete(const Request& request, const recovery::KeyHistory& history
     Terminal::note(fmt::format("{}: {}.", go_quoted(key), reason));
   };
   for (const auto key : written.too_large) {
-    leave_out(key, Kind::kBlocked,
-              "The value exceeds the --max-request-bytes limit of etcd or of this command");
+    leave_out(key, Kind::kBlocked, recovery::kExceedsRequestLimit);
   }
   // Not a failure, since controllers also remove what is obsolete, such as finished Jobs.
   for (const auto key : written.deleted_again) {
@@ -320,11 +359,30 @@ Exit report_undelete(const Request& request, const recovery::KeyHistory& history
   return {ExitCode::kError, recovery::key_count(missing) + " could not be restored"};
 }
 
+// What the newest part has is right, whatever older files could not be read.
+bool may_miss_newer_deletion(const UndeleteSource& source) {
+  const auto compacted = source.history.newest().compact_revision();
+  return !source.reader.is_complete() &&
+         std::ranges::any_of(source.selection.keys, [&](const recovery::Candidate& each) {
+           return selected_at(each, source.selection) <= compacted;
+         });
+}
+
+std::string note_on_unknown_deletion(const UndeleteSource& source, std::int64_t last_seen) {
+  return fmt::format(
+      "Warning: etcd has compacted the deletion, so this is the same as undelete --rev={} and "
+      "restores the last saved values. It is unknown whether the keys had newer ones.{}",
+      last_seen,
+      source.reader.has_stored_files()
+          ? " If the monitor is running and they were deleted less than a minute ago, wait for its "
+            "change log and run the command again."
+          : "");
+}
+
 Task<Exit> undelete_from(CommandContext& context, const Request& request,
                          const UndeleteSource& source, Printer& printer) {
   const auto& history = source.history;
-  const auto ctl = ctl_for_same_cluster(request.flags);
-  auto checked = co_await plan_undelete(context, history, source.selection, ctl);
+  auto checked = co_await make_undelete_plan(context, source);
   if (!checked) co_return failed(checked.error());
   if (source.selection.keys.empty()) co_return nothing_selected(request, source);
   auto& plan = checked->plan;
@@ -341,8 +399,13 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
     co_return Exit{};
   }
   auto change = change_of_undelete(source, plan, is_dry_run);
-  if (const auto& danger = checked->room.danger; !danger.empty())
-    change.danger += (change.danger.empty() ? "" : "; ") + danger;
+  const auto add_danger = [&change](const std::string& danger) {
+    if (!danger.empty()) change.danger += (change.danger.empty() ? "" : "; ") + danger;
+  };
+  add_danger(checked->room.danger);
+  if (source.has_unknown_deletion && !plan.writes.empty()) add_danger("the values may be outdated");
+  if (may_miss_newer_deletion(source) && !plan.writes.empty())
+    add_danger("a file that could not be read may have newer values or deletions");
   WrittenKeys written;
   if (plan.writes.empty() && !is_dry_run) {
     for (const auto& line : change.lines) Terminal::note(line);
@@ -352,7 +415,9 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
   const bool was_asked = !request.flags.on("yes") && context.terminal().is_interactive();
   if (!stop && was_asked) stop = co_await check_plan_again(context, request, source, plan);
   if (stop) co_return *std::move(stop);
-  const auto done = co_await write_missing_keys(context, plan, source.selection.roots, written);
+  const auto progress = key_progress();
+  const auto done = co_await recovery::write_missing_keys(context, plan, source.selection.roots,
+                                                          progress, written);
   if (done) co_return report_undelete(request, history, plan, written, printer);
   Terminal::note(fmt::format("At least {} of {} were written. Run the command again to finish.",
                              written.written.size(), recovery::key_count(plan.writes.size())));
@@ -363,21 +428,37 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
 
 Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer& printer) {
   if (auto wrong = check_undelete_request(request)) co_return *std::move(wrong);
-  auto search = co_await search_deletions(context, "undelete", request);
+  recovery::HistoryReader reader(*request.monitor, reader_options(request));
+  auto search = co_await find_deletions(context, request, reader);
   if (!search) co_return search.error();
-  UndeleteSource source{*std::move(search)};
-  if (takes_existing_keys(request, source)) {
-    source.deleted = {};
-    auto selection =
-        recovery::select_existing(source.history, source.target, request.flags.number("rev"));
+  UndeleteSource source{*std::move(search), reader, reader.history(),
+                        request.file ? request.file->name : "the history of the cluster",
+                        request.file != nullptr};
+  const auto last_seen = request.flags.is_set("deletion")
+                             ? 0
+                             : recovery::last_seen_revision(source.target, source.deleted);
+  source.has_unknown_deletion = last_seen != 0;
+  if (source.has_unknown_deletion || takes_existing_keys(request, source)) {
+    const auto revision = std::max(last_seen, request.flags.number("rev"));
+    source.deleted.vanished.erase(last_seen);
+    const auto older = recovery::notes_on_gaps(std::exchange(source.deleted, {}), 0);
+    auto selection = recovery::select_existing(source.history, source.target, revision);
+    if (!selection && selection.error().code == ErrorCode::kOutOfRange && !request.file)
+      print_undelete_notes(reader.describe_coverage());
     if (!selection) co_return failed(selection.error());
     source.selection = *std::move(selection);
+    auto& notes = source.selection.notes;
+    notes.insert(notes.end(), older.begin(), older.end());
+    if (last_seen != 0) notes.push_back(note_on_unknown_deletion(source, last_seen));
   } else {
     const auto chosen = co_await choose_deletions(context.terminal(), request.flags, source);
     if (!chosen) co_return chosen.error();
     source.selection = recovery::select_deleted(source.target, source.deleted, *chosen);
   }
-  co_return co_await undelete_from(context, request, source, printer);
+  const auto exit = co_await undelete_from(context, request, source, printer);
+  if (exit.code != ExitCode::kOk || !may_miss_newer_deletion(source)) co_return exit;
+  co_return Exit{ExitCode::kError,
+                 "the result may be incomplete, because a backup or a segment could not be read"};
 }
 
 }  // namespace etcdmon::ctl

@@ -54,11 +54,11 @@ Result<std::optional<std::string>> read_script_line() {
 }
 
 // Runs the lines of standard input in this process, over one connection.
-Exit run_script(const Words& flags) {
+Exit run_script(const Words& flags, const recovery::MonitorData& monitor) {
   std::setvbuf(stdin, nullptr, _IONBF, 0);
   Terminal::disable_read_ahead();
   Session session(Session::Use::kScript);
-  const auto run = [&session](const Words& line) { return run_command_line(line, {}, session); };
+  const auto run = [&](const Words& line) { return run_command_line(line, {}, session, monitor); };
   for (int code = 0;;) {
     const auto line = read_script_line();
     if (!line) return failed(line.error());
@@ -67,12 +67,12 @@ Exit run_script(const Words& flags) {
 }
 
 // Runs the command that was typed at the prompt of the parent process.
-Exit run_typed_command(std::string_view typed) {
+Exit run_typed_command(std::string_view typed, const recovery::MonitorData& monitor) {
   os::set_variable(kTypedCommandVariable, nullptr);
   Words words;
   while (auto word = take_quoted(typed)) words.push_back(*std::move(word));
   Session session(Session::Use::kOneCommand);
-  return Exit{static_cast<ExitCode>(run_command_line(words, {}, session))};
+  return Exit{static_cast<ExitCode>(run_command_line(words, {}, session, monitor))};
 }
 
 }  // namespace
@@ -107,9 +107,9 @@ bool run_line(const std::string& text, const Words& flags, const RunCommand& run
 Exit run_shell(const Request& request, Printer& /*printer*/) {
   if (!request.arguments.empty()) return bad_arguments("shell command takes no arguments");
   if (const auto typed = os::variable(kTypedCommandVariable); !typed.empty())
-    return run_typed_command(typed);
+    return run_typed_command(typed, *request.monitor);
   const auto flags = given_global_flags(request.flags);
-  if (!os::is_terminal(os::kStdin)) return run_script(flags);
+  if (!os::is_terminal(os::kStdin)) return run_script(flags, *request.monitor);
   if constexpr (os::supports(os::kShellPrompt)) {
     run_prompt(flags);
     return {};

@@ -14,6 +14,20 @@ namespace {
 constexpr std::size_t kListedOverwrites = 10;
 // In an idle cluster, consecutive revisions can be days apart.
 constexpr std::chrono::minutes kMaxPauseInDeletion{1};
+constexpr std::chrono::seconds kMaxPauseInAccident{5};
+// Enough for the changes that the monitor has not stored yet.
+constexpr std::chrono::seconds kMaxUncertainty{75};
+// Deletes that go on for longer in one place, as in a queue, are not part of an accident elsewhere.
+constexpr std::chrono::minutes kRoutineAfter{2};
+
+// Where times are vague, deletes are rather joined: once the change log has the exact times, the
+// printed command then restores fewer keys than were listed, not more.
+bool may_follow_within(const std::optional<ChangeTime>& before,
+                       const std::optional<ChangeTime>& after, Duration pause) {
+  return before && after && before->latest - before->earliest <= kMaxUncertainty &&
+         after->latest - after->earliest <= kMaxUncertainty &&
+         after->earliest - before->latest <= pause;
+}
 
 std::string_view shared_prefix(std::string_view a, std::string_view b) {
   if (b.starts_with(a)) return a;
@@ -75,6 +89,13 @@ class DeletionGrouping {
       assign({next, end});
       next = end;
     }
+    const auto joined = join_accidents();
+    for (auto& key : keys) {
+      if (key.deletion == Candidate::kNoDeletion) continue;
+      const auto index = joined[static_cast<std::size_t>(key.deletion)];
+      key.deletion = static_cast<std::int32_t>(index);
+      count(key, found_.deletions[index]);
+    }
   }
 
  private:
@@ -84,6 +105,37 @@ class DeletionGrouping {
     std::size_t deletion = 0;
     std::int64_t last = 0;
   };
+  // Of a deletion.
+  struct Extent {
+    std::int64_t last_began = 0;
+    std::int64_t repeats = 0;  ///< when one of its keys was last deleted before; 0: never
+  };
+
+  // Joins the deletions in different places. Returns the new index of each.
+  std::vector<std::size_t> join_accidents() {
+    std::vector<std::size_t> indexes;
+    std::vector<Deletion> joined;
+    std::optional<Run> open;
+    for (std::size_t i = 0; i < found_.deletions.size(); ++i) {
+      auto& each = found_.deletions[i];
+      const auto& extent = extents_[i];
+      const bool can_join =
+          !each.cascade && may_follow_within(each.time, time_of(extent.last_began), kRoutineAfter);
+      if (can_join && open && extent.repeats < joined[open->deletion].first &&
+          may_follow_within(time_of(open->last), each.time, kMaxPauseInAccident)) {
+        open->last = std::max(open->last, extent.last_began);
+        auto& last = joined[open->deletion].last;
+        last = std::max(last, each.last);
+        indexes.push_back(open->deletion);
+        continue;
+      }
+      if (can_join) open = Run{joined.size(), extent.last_began};
+      indexes.push_back(joined.size());
+      joined.push_back(std::move(each));
+    }
+    found_.deletions = std::move(joined);
+    return indexes;
+  }
 
   void add_existing(const std::vector<snapshot::KeyEntry>& versions) {
     found_.has_existing_keys = true;
@@ -96,7 +148,9 @@ class DeletionGrouping {
 
   std::optional<ChangeTime> time_of(std::int64_t revision) const {
     const auto exact = exact_times_.find(revision);
-    if (exact == exact_times_.end()) return times_.of(revision);
+    const auto logged = times_.of(revision);
+    if (exact == exact_times_.end() || (logged && logged->earliest == logged->latest))
+      return logged;
     return ChangeTime{exact->second, exact->second};
   }
 
@@ -108,9 +162,10 @@ class DeletionGrouping {
   }
 
   bool continues(const Run& run, std::int64_t revision) const {
-    if (revision - run.last > Deletion::kMaxDistance) return false;
     const auto before = time_of(run.last);
     const auto after = time_of(revision);
+    if (may_follow_within(before, after, kMaxPauseInAccident)) return true;
+    if (revision - run.last > Deletion::kMaxDistance) return false;
     return !before || !after || after->earliest - before->latest <= kMaxPauseInDeletion;
   }
 
@@ -125,6 +180,7 @@ class DeletionGrouping {
 
   std::size_t begin_deletion(std::int64_t revision) {
     found_.deletions.push_back({.first = revision, .last = revision, .time = time_of(revision)});
+    extents_.emplace_back();
     return found_.deletions.size() - 1;
   }
 
@@ -164,7 +220,12 @@ class DeletionGrouping {
       if (!index) index = deletion_for(batch, key, object);
       if (object) by_uid_[object->uid] = *index;
       key.deletion = static_cast<std::int32_t>(*index);
-      count(key, found_.deletions[*index]);
+      auto& last = found_.deletions[*index].last;
+      last = std::max(last, key.deleted_at);
+      auto& extent = extents_[*index];
+      extent.last_began = key.began;
+      if (i > 0 && found_.keys[i - 1].key == key.key)
+        extent.repeats = std::max(extent.repeats, found_.keys[i - 1].began);
     }
   }
 
@@ -176,7 +237,6 @@ class DeletionGrouping {
     }
     deletion.prefix = shared_prefix(deletion.prefix, key.key);
     if (deletion.name_space != path.name_space) deletion.name_space = {};
-    deletion.last = std::max(deletion.last, key.deleted_at);
     if (key.is_last) ++deletion.missing;
     if (key.was_restored) ++deletion.restored;
     if (!path.prefix.empty()) ++deletion.resources[path.resource()];
@@ -191,6 +251,7 @@ class DeletionGrouping {
   std::map<std::int64_t, Cascade> cascades_;
   std::map<std::int64_t, WallTime> exact_times_;
   std::map<Place, Run> runs_;
+  std::vector<Extent> extents_;
   std::map<std::string, std::size_t> by_uid_;
 };
 
@@ -212,6 +273,8 @@ Result<DeletedKeys> DeletedKeys::find(const KeyHistory& history, const UndeleteT
                     [&](std::span<const KeyGeneration> all) { grouping.add_key(all, cascades); });
   if (!done) return done.error();
   grouping.finish();
+  for (const auto& part : history.parts)
+    if (part.is_excerpt) found.vanished.erase(part.file->log.revision());
   return found;
 }
 
@@ -230,6 +293,17 @@ std::vector<const Deletion*> DeletedKeys::at(std::int64_t revision) const {
   for (const auto& key : keys)
     if ((key.began == revision || key.deleted_at == revision) && of(key) != nullptr)
       return {of(key)};
+  return found;
+}
+
+std::vector<const Deletion*> DeletedKeys::around(const Deletion& deletion) const {
+  std::vector<const Deletion*> found;
+  for (const auto& each : deletions) {
+    if (&each != &deletion && each.missing > 0 &&
+        may_follow_within(deletion.time, each.time, kMaxUncertainty) &&
+        may_follow_within(each.time, deletion.time, kMaxUncertainty))
+      found.push_back(&each);
+  }
   return found;
 }
 

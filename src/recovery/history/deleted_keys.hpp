@@ -13,8 +13,8 @@
 
 namespace etcdmon::recovery {
 
-/// A cascade, or deletes of the same kind and place that follow each other closely. Keys that are
-/// never restored, such as those with a lease, do not count.
+/// A cascade, deletes that are a few seconds apart, or deletes of the same kind and place that are
+/// a few revisions apart. Keys that are never restored, such as those with a lease, do not count.
 struct Deletion {
   /// How many revisions apart two deletes may be.
   static constexpr std::int64_t kMaxDistance = 10;
@@ -52,6 +52,8 @@ struct DeletedKeys {
   /// Those with missing keys, oldest first. What was deleted from a namespace or definition before
   /// the `parent` itself does not compete with it.
   std::vector<const Deletion*> choices(std::string_view parent) const;
+  /// The others with missing keys that may have begun within a minute of `deletion`.
+  std::vector<const Deletion*> around(const Deletion& deletion) const;
   /// nullptr: `parent` was not deleted.
   const Deletion* last_of(std::string_view parent) const;
   /// nullptr: the key is not part of any deletion.

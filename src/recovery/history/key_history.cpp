@@ -7,6 +7,11 @@ namespace etcdmon::recovery {
 
 namespace {
 
+bool is_view_of(std::string_view bytes, std::string_view key) {
+  const std::less<const char*> is_before;
+  return !is_before(key.data(), bytes.data()) && is_before(key.data(), bytes.data() + bytes.size());
+}
+
 std::size_t fingerprint_of(const snapshot::KeyEntry& entry) {
   const std::hash<std::string_view> hash;
   return (hash(entry.key) * 31 + hash(entry.value)) *
@@ -50,9 +55,15 @@ std::int64_t KeyHistory::end_of_gaps() const {
   std::int64_t end = 0;
   for (std::size_t i = 1; i < parts.size(); ++i) {
     const auto compacted = parts[i].file->log.compact_revision();
-    if (compacted > parts[i - 1].file->log.revision()) end = compacted;
+    if (compacted > parts[i - 1].file->log.revision() && !parts[i - 1].is_excerpt) end = compacted;
   }
   return end;
+}
+
+bool KeyHistory::contains(std::int64_t first, std::int64_t last) const {
+  return std::ranges::any_of(parts, [&](const Part& part) {
+    return part.file->log.compact_revision() <= first && last <= part.file->log.revision();
+  });
 }
 
 const KeyHistory::Part& KeyHistory::part_at(std::int64_t revision) const {
@@ -62,25 +73,44 @@ const KeyHistory::Part& KeyHistory::part_at(std::int64_t revision) const {
 }
 
 const KeyHistory::Part& KeyHistory::part_of(std::string_view key) const {
-  const std::less<const char*> is_before;
   for (const auto& part : parts) {
-    const auto bytes = part.file->mapping.bytes();
-    if (!is_before(key.data(), bytes.data()) && is_before(key.data(), bytes.data() + bytes.size()))
+    if (is_view_of(part.file->mapping.bytes(), key) ||
+        is_view_of(part.file->log.change_bytes(), key))
       return part;
   }
   return parts.back();
+}
+
+ValueSource KeyHistory::source_of(std::string_view key) const {
+  const auto& part = part_of(key);
+  if (is_view_of(part.file->log.change_bytes(), key)) return {.is_change_log = true};
+  return {.file = part.path, .compact_revision = part.file->log.compact_revision()};
 }
 
 bool KeyHistory::insert(Part part) {
   const auto age = [](const Part& each) {
     return std::pair(each.file->log.revision(), each.file->log.compact_revision());
   };
-  const auto& log = part.file->log;
+  const auto file = part.file;
+  const auto& log = file->log;
+  const auto fits = [&log](const Part& other) {
+    const auto& a = log.base();
+    const auto& b = other.file->log.base();
+    const bool is_older = std::pair(a.revision(), a.compact_revision()) <
+                          std::pair(b.revision(), b.compact_revision());
+    return is_older ? is_continuation(a, b) : is_continuation(b, a);
+  };
   const auto next = std::ranges::lower_bound(parts, age(part), {}, age);
-  if (next == parts.end() || !is_continuation(log, next->file->log)) return false;
-  if (log.compact_revision() == next->file->log.compact_revision()) return true;
-  if (next != parts.begin() && !is_continuation(std::prev(next)->file->log, log)) return false;
+  if (next != parts.end() && !fits(*next)) return false;
+  if (contains(log.compact_revision(), log.revision())) return true;
+  if (next != parts.begin() && !fits(*std::prev(next))) return false;
   parts.insert(next, std::move(part));
+  // The last part stays: it tells what the cluster has.
+  const auto end = std::remove_if(parts.begin(), parts.end() - 1, [&](const Part& each) {
+    return each.file != file && each.file->log.revision() <= log.revision() &&
+           each.file->log.compact_revision() >= log.compact_revision();
+  });
+  parts.erase(end, parts.end() - 1);
   return true;
 }
 

@@ -3,12 +3,31 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "recovery/history/database_file.hpp"
 
 namespace etcdmon::recovery {
+
+/// Shows a line to the user.
+using Notes = std::function<void(std::string_view line)>;
+
+/// The beginnings of the commands that are printed for the user to run.
+struct PrintedCommands {
+  std::string ctl = "etcd-monitor ctl";            ///< with the flags for the same cluster
+  std::string ctl_for_files = "etcd-monitor ctl";  ///< with those for the same backups
+  std::string source_flags{};                      ///< " --file=backup.db", " --snapshot-dir=saved"
+};
+
+/// Where a command can read a value again.
+struct ValueSource {
+  std::string file{};  ///< for --file; empty: the cluster, or the change log
+  bool is_change_log = false;
+  std::int64_t compact_revision = 0;
+};
 
 /// Revisions that etcd compacted between two snapshots are a gap: changes in it are unknown.
 struct KeyHistory {
@@ -16,9 +35,11 @@ struct KeyHistory {
     SharedDatabase file{};
     std::string path{};  ///< for --file
     bool is_backup = false;
+    bool is_excerpt = false;  ///< the change log continues it, but the question does not need more
   };
 
   std::vector<Part> parts{};  ///< oldest first
+  PrintedCommands commands{};
 
   static KeyHistory of(const SharedDatabase& file) { return {{Part{file, file->name}}}; }
 
@@ -26,15 +47,19 @@ struct KeyHistory {
   Result<void> visit(const etcd::KeyRange& range, const snapshot::KeyLog::Visitor& visit) const;
   /// The last revision of the last gap; 0: there is no gap.
   std::int64_t end_of_gaps() const;
+  /// Whether one part has all revisions from `first` to `last`.
+  bool contains(std::int64_t first, std::int64_t last) const;
+  bool has(std::int64_t revision) const { return contains(revision, revision); }
+  /// Drops the parts that it contains. Returns false if the file is from another history.
+  bool insert(Part part);
 
   // These need at least one part.
-  const snapshot::KeyLog& newest() const { return parts.back().file->log; }
+  const JoinedLog& newest() const { return parts.back().file->log; }
   /// The oldest part that reaches `revision`; else, or for 0, the newest one.
   const Part& part_at(std::int64_t revision) const;
   /// The part whose bytes `key` refers to.
   const Part& part_of(std::string_view key) const;
-  /// Adds an earlier state. Returns false if the file is from another history.
-  bool insert(Part part);
+  ValueSource source_of(std::string_view key) const;
 };
 
 /// Whether `newer` can be a later state of `older`. The cluster ID does not prove that: it is the

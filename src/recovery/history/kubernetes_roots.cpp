@@ -76,6 +76,14 @@ ObjectPath KubernetesRoots::path_of(std::string_view key) const {
   return path;
 }
 
+bool KubernetesRoots::may_have_objects_under(std::string_view prefix) const {
+  const auto overlaps = [prefix](std::string_view root) {
+    return root.starts_with(prefix) || prefix.starts_with(root);
+  };
+  return overlaps(kDefaultRoot) || !kubernetes_prefix(prefix).empty() ||
+         std::ranges::any_of(roots_, overlaps);
+}
+
 Result<std::string> KubernetesRoots::root_of_names() const {
   if (roots_.empty() || std::ranges::any_of(roots_, &is_usual_root)) return std::string();
   if (roots_.size() == 1) return *roots_.begin();

@@ -34,6 +34,8 @@ class KubernetesRoots {
   void learn(std::string_view key, std::string_view value);
 
   ObjectPath path_of(std::string_view key) const;
+  /// Whether a key that begins with `prefix` may be that of an object.
+  bool may_have_objects_under(std::string_view prefix) const;
   /// The root that the names of objects refer to, as in ObjectPath: a usual one, else the only one.
   /// Errors: kFailedPrecondition: there are several others.
   Result<std::string> root_of_names() const;

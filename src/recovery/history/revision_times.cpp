@@ -32,6 +32,12 @@ void RevisionTimes::add(std::vector<Interval> series) {
 
 std::optional<ChangeTime> RevisionTimes::of(std::int64_t revision) const {
   ChangeTime time{.latest = now_};
+  if (const auto logged = logged_.find(revision); logged != logged_.end()) {
+    time = logged->second;
+    if (time.earliest == time.latest) return time;
+  } else if (revision > log_end_.first) {
+    time.earliest = log_end_.second;
+  }
   for (const auto& series : series_) {
     const auto after = std::ranges::lower_bound(series, revision, {}, &Interval::min);
     if (after != series.begin()) time.earliest = std::max(time.earliest, std::prev(after)->from);

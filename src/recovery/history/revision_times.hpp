@@ -4,8 +4,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/clock.hpp"
@@ -23,7 +25,8 @@ std::string time_text(const ChangeTime& time);
 std::string middle_of(const ChangeTime& time);
 std::chrono::seconds margin_of(const ChangeTime& time);
 
-/// The revisions that the monitor has observed.
+/// The times at which changes arrived in the change log, and the revisions that the monitor has
+/// observed.
 class RevisionTimes {
  public:
   struct Interval {
@@ -37,12 +40,23 @@ class RevisionTimes {
 
   /// Adds the observations in one resolution, oldest first.
   void add(std::vector<Interval> series);
+  /// `time.earliest` is the epoch if the change arrived late, and nothing is known from before.
+  void add_logged(std::int64_t revision, const ChangeTime& time) {
+    logged_.emplace(revision, time);
+  }
+  /// Later revisions were written after `until`.
+  void set_log_end(std::int64_t revision, WallTime until) { log_end_ = {revision, until}; }
+  bool is_logged(std::int64_t revision) const { return logged_.contains(revision); }
+  std::size_t logged() const { return logged_.size(); }
+
   /// nullopt: the revision is older than all observations.
   std::optional<ChangeTime> of(std::int64_t revision) const;
 
  private:
   WallTime now_;
   std::vector<std::vector<Interval>> series_;
+  std::map<std::int64_t, ChangeTime> logged_;
+  std::pair<std::int64_t, WallTime> log_end_;
 };
 
 }  // namespace etcdmon::recovery

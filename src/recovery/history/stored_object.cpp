@@ -93,6 +93,32 @@ std::optional<StoredObject> read_object(std::string_view value) {
   return object;
 }
 
+std::optional<std::string> manifest_of(std::string_view value) {
+  // Writing JSON is recursive.
+  constexpr int kMaxNesting = 200;
+  using Json = nlohmann::ordered_json;
+  const auto text = snapshot::kubernetes_json(value);
+  if (!text) return std::nullopt;
+  bool is_whole = true;
+  bool is_status = false;
+  const auto check = [&](int depth, Json::parse_event_t event, const Json& parsed) {
+    const bool is_key = event == Json::parse_event_t::key;
+    if (is_key && depth == 1) is_status = parsed == "status";
+    // The status is left out, so it may have unknown fields.
+    const bool is_undecoded = is_key && !is_status && parsed == "undecoded";
+    is_whole = is_whole && depth <= kMaxNesting && !is_undecoded;
+    return is_whole;
+  };
+  auto object = Json::parse(*text, check, false);
+  if (!is_whole || !object.is_object() || !object["metadata"].is_object()) return std::nullopt;
+  object.erase("status");
+  for (const auto* const name :
+       {"uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp",
+        "deletionGracePeriodSeconds", "managedFields", "selfLink"})
+    object["metadata"].erase(name);
+  return object.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
 bool is_terminating_object(std::string_view value) {
   const auto object = read_object(value);
   return object && object->is_terminating;

@@ -30,6 +30,10 @@ struct StoredObject {
 /// nullopt: not a Kubernetes object, or encrypted.
 std::optional<StoredObject> read_object(std::string_view value);
 
+/// The object in JSON, without the fields that the API server sets: the input for `kubectl
+/// replace`. nullopt: not a Kubernetes object, encrypted, or with fields that cannot be decoded.
+std::optional<std::string> manifest_of(std::string_view value);
+
 bool is_terminating_object(std::string_view value);
 std::optional<WallTime> deletion_time_of(std::string_view value);
 

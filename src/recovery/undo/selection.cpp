@@ -63,11 +63,20 @@ ChosenDeletions default_deletions(const KeyHistory& history, const UndeleteTarge
   while (part + 1 != history.parts.rend() &&
          part->file->log.compact_revision() >= choices.back()->last)
     ++part;
-  const auto since = part->file->log.compact_revision();
-  std::erase_if(choices, [since, newest = choices.back()](const Deletion* each) {
-    return each != newest && each->last <= since && each->restored == 0;
+  // The change log may have a week of intended deletions.
+  const bool is_logged = part->file->log.has_changes();
+  const auto since = is_logged ? choices.back()->first - 1 : part->file->log.compact_revision();
+  std::erase_if(choices, [since, is_logged, newest = choices.back()](const Deletion* each) {
+    const bool is_older = is_logged || each->last <= since;
+    return each != newest && is_older && each->restored == 0;
   });
   return {std::move(choices), since};
+}
+
+std::int64_t last_seen_revision(const UndeleteTarget& target, const DeletedKeys& deleted) {
+  if (deleted.vanished.empty() || deleted.obstacle || !deleted.choices(target.parent).empty())
+    return 0;
+  return deleted.vanished.rbegin()->first;
 }
 
 std::vector<std::string> notes_on_gaps(const DeletedKeys& deleted, std::int64_t revision) {

@@ -9,18 +9,10 @@
 #include "base/go_text.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
-#include "recovery/history/monitor_records.hpp"
 
 namespace etcdmon::recovery {
 
 namespace {
-
-void append_limited(std::vector<std::string>& lines, std::size_t count, std::size_t max_keys,
-                    const std::function<std::string(std::size_t)>& line) {
-  for (std::size_t i = 0; i < std::min(count, max_keys); ++i) lines.push_back("  " + line(i));
-  if (count > max_keys)
-    lines.push_back(fmt::format("  and {} more; --dry-run lists all", count - max_keys));
-}
 
 // Why the checks for Kubernetes objects cannot be applied; nullptr: they can, or it is not one.
 const char* why_unchecked(const PlannedWrite& write) {
@@ -41,27 +33,28 @@ const char* why_unchecked(const PlannedWrite& write) {
 
 }  // namespace
 
-std::string command_to_read(const std::string& ctl, const std::string& file,
+std::string command_to_read(const PrintedCommands& commands, const ValueSource& source,
                             const KeyVersion& old) {
-  return fmt::format("{} {} {}--rev={} {}{}{}", ctl, read_object(old.value) ? "decode" : "get",
-                     file.empty() ? "" : "--file=" + shell_word(file) + ' ', old.revision,
+  auto where = fmt::format("{}{}", source.is_change_log ? "--at=r" : "--rev=",
+                           std::max(old.revision, source.compact_revision));
+  if (!source.file.empty()) where.insert(0, "--file=" + shell_word(source.file) + ' ');
+  return fmt::format("{} {} {} {}{}{}", source.file.empty() ? commands.ctl : commands.ctl_for_files,
+                     read_object(old.value) ? "decode" : "get", where,
                      old.key.find("/secrets/") != std::string_view::npos ? "--show-secrets " : "",
                      old.key.starts_with('-') ? "-- " : "", shell_word(old.key));
 }
 
-std::string command_to_undelete(const std::string& ctl, const KeyHistory& history,
-                                const KeyVersion& old) {
-  return fmt::format("{} undelete {} --file={} --rev={}", ctl, shell_word(old.key),
-                     shell_word(history.part_of(old.key).path),
-                     DifferentKey::of(old, history).revision);
+std::string command_to_undelete(const KeyHistory& history, const KeyVersion& old) {
+  const auto source = history.source_of(old.key);
+  return fmt::format("{} undelete {} {}--rev={}", history.commands.ctl, shell_word(old.key),
+                     source.file.empty() ? "" : "--file=" + shell_word(source.file) + ' ',
+                     std::max(old.revision, source.compact_revision));
 }
 
 DifferentKey DifferentKey::of(const KeyVersion& old, const KeyHistory& history) {
-  const auto& part = history.part_of(old.key);
-  const auto revision = std::max(old.revision, part.file->log.compact_revision());
-  return {old.key, revision,
-          command_to_read("etcd-monitor ctl" + monitor_records().flags, part.path,
-                          {old.key, old.value, revision})};
+  const auto source = history.source_of(old.key);
+  return {old.key, std::max(old.revision, source.compact_revision),
+          command_to_read(history.commands, source, old)};
 }
 
 void UndeletePlan::add(const Candidate& candidate, const KubernetesRoots& roots) {
@@ -157,6 +150,26 @@ std::string key_count(std::size_t keys) {
   return fmt::format("{} key{}", keys, keys == 1 ? "" : "s");
 }
 
+void append_limited(std::vector<std::string>& lines, std::size_t count, std::size_t max_keys,
+                    const std::function<std::string(std::size_t)>& line) {
+  for (std::size_t i = 0; i < std::min(count, max_keys); ++i) lines.push_back("  " + line(i));
+  if (count > max_keys)
+    lines.push_back(fmt::format("  and {} more; --dry-run lists all", count - max_keys));
+}
+
+void append_left_out(std::vector<std::string>& lines, const std::vector<LeftOutKey>& left_out,
+                     std::size_t max_keys) {
+  std::map<std::string_view, std::vector<const LeftOutKey*>> by_reason;
+  for (const auto& each : left_out) by_reason[each.reason].push_back(&each);
+  for (const auto& group : by_reason) {
+    const auto& keys = group.second;
+    lines.push_back(fmt::format("Will not write {}. {}:", key_count(keys.size()), group.first));
+    append_limited(lines, keys.size(), max_keys, [&keys](std::size_t i) {
+      return keys[i]->command.empty() ? go_quoted(keys[i]->key) : keys[i]->command;
+    });
+  }
+}
+
 std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys) {
   std::vector<std::string> lines;
   if (!plan.writes.empty())
@@ -166,15 +179,7 @@ std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys
     return fmt::format("{}  {}, from revision {}", go_quoted(entry.key),
                        human_bytes(entry.value.size()), entry.revision);
   });
-  std::map<std::string_view, std::vector<const LeftOutKey*>> by_reason;
-  for (const auto& each : plan.left_out) by_reason[each.reason].push_back(&each);
-  for (const auto& group : by_reason) {
-    const auto& keys = group.second;
-    lines.push_back(fmt::format("Will not write {}. {}:", key_count(keys.size()), group.first));
-    append_limited(lines, keys.size(), max_keys, [&keys](std::size_t i) {
-      return keys[i]->command.empty() ? go_quoted(keys[i]->key) : keys[i]->command;
-    });
-  }
+  append_left_out(lines, plan.left_out, max_keys);
   if (plan.existing > 0)
     lines.push_back(fmt::format("Will not overwrite {} in the cluster.", key_count(plan.existing)));
   if (!plan.different.empty()) {
@@ -182,8 +187,8 @@ std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys
                                 key_count(plan.different.size())));
     for (const auto& each : plan.different) lines.push_back("  " + each.command);
     lines.emplace_back(
-        "To restore an old value, even an encrypted one, delete the key or object. Then undelete "
-        "the key with the same --file and --rev.");
+        "`ctl revert KEY --to=rREVISION` restores the old value of a plain key. For an encrypted "
+        "object, delete it, and then undelete its key with --rev and any --file from above.");
   }
   lines.insert(lines.end(), plan.notes.begin(), plan.notes.end());
   return lines;

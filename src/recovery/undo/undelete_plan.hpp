@@ -23,8 +23,12 @@ struct PlannedWrite {
     ObjectPath path{};
   };
 
+  enum class Action : std::uint8_t { kPut, kPutKeepingLease, kDelete };
+
   KeyVersion entry{};
   std::unique_ptr<const Details> details{};  ///< null for a plain key, to save memory
+  std::int64_t seen_revision = 0;  ///< of the key's last change when it was planned; 0: missing
+  Action action = Action::kPut;
 
   /// nullptr: not a Kubernetes object, or encrypted.
   const StoredObject* object() const {
@@ -86,15 +90,22 @@ struct UndeletePlan {
   bool has_kubernetes_objects() const;
 };
 
-/// The command that prints `old`. `ctl`: the program with its flags. `file`: empty for the cluster.
-std::string command_to_read(const std::string& ctl, const std::string& file, const KeyVersion& old);
+/// The command that prints `old`.
+std::string command_to_read(const PrintedCommands& commands, const ValueSource& source,
+                            const KeyVersion& old);
 
 /// The command that restores `old` alone.
-std::string command_to_undelete(const std::string& ctl, const KeyHistory& history,
-                                const KeyVersion& old);
+std::string command_to_undelete(const KeyHistory& history, const KeyVersion& old);
 
 /// "1 key", "2 keys".
 std::string key_count(std::size_t keys);
+
+/// Appends at most `max_keys` of `count` indented lines.
+void append_limited(std::vector<std::string>& lines, std::size_t count, std::size_t max_keys,
+                    const std::function<std::string(std::size_t)>& line);
+/// Appends the keys or their commands, grouped by reason.
+void append_left_out(std::vector<std::string>& lines, const std::vector<LeftOutKey>& left_out,
+                     std::size_t max_keys);
 
 /// For people. Each list has at most `max_keys` keys, except for that of the different keys.
 std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys);

@@ -1,4 +1,4 @@
-#include "ctl/undelete/history_snapshots.hpp"
+#include "recovery/history/saved_snapshots.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -7,17 +7,15 @@
 #include <fmt/format.h>
 
 #include "base/units.hpp"
-#include "ctl/context/state_folder.hpp"
-#include "ctl/terminal/transfer_progress.hpp"
 #include "etcd/snapshot.hpp"
 #include "os/permissions.hpp"
-#include "os/terminal.hpp"
 
-namespace etcdmon::ctl {
+namespace etcdmon::recovery {
 
 namespace {
 
 constexpr std::string_view kSavedFilePrefix = "undelete-";
+constexpr std::string_view kCannotSave = "cannot save a snapshot of the history";
 constexpr std::chrono::days kSnapshotRetention{7};
 constexpr std::uint64_t kMaxSavedBytes = 8'000'000'000;
 // What a killed run has left of the snapshot that it was receiving.
@@ -43,46 +41,15 @@ std::uint64_t total_size_of(const std::vector<std::string>& paths) {
 }
 
 // In a shared directory, another user must not decide what is written to the cluster.
-Result<recovery::SharedDatabase> open_own_snapshot(const std::string& path) {
+Result<SharedDatabase> open_own_snapshot(const MonitorData& monitor, const std::string& path) {
   if (os::belongs_to_other_user(path))
     return Error{ErrorCode::kPermissionDenied, path + " belongs to another user"};
-  return recovery::open_database(path);
-}
-
-// `fits` judges the snapshots as long as `history` has no parts.
-void prepend_snapshots(const std::vector<std::string>& paths,
-                       const std::function<bool(const snapshot::KeyLog&)>& fits,
-                       recovery::KeyHistory& history) {
-  std::vector<recovery::SharedDatabase> files;
-  for (const auto& path : paths) {
-    auto file = open_own_snapshot(path);
-    if (file) {
-      files.insert(files.begin(), *std::move(file));
-    } else {
-      Terminal::note("Warning: a saved snapshot is not used: " + file.error().message);
-    }
-  }
-  // Copying the directory changes the times of its files.
-  std::ranges::stable_sort(files, std::greater(), [](const recovery::SharedDatabase& file) {
-    return std::pair(file->log.revision(), file->log.compact_revision());
-  });
-  auto& parts = history.parts;
-  for (const auto& file : files) {
-    if (parts.empty() ? fits(file->log)
-                      : recovery::is_continuation(file->log, parts.front().file->log)) {
-      parts.insert(parts.begin(), recovery::KeyHistory::Part{file, file->name});
-    } else {
-      Terminal::note(fmt::format(
-          "Warning: the saved snapshot {} is not used: it is from before a restore, or from "
-          "another cluster with the same ID. --file reads it.",
-          file->name));
-    }
-  }
+  return open_database(monitor, path);
 }
 
 // Without a compaction in between, the new snapshot contains the previous one. It takes over the
 // path, so that printed commands stay valid.
-void replace_contained_snapshot(recovery::KeyHistory& history) {
+void replace_contained_snapshot(KeyHistory& history) {
   auto& parts = history.parts;
   if (parts.size() < 2) return;
   auto& previous = parts[parts.size() - 2];
@@ -97,16 +64,20 @@ void replace_contained_snapshot(recovery::KeyHistory& history) {
 }  // namespace
 
 Error snapshot_failure(const Error& error) {
-  return {error.code,
-          fmt::format("cannot save a snapshot of the history: {}. This needs the root role, and "
-                      "space in --snapshot-dir; --file uses a backup or a saved snapshot instead",
-                      error.message)};
+  return {error.code, fmt::format("{}: {}. This needs the root role, and space in --snapshot-dir",
+                                  kCannotSave, error.message)};
 }
 
-HistorySnapshots::HistorySnapshots(const FlagValues& flags, std::uint64_t cluster_id)
-    : directory_(flags.is_set("snapshot-dir") ? std::filesystem::path(flags.text("snapshot-dir"))
-                                              : state_folder()),
-      name_prefix_(fmt::format("{}{:x}-", kSavedFilePrefix, cluster_id)) {
+bool is_snapshot_failure(const Error& error) {
+  return error.message.starts_with(kCannotSave);
+}
+
+SavedSnapshots::SavedSnapshots(const MonitorData& monitor, std::filesystem::path directory,
+                               std::uint64_t cluster_id, Notes note)
+    : monitor_(monitor),
+      directory_(std::move(directory)),
+      name_prefix_(fmt::format("{}{:x}-", kSavedFilePrefix, cluster_id)),
+      note_(std::move(note)) {
   const auto now = std::filesystem::file_time_type::clock::now();
   std::error_code error;
   for (const auto& file : std::filesystem::directory_iterator(directory_, error)) {
@@ -119,7 +90,7 @@ HistorySnapshots::HistorySnapshots(const FlagValues& flags, std::uint64_t cluste
   }
 }
 
-std::vector<std::string> HistorySnapshots::paths() const {
+std::vector<std::string> SavedSnapshots::paths() const {
   std::set<std::pair<std::filesystem::file_time_type, std::string>> by_time;
   std::error_code error;
   for (const auto& file : std::filesystem::directory_iterator(directory_, error)) {
@@ -134,8 +105,39 @@ std::vector<std::string> HistorySnapshots::paths() const {
   return sorted;
 }
 
-Task<Result<recovery::KeyHistory>> HistorySnapshots::save(CommandContext& context,
-                                                          std::int64_t revision) const {
+void SavedSnapshots::prepend(const std::vector<std::string>& paths,
+                             const std::function<bool(const snapshot::KeyLog&)>& fits,
+                             KeyHistory& history) const {
+  std::vector<SharedDatabase> files;
+  for (const auto& path : paths) {
+    auto file = open_own_snapshot(monitor_, path);
+    if (file) {
+      files.insert(files.begin(), *std::move(file));
+    } else {
+      note_("Warning: a saved snapshot is not used: " + file.error().message);
+    }
+  }
+  // Copying the directory changes the times of its files.
+  std::ranges::stable_sort(files, std::greater(), [](const SharedDatabase& file) {
+    return std::pair(file->log.revision(), file->log.compact_revision());
+  });
+  auto& parts = history.parts;
+  for (const auto& file : files) {
+    if (parts.empty() ? fits(file->log.base())
+                      : is_continuation(file->log.base(), parts.front().file->log.base())) {
+      parts.insert(parts.begin(), KeyHistory::Part{file, file->name});
+    } else {
+      note_(fmt::format(
+          "Warning: the saved snapshot {} is not used: it is from before a restore, or from "
+          "another cluster with the same ID. --file reads it.",
+          file->name));
+    }
+  }
+}
+
+Task<Result<KeyHistory>> SavedSnapshots::save(etcd::ClusterConnection& cluster,
+                                              async::BlockingPool& pool, std::int64_t revision,
+                                              Progress on_progress) const {
   if (directory_.empty()) {
     co_return Error{ErrorCode::kNotFound,
                     "there is no directory for the snapshot: set --snapshot-dir"};
@@ -149,34 +151,30 @@ Task<Result<recovery::KeyHistory>> HistorySnapshots::save(CommandContext& contex
   const auto earlier = paths();
   const auto id = std::chrono::system_clock::now().time_since_epoch().count();
   const auto path = (directory_ / fmt::format("{}{:016x}.db", name_prefix_, id)).string();
-  TransferProgress progress;
-  etcd::SaveSnapshotOptions options{.path = path};
-  if (os::is_terminal(os::kStderr)) options.on_progress = std::ref(progress);
-  const auto saved =
-      co_await etcd::save_snapshot(context.cluster(), context.files(), std::move(options));
-  progress.clear();
+  etcd::SaveSnapshotOptions options{.path = path, .on_progress = on_progress};
+  const auto saved = co_await etcd::save_snapshot(cluster, pool, std::move(options));
+  if (on_progress) on_progress(0, 0);
   if (!saved) co_return snapshot_failure(saved.error());
-  const auto fresh = recovery::open_database(path);
+  const auto fresh = open_database(monitor_, path);
   if (!fresh) co_return fresh.error();
   if ((*fresh)->log.revision() < revision) {
     co_return Error{ErrorCode::kUnavailable,
                     "the member that sent the snapshot is lagging behind: run the command again"};
   }
-  auto history = recovery::KeyHistory::of(*fresh);
-  prepend_snapshots(earlier, {}, history);
+  auto history = KeyHistory::of(*fresh);
+  prepend(earlier, {}, history);
   replace_contained_snapshot(history);
   co_return history;
 }
 
-recovery::KeyHistory HistorySnapshots::read(
-    const std::function<bool(const snapshot::KeyLog&)>& fits) const {
-  recovery::KeyHistory history;
-  prepend_snapshots(paths(), fits, history);
+KeyHistory SavedSnapshots::read(const std::function<bool(const snapshot::KeyLog&)>& fits) const {
+  KeyHistory history;
+  prepend(paths(), fits, history);
   return history;
 }
 
-void HistorySnapshots::limit_size(const recovery::KeyHistory::Part& fresh,
-                                  const std::set<std::string>& needed) const {
+void SavedSnapshots::limit_size(const KeyHistory::Part& fresh,
+                                const std::set<std::string>& needed) const {
   // It took the place of an earlier run's snapshot, which that run may still need.
   const bool is_replacement = fresh.path != fresh.file->name;
   if (is_replacement && !needed.contains(fresh.path)) return;
@@ -189,23 +187,23 @@ void HistorySnapshots::limit_size(const recovery::KeyHistory::Part& fresh,
     std::error_code ignored;
     if (needed.contains(path) || !std::filesystem::remove(path, ignored)) continue;
     --count;
-    Terminal::note(fmt::format("Warning: deleted {}, because the cluster's snapshots exceed {}.",
-                               path == fresh.path ? "the snapshot of this run" : path,
-                               human_bytes(kMaxSavedBytes)));
+    note_(fmt::format("Warning: deleted {}, because the cluster's snapshots exceed {}.",
+                      path == fresh.path ? "the snapshot of this run" : path,
+                      human_bytes(kMaxSavedBytes)));
     // A run that has no use for its own snapshot, such as one with a typo, displaces no other.
     if (path == fresh.path) return;
   }
 }
 
-void HistorySnapshots::print_location() const {
+void SavedSnapshots::print_location() const {
   const auto all = paths();
   if (all.empty()) return;
-  Terminal::note(fmt::format(
-      "The history is saved in {}* ({}). Later runs of deletions, undelete and history use it, "
-      "even after a "
-      "compaction. Snapshots contain all values, and are kept for {} days, up to {} per cluster.",
-      (directory_ / name_prefix_).string(), human_bytes(total_size_of(all)),
-      kSnapshotRetention.count(), human_bytes(kMaxSavedBytes)));
+  note_(
+      fmt::format("The history is saved in {}* ({}). Later runs of deletions, undelete, revert and "
+                  "history use it, even after a compaction. Snapshots contain all values, and are "
+                  "kept for {} days, up to {} per cluster.",
+                  (directory_ / name_prefix_).string(), human_bytes(total_size_of(all)),
+                  kSnapshotRetention.count(), human_bytes(kMaxSavedBytes)));
 }
 
-}  // namespace etcdmon::ctl
+}  // namespace etcdmon::recovery

@@ -1,4 +1,4 @@
-#include "ctl/undelete/cluster_checks.hpp"
+#include "recovery/undo/cluster_checks.hpp"
 
 #include <algorithm>
 #include <map>
@@ -9,38 +9,39 @@
 #include <fmt/format.h>
 
 #include "base/go_text.hpp"
-#include "ctl/analysis/throttled_read.hpp"
-#include "ctl/context/member_metric.hpp"
-#include "ctl/files/key_pages.hpp"
+#include "etcd/range_pages.hpp"
 #include "recovery/undo/dependents.hpp"
 #include "recovery/undo/write_order.hpp"
 #include "wire/rpc.pb.h"
 
-namespace etcdmon::ctl {
+namespace etcdmon::recovery {
 
 namespace {
 
+// Larger pages delay the member's other readers.
+constexpr std::size_t kCheckedPageBytes = 1U << 20U;
+
 // nullopt: the key does not exist. An encrypted object has no fields.
-Task<Result<std::optional<recovery::StoredObject>>> read_live_object(CommandContext& context,
-                                                                     std::string key) {
+Task<Result<std::optional<StoredObject>>> read_live_object(etcd::MemberConnections& context,
+                                                           std::string key) {
   etcd::Kv kv(context.cluster());
   etcd::GetOptions options{.range = etcd::KeyRange::one(std::move(key))};
   const auto reply = co_await kv.get(std::move(options), context.deadline());
   if (!reply) co_return reply.error();
-  if (reply->kvs().empty()) co_return std::optional<recovery::StoredObject>();
-  co_return std::optional(
-      recovery::read_object(reply->kvs(0).value()).value_or(recovery::StoredObject()));
+  if (reply->kvs().empty()) co_return std::optional<StoredObject>();
+  co_return std::optional(read_object(reply->kvs(0).value()).value_or(StoredObject()));
 }
 
 using LiveVisitor = std::function<void(const wire::KeyValue&)>;
 
-Task<Result<void>> visit_live_keys(CommandContext& context, const etcd::GetOptions& options,
-                                   const LiveVisitor& visit) {
-  KeyPages pages(context.cluster(), options, kSmallPageBytes);
+Task<Result<void>> visit_live_keys(etcd::MemberConnections& context,
+                                   const etcd::GetOptions& options, const LiveVisitor& visit) {
+  etcd::RangePages pages(context.cluster(), options, kCheckedPageBytes);
   while (!pages.done()) {
     const auto page = co_await pages.next(context.deadline());
     if (!page) co_return page.error();
-    for (const auto& live : page->kvs()) visit(live);
+    if (!*page) break;
+    for (const auto& live : (*page)->kvs()) visit(live);
   }
   co_return Result<void>{};
 }
@@ -49,17 +50,16 @@ etcd::KeyRange range_through(std::string_view first, std::string_view last) {
   return {std::string(first), std::string(last) + '\0'};
 }
 
-using CandidateVisitor =
-    std::function<void(const recovery::Candidate&, const wire::KeyValue& live)>;
+using CandidateVisitor = std::function<void(const Candidate&, const wire::KeyValue& live)>;
 
 // Calls `visit` for each of the sorted `keys` that the cluster has. Reads one range for each
 // resource, since the keys of a namespace are spread over the whole database.
-Task<Result<void>> visit_existing(CommandContext& context, const recovery::KubernetesRoots& roots,
-                                  std::span<const recovery::Candidate> keys, bool keys_only,
+Task<Result<void>> visit_existing(etcd::MemberConnections& context, const KubernetesRoots& roots,
+                                  std::span<const Candidate> keys, bool keys_only,
                                   const CandidateVisitor& visit) {
   const LiveVisitor visit_match = [&](const wire::KeyValue& live) {
     const auto found =
-        std::ranges::lower_bound(keys, std::string_view(live.key()), {}, &recovery::Candidate::key);
+        std::ranges::lower_bound(keys, std::string_view(live.key()), {}, &Candidate::key);
     if (found != keys.end() && found->key == live.key()) visit(*found, live);
   };
   while (!keys.empty()) {
@@ -76,70 +76,64 @@ Task<Result<void>> visit_existing(CommandContext& context, const recovery::Kuber
 }
 
 // `keys`: sorted.
-Task<Result<void>> compare_candidates(CommandContext& context, const recovery::KeyHistory& history,
-                                      const recovery::KubernetesRoots& roots,
-                                      std::span<const recovery::Candidate> keys,
-                                      recovery::UndeletePlan& plan) {
-  std::vector<recovery::Candidate> existing;
-  const CandidateVisitor collect = [&](const recovery::Candidate& each, const wire::KeyValue&) {
+Task<Result<void>> compare_candidates(etcd::MemberConnections& context, const KeyHistory& history,
+                                      const KubernetesRoots& roots, std::span<const Candidate> keys,
+                                      UndeletePlan& plan) {
+  std::vector<Candidate> existing;
+  const CandidateVisitor collect = [&](const Candidate& each, const wire::KeyValue&) {
     existing.push_back(each);
   };
   const auto listed = co_await visit_existing(context, roots, keys, true, collect);
   if (!listed) co_return listed.error();
   for (const auto& each : keys) {
-    if (!each.was_recreated &&
-        !std::ranges::binary_search(existing, each.key, {}, &recovery::Candidate::key))
+    if (!each.was_recreated && !std::ranges::binary_search(existing, each.key, {}, &Candidate::key))
       plan.add(each, roots);
   }
   plan.existing += existing.size();
-  const CandidateVisitor compare = [&](const recovery::Candidate& each,
-                                       const wire::KeyValue& live) {
+  const CandidateVisitor compare = [&](const Candidate& each, const wire::KeyValue& live) {
     plan.compare(each, live.value(), history);
   };
   co_return co_await visit_existing(context, roots, existing, false, compare);
 }
 
-std::set<std::string_view> planned_keys(const recovery::UndeletePlan& plan) {
+std::set<std::string_view> planned_keys(const UndeletePlan& plan) {
   std::set<std::string_view> keys;
   for (const auto& write : plan.writes) keys.insert(write.entry.key);
   return keys;
 }
 
-Result<recovery::Dependents> dependents_for(const recovery::KeyHistory& history,
-                                            const recovery::Selection& selection,
-                                            const recovery::UndeletePlan& plan) {
+Result<Dependents> dependents_for(const KeyHistory& history, const Selection& selection,
+                                  const UndeletePlan& plan) {
   // Also those of objects that exist, since an interrupted run may have written them.
-  if (selection.includes_dependents)
-    return recovery::find_dependents(history, selection, selection.keys);
-  std::vector<recovery::Candidate> owners;
+  if (selection.includes_dependents) return find_dependents(history, selection, selection.keys);
+  std::vector<Candidate> owners;
   for (const auto& write : plan.writes) {
     if (write.is_kubernetes())
-      owners.push_back(*std::ranges::lower_bound(selection.keys, write.entry.key, {},
-                                                 &recovery::Candidate::key));
+      owners.push_back(
+          *std::ranges::lower_bound(selection.keys, write.entry.key, {}, &Candidate::key));
   }
-  return recovery::find_dependents(history, selection, owners);
+  return find_dependents(history, selection, owners);
 }
 
-Task<Result<void>> add_dependents(CommandContext& context, const recovery::KeyHistory& history,
-                                  const recovery::Selection& selection, const std::string& ctl,
-                                  recovery::UndeletePlan& plan) {
+Task<Result<void>> add_dependents(etcd::MemberConnections& context, const KeyHistory& history,
+                                  const Selection& selection, UndeletePlan& plan) {
   const auto dependents = dependents_for(history, selection, plan);
   if (!dependents) co_return dependents.error();
   const auto& roots = selection.roots;
   // The commands must be run in the order in which undelete would write the objects.
-  const auto offer = [&](const std::vector<recovery::Candidate>& missing, const char* reason) {
-    constexpr auto kKind = recovery::LeftOutKey::Kind::kOptional;
-    recovery::UndeletePlan offered;
+  const auto offer = [&](const std::vector<Candidate>& missing, const char* reason) {
+    constexpr auto kKind = LeftOutKey::Kind::kOptional;
+    UndeletePlan offered;
     for (const auto& each : missing) offered.add(each, roots);
     offered.leave_out_orphans(history);
-    recovery::order_writes(offered, false);
+    order_writes(offered, false);
     for (const auto& write : offered.writes) {
       plan.left_out.push_back({write.entry.key, kKind,
                                fmt::format("{}. These commands restore them", reason),
-                               recovery::command_to_undelete(ctl, history, write.entry)});
+                               command_to_undelete(history, write.entry)});
     }
     for (const auto& each : offered.left_out)
-      if (each.kind != recovery::LeftOutKey::Kind::kIntended)
+      if (each.kind != LeftOutKey::Kind::kIntended)
         plan.left_out.push_back({each.key, kKind, each.reason, each.command});
   };
   const auto undetermined = co_await find_missing_keys(context, roots, dependents->undetermined);
@@ -156,28 +150,28 @@ Task<Result<void>> add_dependents(CommandContext& context, const recovery::KeyHi
 }
 
 // Removes the encryptions that a value in `resource` has. Returns whether it has any values.
-Task<Result<bool>> remove_used_encryptions(CommandContext& context, std::string resource,
+Task<Result<bool>> remove_used_encryptions(etcd::MemberConnections& context, std::string resource,
                                            std::set<std::string>& encryptions) {
   etcd::GetOptions options{.range = etcd::KeyRange::prefix(std::move(resource))};
-  KeyPages pages(context.cluster(), std::move(options), kSmallPageBytes);
+  etcd::RangePages pages(context.cluster(), std::move(options), kCheckedPageBytes);
   bool has_values = false;
   while (!pages.done() && !encryptions.empty()) {
     const auto page = co_await pages.next(context.deadline());
     if (!page) co_return page.error();
-    has_values = has_values || !page->kvs().empty();
-    for (const auto& live : page->kvs()) encryptions.erase(recovery::encryption_of(live.value()));
+    if (!*page) break;
+    has_values = has_values || !(*page)->kvs().empty();
+    for (const auto& live : (*page)->kvs()) encryptions.erase(encryption_of(live.value()));
   }
   co_return has_values;
 }
 
 // One value that the API server cannot decrypt makes every list of its resource fail. Keys are
 // configured for each resource, and the lack of encryption is a provider too.
-Task<Result<void>> block_unknown_encryptions(CommandContext& context,
-                                             recovery::UndeletePlan& plan) {
+Task<Result<void>> block_unknown_encryptions(etcd::MemberConnections& context, UndeletePlan& plan) {
   std::map<std::string_view, std::set<std::string>> unknown;
   for (const auto& write : plan.writes) {
     if (write.is_kubernetes() && !write.path().prefix.empty())
-      unknown[write.path().prefix].insert(recovery::encryption_of(write.entry.value));
+      unknown[write.path().prefix].insert(encryption_of(write.entry.value));
   }
   for (auto& [resource, encryptions] : unknown) {
     const auto has_values =
@@ -185,8 +179,8 @@ Task<Result<void>> block_unknown_encryptions(CommandContext& context,
     if (!has_values) co_return has_values.error();
     if (!*has_values) encryptions.erase(std::string());
   }
-  plan.block([&unknown](const recovery::PlannedWrite& write) -> std::string {
-    const auto encryption = recovery::encryption_of(write.entry.value);
+  plan.block([&unknown](const PlannedWrite& write) -> std::string {
+    const auto encryption = encryption_of(write.entry.value);
     if (!write.is_kubernetes() || !unknown[write.path().prefix].contains(encryption)) return {};
     if (encryption.empty()) {
       return "The value is not encrypted, unlike all others of its resource, so the API server may "
@@ -197,8 +191,8 @@ Task<Result<void>> block_unknown_encryptions(CommandContext& context,
         "that key. If it still uses that key, create any object of the resource first",
         go_quoted(encryption));
   });
-  const auto has_no_key_id = [](const recovery::PlannedWrite& write) {
-    return recovery::encryption_of(write.entry.value).starts_with("kms:v1:");
+  const auto has_no_key_id = [](const PlannedWrite& write) {
+    return encryption_of(write.entry.value).starts_with("kms:v1:");
   };
   if (std::ranges::any_of(plan.writes, has_no_key_id)) {
     plan.notes.emplace_back(
@@ -210,12 +204,12 @@ Task<Result<void>> block_unknown_encryptions(CommandContext& context,
 
 // Only the API server's allocators keep addresses and node ports unique, and undelete bypasses
 // them.
-Task<Result<void>> block_taken_allocations(CommandContext& context, std::string prefix,
-                                           recovery::UndeletePlan& plan) {
+Task<Result<void>> block_taken_allocations(etcd::MemberConnections& context, std::string prefix,
+                                           UndeletePlan& plan) {
   std::map<std::string, std::string> holders;
   std::size_t unreadable = 0;
   const LiveVisitor add_holder = [&](const wire::KeyValue& live) {
-    const auto service = recovery::read_object(live.value());
+    const auto service = read_object(live.value());
     if (service) {
       for (const auto& each : service->allocations) holders.emplace(each, live.key());
     } else {
@@ -226,7 +220,7 @@ Task<Result<void>> block_taken_allocations(CommandContext& context, std::string 
   const auto listed = co_await visit_live_keys(context, options, add_holder);
   if (!listed) co_return listed.error();
   // Of two deleted Services with the same address, the later one returns.
-  std::multimap<std::int64_t, const recovery::PlannedWrite*, std::greater<>> services;
+  std::multimap<std::int64_t, const PlannedWrite*, std::greater<>> services;
   for (const auto& write : plan.writes) {
     if (write.path().prefix != prefix) continue;
     if (write.object()) services.emplace(write.entry.revision, &write);
@@ -246,8 +240,7 @@ Task<Result<void>> block_taken_allocations(CommandContext& context, std::string 
         "again with kubectl",
         *taken, go_quoted(holders[*taken].substr(prefix.size())));
   }
-  plan.block(
-      [&obstacles](const recovery::PlannedWrite& write) { return obstacles[write.entry.key]; });
+  plan.block([&obstacles](const PlannedWrite& write) { return obstacles[write.entry.key]; });
   if (unreadable > 0) {
     plan.notes.push_back(fmt::format(
         "Encrypted or unreadable Services: {}. It is unknown whether their cluster IPs and node "
@@ -260,24 +253,23 @@ Task<Result<void>> block_taken_allocations(CommandContext& context, std::string 
 /// The objects outside a selection that its objects refer to.
 class RelatedObjects {
  public:
-  static Result<RelatedObjects> find(const recovery::KeyHistory& history, std::int64_t revision,
-                                     const recovery::UndeletePlan& plan) {
+  static Result<RelatedObjects> find(const KeyHistory& history, std::int64_t revision,
+                                     const UndeletePlan& plan) {
     RelatedObjects related;
     for (const auto& write : plan.writes) related.by_root_[write.path().root];
     for (auto& [root, found] : related.by_root_) {
-      ETCDMON_TRY(found.namespaces, recovery::resource_prefix_in(history, root, "namespaces"));
-      ETCDMON_TRY(found.volumes, recovery::resource_prefix_in(history, root, "persistentvolumes"));
+      ETCDMON_TRY(found.namespaces, resource_prefix_in(history, root, "namespaces"));
+      ETCDMON_TRY(found.volumes, resource_prefix_in(history, root, "persistentvolumes"));
       for (const auto* const resource : {"masterleases", "leases"}) {
         if (related.has_controllers_) break;
-        ETCDMON_TRY(const auto leases, recovery::resource_prefix_in(history, root, resource));
+        ETCDMON_TRY(const auto leases, resource_prefix_in(history, root, resource));
         related.has_controllers_ = !leases.empty();
       }
-      ETCDMON_TRY(const auto prefix, recovery::resource_prefix_in(history, root, "crds"));
+      ETCDMON_TRY(const auto prefix, resource_prefix_in(history, root, "crds"));
       if (prefix.empty()) continue;
       // The selection may have objects whose definition is newer than its revision.
       for (const auto at : std::set<std::int64_t>{0, revision}) {
-        ETCDMON_TRY(const auto all,
-                    recovery::candidates_in(history, etcd::KeyRange::prefix(prefix), at));
+        ETCDMON_TRY(const auto all, candidates_in(history, etcd::KeyRange::prefix(prefix), at));
         for (const auto& each : all) found.definitions[each.key.substr(prefix.size())] = each;
       }
     }
@@ -288,14 +280,14 @@ class RelatedObjects {
   bool has_controllers() const { return has_controllers_; }
 
   /// nullptr: not a custom resource.
-  const recovery::Candidate* definition_of(const recovery::PlannedWrite& write) const {
+  const Candidate* definition_of(const PlannedWrite& write) const {
     const auto& definitions = by_root_.at(write.path().root).definitions;
     const auto found = definitions.find(write.path().resource());
     return found == definitions.end() ? nullptr : &found->second;
   }
 
   /// The keys of its namespace and its definition.
-  std::vector<std::string> parents_of(const recovery::PlannedWrite& write) const {
+  std::vector<std::string> parents_of(const PlannedWrite& write) const {
     std::vector<std::string> keys;
     if (!write.is_kubernetes()) return keys;
     const auto& namespaces = by_root_.at(write.path().root).namespaces;
@@ -305,7 +297,7 @@ class RelatedObjects {
     return keys;
   }
 
-  std::string volume_key(const recovery::ObjectPath& claim, const std::string& name) const {
+  std::string volume_key(const ObjectPath& claim, const std::string& name) const {
     return by_root_.at(claim.root).volumes + name;
   }
 
@@ -313,7 +305,7 @@ class RelatedObjects {
   struct OfRoot {
     std::string namespaces;  ///< their prefix; empty: another etcd has them
     std::string volumes;
-    std::map<std::string_view, recovery::Candidate> definitions;  ///< by resource
+    std::map<std::string_view, Candidate> definitions;  ///< by resource
   };
 
   std::map<std::string_view, OfRoot> by_root_;
@@ -321,12 +313,11 @@ class RelatedObjects {
 };
 
 // Without its definition, a custom resource cannot be read.
-Task<Result<void>> add_definitions(CommandContext& context, const RelatedObjects& related,
-                                   const recovery::KubernetesRoots& roots,
-                                   recovery::UndeletePlan& plan) {
+Task<Result<void>> add_definitions(etcd::MemberConnections& context, const RelatedObjects& related,
+                                   const KubernetesRoots& roots, UndeletePlan& plan) {
   auto known = planned_keys(plan);
   for (const auto& each : plan.left_out) known.insert(each.key);
-  std::vector<const recovery::Candidate*> needed;
+  std::vector<const Candidate*> needed;
   for (const auto& write : plan.writes) {
     const auto* const definition = related.definition_of(write);
     if (definition != nullptr && known.insert(definition->key).second) needed.push_back(definition);
@@ -340,7 +331,7 @@ Task<Result<void>> add_definitions(CommandContext& context, const RelatedObjects
 }
 
 // Empty: objects can be written below this namespace or definition.
-Task<Result<std::string>> obstacle_of_parent(CommandContext& context, std::string key) {
+Task<Result<std::string>> obstacle_of_parent(etcd::MemberConnections& context, std::string key) {
   const auto live = co_await read_live_object(context, key);
   if (!live) co_return live.error();
   if (*live && !(*live)->is_terminating) co_return std::string();
@@ -353,8 +344,8 @@ Task<Result<std::string>> obstacle_of_parent(CommandContext& context, std::strin
       " is terminating, so Kubernetes would delete the objects again: wait until it is gone";
 }
 
-Task<Result<void>> block_orphans(CommandContext& context, const RelatedObjects& related,
-                                 recovery::UndeletePlan& plan) {
+Task<Result<void>> block_orphans(etcd::MemberConnections& context, const RelatedObjects& related,
+                                 UndeletePlan& plan) {
   const auto planned = planned_keys(plan);
   std::map<std::string, std::string> obstacles;
   for (const auto& write : plan.writes) {
@@ -366,7 +357,7 @@ Task<Result<void>> block_orphans(CommandContext& context, const RelatedObjects& 
     if (!obstacle) co_return obstacle.error();
     reason = *std::move(obstacle);
   }
-  plan.block([&](const recovery::PlannedWrite& write) {
+  plan.block([&](const PlannedWrite& write) {
     for (const auto& key : related.parents_of(write))
       if (!obstacles[key].empty()) return obstacles[key];
     return std::string();
@@ -374,8 +365,8 @@ Task<Result<void>> block_orphans(CommandContext& context, const RelatedObjects& 
   co_return Result<void>{};
 }
 
-Task<Result<void>> note_lost_volumes(CommandContext& context, const RelatedObjects& related,
-                                     recovery::UndeletePlan& plan) {
+Task<Result<void>> note_lost_volumes(etcd::MemberConnections& context,
+                                     const RelatedObjects& related, UndeletePlan& plan) {
   const auto planned = planned_keys(plan);
   for (const auto& write : plan.writes) {
     const auto* const claim = write.object();
@@ -394,9 +385,8 @@ Task<Result<void>> note_lost_volumes(CommandContext& context, const RelatedObjec
   co_return Result<void>{};
 }
 
-Task<Result<void>> check_objects(CommandContext& context, const recovery::KeyHistory& history,
-                                 const recovery::Selection& selection,
-                                 recovery::UndeletePlan& plan) {
+Task<Result<void>> check_objects(etcd::MemberConnections& context, const KeyHistory& history,
+                                 const Selection& selection, UndeletePlan& plan) {
   const auto related = RelatedObjects::find(history, selection.revision, plan);
   if (!related) co_return related.error();
   auto done = co_await add_definitions(context, *related, selection.roots, plan);
@@ -412,56 +402,33 @@ Task<Result<void>> check_objects(CommandContext& context, const recovery::KeyHis
   plan.leave_out_orphans(history);
   if (done) done = co_await note_lost_volumes(context, *related, plan);
   if (!plan.has_kubernetes_objects()) co_return done;
-  recovery::order_writes(plan, related->has_controllers());
-  plan.releases = recovery::doubtful_releases(plan.writes);
+  order_writes(plan, related->has_controllers());
+  plan.releases = doubtful_releases(plan.writes);
   plan.notes.emplace_back(
       "Not recoverable: the data in volumes with the reclaim policy Delete, and anything outside "
       "the cluster, such as load balancers.");
   co_return done;
 }
 
-// Some releases of etcd tell only root the status or the member list, but /metrics needs no login.
-Task<Result<etcd::ClusterState>> read_database_sizes(CommandContext& context) {
-  auto state = co_await etcd::read_cluster_state(context);
-  if (!state && state.error().code != ErrorCode::kPermissionDenied) co_return state;
-  if (!state || state->voters_up() == 0) {
-    state = etcd::ClusterState();
-    for (const auto& endpoint : context.endpoints()) {
-      const auto url = endpoint.url();
-      const auto size =
-          co_await read_member_metric(context, url, "etcd_mvcc_db_total_size_in_bytes");
-      state->members.push_back({.name = url,
-                                .up = size.has_value(),
-                                .endpoint = url,
-                                .db_size = static_cast<std::int64_t>(size.value_or(0))});
-    }
-  }
-  co_await read_missing_quotas(context, *state);
-  co_return state;
-}
-
 }  // namespace
 
-Task<Result<std::vector<recovery::Candidate>>> find_missing_keys(
-    CommandContext& context, const recovery::KubernetesRoots& roots,
-    std::span<const recovery::Candidate> keys) {
+Task<Result<std::vector<Candidate>>> find_missing_keys(etcd::MemberConnections& context,
+                                                       const KubernetesRoots& roots,
+                                                       std::span<const Candidate> keys) {
   std::set<std::string_view> existing;
-  const CandidateVisitor collect = [&existing](const recovery::Candidate& each,
-                                               const wire::KeyValue&) {
+  const CandidateVisitor collect = [&existing](const Candidate& each, const wire::KeyValue&) {
     existing.insert(each.key);
   };
   const auto listed = co_await visit_existing(context, roots, keys, true, collect);
   if (!listed) co_return listed.error();
-  std::vector<recovery::Candidate> missing;
+  std::vector<Candidate> missing;
   for (const auto& each : keys)
     if (!existing.contains(each.key)) missing.push_back(each);
   co_return missing;
 }
 
-Task<Result<CheckedPlan>> plan_undelete(CommandContext& context,
-                                        const recovery::KeyHistory& history,
-                                        const recovery::Selection& selection,
-                                        const std::string& ctl) {
+Task<Result<UndeletePlan>> plan_undelete(etcd::MemberConnections& context,
+                                         const KeyHistory& history, const Selection& selection) {
   if (!selection.namespace_key.empty()) {
     const auto live = co_await read_live_object(context, selection.namespace_key);
     if (!live) co_return live.error();
@@ -471,27 +438,14 @@ Task<Result<CheckedPlan>> plan_undelete(CommandContext& context,
                       "again: wait until it is gone"};
     }
   }
-  CheckedPlan checked{.plan = {.notes = selection.notes}};
-  auto& plan = checked.plan;
+  UndeletePlan plan{.notes = selection.notes};
   plan.writes.reserve(selection.keys.size());
   auto done = co_await compare_candidates(context, history, selection.roots, selection.keys, plan);
-  if (done) done = co_await add_dependents(context, history, selection, ctl, plan);
+  if (done) done = co_await add_dependents(context, history, selection, plan);
   if (done && plan.has_kubernetes_objects())
     done = co_await check_objects(context, history, selection, plan);
   if (!done) co_return done.error();
-  if (plan.writes.empty()) co_return checked;
-  auto state = co_await read_database_sizes(context);
-  if (!state) co_return state.error();
-  checked.state = *std::move(state);
-  checked.room = recovery::judge_room(checked.state, recovery::database_growth(plan.writes));
-  plan.notes.insert(plan.notes.end(), checked.room.unknown.begin(), checked.room.unknown.end());
-  if (checked.room.shortage.empty()) co_return checked;
-  etcd::Kv kv(context.cluster());
-  etcd::GetOptions any{.range = etcd::KeyRange::one(std::string(plan.writes[0].entry.key))};
-  const auto now = co_await kv.get(std::move(any), context.deadline());
-  if (!now) co_return now.error();
-  checked.revision = now->header().revision();
-  co_return checked;
+  co_return plan;
 }
 
-}  // namespace etcdmon::ctl
+}  // namespace etcdmon::recovery

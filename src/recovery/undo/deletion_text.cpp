@@ -1,4 +1,4 @@
-#include "ctl/undelete/deletion_text.hpp"
+#include "recovery/undo/deletion_text.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -9,10 +9,9 @@
 #include "base/go_text.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
-#include "recovery/history/monitor_records.hpp"
 #include "recovery/undo/undelete_plan.hpp"
 
-namespace etcdmon::ctl {
+namespace etcdmon::recovery {
 
 namespace {
 
@@ -22,28 +21,32 @@ constexpr std::ptrdiff_t kLargestDeletions = 10;
 constexpr std::size_t kManyDeletedKeys = 100;
 
 // Ends before the first byte that cannot be typed.
-std::string_view folder_of_deletion(const recovery::Deletion& deletion) {
+std::string_view folder_of_deletion(const Deletion& deletion) {
   auto folder = deletion.prefix.substr(0, deletion.prefix.rfind('/') + 1);
   while (printable_line(folder) != folder) folder.remove_suffix(1);
   return folder;
 }
 
 // The argument, and whether it is a prefix.
-std::pair<std::string, bool> argument_for(const recovery::UndeleteTarget& target,
-                                          const recovery::Deletion& deletion) {
-  if (!target.word.empty())
-    return {target.word, target.match == recovery::UndeleteTarget::Match::kPrefix};
+std::pair<std::string, bool> argument_for(const UndeleteTarget& target, const Deletion& deletion) {
+  if (!target.word.empty()) return {target.word, target.match == UndeleteTarget::Match::kPrefix};
   if (const auto& cascade = deletion.cascade; cascade && !cascade->is_release) {
     const auto root = target.roots.root_of_names();
     if (root && *root == target.roots.path_of(cascade->key).root) return {cascade->name, false};
   }
   if (deletion.keys == 1 && printable_line(deletion.prefix) == deletion.prefix)
     return {std::string(deletion.prefix), false};
-  return {std::string(folder_of_deletion(deletion)), true};
+  const auto folder = folder_of_deletion(deletion);
+  const bool is_one_place = deletion.resources.empty()
+                                ? folder.size() > 1
+                                : !target.roots.path_of(folder).name_space.empty();
+  // Among fewer keys, deletes in several places could be grouped differently.
+  if (deletion.time && !is_one_place) return {std::string(), true};
+  return {std::string(folder), true};
 }
 
-std::string subject_of_deletion(const recovery::Deletion& deletion) {
-  const auto count = recovery::key_count(deletion.keys);
+std::string subject_of_deletion(const Deletion& deletion) {
+  const auto count = key_count(deletion.keys);
   if (deletion.cascade) return fmt::format("{}, {}", deletion.cascade->name, count);
   if (deletion.keys == 1) return go_quoted(deletion.prefix);
   if (!deletion.name_space.empty())
@@ -52,70 +55,53 @@ std::string subject_of_deletion(const recovery::Deletion& deletion) {
   return fmt::format("{}{}", count, folder.empty() ? "" : " under " + go_quoted(folder));
 }
 
-std::string summary_of_deletion(const recovery::Deletion& deletion) {
+std::string summary_of_deletion(const Deletion& deletion) {
   auto text = deletion.first == deletion.last
                   ? fmt::format("Revision {}", deletion.first)
                   : fmt::format("Revisions {} to {}", deletion.first, deletion.last);
-  text +=
-      fmt::format(", {}: {}", deletion.time ? recovery::time_text(*deletion.time) : "time unknown",
-                  subject_of_deletion(deletion));
+  text += fmt::format(", {}: {}", deletion.time ? time_text(*deletion.time) : "time unknown",
+                      subject_of_deletion(deletion));
   std::vector<std::string> kinds;
   for (const auto& [resource, count] : deletion.resources)
     kinds.push_back(fmt::format("{}: {}", resource, count));
   if (!kinds.empty() && deletion.keys > 1) text += fmt::format(" ({})", fmt::join(kinds, ", "));
   if (deletion.missing < deletion.keys)
-    text += fmt::format("; {} created again since",
-                        recovery::key_count(deletion.keys - deletion.missing));
+    text += fmt::format("; {} created again since", key_count(deletion.keys - deletion.missing));
   return printable_line(text);
 }
 
 }  // namespace
 
-std::string ctl_for_same_cluster(const FlagValues& flags) {
-  const auto& monitor = recovery::monitor_records();
-  auto command = "etcd-monitor ctl" + monitor.flags;
-  for (const std::string_view name :
-       {"endpoints", "discovery-srv", "discovery-srv-name", "cacert", "cert", "key",
-        "tls-server-name", "insecure-transport", "insecure-skip-tls-verify", "user"}) {
-    if (!flags.is_set(name) || std::ranges::count(monitor.configured_flags, name) > 0) continue;
-    const auto value = flags.text(name);
-    command += fmt::format(" --{}={}", name,
-                           shell_word(name == "user" ? value.substr(0, value.find(':')) : value));
-  }
-  return command;
-}
-
-std::string undelete_command(const FlagValues& flags, const recovery::UndeleteTarget& target,
-                             const recovery::Deletion& deletion) {
+std::string undelete_command(const PrintedCommands& commands, const UndeleteTarget& target,
+                             const Deletion& deletion) {
   const auto [word, is_prefix] = argument_for(target, deletion);
   auto options = fmt::format("--deletion={}", deletion.first);
-  if (is_prefix && !word.ends_with('/')) options += " --prefix";
-  for (const std::string_view name : {"file", "snapshot-dir"})
-    if (flags.is_set(name)) options += fmt::format(" --{}={}", name, shell_word(flags.text(name)));
-  return fmt::format("{} undelete {}", ctl_for_same_cluster(flags),
+  if (is_prefix && !word.empty() && !word.ends_with('/')) options += " --prefix";
+  options += commands.source_flags;
+  if (word.empty()) return fmt::format("{} undelete {}", commands.ctl, options);
+  return fmt::format("{} undelete {}", commands.ctl,
                      word.starts_with('-') ? options + " -- " + shell_word(word)
                                            : shell_word(word) + ' ' + options);
 }
 
-std::vector<std::string> describe_deletions(const FlagValues& flags,
-                                            const recovery::UndeleteTarget& target,
-                                            std::vector<const recovery::Deletion*> deletions) {
+std::vector<std::string> describe_deletions(const PrintedCommands& commands,
+                                            const UndeleteTarget& target,
+                                            std::vector<const Deletion*> deletions) {
   const auto hidden = std::ssize(deletions) - kNewestDeletions - kLargestDeletions;
   if (hidden > 0) {
     std::ranges::stable_sort(
-        deletions.begin(), deletions.end() - kNewestDeletions, {},
-        [](const recovery::Deletion* each) {
+        deletions.begin(), deletions.end() - kNewestDeletions, {}, [](const Deletion* each) {
           return std::pair(
               each->missing > 0 && (each->cascade || each->missing >= kManyDeletedKeys),
               each->missing);
         });
     deletions.erase(deletions.begin(), deletions.begin() + hidden);
-    std::ranges::sort(deletions, {}, &recovery::Deletion::first);
+    std::ranges::sort(deletions, {}, &Deletion::first);
   }
   std::vector<std::string> lines;
   for (const auto* const each : deletions) {
     lines.push_back(summary_of_deletion(*each));
-    lines.push_back("  " + undelete_command(flags, target, *each));
+    lines.push_back("  " + undelete_command(commands, target, *each));
   }
   if (hidden > 0) {
     lines.push_back(fmt::format(
@@ -124,12 +110,13 @@ std::vector<std::string> describe_deletions(const FlagValues& flags,
   return lines;
 }
 
-std::vector<std::string> describe_overwrites(const DeletionSearch& search) {
-  if (search.deleted.overwritten.empty()) return {};
+std::vector<std::string> describe_overwrites(const KeyHistory& history,
+                                             const DeletedKeys& deleted) {
+  if (deleted.overwritten.empty()) return {};
   std::vector<std::string> lines{"These commands print the most recently overwritten values:"};
-  for (const auto& each : search.deleted.overwritten)
-    lines.push_back("  " + recovery::DifferentKey::of(each.second, search.history).command);
+  for (const auto& each : deleted.overwritten)
+    lines.push_back("  " + DifferentKey::of(each.second, history).command);
   return lines;
 }
 
-}  // namespace etcdmon::ctl
+}  // namespace etcdmon::recovery

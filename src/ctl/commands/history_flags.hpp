@@ -1,0 +1,51 @@
+// ctl/commands/history_flags.hpp: connects the flags of the commands that look into the past to
+// recovery::HistoryReader.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "ctl/commands/arguments.hpp"
+#include "ctl/context/command_context.hpp"
+#include "recovery/undo/database_room.hpp"
+#include "recovery/undo/deletion_search.hpp"
+#include "recovery/undo/guarded_writes.hpp"
+
+namespace etcdmon::ctl {
+
+/// Its printed commands have the connection flags, but not the password, which ctl asks for.
+recovery::HistoryReader::Options reader_options(const Request& request);
+
+/// As failed(), but Ctrl-C while a file was being read ends the command like any other signal.
+Exit reading_failed(CommandContext& context, const Error& error);
+
+/// `name`: "at" or "to".
+Parsed<backup::PointInTime> parse_point_flag(const FlagValues& flags, std::string_view name);
+/// Says on standard error which revision the state has, and where it comes from.
+Task<Parsed<recovery::SharedDatabase>> read_state(CommandContext& context,
+                                                  recovery::HistoryReader& reader,
+                                                  backup::PointInTime point);
+/// For --at: sets `request.file` to that state.
+Task<std::optional<Exit>> apply_at_flag(CommandContext& context, Request& request);
+
+/// For `undelete` and `deletions`. Without --file, it saves a snapshot first. If the cluster is
+/// down, a list is made from the monitor's files alone; `is_down` is then set.
+Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
+                                                      const Request& request,
+                                                      recovery::HistoryReader& reader,
+                                                      bool* is_down = nullptr);
+
+/// Shows the progress of writes on a terminal.
+recovery::WriteProgress key_progress();
+
+/// Whether writes fit below the quotas of the members.
+struct RoomCheck {
+  etcd::ClusterState state{};  ///< empty if there is nothing to write
+  recovery::DatabaseRoom room{};
+};
+/// Cost: the status of each member.
+Task<Result<RoomCheck>> check_room(CommandContext& context,
+                                   std::span<const recovery::PlannedWrite> writes);
+
+}  // namespace etcdmon::ctl

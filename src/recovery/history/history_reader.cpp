@@ -1,0 +1,393 @@
+#include "recovery/history/history_reader.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <limits>
+#include <map>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/moment.hpp"
+#include "etcd/kv.hpp"
+#include "wire/rpc.pb.h"
+
+namespace etcdmon::recovery {
+
+namespace {
+
+// Each backup may have to be downloaded and unpacked.
+constexpr std::size_t kMaxSearchedBackups = 32;
+constexpr std::uint64_t kMaxSearchedBytes = 8'000'000'000;
+constexpr std::size_t kMaxNamedProblems = 10;
+constexpr auto kAnyRevision = std::numeric_limits<std::int64_t>::max();
+constexpr std::chrono::minutes kLongestWait{1};
+// After the monitor has closed a segment.
+constexpr std::chrono::seconds kStoringTime{15};
+constexpr std::chrono::seconds kListInterval{2};
+
+// After a linearizable read, the member has applied all confirmed changes.
+Task<Result<wire::RangeResponse>> read_any_key(etcd::MemberConnections& cluster) {
+  etcd::Kv kv(cluster.cluster());
+  etcd::GetOptions any{.range = etcd::KeyRange::one("/"), .count_only = true};
+  co_return co_await kv.get(std::move(any), cluster.deadline());
+}
+
+// Whether the snapshot has those of the cluster's keys that have not changed since its revision.
+bool has_unchanged_keys(const snapshot::KeyLog& log, const wire::RangeResponse& live) {
+  std::map<std::string_view, std::int64_t> expected;
+  for (const auto& kv : live.kvs())
+    if (kv.mod_revision() <= log.revision()) expected.emplace(kv.key(), kv.mod_revision());
+  std::map<std::string_view, std::int64_t> found;
+  const auto done = log.visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
+    if (expected.contains(entry.key)) found[entry.key] = entry.revision;
+  });
+  return done && log.revision() <= live.header().revision() && found == expected;
+}
+
+// The newest state that is stored: the end of the change log, or a later backup.
+struct StoredEnd {
+  std::int64_t revision = 0;
+  WallTime time{};
+  std::optional<ClusterId> cluster{};
+};
+
+std::optional<StoredEnd> end_of_stored(const ChangeLogReader& log) {
+  std::optional<StoredEnd> end;
+  if (const auto& all = log.coverage().stretches; !all.empty())
+    end = StoredEnd{all.back().last, all.back().until, all.back().chain.cluster};
+  for (const auto& each : log.backups()) {
+    if (!each.is_bad() && (!end || each.taken_at > end->time))
+      end = StoredEnd{each.revision, each.taken_at, each.cluster_id};
+  }
+  return end;
+}
+
+}  // namespace
+
+Result<backup::PointInTime> parse_point_in_time(std::string_view text, WallTime now) {
+  backup::PointInTime point;
+  const auto* const end = text.data() + text.size();
+  if (text.starts_with('r') && std::from_chars(text.data() + 1, end, point.revision).ptr == end &&
+      point.revision > 0)
+    return point;
+  const auto time = parse_moment(text, now);
+  if (time) return backup::PointInTime{.time = *time};
+  if (text.empty() || text.find_first_not_of("0123456789") != std::string_view::npos)
+    return time.error();
+  return Error{ErrorCode::kInvalidArgument,
+               fmt::format("\"{0}\" is not a time; for a revision, write r{0}", text)};
+}
+
+bool is_cluster_down(const Error& error) {
+  return error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kDeadlineExceeded;
+}
+
+HistoryReader::HistoryReader(const MonitorData& monitor, Options options)
+    : monitor_(monitor),
+      options_(std::move(options)),
+      history_{.commands = options_.commands},
+      times_(SystemClock{}.now().wall) {}
+
+void HistoryReader::report_problem(std::string_view clause) {
+  if (++problems_ <= kMaxNamedProblems) options_.note(fmt::format("Warning: {}", clause));
+  if (problems_ == kMaxNamedProblems + 1) options_.note("Warning: more files cannot be used.");
+}
+
+void HistoryReader::use_file(const SharedDatabase& file) {
+  history_.parts = KeyHistory::of(file).parts;
+  stored_.is_listed = true;
+}
+
+Task<Result<void>> HistoryReader::use_cluster(etcd::MemberConnections& cluster,
+                                              async::BlockingPool& pool) {
+  const auto now = co_await read_any_key(cluster);
+  if (!now && now.error().code != ErrorCode::kPermissionDenied) co_return now.error();
+  if (!now) co_return snapshot_failure(now.error());
+  snapshots_.emplace(monitor_, options_.snapshot_directory, now->header().cluster_id(),
+                     options_.note);
+  auto saved = co_await snapshots_->save(cluster.cluster(), pool, now->header().revision(),
+                                         options_.on_progress);
+  if (!saved) {
+    snapshots_->print_location();
+    co_return saved.error();
+  }
+  history_.parts = std::move(saved->parts);
+  fresh_ = history_.parts.back();
+  cluster_ = Cluster{.id = now->header().cluster_id(),
+                     .revision = history_.newest().revision(),
+                     .compact_revision = history_.newest().compact_revision()};
+  stored_ = {};
+  monitor_.add_observed_times(times_);
+  co_return Result<void>{};
+}
+
+void HistoryReader::use_sample(const wire::RangeResponse& keys) {
+  if (cluster_) return;
+  std::vector<snapshot::KeyEntry> entries;
+  for (const auto& kv : keys.kvs())
+    entries.push_back({.key = kv.key(), .revision = kv.mod_revision()});
+  const auto fits = [this, keys](const snapshot::KeyLog& log) {
+    return log.compact_revision() <= cluster_->compact_revision && has_unchanged_keys(log, keys);
+  };
+  cluster_ = Cluster{.id = keys.header().cluster_id(),
+                     .revision = keys.header().revision(),
+                     .fits = fits,
+                     .known = KnownChanges::of(entries, keys.header().revision())};
+  monitor_.add_observed_times(times_);
+}
+
+Result<SharedDatabase> HistoryReader::use_newest_backup() {
+  cluster_ = Cluster{.revision = kAnyRevision, .compact_revision = kAnyRevision};
+  ETCDMON_TRY(const auto backups, unread_backups());
+  for (const auto& each : backups) {
+    if (const auto added = add_backup(each); !added) return added.error();
+    if (!history_.parts.empty()) return history_.parts.back().file;
+  }
+  return SharedDatabase();
+}
+
+void HistoryReader::add_saved_snapshots(std::int64_t compact_revision) {
+  cluster_->compact_revision = compact_revision;
+  if (!history_.parts.empty()) return;
+  const SavedSnapshots snapshots(monitor_, options_.snapshot_directory, cluster_->id.value_or(0),
+                                 options_.note);
+  history_.parts = snapshots.read(cluster_->fits).parts;
+}
+
+void HistoryReader::forget_changes() {
+  std::erase_if(history_.parts, [this](const KeyHistory::Part& part) {
+    if (part.file->log.has_changes()) stored_.read_backups.erase(part.path);
+    return part.file->log.has_changes();
+  });
+}
+
+Result<void> HistoryReader::list_stored() {
+  stored_.is_listed = true;
+  auto files = monitor_.list();
+  if (!files && files.error().code == ErrorCode::kCancelled) return files.error();
+  stored_.is_configured = !files || files->has_value();
+  if (!files) report_problem("the backups cannot be listed: " + files.error().message);
+  if (!files || !*files) return {};
+  stored_.segment_interval = (*files)->segment_interval;
+  const Notes problem = [this](std::string_view clause) { report_problem(clause); };
+  stored_.log = std::make_unique<ChangeLogReader>(monitor_, **std::move(files), times_,
+                                                  ChangeLogReader::Reports{options_.note, problem});
+  if (!cluster_) return {};
+  auto& log = *stored_.log;
+  if (fresh_.file && !log.coverage().stretches.empty()) {
+    ETCDMON_TRY(cluster_->known, KnownChanges::of(fresh_.file->log.base()));
+  }
+  log.keep_present_history(cluster_->id, std::move(cluster_->known));
+  return {};
+}
+
+Result<const ChangeLogReader*> HistoryReader::change_log() {
+  if (!stored_.is_listed) {
+    if (const auto listed = list_stored(); !listed) return listed.error();
+  }
+  return stored_.log.get();
+}
+
+void HistoryReader::add_part(KeyHistory::Part part) {
+  const auto name = part.path;
+  const bool fits = !cluster_->fits || cluster_->fits(part.file->log.base());
+  if (fits && history_.insert(std::move(part))) return;
+  options_.note(
+      fmt::format("Warning: the backup {} is not used: it is from before a restore, or from "
+                  "another cluster with the same ID. --file reads it.",
+                  name));
+}
+
+Result<void> HistoryReader::add_changes(ChangeQuery query) {
+  ETCDMON_TRY(const auto* const log, change_log());
+  if (log == nullptr || cluster_->compact_revision == 0) return {};
+  query.revisions.last = std::min(query.revisions.last, cluster_->compact_revision);
+  ETCDMON_TRY(auto parts, stored_.log->read(query, history_));
+  for (auto& part : parts) {
+    stored_.read_backups.insert(part.path);
+    add_part(std::move(part));
+  }
+  return {};
+}
+
+Result<void> HistoryReader::add_times(std::span<const std::int64_t> revisions) {
+  ETCDMON_TRY(const auto* const log, change_log());
+  return log == nullptr ? Result<void>() : stored_.log->read_times(revisions);
+}
+
+Result<std::vector<backup::BackupRecord>> HistoryReader::unread_backups() {
+  ETCDMON_TRY(const auto* const log, change_log());
+  std::vector<backup::BackupRecord> unread;
+  if (log == nullptr) return unread;
+  for (const auto& each : log->backups()) {
+    if (each.revision <= cluster_->revision && !stored_.read_backups.contains(each.name) &&
+        !history_.contains(each.compact_revision, each.revision))
+      unread.push_back(each);
+  }
+  return unread;
+}
+
+Result<bool> HistoryReader::add_backup(const backup::BackupRecord& record) {
+  if (stored_.read_backups.size() >= kMaxSearchedBackups || stored_.read_bytes >= kMaxSearchedBytes)
+    return false;
+  stored_.read_backups.insert(record.name);
+  stored_.read_bytes += record.bytes;
+  const auto file = open_database(monitor_, record.name);
+  // Only an interruption is an error, since the other files may be enough.
+  if (!file && file.error().code == ErrorCode::kCancelled) return file.error();
+  if (file) add_part({.file = *file, .path = record.name, .is_backup = true});
+  if (!file) report_problem("not all backups were searched: " + file.error().message);
+  return true;
+}
+
+Result<SharedDatabase> HistoryReader::state_at_revision(std::int64_t revision) {
+  if (!history_.has(revision)) {
+    const auto added = add_changes({{revision, revision}, NeededChanges::kLast});
+    if (!added) return added.error();
+  }
+  if (!history_.has(revision)) {
+    ETCDMON_TRY(const auto backups, unread_backups());
+    // Of the backups that reach the revision, the oldest one has the longest history.
+    const auto oldest = std::find_if(backups.rbegin(), backups.rend(), [&](const auto& each) {
+      return each.revision >= revision && each.compact_revision <= revision;
+    });
+    if (oldest != backups.rend()) {
+      if (const auto added = add_backup(*oldest); !added) return added.error();
+    }
+  }
+  if (!history_.has(revision)) {
+    return Error{
+        ErrorCode::kOutOfRange,
+        revision > cluster_->revision
+            ? fmt::format("revision {} is a future revision: the cluster is at {}", revision,
+                          cluster_->revision)
+            : fmt::format("revision {} has been compacted: {}", revision, advice_for_older())};
+  }
+  auto state = *history_.part_at(revision).file;
+  if (revision <= state.log.base().revision()) state.log = {state.log.base(), nullptr, revision};
+  return std::make_shared<const DatabaseFile>(std::move(state));
+}
+
+// Whether the monitor is about to store the revisions that follow `after`.
+bool HistoryReader::can_expect_segment(std::int64_t after) const {
+  if (!stored_.segment_interval) return false;
+  const auto next = times_.of(after + 1);
+  return !next ||
+         next->latest + *stored_.segment_interval + kStoringTime > SystemClock{}.now().wall;
+}
+
+// Null: no change was made between the newest stored state and `time`.
+Task<Result<SharedDatabase>> HistoryReader::state_at_time(etcd::MemberConnections& cluster,
+                                                          WallTime time) {
+  const auto begun = std::chrono::steady_clock::now();
+  for (bool is_first = true;; is_first = false) {
+    stored_ = {};
+    if (const auto listed = list_stored(); !listed) co_return listed.error();
+    if (!stored_.log) {
+      co_return Error{
+          ErrorCode::kFailedPrecondition,
+          "only the monitor's change log knows the times of changes: " + advice_for_older()};
+    }
+    const auto end = end_of_stored(*stored_.log);
+    if (!end || time <= end->time) co_return stored_.log->state_at(time);
+    const auto now = co_await read_any_key(cluster);
+    const bool is_same =
+        now && (!end->cluster || end->cluster->value == now->header().cluster_id());
+    if (is_same && now->header().revision() == end->revision) co_return SharedDatabase();
+    const bool is_ahead = is_same && now->header().revision() > end->revision;
+    if (is_ahead && is_first) monitor_.add_observed_times(times_);
+    const auto next = is_ahead ? times_.of(end->revision + 1) : std::nullopt;
+    if (next && next->earliest >= time) co_return SharedDatabase();
+    const auto patience =
+        std::min<Duration>(stored_.segment_interval.value_or(Duration()), kLongestWait) +
+        kStoringTime;
+    if (!is_ahead || !can_expect_segment(end->revision) ||
+        std::chrono::steady_clock::now() >= begun + patience) {
+      co_return Error{ErrorCode::kOutOfRange,
+                      fmt::format("the changes up to {} are not stored. The newest stored state is "
+                                  "from {}: specify r{} for it",
+                                  to_rfc3339(time), to_rfc3339(end->time), end->revision)};
+    }
+    if (is_first)
+      options_.note(
+          "Waiting for the monitor to store the latest changes, which takes up to a minute.");
+    co_await async::sleep_for(kListInterval);
+  }
+}
+
+Task<Result<SharedDatabase>> HistoryReader::state_at(etcd::MemberConnections& cluster,
+                                                     async::BlockingPool& pool,
+                                                     backup::PointInTime point) {
+  if (point.time) {
+    // A time also names a state from before a restore.
+    auto present = std::exchange(cluster_, std::nullopt);
+    auto state = co_await state_at_time(cluster, *point.time);
+    cluster_ = std::move(present);
+    if (!state || *state) co_return state;
+    point.revision = end_of_stored(*stored_.log).value_or(StoredEnd()).revision;
+    stored_ = {};
+  }
+  if (!cluster_) cluster_ = Cluster{.revision = kAnyRevision, .compact_revision = kAnyRevision};
+  auto state = state_at_revision(point.revision);
+  if (state || state.error().code != ErrorCode::kOutOfRange || fresh_.file) co_return state;
+  const auto usable = describe_coverage();
+  const auto saved = co_await use_cluster(cluster, pool);
+  if (!saved) {
+    for (const auto& line : usable) options_.note(line);
+    co_return with_context(saved.error(),
+                           fmt::format("revision {} is not in a backup or the change log, and the "
+                                       "cluster cannot be read",
+                                       point.revision));
+  }
+  keep_snapshots({history_.part_at(point.revision).path});
+  // The monitor's files were searched above.
+  stored_ = {.is_listed = true, .is_configured = stored_.is_configured};
+  co_return state_at_revision(point.revision);
+}
+
+bool HistoryReader::is_from_other_cluster(const std::string& name) const {
+  if (!stored_.log || !cluster_ || !cluster_->id) return false;
+  return std::ranges::any_of(stored_.log->backups(), [&](const backup::BackupRecord& each) {
+    return each.name == name && each.cluster_id && each.cluster_id->value != *cluster_->id;
+  });
+}
+
+void HistoryReader::keep_snapshots(const std::set<std::string>& needed) const {
+  if (!snapshots_) return;
+  snapshots_->limit_size(fresh_, needed);
+  snapshots_->print_location();
+}
+
+std::vector<std::string> HistoryReader::describe_coverage() const {
+  std::vector<std::string> lines;
+  if (!stored_.log) return lines;
+  const auto& coverage = stored_.log->coverage();
+  for (const auto& each : coverage.stretches) {
+    if (!each.is_restorable()) continue;
+    lines.push_back(fmt::format("The change log covers {} to {} (revisions {} to {}).",
+                                to_rfc3339(each.from()), to_rfc3339(each.until),
+                                each.backups.front().revision, each.last));
+    for (const auto& gap : coverage.gaps) {
+      if (gap.after_revision != each.last) continue;
+      lines.push_back(
+          fmt::format("It has a gap until {}, because {}.", to_rfc3339(gap.until), gap.why));
+    }
+  }
+  if (coverage.open_gap) {
+    lines.push_back(
+        fmt::format("It continues only with the next backup, because {}.", coverage.open_gap->why));
+  }
+  return lines;
+}
+
+std::string HistoryReader::advice_for_older() const {
+  if (stored_.is_configured) {
+    return is_complete() ? "the monitor's backups and change log do not have it either"
+                         : "some of the monitor's files cannot be read";
+  }
+  return monitor_.flags().empty() ? "--config reads the monitor's backups and change log"
+                                  : "the monitor's configuration has no backups";
+}
+
+}  // namespace etcdmon::recovery

@@ -1,0 +1,135 @@
+// recovery/history/history_reader.hpp: joins the history of a cluster from the cluster itself, the
+// saved snapshots, and the monitor's backups and change log. All commands that look into the past
+// use it, so they cannot contradict each other.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "async/blocking_pool.hpp"
+#include "etcd/member_connections.hpp"
+#include "recovery/history/change_log_reader.hpp"
+#include "recovery/history/saved_snapshots.hpp"
+
+namespace etcdmon::recovery {
+
+/// Reads only what it is asked to add. A file that cannot be used is named in a note, and the
+/// others are still read.
+///
+/// Threads:  the loop only; it blocks while it reads files.
+/// Lifetime: the monitor must outlive it.
+/// Errors:   kCancelled; those of ChangeLogReader.
+class HistoryReader {
+ public:
+  struct Options {
+    std::filesystem::path snapshot_directory{};  ///< empty: the user has no home
+    PrintedCommands commands{};
+    Notes note{};
+    /// While a snapshot is received; with 0 and 0 afterwards.
+    std::function<void(std::uint64_t done, std::uint64_t total)> on_progress{};
+  };
+
+  HistoryReader(const MonitorData& monitor, Options options);
+  HistoryReader(const HistoryReader&) = delete;
+  HistoryReader& operator=(const HistoryReader&) = delete;
+
+  const KeyHistory& history() const { return history_; }
+  const RevisionTimes& times() const { return times_; }
+  /// False: a file that the question needs could not be read.
+  bool is_complete() const { return problems_ == 0; }
+  /// Whether it has found a configuration with backups.
+  bool has_stored_files() const { return stored_.is_configured; }
+
+  // The history begins with one of these four.
+
+  /// Nothing else is read then.
+  void use_file(const SharedDatabase& file);
+  /// Saves a snapshot of the cluster, and adds the earlier ones. Errors: also those of Kv and
+  /// SavedSnapshots::save().
+  Task<Result<void>> use_cluster(etcd::MemberConnections& cluster, async::BlockingPool& pool);
+  /// For a user who may not take a snapshot: `keys` are some of the cluster's, without values.
+  void use_sample(const wire::RangeResponse& keys);
+  /// For a cluster that is down. Null: there is no backup.
+  Result<SharedDatabase> use_newest_backup();
+
+  /// After use_sample(), once the cluster has revealed its compaction.
+  void add_saved_snapshots(std::int64_t compact_revision);
+  /// Drops what add_changes() has added, before the question changes.
+  void forget_changes();
+  /// Lists the monitor's backups and segments, once. nullptr: there are none.
+  Result<const ChangeLogReader*> change_log();
+  /// Only those that the cluster has compacted.
+  Result<void> add_changes(ChangeQuery query);
+  /// `revisions`: sorted.
+  Result<void> add_times(std::span<const std::int64_t> revisions);
+  /// The backups that may add something to history(), the newest first.
+  Result<std::vector<backup::BackupRecord>> unread_backups();
+  /// False: the limit for one command is reached, so it was not read.
+  Result<bool> add_backup(const backup::BackupRecord& record);
+
+  /// The keys as they were at `point`. Asks the cluster only if the change log does not have them,
+  /// and then may wait a minute for its next segment.
+  /// Errors: also kOutOfRange, with the usable times; those of use_cluster().
+  Task<Result<SharedDatabase>> state_at(etcd::MemberConnections& cluster, async::BlockingPool& pool,
+                                        backup::PointInTime point);
+
+  /// Whether state_at() has used a backup whose cluster ID is not that of use_cluster().
+  bool is_from_other_cluster(const std::string& name) const;
+
+  /// After use_cluster(): applies the size limit to the saved snapshots, and says where they are.
+  void keep_snapshots(const std::set<std::string>& needed) const;
+  /// Sentences about the times that the change log covers, and its gaps. Empty: there is no log.
+  std::vector<std::string> describe_coverage() const;
+  /// A clause: why the monitor's files do not have what history() lacks, or how to read them.
+  std::string advice_for_older() const;
+
+ private:
+  /// What limits the monitor's files to those of the cluster's present history.
+  struct Cluster {
+    std::optional<std::uint64_t> id{};
+    std::int64_t revision = 0;
+    std::int64_t compact_revision = 0;
+    std::function<bool(const snapshot::KeyLog&)> fits{};  ///< empty: the newest part decides
+    KnownChanges known{};
+  };
+  struct Stored {
+    bool is_listed = false;
+    bool is_configured = false;
+    std::optional<Duration> segment_interval{};
+    std::unique_ptr<ChangeLogReader> log{};
+    std::set<std::string> read_backups{};
+    std::uint64_t read_bytes = 0;
+  };
+
+  Result<void> list_stored();
+  void add_part(KeyHistory::Part part);
+  void report_problem(std::string_view clause);
+  Result<SharedDatabase> state_at_revision(std::int64_t revision);
+  Task<Result<SharedDatabase>> state_at_time(etcd::MemberConnections& cluster, WallTime time);
+  bool can_expect_segment(std::int64_t after) const;
+
+  const MonitorData& monitor_;
+  Options options_;
+  KeyHistory history_;
+  RevisionTimes times_;
+  std::optional<SavedSnapshots> snapshots_;
+  KeyHistory::Part fresh_;  ///< the snapshot of use_cluster()
+  std::optional<Cluster> cluster_;
+  Stored stored_;
+  std::size_t problems_ = 0;
+};
+
+/// "r48211", as in the names of backups, or what parse_moment() accepts. Errors: kInvalidArgument.
+Result<backup::PointInTime> parse_point_in_time(std::string_view text, WallTime now);
+
+/// Whether the error of a request means that the cluster does not work.
+bool is_cluster_down(const Error& error);
+
+}  // namespace etcdmon::recovery

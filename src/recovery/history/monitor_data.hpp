@@ -1,0 +1,52 @@
+// recovery/history/monitor_data.hpp: what the monitor has stored about a cluster. The program
+// implements it, since only the program knows the monitor's configuration.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "backup/changes/segment_name.hpp"
+#include "backup/record.hpp"
+#include "base/result.hpp"
+#include "recovery/history/revision_times.hpp"
+#include "snapshot/bolt_file.hpp"
+#include "snapshot/segment.hpp"
+
+namespace etcdmon::recovery {
+
+struct StoredFiles {
+  std::vector<backup::BackupRecord> backups{};  ///< the newest first
+  std::vector<backup::StoredSegment> segments{};
+  std::string scratch_directory{};  ///< for temporary files
+  /// After how long the monitor stores a change at the latest; nullopt: its change log is off.
+  std::optional<Duration> segment_interval{};
+};
+
+/// Threads: one; the calls block.
+/// Errors:  kCancelled: the user pressed Ctrl-C.
+class MonitorData {
+ public:
+  virtual ~MonitorData() = default;
+
+  /// With which printed commands find the same monitor: " --config=monitor.yaml". Empty: the user
+  /// did not name one.
+  virtual std::string flags() const = 0;
+  /// Whether the configuration has set this connection flag of `ctl`.
+  virtual bool sets_flag(std::string_view name) const = 0;
+
+  /// Maps the snapshot that a path or the name of a backup stands for.
+  /// Errors: also those of snapshot::map_database().
+  virtual Result<snapshot::MappedFile> map(const std::string& name) const = 0;
+  /// nullopt: no backups are configured.
+  virtual Result<std::optional<StoredFiles>> list() const = 0;
+  /// Reads a few segments at the same time. The results are those of backup::read_segment().
+  virtual Result<std::vector<Result<snapshot::Segment>>> read(
+      std::span<const backup::StoredSegment> segments) const = 0;
+  /// Adds the revisions that the running monitor has observed, if it can be asked.
+  virtual void add_observed_times(RevisionTimes& times) const = 0;
+};
+
+}  // namespace etcdmon::recovery

@@ -1,0 +1,366 @@
+#!/usr/bin/env python3
+"""ctl_past_test.py ETCD_MONITOR [TEST...]: `ctl revert`, and the commands of `ctl` that read the change log of a real monitor."""
+
+import json
+import re
+import shutil
+import signal
+import subprocess
+import threading
+import time
+import unittest
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Any, Dict, List, Optional
+
+import ctl_files_test as files
+from ctl_files_test import MONITOR, NAMESPACE, OTHERS, SECRET, SHOP, encoded, stored
+from driver import etcds
+from driver.machine import Program, free_port, wait_for
+from s3_service import REGION, S3Service
+
+CONFIG = "--config=monitor.yaml"
+MAP = "/registry/configmaps/shop/settings"
+
+
+class PastCase(files.CtlCase):
+    def run_ctl(self, *words: str) -> subprocess.CompletedProcess:
+        return subprocess.run(self.command(*words), env=self.environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120,
+                              cwd=self.folder)
+
+    def revision(self) -> int:
+        return int(self.call("kv/range", key=encoded("tick"))["header"]["revision"])
+
+    def start_monitor(self, **backup: Any) -> None:
+        """Returns when the first backup exists."""
+        backup = {"changes": {"interval": "1s"}, "verify": {"enabled": False}} | (backup or {"directory": str(self.folder / "backups")})
+        (self.folder / "monitor.yaml").write_text(json.dumps({
+            "clusters": [{"name": "prod", "endpoints": [self.cluster.urls]}], "api": {"host": "127.0.0.1", "port": free_port()},
+            "storage": {"directory": str(self.folder / "state")}, "backup": backup}))
+        self.monitor = Program([MONITOR, f"--config={self.folder}/monitor.yaml"], self.folder / "monitor.log")
+        self.addCleanup(self.monitor.stop)
+        self.wait("the first backup", lambda: "prod-" in subprocess.run([MONITOR, "backup", "list", CONFIG], env=self.environment, cwd=self.folder,
+                                                                        capture_output=True, text=True).stdout)
+
+    def wait(self, what: str, holds: Any) -> None:
+        try:
+            wait_for(holds, 60, what, pause=0.1)
+        except TimeoutError as error:
+            self.fail(f"{error}\n{(self.folder / 'monitor.log').read_text()}")
+
+    def segments(self) -> List[Path]:
+        return sorted(self.folder.glob("backups/prod/changes/*.log.gz"), key=lambda path: int(re.findall(r"-r(\d+)-r", path.name)[0]))
+
+    def stored_names(self) -> List[str]:
+        return [path.name for path in self.segments()]
+
+    def moment(self) -> str:
+        """A time after the stored changes, and before all later ones."""
+        revision = self.revision()
+        self.wait(f"the segment with revision {revision}", lambda: any(f"-r{revision}-2" in name for name in self.stored_names()))
+        now = datetime.now(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+        time.sleep(0.01)
+        return now
+
+    def forget(self) -> None:
+        """Afterwards only the monitor's files have the history."""
+        self.compact()
+        self.moment()
+        shutil.rmtree(self.snapshots, ignore_errors=True)
+
+    def listed(self, *words: str) -> List[Dict[str, Any]]:
+        return json.loads(self.ctl("deletions", CONFIG, "-w=json", *words))["deletions"]
+
+    def value_at(self, moment: str, key: str, **expected: Any) -> str:
+        return self.ctl("get", key, f"--at={moment}", "--print-value-only", CONFIG, **expected).strip()
+
+
+class ChangeLog(PastCase):
+    def test_all_commands_agree(self) -> None:
+        self.put({"/app/config": "first", "/app/kept": "1", "/app/gone": "first", MAP: stored("ConfigMap", "map", size=1)})
+        self.start_monitor()
+        good = self.put({"/app/gone": "last", "/app/config": "good", MAP: stored("ConfigMap", "map", size=2)})
+        before, moment = self.ctl("get", "/", "--prefix", "-w=json"), self.moment()
+        self.delete("/app/gone")
+        self.put({"/app/config": "bad", "/app/new": "1", MAP: stored("ConfigMap", "map", size=3)})
+        self.forget()
+        for at in (moment, f"r{good}"):
+            self.assertEqual(json.loads(self.ctl("get", "/", "--prefix", "-w=json", f"--at={at}", CONFIG))["kvs"], json.loads(before)["kvs"])
+        self.ctl("decode", "configmap/settings", "-n", "shop", f"--at={moment}", CONFIG, says='"size": 2')
+        self.ctl("du", "/app/", "-w=json", f"--at={moment}", CONFIG, says='"keys":3')
+        self.ctl("diff", "--prefix=/app/", f"--at={moment}", CONFIG, code=1, says="lose 1 new (+) and 1 changed (~) keys, and bring back 1 deleted")
+        self.assertEqual(self.value_at("0s", "/app/config"), "bad", "an idle cluster stores no segment")
+        self.value_at("2020-01-01T00:00Z", "/app/config", code=1, says="Usable times")
+        history = self.run_ctl("history", "/app/config", CONFIG)
+        self.assertRegex(history.stdout, r'(?s)"first".*"good"  at \S+Z\n.*"bad"  at \S+Z\n')
+        self.assertEqual(self.type_commands(history.stderr), ["/app/config\ngood\n"])
+        [deletion] = self.listed()
+        self.assertEqual(deletion["time_margin_seconds"], 0)
+        self.ctl("undelete", "/app/gone", f"--rev={good}", "--dry-run", CONFIG, says="Will write 1 key")
+        self.ctl("undelete", "/app/", CONFIG, says="From the change log")
+        self.ctl("revert", "/app/", f"--to={moment}", "--yes", CONFIG, says="Reverted 1 key")
+        self.assertEqual([self.contents()[key] for key in ("/app/gone", "/app/config", "/app/new")], ["last", "good", "1"])
+
+        self.moment()
+        self.cluster.kill("m1")
+        self.addCleanup(self.cluster.await_healthy, "m1")
+        self.addCleanup(self.cluster.start, "m1")
+        self.assertEqual(self.value_at(moment, "/app/config"), "good")
+        self.value_at("0s", "/app/config", code=1, says="The newest stored state")
+        self.assertIn('"bad"', self.ctl("history", "/app/config", CONFIG, "--command-timeout=300ms", code=1, says="the cluster cannot be read"))
+        self.assertIn('"/app/gone"', self.ctl("deletions", CONFIG, "--command-timeout=300ms", code=1, says="the cluster cannot be read"))
+
+    def test_a_prune_is_one_deletion(self) -> None:
+        pruned = {f"/registry/configmaps/{name}/old": stored("ConfigMap", name) for name in ("shop", "default")} | {
+            "/registry/clusterroles/old": stored("ClusterRole", "role"), "/app/old": ""}
+        self.put(OTHERS | {NAMESPACE: SHOP[NAMESPACE], "/app/intended": ""} | pruned)
+        self.start_monitor()
+        self.delete("/app/intended")
+        before = self.contents()
+        self.pause()
+        time.sleep(5.5)
+        for key in pruned:
+            self.delete(key)
+            self.pause()
+        self.moment()
+        self.assertEqual([each["keys"] for each in self.listed()], [1, 4], "with times from the log")
+        self.forget()
+        intended, prune = self.listed()
+        self.assertEqual((intended["keys"], prune["keys"]), (1, 4))
+        self.assertEqual(len(json.loads(self.ctl("undelete", "", "--prefix", "--yes", "--dry-run", "-w=json", CONFIG))["keys"]), 4)
+        self.type_commands(f"  {prune['command']} --yes")
+        self.assertEqual(self.contents(), before)
+
+    def test_wrong_arguments(self) -> None:
+        for line, code in (("get /k --at=soon", 128), ("get /k --at=10m --rev=2", 128), ("get /k --at=10m", 1), ("diff --at=10m", 2),
+                           ("get /k --at=r999999", 1), ("revert /k", 128), ("revert --to=10m", 128), ("revert /k --to=7", 128),
+                           ("revert /k --to=10m", 1), ("revert /k --to=r1 -w=table", 4), ("undelete", 128)):
+            self.ctl(*line.split(), code=code)
+
+
+class DamagedLog(PastCase):
+    def test_names_the_segment_and_the_usable_times(self) -> None:
+        self.start_monitor()
+        moments = []
+        for number in range(4):
+            self.put({"/k": str(number), f"/gone/{number}": ""})
+            self.delete(f"/gone/{number}")
+            moments.append(self.moment())
+        self.forget()
+        self.monitor.stop()
+        first, *_, broken, _, _ = self.segments()
+        intact = broken.read_bytes()
+        for name, content, says in (("damaged", intact[:-9], broken.name), ("foreign", first.read_bytes(), broken.name), ("missing", None, "is missing")):
+            with self.subTest(name):
+                broken.unlink() if content is None else broken.write_bytes(content)
+                self.assertEqual(self.value_at(moments[0], "/k"), "0", "it does not need that segment")
+                for words in (["get", "/k", f"--at={moments[3]}"], ["history", "/k"], ["deletions"], ["revert", "/k", f"--to={moments[3]}", "--yes"]):
+                    done = self.run_ctl(*words, CONFIG)
+                    self.assertEqual(done.returncode, 1, done)
+                    self.assertIn(says, done.stderr)
+                    self.assertRegex(done.stderr, "Usable times|The change log covers")
+                self.ctl("undelete", "/gone/0", CONFIG, code=1, says="refused: a file that could not be read")
+        self.assertEqual(self.contents(), {"/k": "3"})
+
+    def test_reads_only_the_segments_that_it_needs(self) -> None:
+        self.start_monitor()
+        deleted = []
+        for number in range(5):
+            if number == 4:
+                self.type_commands(f"  etcd-monitor backup now {CONFIG}")
+                self.pause()
+            self.put({f"/gone/{number}": "old"})
+            deleted.append(self.delete(f"/gone/{number}"))
+            self.moment()
+            self.compact()
+        self.forget()
+        self.monitor.stop()
+        for hour, path in enumerate(self.segments()):
+            path.rename(path.with_name(re.sub(r"(-r\d+)-\d{8}T\d\d", rf"\1-21000101T{hour:02}", path.name)))
+        [broken] = [path for path in self.segments() if int(re.findall(r"-r(\d+)-r", path.name)[0]) <= deleted[3]][-1:]
+        broken.write_bytes(b"damaged")
+        for words, key in ((["/gone/", f"--deletion={deleted[0]}"], "/gone/0"), (["/gone/", "--yes"], "/gone/4")):
+            done = self.run_ctl("undelete", *words, "-w=json", CONFIG)
+            self.assertEqual((done.returncode, json.loads(done.stdout)["keys"]), (0, [key]), done)
+            self.assertNotRegex(done.stderr, f"{broken.name}|compacted")
+        self.ctl("undelete", "/gone/", f"--deletion={deleted[3]}", CONFIG, code=1, says=broken.name)
+
+    def test_ignores_the_log_of_another_history(self) -> None:
+        self.cluster = etcds.Cluster(self.version, self.folder, members=1)
+        with self.cluster:
+            self.start_monitor()
+            self.put({"/k": "of the old cluster"})
+            moment = self.moment()
+            self.delete("/k")
+            self.moment()
+            self.monitor.stop()
+            self.cluster.kill("m1")
+            shutil.rmtree(self.folder / "m1")
+            self.cluster.start("m1")
+            self.cluster.await_healthy("m1")
+            self.put({f"/other/{number}": "" for number in range(5)})
+            self.compact()
+            for command in ("history", "undelete"):
+                self.assertEqual(self.ctl(command, "/k", CONFIG, code=1, says="another cluster with the same ID"), "")
+            self.assertEqual(self.value_at(moment, "/k"), "of the old cluster")
+            self.ctl("revert", "/k", f"--to={moment}", CONFIG, says="Reverted 1 key")
+
+
+class SecuredLog(PastCase):
+    def stored_names(self) -> List[str]:
+        return list(self.service.objects)
+
+    def test_encrypted_in_a_bucket(self) -> None:
+        self.service = S3Service()
+        self.addCleanup(self.service.server.server_close)
+        self.addCleanup(self.service.server.shutdown)
+        for name in ("age.key", "other.key"):
+            subprocess.run(["age-keygen", "-o", self.folder / name], check=True, capture_output=True)
+        recipient = subprocess.check_output(["age-keygen", "-y", self.folder / "age.key"], text=True).strip()
+        self.put(OTHERS | SHOP)
+        self.start_monitor(s3={"bucket": "backups", "endpoint": self.service.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"},
+                           encryption={"enabled": True, "recipients": [recipient]})
+        self.put({SECRET: SHOP[SECRET] + "rotated"})
+        before, moment = self.contents(), self.moment()
+        self.delete_shop()
+        self.forget()
+        for key, says in (("", "set AGE_KEY_FILE"), ("other.key", "cannot be read")):
+            self.environment["AGE_KEY_FILE"] = key
+            for words in (["get", SECRET, f"--at={moment}"], ["history", SECRET], ["deletions"], ["undelete", "namespace/shop", "--yes"]):
+                self.ctl(*words, CONFIG, code=1, says=says)
+        self.environment["AGE_KEY_FILE"] = "age.key"
+        self.assertEqual(self.value_at(moment, SECRET), before[SECRET])
+        [deletion] = [each for each in self.listed() if each["name"]]
+        self.type_commands(f"  {deletion['command']} --yes")
+        self.assertEqual(self.contents(), before)
+
+
+class Revert(PastCase):
+    OLD = {"/app/changed": "old", "/app/deleted": "old", "/app/same": "old", "/apple": "old"}
+    NEW = {"/app/changed": "new", "/app/newer": "new", "/app/same": "old", "/apple": "new"}
+
+    def accident(self) -> str:
+        self.clear()
+        revision = self.put(self.OLD)
+        self.put(self.NEW)
+        self.delete("/app/deleted")
+        return f"--to=r{revision}"
+
+    def test_changes_only_what_was_asked(self) -> None:
+        reverted = self.OLD | {"/apple": "new"}
+        for words, code, expected in (("/app/", 1, self.NEW), ("/app/ --dry-run", 0, self.NEW), ("/app/ --yes", 0, reverted | {"/app/newer": "new"}),
+                                      ("/app/ --yes --delete-newer", 0, reverted), ("/app/deleted", 0, self.NEW | {"/app/deleted": "old"}),
+                                      ("/app --yes --delete-newer", 0, self.OLD), ("/typo --yes", 1, self.NEW)):
+            with self.subTest(words):
+                result = self.ctl("revert", *words.split(), self.accident(), code=code)
+                self.assertEqual(self.contents(), expected)
+                self.compact()
+                self.type_commands(result.replace("revert --to", "revert --yes --to"))
+                self.assertEqual(self.contents(), self.NEW, "the printed command undoes it, even after a compaction")
+
+    def test_json(self) -> None:
+        to = self.accident()
+        for flag in ("--dry-run", "--yes"):
+            result = json.loads(self.ctl("revert", "/app/", to, "--delete-newer", flag, "-w=json"))
+            self.assertEqual((result["keys"], result["deleted"], result["unchanged"], result["undo_command"] is None),
+                             (["/app/changed", "/app/deleted"], ["/app/newer"], 1, flag == "--dry-run"))
+
+    def test_a_concurrent_writer_wins(self) -> None:
+        for meanwhile, code in (({"/app/changed": "theirs"}, 1), ({"/app/deleted": "theirs"}, 1), ({"/app/newer": "theirs"}, 1), ({"/app/changed": "old"}, 0)):
+            with self.subTest(meanwhile):
+                self.assertEqual(self.answer(["revert", "/app/", self.accident(), "--delete-newer"], b"Change 3 keys?", meanwhile), code)
+                self.assertEqual(self.contents(), self.OLD | {"/apple": "new"} | meanwhile)
+        self.assertEqual(self.answer(["revert", "/app/", self.accident()], b"Change 2 keys?", {"tick": ""}, b"n\n"), 1)
+        self.assertEqual(self.contents(), self.NEW)
+
+    def test_leases(self) -> None:
+        kept, ended = (self.call("lease/grant", TTL=600)["ID"] for _ in range(2))
+        self.put({"/l/kept": "old"}, lease=kept)
+        self.put({"/l/ended": "old"}, lease=ended)
+        revision = self.put({"/l/attached": "old"})
+        self.put({"/l/kept": "new", "/l/attached": "new", "/l/lock": "new"}, lease=kept)
+        self.call("lease/revoke", ID=ended)
+        self.ctl("revert", "/l/", f"--to=r{revision}", "--delete-newer", "--yes", says="Will detach 1 key")
+        self.assertEqual(self.contents(), {"/l/kept": "old", "/l/attached": "old", "/l/lock": "new"})
+        self.call("lease/revoke", ID=kept)
+        self.assertEqual(self.contents(), {"/l/attached": "old"})
+
+    def test_kubernetes_objects_are_not_written(self) -> None:
+        revision = self.put(OTHERS | SHOP | {MAP: stored("ConfigMap", "map", size=1)})
+        self.put({MAP: stored("ConfigMap", "map", size=2)})
+        self.delete(SECRET)
+        before = self.contents()
+        self.ctl("revert", "configmap/settings", "-n", "shop", f"--to=r{revision}", "--yes", code=1, says="size: 1")
+        result = json.loads(self.ctl("revert", "/registry/", f"--to=r{revision}", "--yes", "-w=json", code=1))
+        self.assertEqual(self.contents(), before)
+        [changed], [deleted] = result["objects"], result["left_out"]
+        decode, kubectl = changed["command"].split(" | ")
+        self.assertEqual((json.loads(self.type_commands(f"  {decode}")[0]), kubectl), (changed["manifest"], "kubectl replace -f -"))
+        self.assertEqual((changed["manifest"]["metadata"], changed["manifest"]["spec"]), ({}, {"size": 1}))
+        self.type_commands(f"  {deleted['command']} --yes")
+        self.assertEqual(self.contents()[SECRET], SHOP[SECRET])
+
+
+class InterruptedRevert(PastCase):
+    flags = ["--max-txn-ops=2"]
+
+    def interrupt_each_step(self, after: bool, how: Optional[int]) -> None:
+        """`how`: a signal, or None for a connection that breaks."""
+        old = {f"/app/{number}": "old" for number in range(5)}
+        states = set()
+        for step in range(1, 100):
+            self.clear()
+            revision = self.put(old)
+            self.put(dict.fromkeys([*old, "/app/newer"], "new"))
+            self.delete("/app/0")
+            words = ["revert", "/app/", f"--to=r{revision}", "--delete-newer", "--yes"]
+            runs: List[subprocess.Popen] = []
+            started = threading.Event()
+            proxy = files.Tripwire(self.cluster.ports["m1"], step, after, lambda: started.wait() and how and runs[0].send_signal(how))
+            runs.append(subprocess.Popen(self.command(*words, endpoint=proxy.address), env=self.environment, stdin=subprocess.DEVNULL,
+                                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
+            started.set()
+            code = runs[0].wait(30)
+            proxy.close()
+            self.assertTrue(code != 0 or self.contents() == old, f"step {step}: an unfinished run succeeded")
+            reverted = list(self.contents().values()).count("old")
+            states.add(reverted)
+            if reverted:
+                self.compact()
+            self.ctl(*words)
+            self.assertEqual(self.contents(), old, f"step {step}")
+            if proxy.steps_left > 0:
+                break
+        if how:
+            self.assertGreaterEqual(len(states), 4, "the run was not interrupted at each transaction")
+
+
+class RevertInterruptions(InterruptedRevert):
+    def test_killed_after_each_request(self) -> None:
+        self.interrupt_each_step(True, signal.SIGKILL)
+
+
+class Nightly(InterruptedRevert):
+    def test_other_interruptions(self) -> None:
+        for after, how in ((False, signal.SIGKILL), (True, signal.SIGINT), (False, None), (True, None)):
+            with self.subTest(after=after, how=how):
+                self.interrupt_each_step(after, how)
+
+    def test_waits_for_the_open_segment(self) -> None:
+        self.start_monitor(directory=str(self.folder / "backups"), changes={"interval": "8s"})
+        self.put({"/k": "good"})
+        time.sleep(1)
+        self.assertEqual(self.value_at("0s", "/k", says="Waiting for the monitor"), "good")
+
+    def test_more_changes_than_fit_into_memory(self) -> None:
+        self.start_monitor()
+        values = {f"/big/{number}": str(number % 10) * 500_000 for number in range(40)}
+        self.put(values)
+        self.delete_prefix("/big/")
+        self.forget()
+        self.ctl("undelete", "/big/", CONFIG, says="Restored 40 keys")
+        self.assertTrue(self.contents() == values)
+
+
+if __name__ == "__main__":
+    unittest.main(warnings="ignore")
