@@ -434,7 +434,7 @@ backup:
     profile: ""                      # in the shared credentials file
     instance_credentials: false      # true: use only the EC2 instance's credentials
   scratch_directory: ""              # for test restores, and snapshots before upload or encryption; empty: see docs/backup-storage.md
-  interval: 6h                       # between backups of a cluster; 0: no scheduled backups, otherwise 1m to 30 days
+  interval: 6h                       # between backups of a cluster; 0: only `etcd-monitor backup now`, otherwise 1m to 30 days
   keep_count: 28                     # per cluster; 0: no limit; the newest good backup is never deleted
   keep_for: 30d                      # 0: no limit, otherwise at least 1h; the longest gap between backups does not count
   keep_daily: null                   # keep the first backup of this many days, as part of keep_count; null: 14, or 0 if keep_count is small
@@ -459,9 +459,10 @@ backup:
     max_size: 0                      # per cluster; 0: twelve times the largest backup, but at least 256 MB
 
 # Key usage by prefix: docs/analysis.md
-key_usage:                           # reads all values, Secrets included, only to measure their size; skips clusters that are unhealthy, slow or busy
+key_usage:                           # reads all values, Secrets included, only to measure their size; also counts when the size has changed much; waits while a cluster is slow or busy
   interval: 24h                      # between scans of a cluster's keys, from 10m to 7d; 0: never
   bytes_per_second: 4MiB             # maximum read rate; a scan also uses at most 10 % of one follower's time
+  writes: true                       # sample the writes all day, with their values, which are never stored (docs/writes.md); off if interval is 0
 
 # Service level objectives: docs/reports.md
 objectives:

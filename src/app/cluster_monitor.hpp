@@ -7,7 +7,8 @@
 #include <optional>
 #include <vector>
 
-#include "alert/cause/cause_events.hpp"
+#include "alert/cause/cause_recorder.hpp"
+#include "alert/cause/circumstances.hpp"
 #include "alert/engine.hpp"
 #include "alert/live_source.hpp"
 #include "async/event.hpp"
@@ -50,6 +51,8 @@ class ClusterMonitor {
     std::function<model::MaintenancePtr(const model::ClusterView&)> find_maintenance{};
     /// Returns the next step while data_loss() has a value. Called before the rules are evaluated.
     std::function<model::Advice()> find_recovery{};
+    /// What restore_causes() needs after a restart, whenever it should be saved.
+    std::function<void(const std::vector<model::RecordedCause>&)> save_causes{};
   };
 
   ClusterMonitor(Executor executor, net::Resolver& resolver, collect::Schedule& schedule,
@@ -62,8 +65,10 @@ class ClusterMonitor {
   struct Reports {
     std::optional<alert::BenchmarkTrend> benchmark;
     model::BackupFacts backup;
+    std::optional<model::ChangeLogFacts> changes;
     model::Forecasts forecasts;
     alert::FindingsByRule findings;
+    std::shared_ptr<const alert::Circumstances> circumstances;  ///< null: nothing was set
   };
 
   /// State for a successor, so that no notification is repeated and no `for` starts again.
@@ -72,6 +77,7 @@ class ClusterMonitor {
     alert::EngineState alerts;
     Reports reports;
     model::ClusterViewPtr view;
+    alert::CauseRecorder causes;
   };
 
   void start(Listener listener);
@@ -82,6 +88,8 @@ class ClusterMonitor {
   /// Restores the state from before a restart. Call it before start(). For some time, alerts that
   /// are not found do not resolve.
   void restore_alerts(alert::EngineState alerts);
+  /// The same for the diagnoses that had not ended.
+  void restore_causes(std::vector<model::RecordedCause> causes);
   /// The versions of its views are above this one.
   void continue_versions(std::uint64_t last) { versions_above_ = last; }
   /// After stop(), if the cluster is no longer configured.
@@ -100,13 +108,25 @@ class ClusterMonitor {
   /// From the next step on.
   void set_backup(model::BackupFacts backup) { reports_.backup = std::move(backup); }
   /// From the next step on.
+  void set_changes(const std::optional<model::ChangeLogFacts>& facts) { reports_.changes = facts; }
+  /// From the next step on.
   void set_forecasts(model::Forecasts forecasts) { reports_.forecasts = std::move(forecasts); }
   /// From the next step on, the rule of this name has these findings: one of those in
   /// alert/rules/reported.hpp.
   void set_findings(std::string_view rule, std::vector<alert::Finding> findings);
 
   /// From the next step on.
-  void set_filling(alert::Filling filling) { engine_.set_filling(std::move(filling)); }
+  void set_filling(alert::Filling filling);
+  /// From the next step on: see alert::Circumstances. Call it again when the rise is over. Growing
+  /// prefixes reach the diagnosis through set_findings().
+  void set_leading_writes(alert::LeadingWrites recent, alert::LeadingWrites retained = {});
+  /// From the next step on.
+  void set_own_work(alert::OwnWork work, bool is_running);
+
+  /// For connections of other parts: see Collector::own_load_observer().
+  std::shared_ptr<etcd::WatchObserver> own_load_observer(MemberId member) {
+    return collector_.own_load_observer(member);
+  }
 
   const std::string& name() const { return options_.collect.cluster; }
   /// How the configuration reaches the cluster, for commands that operators paste.
@@ -127,6 +147,10 @@ class ClusterMonitor {
   Task<> run();
   void step();
   void update_recovery();
+  void save_causes();
+  /// Published views keep the old circumstances, so a change copies them.
+  template <class T>
+  void set_circumstance(T alert::Circumstances::* part, T value);
   bool is_settled(const model::ClusterView& view) const;
 
   ClusterOptions options_;
@@ -134,7 +158,7 @@ class ClusterMonitor {
   collect::Collector collector_;
   collect::JudgeStatePtr judged_;
   alert::Engine engine_;
-  alert::CauseEvents causes_;
+  alert::CauseRecorder causes_;
   alert::LiveSource wanted_;  ///< the series that user rules need
   Listener listener_;
   model::ClusterViewPtr view_;

@@ -61,8 +61,9 @@ ETCDMON_FIELDS(model::ConnectionFacts, state, since, last_error, last_up, last_e
                failures);
 ETCDMON_FIELDS(model::MetricsFacts, at, process_start_time, has_leader, is_leader, is_learner,
                defrag_inflight, snapshot_apply_inflight, leader_changes_seen, server_id, quota,
-               compact_revision, auth_revision, watchers, proposals_pending, commit_index,
-               long_syncs, peers, link_heartbeat_bytes);
+               compact_revision, auth_revision, watchers, leases, client_connections,
+               proposals_pending, commit_index, long_syncs, peers, link_heartbeat_bytes, revision,
+               put_bytes);
 ETCDMON_FIELDS(model::MetricsFacts::Peer, id, active, known, disconnected_total,
                sent_failures_total, received_failures_total, received_bytes_total, rtt_count,
                rtt_sum_seconds, receives_snapshot);
@@ -93,7 +94,7 @@ ETCDMON_FIELDS(model::MaintainedMember, id, name, state, stopped_at, back_at, do
                version_before, process_start);
 ETCDMON_FIELDS(model::NextStop, member, obstacle, reason, wait);
 ETCDMON_FIELDS(model::UnsentAlert, alert_id, rule, subject, severity, is_resolved, text, at);
-ETCDMON_FIELDS(model::Advice, text, host, command, touches);
+ETCDMON_FIELDS(model::Advice, text, host, command, touches, title);
 
 #undef ETCDMON_FIELDS
 #undef ETCDMON_VISIT

@@ -5,6 +5,7 @@
 
 #include "async/when_all.hpp"
 #include "collect/discovery.hpp"
+#include "collect/request_counter.hpp"
 #include "collect/wake_grid.hpp"
 #include "distribution/distribution.hpp"
 
@@ -425,6 +426,14 @@ std::vector<std::shared_ptr<const series::LabelledSeries>> Collector::wanted_ser
   all.reserve(watches_.list().size());
   for (const auto& watch : watches_.list()) all.push_back(watch->scraper().wanted().series());
   return all;
+}
+
+std::shared_ptr<etcd::WatchObserver> Collector::own_load_observer(MemberId member) {
+  for (const auto& watch : watches_.list()) {
+    if (watch->id() == member)
+      return std::make_shared<RequestCounter>(watch->scraper().metrics().own_requests());
+  }
+  return nullptr;
 }
 
 std::size_t Collector::dropped_wanted_series() const {

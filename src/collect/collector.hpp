@@ -18,6 +18,7 @@
 #include "collect/port_check.hpp"
 #include "collect/rival_check.hpp"
 #include "collect/schedule.hpp"
+#include "etcd/watch_observer.hpp"
 #include "model/cluster_view.hpp"
 #include "model/observation.hpp"
 
@@ -53,6 +54,9 @@ class Collector {
   /// Series that were dropped because a member has too many, over all members.
   std::size_t dropped_wanted_series() const;
   void set_wanted(const WantedPtr& wanted);
+
+  /// Keeps what it is told about out of the member's metrics. Null: the member is not watched.
+  std::shared_ptr<etcd::WatchObserver> own_load_observer(MemberId member);
 
   /// While `needed`, the members are scraped every 2 s, and each page is judged at once.
   void set_metrics_needed_soon(bool needed);

@@ -1,4 +1,4 @@
-// collect/request_counter.hpp: tells OwnRequests about the calls of a connection.
+// collect/request_counter.hpp: tells OwnRequests about the calls and watches of a connection.
 #pragma once
 
 #include <memory>
@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "collect/scrape/own_requests.hpp"
-#include "etcd/endpoint_connection.hpp"
+#include "etcd/watch_observer.hpp"
 
 namespace etcdmon::collect {
 
-class RequestCounter final : public etcd::CallObserver {
+class RequestCounter final : public etcd::WatchObserver {
  public:
   explicit RequestCounter(std::shared_ptr<OwnRequests> requests) : requests_(std::move(requests)) {}
 
@@ -19,6 +19,11 @@ class RequestCounter final : public etcd::CallObserver {
   void on_ended(std::string_view path, bool sent, std::optional<ErrorCode> error) override {
     requests_->on_ended(path, sent, error);
   }
+  void on_watch_started() override { requests_->on_watch_started(); }
+  void on_watch_response(std::size_t events, std::size_t bytes) override {
+    requests_->on_watch_response(events, bytes);
+  }
+  void on_watch_ended() override { requests_->on_watch_ended(); }
 
  private:
   std::shared_ptr<OwnRequests> requests_;

@@ -42,6 +42,7 @@ rpc::ConnectionOptions connection_options(const ClusterConnectionOptions& option
   connection.max_message = options.max_message;
   connection.keepalive = std::max(options.keepalive, connection.keepalive);
   connection.keepalive_timeout = options.keepalive_timeout;
+  connection.observer = options.observer;
   return connection;
 }
 
@@ -86,6 +87,14 @@ ClusterConnection::~ClusterConnection() = default;
 
 Task<> ClusterConnection::close() {
   for (const auto& endpoint : endpoints_) co_await endpoint->connection.close();
+}
+
+void ClusterConnection::on_disconnected(const std::function<void(const Error&)>& callback) {
+  for (const auto& endpoint : endpoints_) {
+    endpoint->connection.start([callback](const rpc::ConnectionEvent& event) {
+      if (event.kind == rpc::ConnectionEvent::Kind::kDisconnected) callback(event.error);
+    });
+  }
 }
 
 const net::Endpoint& ClusterConnection::endpoint() const {

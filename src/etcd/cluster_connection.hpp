@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -26,6 +27,7 @@ struct ClusterConnectionOptions {
   /// Idle time before a connection with open calls is probed; at least 10 s.
   std::chrono::milliseconds keepalive{10'000};
   std::chrono::milliseconds keepalive_timeout{5'000};  ///< for the response to a probe
+  std::shared_ptr<rpc::CallObserver> observer{};       ///< of the calls to all endpoints
 };
 
 /// A token source that always returns `token` (a JWT) and cannot renew it.
@@ -75,6 +77,10 @@ class ClusterConnection {
 
   /// Ends all calls with kCancelled.
   Task<> close();
+
+  /// Connects to all endpoints now. Calls `callback` when a connection is lost, or when a member
+  /// announces its shutdown, which an open stream would delay.
+  void on_disconnected(const std::function<void(const Error&)>& callback);
 
   Task<Result<std::string>> call(UnaryRequest request);
 

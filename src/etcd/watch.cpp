@@ -158,6 +158,7 @@ Task<Result<wire::WatchResponse>> Watch::next() {
     const bool reconnect =
         may_reconnect_after(broken) || connection_->other_endpoint_may_succeed(broken);
     if (!reconnect || is_denied) co_return broken;
+    if (!options_.reconnect && !is_not_authorised(broken)) co_return broken;
     if (is_not_authorised(broken)) {
       connection_->discard_token();
       ++token_renewals_;

@@ -27,6 +27,7 @@ struct WatchOptions {
   bool fragment = false;            ///< split a large revision into several responses
   bool no_put = false;
   bool no_delete = false;
+  bool reconnect = true;  ///< false: a broken stream is an error; an expired token is still renewed
 };
 
 /// If the stream breaks, the watch continues at the next endpoint with the event after the last one

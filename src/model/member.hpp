@@ -95,7 +95,9 @@ struct MetricsFacts {
   std::optional<double> compact_revision;
   std::optional<double> auth_revision;
   std::optional<double> watchers;
-  std::optional<double> proposals_pending;  ///< writes of its own clients that wait for raft
+  std::optional<double> leases;              ///< as Metric::kLeases
+  std::optional<double> client_connections;  ///< as Metric::kClientConnections
+  std::optional<double> proposals_pending;   ///< writes of its own clients that wait for raft
   std::optional<double> commit_index;
   std::optional<double> long_syncs;  ///< counter of fsyncs of the log that took over two seconds
 
@@ -117,6 +119,8 @@ struct MetricsFacts {
   /// etcd_network_peer_received_bytes_total{From="0"}: the heartbeats on the streams of all peers,
   /// which are sent also without raft messages.
   std::optional<double> link_heartbeat_bytes;
+  std::optional<double> revision{};
+  std::optional<double> put_bytes{};  ///< counter of the bytes of all keys and values that were put
 };
 
 /// HashKV of one member at one revision.

@@ -8,7 +8,8 @@
 
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
-#include "prefixes/prefix_writes.hpp"
+#include "prefixes/writes/leading.hpp"
+#include "prefixes/writes/sample.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -27,30 +28,22 @@ bool is_full(const model::ClusterView& view) {
                             &model::Verdict::check) > 0;
 }
 
+}  // namespace
+
+std::int64_t compacted_revision(const model::Observation& seen) {
+  double compacted = 0;
+  for (const auto& member : seen.members) {
+    if (member.metrics)
+      compacted = std::max(compacted, member.metrics->compact_revision.value_or(0));
+  }
+  return static_cast<std::int64_t>(compacted);
+}
+
 bool is_nearly_full(const model::ClusterView& view) {
   const auto& [size, quota] = std::pair(view.metrics.db_size, view.metrics.db_quota);
   const bool is_large = size && quota && *quota > 0 && *size * 100 >= *quota * kNearlyFullPercent;
   return is_large || is_full(view);
 }
-
-Task<std::optional<alert::Filling>> find_last_writer(etcd::ClusterConnection& connection,
-                                                     model::ClusterViewPtr view) {
-  // etcd sends all of them at once, and each may have more than a megabyte.
-  constexpr std::int64_t kRevisions = 30;
-  const auto last = alert::common_revision(view->observation);
-  auto first = std::max<std::int64_t>(1, last - kRevisions + 1);
-  for (const auto& member : view->observation.members) {
-    const auto compacted = member.metrics ? member.metrics->compact_revision : std::nullopt;
-    first = std::max(first, static_cast<std::int64_t>(compacted.value_or(0)) + 1);
-  }
-  if (first > last) co_return std::nullopt;
-  const auto sample = co_await read_past_writes(connection, first, last);
-  const auto largest = sample ? sample->largest() : std::nullopt;
-  if (!largest || largest->share <= 0.5) co_return std::nullopt;
-  co_return describe_last_writes(*largest);
-}
-
-}  // namespace
 
 bool may_be_filled_by_keys(const model::ClusterView& view) {
   const auto size = view.metrics.db_size;
@@ -77,23 +70,35 @@ std::optional<alert::Filling> describe_filling(const LargestPrefix& found, std::
           found.writer.empty() ? "" : ", mostly written by ", printable_line(found.writer))};
 }
 
-alert::Filling describe_last_writes(const alert::RapidGrowth& writes) {
-  const std::string_view keys = writes.prefix.empty() ? alert::kKeysWithoutPrefix : writes.prefix;
-  return {.last_writes = printable_line(
-              fmt::format("Most of the recent writes went to {}{}{}{}{}.", keys,
-                          writes.name_space.empty() ? "" : " in the namespace ", writes.name_space,
-                          writes.writer.empty() ? "" : ", from ", writes.writer))};
-}
-
 Task<std::optional<alert::Filling>> find_filling(etcd::ClusterConnection& connection,
                                                  model::ClusterViewPtr view) {
-  if (may_be_filled_by_keys(*view)) {
-    const auto found =
-        co_await find_largest_prefix(connection, std::chrono::steady_clock::now() + kMaxReading);
-    const auto in_use = view->metrics.db_size_in_use.value_or(0);
-    if (auto filling = found ? describe_filling(*found, in_use) : std::nullopt) co_return filling;
-  }
-  co_return co_await find_last_writer(connection, std::move(view));
+  if (!may_be_filled_by_keys(*view)) co_return std::nullopt;
+  const auto found =
+      co_await find_largest_prefix(connection, std::chrono::steady_clock::now() + kMaxReading);
+  co_return found ? describe_filling(*found, view->metrics.db_size_in_use.value_or(0))
+                  : std::nullopt;
+}
+
+Task<alert::LeadingWrites> sample_retained_writes(etcd::ClusterConnection& connection,
+                                                  model::ClusterViewPtr view) {
+  const auto now = view->observation.at;
+  const auto size = static_cast<double>(view->metrics.db_size.value_or(0));
+  // Revision 1 is the empty database.
+  const auto compacted = std::max<std::int64_t>(1, compacted_revision(view->observation));
+  const auto last = alert::common_revision(view->observation);
+  if (last <= compacted) co_return alert::LeadingWrites();
+  SampleSchedule schedule;
+  schedule.add({.at = now, .revision = compacted});
+  schedule.add({.at = now, .revision = last});
+  const auto plan = schedule.take(size / static_cast<double>(last - compacted), compacted);
+  if (plan.first > plan.last) co_return alert::LeadingWrites();
+  const auto read = co_await read_revisions(connection, plan, nullptr,
+                                            std::chrono::steady_clock::now() + kMaxReading);
+  if (!read) co_return alert::LeadingWrites();
+  snapshot::WriterClock writers;
+  WritePeriod retained{.tally = estimate_writes(plan, *read->events, writers).tally.largest({})};
+  retained.missed_bytes = std::min(0.0, size - retained.tally.total.bytes);
+  co_return find_retained_writes(retained, size, now.wall);
 }
 
 }  // namespace etcdmon::prefixes

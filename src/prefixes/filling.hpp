@@ -5,13 +5,18 @@
 #include <optional>
 
 #include "alert/advice/facts.hpp"
-#include "alert/rules/prefix_growth.hpp"
+#include "alert/cause/leading_writes.hpp"
 #include "async/task.hpp"
 #include "model/cluster_view.hpp"
 #include "prefixes/stored_data.hpp"
 
 namespace etcdmon::prefixes {
 
+/// The revision up to which a member has compacted the history; 0: none has, or it is unknown.
+std::int64_t compacted_revision(const model::Observation& seen);
+
+/// Also true if the database is full.
+bool is_nearly_full(const model::ClusterView& view);
 /// Whether the database is nearly full, and a defragmentation would free little.
 bool may_be_filled_by_keys(const model::ClusterView& view);
 /// The same, or the database is full.
@@ -20,11 +25,15 @@ bool needs_filling(const model::ClusterView& view);
 /// nullopt: a compaction would free space, since the keys are much smaller than the `in_use` bytes.
 std::optional<alert::Filling> describe_filling(const LargestPrefix& found, std::uint64_t in_use);
 
-/// Where most of the last writes went, if old revisions fill the database.
-alert::Filling describe_last_writes(const alert::RapidGrowth& writes);
-
-/// Sends some small reads to a member. nullopt: the keys cannot be read, or have many writers.
+/// Sends some small reads to a member. nullopt: the keys cannot be read, or old revisions fill the
+/// database.
 Task<std::optional<alert::Filling>> find_filling(etcd::ClusterConnection& connection,
                                                  model::ClusterViewPtr view);
+
+/// For a command, which has no history of writes: takes one sample. Names its keys only if such
+/// writes, repeated in all revisions since the last compaction, account for the size of the
+/// database.
+Task<alert::LeadingWrites> sample_retained_writes(etcd::ClusterConnection& connection,
+                                                  model::ClusterViewPtr view);
 
 }  // namespace etcdmon::prefixes

@@ -32,16 +32,6 @@ TEST(Filling, NamesThePrefixIfKeysFillTheDatabase) {
   }
 }
 
-TEST(Filling, NamesTheWriterIfTheHistoryFillsTheDatabase) {
-  EXPECT_EQ(describe_last_writes({.prefix = "/app/status"}).last_writes,
-            "Most of the recent writes went to /app/status.");
-  EXPECT_EQ(describe_last_writes({}).last_writes,
-            "Most of the recent writes went to keys without a slash.");
-  EXPECT_EQ(describe_last_writes({"/registry/configmaps/", "shop", "operator"}).last_writes,
-            "Most of the recent writes went to /registry/configmaps/ in the namespace shop, from "
-            "operator.");
-}
-
 TEST(Filling, IsLookedForIfADefragmentationWouldFreeLittle) {
   const struct {
     const char* name;

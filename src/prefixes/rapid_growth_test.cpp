@@ -50,34 +50,5 @@ TEST(DatabaseSizes, AQuietTimeDoesNotDiluteTheRate) {
   EXPECT_NEAR(sizes.growth().bytes_per_second, 3, 0.01);
 }
 
-TEST(WriteSample, NamesResourceNamespaceAndWriterOfMostBytes) {
-  WriteSample sample;
-  EXPECT_FALSE(sample.largest());
-  for (int node = 0; node < 100; ++node)
-    sample.add("/registry/leases/kube-node-lease/node-" + std::to_string(node), 400, "kubelet");
-  for (int event = 0; event < 300; ++event)
-    sample.add("/registry/events/payments/web." + std::to_string(event), 1'000, "payment-operator");
-  sample.add("/registry/events/default/node-1.17", 1'000, "kubelet");
-  auto found = sample.largest();
-  ASSERT_TRUE(found);
-  EXPECT_EQ(found->prefix, "/registry/events/");
-  EXPECT_EQ(found->name_space, "payments");
-  EXPECT_EQ(found->writer, "payment-operator");
-  EXPECT_NEAR(found->share, 0.88, 0.01);
-  for (const auto* name_space : {"a", "b", "c"})
-    sample.add(std::string("/registry/example.com/widgets/") + name_space + "/x", 200'000, "");
-  found = sample.largest();
-  EXPECT_EQ(found->prefix, "/registry/example.com/widgets/");
-  EXPECT_EQ(found->name_space, "") << "in several namespaces";
-  EXPECT_EQ(found->writer, "");
-  sample.add("/registry/minions/node-1", 900'000, "kubelet");
-  EXPECT_EQ(sample.largest()->name_space, "") << "a node has none";
-  sample.add("/app/config/colours", 2'000'000, "");
-  EXPECT_EQ(sample.largest()->prefix, "/app/config/");
-  for (int user = 0; user < 9; ++user)
-    sample.add("/users/" + std::to_string(user) + "/profile", 400'000, "");
-  EXPECT_EQ(sample.largest()->prefix, "/users/");
-}
-
 }  // namespace
 }  // namespace etcdmon::prefixes

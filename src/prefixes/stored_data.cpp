@@ -39,7 +39,7 @@ PrefixSample sample_of(std::string prefix, const wire::RangeResponse& page) {
   std::map<std::string, int> writers;
   for (const auto& kv : page.kvs()) {
     sample.bytes += static_cast<std::int64_t>(kv.key().size() + kv.value().size());
-    if (auto writer = snapshot::writer_of(kv.value()); !writer.empty())
+    if (auto writer = snapshot::last_manager_of(kv.value()); !writer.empty())
       ++writers[std::move(writer)];
   }
   sample.bytes = sample.bytes * page.count() / std::max(1, page.kvs_size());

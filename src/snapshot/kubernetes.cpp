@@ -7,17 +7,20 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <vector>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <google/protobuf/io/coded_stream.h>
 #include <nlohmann/json.hpp>
 
 #include "base/base64.hpp"
 #include "base/calendar.hpp"
 #include "base/json_text.hpp"
+#include "base/rfc3339.hpp"
 #include "snapshot/detail/kubernetes_json.hpp"
 
 namespace etcdmon::snapshot {
@@ -391,54 +394,90 @@ std::string_view reporter_of_event(const std::vector<WireField>& event) {
   return component.empty() ? field_of(message_of(event, 5), 1).bytes : component;
 }
 
-std::string_view last_manager_of(const std::vector<WireField>& object) {
-  std::string_view manager;
-  std::uint64_t last = 0;
+/// Who has written an object.
+struct Authors {
+  struct Entry {
+    std::string manager;
+    std::int64_t time = 0;  ///< Unix time; 0: none
+  };
+  std::string reporter{};  ///< of an Event
+  std::vector<Entry> entries{};
+
+  std::int64_t newest() const {
+    return entries.empty() ? 0 : std::ranges::max(entries, {}, &Entry::time).time;
+  }
+
+  // Times are whole seconds, so a change may have the second before that of an earlier one.
+  std::string active_at(std::int64_t time) const {
+    if (!reporter.empty()) return reporter;
+    std::set<std::string_view> names;
+    for (const auto& entry : entries) {
+      if (entry.time >= time - 1 && !entry.manager.empty()) names.insert(entry.manager);
+    }
+    return fmt::to_string(fmt::join(names, " or "));
+  }
+};
+
+Authors authors_in_protobuf(std::string_view value) {
+  const auto envelope = parse_fields(value.substr(kObjectStart.size()));
+  if (!envelope) return {};
+  const auto object = message_of(*envelope, 2);
+  Authors authors;
+  if (field_of(message_of(*envelope, 1), 2).bytes == "Event")
+    authors.reporter = reporter_of_event(object);
   for (const auto& wire_field : message_of(object, 1)) {
     if (wire_field.number != 17) continue;
     const auto entry = parse_fields(wire_field.bytes).value_or(std::vector<WireField>());
-    const auto time = field_of(message_of(entry, 4), 1).value;
-    if (time < last) continue;
-    last = time;
-    manager = field_of(entry, 1).bytes;
+    const auto time = static_cast<std::int64_t>(field_of(message_of(entry, 4), 1).value);
+    authors.entries.push_back(
+        {std::string(field_of(entry, 1).bytes), std::max<std::int64_t>(0, time)});
   }
-  return manager;
+  return authors;
 }
 
-std::string writer_in_json(std::string_view value) {
+Authors authors_in_json(std::string_view value) {
   using nlohmann::json;
+  // Most JSON values are not Kubernetes objects, and need not be parsed.
+  if (value.find("\"managedFields\"") == std::string_view::npos &&
+      value.find("\"reportingComponent\"") == std::string_view::npos)
+    return {};
   const auto object = json::parse(value, nullptr, false);
-  const auto text_at = [](const json& from, const char* path) {
-    const json::json_pointer pointer(path);
-    return from.contains(pointer) && from[pointer].is_string() ? from[pointer].get<std::string>()
-                                                               : std::string();
+  const auto text_at = [](const json& from, const char* name) {
+    const auto found = from.find(name);
+    return found != from.end() && found->is_string() ? found->get<std::string>() : std::string();
   };
-  if (!object.is_object()) return {};
-  if (auto reporter = text_at(object, "/reportingComponent"); !reporter.empty()) return reporter;
-  const json::json_pointer managed("/metadata/managedFields");
-  std::string manager;
-  std::string last;
-  if (!object.contains(managed)) return {};
-  for (const auto& entry : object[managed]) {
-    auto time = text_at(entry, "/time");
-    if (time < last) continue;
-    last = std::move(time);
-    manager = text_at(entry, "/manager");
+  Authors authors{.reporter = text_at(object, "reportingComponent")};
+  const auto metadata = object.find("metadata");
+  if (metadata == object.end() || !metadata->contains("managedFields")) return authors;
+  for (const auto& entry : metadata->at("managedFields")) {
+    const auto time = parse_rfc3339(text_at(entry, "time")).value_or(WallTime());
+    authors.entries.push_back(
+        {text_at(entry, "manager"),
+         std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count()});
   }
-  return manager;
+  return authors;
+}
+
+Authors authors_of(std::string_view value) {
+  if (value.starts_with('{')) return authors_in_json(value);
+  return value.starts_with(kObjectStart) ? authors_in_protobuf(value) : Authors();
 }
 
 }  // namespace
 
-std::string writer_of(std::string_view value) {
-  if (value.starts_with('{')) return writer_in_json(value);
-  if (!value.starts_with(kObjectStart)) return {};
-  const auto envelope = parse_fields(value.substr(kObjectStart.size()));
-  if (!envelope) return {};
-  const auto object = message_of(*envelope, 2);
-  const bool is_event = field_of(message_of(*envelope, 1), 2).bytes == "Event";
-  const auto reporter = is_event ? reporter_of_event(object) : std::string_view();
-  return std::string(reporter.empty() ? last_manager_of(object) : reporter);
+std::string last_manager_of(std::string_view value) {
+  const auto authors = authors_of(value);
+  return authors.active_at(authors.newest());
+}
+
+std::string WriterClock::writer_of(std::string_view value, WallTime now) {
+  constexpr std::int64_t kLargestSkew = 300;
+  const auto authors = authors_of(value);
+  const auto own = authors.newest();
+  const auto ours = std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
+  // A client can set any time. One from the future would hide all later writers.
+  if (own <= ours + kLargestSkew) newest_ = std::max(newest_, own);
+  return authors.active_at(std::max<std::int64_t>({newest_, own, ours - kLargestSkew}));
 }
 
 Result<std::string> kubernetes_json(std::string_view value) {

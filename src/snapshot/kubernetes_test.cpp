@@ -136,7 +136,35 @@ TEST(KubernetesWriter, IsTheLastManagerOrTheReporterOfAnEvent) {
       {"k8s\0broken"s, ""},
       {"", ""},
   };
-  for (const auto& c : cases) EXPECT_EQ(writer_of(c.object), c.writer) << c.object;
+  for (const auto& c : cases) EXPECT_EQ(last_manager_of(c.object), c.writer) << c.object;
+}
+
+TEST(KubernetesWriter, OfAChangeIsAManagerThatWasActiveThen) {
+  constexpr int kNow = 1'800'000'000;
+  const auto managed = [](const char* manager, int age) {
+    return text(17, text(1, manager) + text(4, number(1, kNow - age)));
+  };
+  const struct {
+    const char* name;
+    std::string entries;
+    const char* writer;
+  } changes[] = {
+      {"the first one seen has left no entry", managed("helm", 3'600), ""},
+      {"an ordinary update", managed("helm", 3'600) + managed("kubelet", 0), "kubelet"},
+      {"scaling leaves no entry", managed("helm", 20), ""},
+      {"made in the previous second", managed("argocd", 1), "argocd"},
+      {"two in one second", managed("vpa", 0) + managed("argocd", 0), "argocd or vpa"},
+      {"one with two entries", managed("vpa", 0) + managed("vpa", 1), "vpa"},
+      {"a time far in the future", managed("importer", -86'400), "importer"},
+      {"which does not hide later ones", managed("kubelet", -1), "kubelet"},
+  };
+  WriterClock clock;
+  for (const auto& [name, entries, writer] : changes) {
+    EXPECT_EQ(clock.writer_of(object("v1", "Pod", text(1, entries)),
+                              WallTime(std::chrono::seconds(kNow))),
+              writer)
+        << name;
+  }
 }
 
 TEST(KubernetesJson, ListsUnknownFieldsAndRejectsOtherValues) {

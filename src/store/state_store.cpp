@@ -17,6 +17,7 @@
 #include "async/timeout.hpp"
 #include "store/detail/file_lock.hpp"
 #include "store/detail/outbox_tables.hpp"
+#include "store/detail/record_queries.hpp"
 #include "store/detail/report_tables.hpp"
 #include "store/detail/set_aside.hpp"
 #include "store/detail/sqlite.hpp"
@@ -132,6 +133,8 @@ std::string_view name_of(Kind kind) {
       return "api_token";
     case Kind::kEvent:
       return "event";
+    case Kind::kWrites:
+      return "writes";
   }
   return "monitor";
 }
@@ -150,7 +153,9 @@ struct StateStore::State {
     Result<void> save_all(const std::vector<std::shared_ptr<const Change>>& changes);
     Result<void> save_rows(const Change& change, Now now);
     Result<void> put(const Record& record);
-    Result<std::vector<Record>> records(Kind kind);
+    Result<std::vector<Record>> records(Kind kind) {
+      return detail::select_records(database, kind);
+    }
     Result<AlertHistoryPage> history(const AlertHistoryQuery& query);
     Result<void> prune(WallTime before, WallTime audit_before);
     Result<void> add(const AuditEntry& entry);
@@ -346,18 +351,6 @@ Result<bool> StateStore::State::Tables::changed_by_other_process() {
   return std::exchange(data_version, query.number(0)) != query.number(0);
 }
 
-Result<std::vector<Record>> StateStore::State::Tables::records(Kind kind) {
-  std::vector<Record> found;
-  auto query = database.query("SELECT key, body FROM record WHERE kind = ?1 ORDER BY key");
-  query.bind_all(name_of(kind));
-  while (true) {
-    const auto row = query.step();
-    if (!row) return row.error();
-    if (!*row) return found;
-    found.push_back({kind, query.text(0), query.text(1)});
-  }
-}
-
 Result<AlertHistoryPage> StateStore::State::Tables::history(const AlertHistoryQuery& wanted) {
   AlertHistoryPage page;
   auto query = database.query(
@@ -464,6 +457,18 @@ Task<Result<void>> StateStore::commit_all(std::vector<std::shared_ptr<const Chan
 
 Task<Result<std::vector<Record>>> StateStore::records(Kind kind) {
   return state_->run([kind](State::Tables& tables) { return tables.records(kind); });
+}
+
+Task<Result<std::vector<Record>>> StateStore::records(Kind kind, std::string first,
+                                                      std::string last) {
+  return state_->run([kind, from = std::move(first), to = std::move(last)](State::Tables& tables) {
+    return detail::select_records(tables.database, kind, from, to);
+  });
+}
+
+Task<Result<std::vector<std::string>>> StateStore::keys(Kind kind) {
+  return state_->run(
+      [kind](State::Tables& tables) { return detail::select_keys(tables.database, kind); });
 }
 
 Result<std::vector<Record>> StateStore::load(Kind kind) {

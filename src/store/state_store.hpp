@@ -37,6 +37,7 @@ enum class Kind : std::uint8_t {
   kUser,             ///< by name: a user with a password
   kApiToken,         ///< by name: a token for programs
   kEvent,            ///< by event id: not in the event log yet
+  kWrites,           ///< by cluster and hour: the history of sampled writes
 };
 std::string_view name_of(Kind kind);
 
@@ -118,7 +119,11 @@ class StateStore {
   /// must not change until it ends, also if the caller is cancelled.
   Task<Result<void>> commit_all(std::vector<std::shared_ptr<const Change>> changes);
   Task<Result<std::vector<Record>>> records(Kind kind);
-  /// The same as blocking calls, for the start of the monitor. They wait for a running call.
+  /// Only those with keys from `first` to `last`, in their order.
+  Task<Result<std::vector<Record>>> records(Kind kind, std::string first, std::string last);
+  Task<Result<std::vector<std::string>>> keys(Kind kind);
+  /// records() and commit() as blocking calls, for the start of the monitor. They wait for a
+  /// running call.
   Result<std::vector<Record>> load(Kind kind);
   Result<void> save(const Change& change);
   /// Time of the newest entry of alert history, deliveries and audit log. Blocks.

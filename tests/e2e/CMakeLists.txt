@@ -47,13 +47,34 @@ add_test(NAME CtlFiles.AllVersionsNightly COMMAND /usr/bin/python3 -B ${CMAKE_CU
          --all-versions Files Undelete Deletions Dependents ClusterChecks SavedHistory Room)
 set_tests_properties(CtlFiles.InterruptionsNightly CtlFiles.AllVersionsNightly PROPERTIES LABELS nightly TIMEOUT 900)
 
+foreach(part ChangeLog DamagedLog SecuredLog Revert RevertInterruptions Nightly)
+  add_test(NAME CtlPast.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ctl_past_test.py $<TARGET_FILE:etcd-monitor> ${part})
+  set_tests_properties(CtlPast.${part} PROPERTIES LABELS e2e TIMEOUT 240)
+endforeach()
+set_tests_properties(CtlPast.Nightly PROPERTIES LABELS nightly TIMEOUT 900)
+
 foreach(part Secured Flags Expected Shares Objects)
   add_test(NAME NoticedDeletions.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/noticed_deletions_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(NoticedDeletions.${part} PROPERTIES LABELS e2e TIMEOUT 300)
 endforeach()
 
+foreach(part Restarts Restored Members Secured Room Unwritable StorageNightly)
+  add_test(NAME ChangeCapture.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/change_capture_test.py $<TARGET_FILE:etcd-monitor> ${part})
+  set_tests_properties(ChangeCapture.${part} PROPERTIES LABELS e2e TIMEOUT 300)
+endforeach()
+set_tests_properties(ChangeCapture.Room ChangeCapture.StorageNightly PROPERTIES LABELS nightly TIMEOUT 600)
+
+add_test(NAME RecordedCauses COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/recorded_causes_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(RecordedCauses PROPERTIES LABELS e2e TIMEOUT 300)
+
 add_test(NAME KeyCount COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/key_count_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(KeyCount PROPERTIES LABELS e2e TIMEOUT 300)
+
+foreach(part Sampling HistoryNightly)
+  add_test(NAME Writes.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/writes_test.py $<TARGET_FILE:etcd-monitor> ${part})
+endforeach()
+set_tests_properties(Writes.Sampling PROPERTIES LABELS e2e TIMEOUT 300)
+set_tests_properties(Writes.HistoryNightly PROPERTIES LABELS nightly TIMEOUT 900)
 
 add_test(NAME Top COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/top_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Top PROPERTIES LABELS e2e TIMEOUT 120 PROCESSORS 2)
@@ -106,6 +127,10 @@ add_test(NAME Backups.RestoreScriptsNightly COMMAND /usr/bin/python3 -B ${CMAKE_
 set_tests_properties(Backups.RestoreScriptsNightly PROPERTIES LABELS nightly TIMEOUT 1500)
 add_test(NAME Backups.RestorePlanNightly COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/restore_plan_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Backups.RestorePlanNightly PROPERTIES LABELS nightly TIMEOUT 1500)
+add_test(NAME Backups.PointInTime COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/point_in_time_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(Backups.PointInTime PROPERTIES LABELS e2e TIMEOUT 600 COST 60)
+add_test(NAME Backups.PointInTimeNightly COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/point_in_time_test.py $<TARGET_FILE:etcd-monitor> --nightly)
+set_tests_properties(Backups.PointInTimeNightly PROPERTIES LABELS nightly TIMEOUT 1500)
 set_tests_properties(Backups.BadDays Backups.Encryption PROPERTIES LABELS nightly TIMEOUT 900)
 
 foreach(part Credentials Uploads SeaweedFsNightly)

@@ -176,7 +176,7 @@ TEST(Installations, AFullDatabaseNamesTheKeyThatWasRewritten) {
   ASSERT_TRUE(kit::eventually(is_full, 30s));
   const auto check =
       kit::run_command({kit::monitor_binary(), "check", "--endpoints=" + cluster.endpoint(0)});
-  EXPECT_THAT(check.out, HasSubstr("Most of the recent writes went to /app/"));
+  EXPECT_THAT(check.out, HasSubstr("Nearly all of the recently written data went to /app/"));
   EXPECT_THAT(check.out, HasSubstr("never been compacted"));
 }
 

@@ -20,7 +20,8 @@ std::string field(unsigned number, std::string_view bytes) {
 }
 
 void decode(std::string_view value) {
-  (void)etcdmon::snapshot::writer_of(value);
+  (void)etcdmon::snapshot::last_manager_of(value);
+  (void)etcdmon::snapshot::WriterClock().writer_of(value, {});
   const auto json = etcdmon::snapshot::kubernetes_json(value);
   ETCDMON_ASSERT(json ? nlohmann::json::accept(*json) : !json.error().message.empty());
 }

@@ -9,14 +9,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "async/task_scope.hpp"
 #include "etcd/cluster_connection.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/loop_test.hpp"
 #include "kit/versions.hpp"
 #include "net/resolver.hpp"
 #include "prefixes/prefix_reader.hpp"
-#include "prefixes/prefix_writes.hpp"
+#include "prefixes/writes/sample.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::prefixes {
@@ -138,30 +137,36 @@ std::string event_of(const std::string& reporter) {
          event;
 }
 
-Task<> write_events(etcd::ClusterConnection& connection, int& written) {
-  const auto end = steady_clock::now() + 4s;
-  while (steady_clock::now() < end) {
-    etcd::PutOptions options{.key = fmt::format("/registry/events/payments/web.{}", ++written),
-                             .value = event_of("payment-operator")};
-    const auto done = co_await etcd::Kv(connection).put(std::move(options), end + 5s);
-    if (!done) throw std::runtime_error(done.error().message);
+TEST_P(KeyUsage, ASampleNamesTheWriterAndEndsAtItsLastRevision) {
+  std::int64_t last = 0;
+  for (int i = 0; i < 30; ++i) {
+    const auto done = run(etcd::Kv(*connection_)
+                              .put({.key = fmt::format("/registry/events/payments/web.{}", i),
+                                    .value = event_of("payment-operator")},
+                                   steady_clock::now() + 10s));
+    ASSERT_TRUE(done) << done.error().message;
+    last = done->header().revision();
   }
+  put("/later/key", 10);
+  const ReadPlan plan{.pending = 30, .first = last - 9, .last = last, .similar = 30};
+  const auto read = run(read_revisions(*connection_, plan, nullptr, steady_clock::now() + 10s));
+  ASSERT_TRUE(read) << read.error().message;
+  snapshot::WriterClock writers;
+  const auto estimate = estimate_writes(plan, *read->events, writers);
+  EXPECT_EQ(estimate.read_writes, 10);
+  ASSERT_EQ(estimate.tally.groups.size(), 1U);
+  const auto& events = estimate.tally.groups.at("/registry/events/");
+  EXPECT_EQ(events.parts.at("payments/").load.writes, 30);
+  EXPECT_EQ(events.writer(), "payment-operator");
 }
 
-TEST_P(KeyUsage, NamesWhoWritesMostWithinSeconds) {
-  int written = 0;
-  async::TaskScope scope(executor(), Logger{});
-  scope.spawn("events", write_events(*connection_, written));
-  const auto begun = steady_clock::now();
-  const auto sample = run(watch_writes(*connection_));
-  EXPECT_LT(steady_clock::now() - begun, 10s);
-  run(scope.close());
-  ASSERT_TRUE(sample) << sample.error().message;
-  const auto found = sample->largest();
-  ASSERT_TRUE(found) << written << " events were written";
-  EXPECT_EQ(found->prefix, "/registry/events/");
-  EXPECT_EQ(found->name_space, "payments");
-  EXPECT_EQ(found->writer, "payment-operator");
+TEST_P(KeyUsage, ASampleThatIsTooLargeIsNotReadAgain) {
+  const auto first = put("/large/0", 1'000'000);
+  put("/large/1", 1'000'000);
+  const ReadPlan plan{.pending = 3, .first = first, .last = put("/large/2", 1'000'000)};
+  const auto read = run(read_revisions(*connection_, plan, nullptr, steady_clock::now() + 10s));
+  ASSERT_FALSE(read);
+  EXPECT_EQ(read.error().code, ErrorCode::kResourceExhausted) << read.error().message;
 }
 
 TEST_P(KeyUsage, IsNotWatchedWithoutThePermission) {
@@ -170,7 +175,8 @@ TEST_P(KeyUsage, IsNotWatchedWithoutThePermission) {
       .endpoints = {*net::parse_endpoint(cluster_.endpoint(0))},
       .tokens = etcd::make_token_source({.user = "monitor", .password = Secret("m")})};
   etcd::ClusterConnection connection(executor(), resolver_, options, Logger{});
-  const auto sample = run(watch_writes(connection));
+  const ReadPlan plan{.pending = 1, .first = 1, .last = 1};
+  const auto sample = run(read_revisions(connection, plan, nullptr, steady_clock::now() + 10s));
   run(connection.close());
   ASSERT_FALSE(sample);
   EXPECT_EQ(sample.error().code, ErrorCode::kPermissionDenied) << sample.error().message;

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "wire/rpc.pb.h"
+#include "wire/watch.pb.h"
 
 namespace etcdmon::perf {
 
@@ -21,6 +22,18 @@ std::uint64_t id_from(std::string_view text) {
   for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
   hash ^= hash >> 29U;
   return hash | 1U;
+}
+
+// A little more than a sample of the writes asks for: 1 kB each, under eight prefixes.
+wire::WatchResponse recent_writes(std::int64_t last) {
+  wire::WatchResponse response;
+  for (auto revision = last - 110; revision <= last; ++revision) {
+    auto& kv = *response.add_events()->mutable_kv();
+    kv.set_key(fmt::format("/app{}/part{}/key{}", revision % 8, revision % 3, revision % 1'000));
+    kv.set_value(std::string(1'000, 'x'));
+    kv.set_mod_revision(revision);
+  }
+  return response;
 }
 
 template <class Response>
@@ -82,6 +95,8 @@ bool SimCluster::answer(std::size_t index, std::string_view method, std::string&
     message = with_header(std::move(list), header);
   } else if (method == "/etcdserverpb.KV/Range") {
     message = with_header(wire::RangeResponse{}, header);
+  } else if (method == "/etcdserverpb.Watch/Watch") {
+    message = with_header(recent_writes(header.revision()), header);
   } else if (method == "/etcdserverpb.Maintenance/Alarm") {
     message = with_header(wire::AlarmResponse{}, header);
   } else if (method == "/etcdserverpb.Maintenance/HashKV") {

@@ -70,8 +70,13 @@ int SimGrpc::on_header(nghttp2_session* /*session*/, const nghttp2_frame* frame,
 
 int SimGrpc::on_frame(nghttp2_session* /*session*/, const nghttp2_frame* frame, void* self) {
   const bool may_end = frame->hd.type == NGHTTP2_HEADERS || frame->hd.type == NGHTTP2_DATA;
-  if (may_end && (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0)
-    static_cast<SimGrpc*>(self)->respond(frame->hd.stream_id);
+  if (!may_end) return 0;
+  auto& grpc = *static_cast<SimGrpc*>(self);
+  // The client of a watch does not end its stream.
+  const bool is_watch = frame->hd.type == NGHTTP2_DATA &&
+                        grpc.streams_[frame->hd.stream_id].method == "/etcdserverpb.Watch/Watch";
+  if (is_watch || (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0)
+    grpc.respond(frame->hd.stream_id);
   return 0;
 }
 

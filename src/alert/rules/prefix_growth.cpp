@@ -83,13 +83,13 @@ Finding describe_growth(const RapidGrowth& growth, std::string_view cluster) {
                          : fmt::format(" in the namespace {}", printable_line(growth.name_space));
   const auto writer = growth.writer.empty()
                           ? std::string()
-                          : fmt::format(", written by {}", printable_line(growth.writer));
+                          : fmt::format(", probably written by {}", printable_line(growth.writer));
   finding.summary = fmt::format(
       "The database of {} is filling up with {}{}{}: it grew by {} within {}, {} of the quota.",
       cluster, content_of(growth.prefix), place, writer, size_text(growth.bytes),
       human_duration(growth.within), human_percent(percent));
   finding.detail =
-      fmt::format("They made up {} of what clients wrote in a sample of a few seconds.",
+      fmt::format("They made up about {} of the written data, as estimated from samples.",
                   human_percent(100 * growth.share));
   const auto rest = growth.quota - growth.in_use;
   if (rest > 0 && growth.bytes > 0) {

@@ -1,5 +1,5 @@
 // alert/rules/prefix_growth.hpp: the rule on prefixes that grow out of line, whose findings
-// `insight` makes.
+// `prefixes` makes.
 #pragma once
 
 #include <optional>

@@ -55,10 +55,11 @@ TEST(PrefixGrowth, NamesResourceNamespaceAndWriterOfRapidGrowth) {
   const auto finding = describe_growth(growth, "prod");
   EXPECT_EQ(finding.subject, "/registry/events/");
   EXPECT_EQ(finding.summary,
-            "The database of prod is filling up with events in the namespace payments, written by "
+            "The database of prod is filling up with events in the namespace payments, probably "
+            "written by "
             "payment-operator: it grew by 110 MB within 4 min, 5.5 % of the quota.");
   EXPECT_EQ(finding.detail,
-            "They made up 96 % of what clients wrote in a sample of a few seconds. At this rate, "
+            "They made up about 96 % of the written data, as estimated from samples. At this rate, "
             "the database will be full in 40 min.");
   growth.name_space = growth.writer = "";
   growth.prefix = "/users/";

@@ -9,13 +9,17 @@
 #include "app/daemon/objectives.hpp"
 #include "app/daemon/reports.hpp"
 #include "app/state_database.hpp"
+#include "prefixes/growth_findings.hpp"
 #include "prefixes/key_counter.hpp"
+#include "prefixes/writes/write_history.hpp"
+#include "prefixes/writes/write_sampler.hpp"
 
 namespace etcdmon::app {
 
 namespace {
 
-std::unique_ptr<prefixes::KeyCounter> make_key_counter(const Insight::Parts& parts) {
+std::unique_ptr<prefixes::KeyCounter> make_key_counter(const Insight::Parts& parts,
+                                                       prefixes::GrowthFindings& growth) {
   return std::make_unique<prefixes::KeyCounter>(prefixes::KeyCounter::Parts{
       .executor = parts.executor,
       .settings = parts.settings.key_usage,
@@ -29,10 +33,47 @@ std::unique_ptr<prefixes::KeyCounter> make_key_counter(const Insight::Parts& par
             return access.work_in_progress(cluster);
           },
       .on_findings =
-          [&clusters = parts.clusters](const std::string& cluster,
-                                       std::vector<alert::Finding> findings) {
+          [&clusters = parts.clusters, &growth](const std::string& cluster,
+                                                std::vector<alert::Finding> findings) {
             if (auto* const monitor = clusters.find(cluster))
-              monitor->set_findings(alert::kPrefixGrowth, std::move(findings));
+              monitor->set_findings(alert::kPrefixGrowth,
+                                    growth.set_daily(cluster, std::move(findings)));
+          },
+      .logger = parts.logger});
+}
+
+std::unique_ptr<prefixes::WriteSampler> make_write_sampler(const Insight::Parts& parts,
+                                                           prefixes::GrowthFindings& growth) {
+  auto& clusters = parts.clusters;
+  return std::make_unique<prefixes::WriteSampler>(prefixes::SamplerParts{
+      .executor = parts.executor,
+      .settings = parts.settings.key_usage,
+      .keeps_keys = parts.settings.api.keys,
+      .views = clusters,
+      .connections = parts.access,
+      .resolver = clusters.resolver(),
+      .store = parts.state.store(),
+      .writer = parts.state.writer(),
+      .observer =
+          [&clusters](const std::string& cluster, MemberId member) {
+            auto* const monitor = clusters.find(cluster);
+            return monitor == nullptr ? nullptr : monitor->own_load_observer(member);
+          },
+      .work_in_progress =
+          [&access = parts.access](const std::string& cluster) {
+            return access.work_in_progress(cluster);
+          },
+      .on_leading_writes =
+          [&clusters](const std::string& cluster, const alert::LeadingWrites& recent,
+                      const alert::LeadingWrites& retained) {
+            if (auto* const monitor = clusters.find(cluster))
+              monitor->set_leading_writes(recent, retained);
+          },
+      .on_rapid_growth =
+          [&clusters, &growth](const std::string& cluster, std::optional<alert::Finding> finding) {
+            if (auto* const monitor = clusters.find(cluster))
+              monitor->set_findings(alert::kPrefixGrowth,
+                                    growth.set_rapid(cluster, std::move(finding)));
           },
       .logger = parts.logger});
 }
@@ -43,9 +84,13 @@ Insight::Insight(const Parts& parts)
     : objectives_(std::make_unique<Objectives>(parts)),
       reports_(std::make_unique<Reports>(parts, *objectives_)),
       anomalies_(std::make_unique<Anomalies>(parts)),
-      key_counter_(make_key_counter(parts)),
+      growth_(std::make_unique<prefixes::GrowthFindings>()),
+      key_counter_(make_key_counter(parts, *growth_)),
       key_usage_(
           std::make_unique<prefixes::KeyUsageHistory>(*key_counter_, parts.clusters, clock_)),
+      write_sampler_(make_write_sampler(parts, *growth_)),
+      write_history_(
+          std::make_unique<prefixes::WriteHistory>(*write_sampler_, parts.clusters, clock_)),
       forecasts_(std::make_unique<Forecasts>(parts)) {}
 
 Insight::~Insight() = default;
@@ -62,12 +107,14 @@ Task<> Insight::stop() {
   objectives_->save();
   co_await anomalies_->stop();
   co_await key_counter_->stop();
+  co_await write_sampler_->stop();
   co_await forecasts_->stop();
 }
 
 Result<void> Insight::reload() {
   if (auto done = objectives_->reload(); !done) return done;
   if (auto done = anomalies_->reload(); !done) return done;
+  write_sampler_->reload();
   return key_counter_->reload();
 }
 
@@ -75,12 +122,15 @@ Task<> Insight::remove(std::string cluster) {
   objectives_->remove(cluster);
   co_await anomalies_->remove(cluster);
   co_await key_counter_->remove(cluster);
+  co_await write_sampler_->remove(cluster);
+  growth_->remove(cluster);
 }
 
 void Insight::add(const model::ClusterView& view) {
   objectives_->add(view);
   anomalies_->add(view);
   key_counter_->add(view);
+  write_sampler_->add(view);
   forecasts_->add(view);
 }
 
@@ -89,7 +139,10 @@ api::InsightServices Insight::services() {
           .reports = *reports_,
           .anomalies = *anomalies_,
           .trends = *key_usage_,
-          .add_routes = [this](api::HttpRouter& router) { key_usage_->add_to(router); }};
+          .add_routes = [this](api::HttpRouter& router) {
+            key_usage_->add_to(router);
+            write_history_->add_to(router);
+          }};
 }
 
 }  // namespace etcdmon::app

@@ -8,10 +8,12 @@
 #include <fmt/format.h>
 
 #include "api/http/parameters.hpp"
+#include "base/moment.hpp"
 #include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
 #include "cli/cause/history_prefixes.hpp"
+#include "cli/cause/history_writes.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
@@ -55,6 +57,17 @@ struct ExportOptions : HistoryOptions {
 
 struct PrefixOptions : HistoryOptions {
   PrefixOptions() : HistoryOptions(ClusterFlag::Default::kOnlyOne, "7d") {}
+};
+
+struct WritesOptions : MonitorOptions {
+  OutputFlag output{*this, {"simple", "csv", "json"}};
+  ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
+  TextFlag from{
+      *this,
+      {"from", "time",
+       "Start time: a time of day in UTC (03:10), a timestamp (2026-03-02T03:10:00Z) or a "
+       "duration before now (24h). Default: one hour before the end."}};
+  TextFlag to{*this, {"to", "time", "End time, in the same format. Default: now."}};
 };
 
 std::string text_of(const json& object, const char* name, const char* without) {
@@ -187,6 +200,28 @@ Result<Exit> print_prefixes(const MonitorClient& monitor, const PrefixOptions& o
   return Exit::kOk;
 }
 
+Result<Exit> print_writes(const MonitorClient& monitor, const WritesOptions& options) {
+  auto path = with_parameters("/api/v1/writes", {&options.cluster});
+  const auto now = SystemClock{}.now().wall;
+  for (const auto* flag : {&options.from, &options.to}) {
+    if (!*flag) continue;
+    auto time = parse_moment(**flag, now);
+    if (!time) return usage_error("--{}: {}", flag->name(), time.error().message);
+    // At 03:20, `--from=03:10 --to=03:30` does not end yesterday.
+    const bool is_time_of_day = flag->text().find_first_not_of("0123456789:") == std::string::npos;
+    if (flag == &options.to && options.from && is_time_of_day &&
+        *time < parse_moment(*options.from, now).value_or(*time))
+      *time += std::chrono::days(1);
+    // The monitor resolves a duration with its own clock.
+    path = with_parameter(path, flag->name(), parse_duration(**flag) ? **flag : to_rfc3339(*time));
+  }
+  if (!options.arguments.empty()) path = with_parameter(path, "under", options.arguments[0]);
+  ETCDMON_TRY(const auto page, monitor.get(path));
+  const auto& format = *options.output;
+  fmt::print("{}", format == "json" ? page.dump(2) + "\n" : writes_text(page, format));
+  return Exit::kOk;
+}
+
 Result<Exit> print_history_status(const MonitorClient& monitor, const QueryOptions& options) {
   ETCDMON_TRY(const auto status, monitor.get("/api/v1/history"));
   if (options.output.is_json()) {
@@ -238,7 +273,9 @@ Command history_command() {
           "  etcd-monitor history events --from=24h --type=leader_changed,member_down -w csv\n"
           "  etcd-monitor history export db_size_bytes wal_fsync_p99_seconds --from=24h --step=10s "
           "> day.csv\n"
-          "  etcd-monitor history prefixes --from=7d\n",
+          "  etcd-monitor history prefixes --from=7d\n"
+          "  etcd-monitor history writes --from=03:10 --to=03:30\n"
+          "  etcd-monitor history writes /registry/ --from=24h -w json\n",
       .subcommands = {
           {"events", "",
            "print elections, restarts, alarms, alerts, notifications and benchmarks, newest first",
@@ -249,6 +286,9 @@ Command history_command() {
           {"prefixes", "[PREFIX]",
            "print which prefixes or Kubernetes resources grew, fastest first",
            on_monitor(print_prefixes)},
+          {"writes", "[PREFIX]",
+           "print which prefixes or Kubernetes resources were written, and probably by whom",
+           on_monitor(print_writes)},
           {"status", "", "print where the history is stored, and whether writes are succeeding",
            on_monitor(print_history_status)}}};
 }

@@ -127,9 +127,12 @@ Task<> find_filling_keys(app::ClusterMonitor& cluster, Executor executor, net::R
   etcd::ClusterConnections connections(executor, resolver, {.connection = *std::move(connection)},
                                        {});
   auto filling = co_await prefixes::find_filling(connections.cluster(), view);
+  alert::LeadingWrites retained;
+  if (!filling) retained = co_await prefixes::sample_retained_writes(connections.cluster(), view);
   co_await connections.close();
-  if (!filling) co_return;
-  cluster.set_filling(*std::move(filling));
+  if (!filling && retained.group.empty()) co_return;
+  cluster.set_filling(std::move(filling).value_or(alert::Filling()));
+  cluster.set_leading_writes({}, std::move(retained));
   // The view has changed during the read, but only the next one contains the keys.
   co_await wait_for_next_view(cluster);
   result.next = cluster.view()->next;

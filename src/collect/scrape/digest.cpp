@@ -204,6 +204,8 @@ model::MetricsFacts Digest::facts(SteadyTime at, std::span<const double> row) co
   const double quota = value(Family::kQuota);
   if (quota >= 0 && quota < 1.8e19) facts.quota = static_cast<std::uint64_t>(quota);
   facts.compact_revision = known(value(Family::kCompactRevision));
+  facts.revision = known(value(Family::kRevision));
+  facts.put_bytes = known(value(Family::kPutBytes));
   facts.auth_revision = known(value(Family::kAuthRevision));
   facts.watchers = known(value(Family::kWatchers));
   facts.proposals_pending = known(value(Family::kProposalsPending));

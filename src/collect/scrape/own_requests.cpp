@@ -62,6 +62,57 @@ void OwnRequests::on_ended(std::string_view path, bool sent, std::optional<Error
   if (outcome != Group::kSucceeded) last_failure_ = index_of_group(kErrorGroups, outcome);
 }
 
+void OwnRequests::on_watch_started() {
+  ++watches_.open;
+  ++watches_.started.waiting;
+  ++watches_.ended.waiting;
+  watches_.overlaps_scrape = true;
+  watches_.last_events = 0;
+}
+
+void OwnRequests::on_watch_response(std::size_t events, std::size_t bytes) {
+  watches_.events.waiting += static_cast<double>(events);
+  watches_.last_events += static_cast<double>(events);
+  watches_.sent_bytes.waiting += static_cast<double>(bytes);
+}
+
+void OwnRequests::on_watch_ended() {
+  --watches_.open;
+}
+
+void OwnRequests::on_scrape_start() {
+  ended_before_scrape_ = ended_;
+  watches_.overlaps_scrape = watches_.open > 0;
+}
+
+// What is missing on two pages has never arrived, and must not hide later watches of clients.
+void OwnRequests::WatchCounter::remove_from(double& value) {
+  waiting -= std::max(counter.split(value, waiting), overdue);
+  overdue = waiting;
+}
+
+void OwnRequests::remove_watches(const Digest& digest, std::span<double> row, bool is_new_process) {
+  const auto remove = [&](WatchCounter& own, Family family, Group group) {
+    if (is_new_process) own.counter = {};
+    if (const auto column = digest.column(family, group)) own.remove_from(row[*column]);
+  };
+  remove(watches_.started, Family::kGrpcStarted, Group::kStream);
+  remove(watches_.ended, Family::kGrpcHandled, Group::kStream);
+  remove(watches_.events, Family::kEvents, Group::kAll);
+  remove(watches_.sent_bytes, Family::kClientSent, Group::kAll);
+  constexpr std::array kWatchGauges{Family::kWatchers, Family::kWatchStreams, Family::kSlowWatchers,
+                                    Family::kPendingEvents};
+  for (std::size_t i = 0; i < kWatchGauges.size(); ++i) {
+    const auto column = digest.column(kWatchGauges.at(i));
+    if (!column || !std::isfinite(row[*column])) continue;
+    double& value = row[*column];
+    // The page may or may not include the watch. The value that is nearer to the last one is taken.
+    const double own = kWatchGauges.at(i) == Family::kPendingEvents ? watches_.last_events : 1;
+    if (watches_.overlaps_scrape) value = std::clamp(watches_.gauges.at(i), value - own, value);
+    watches_.gauges.at(i) = value;
+  }
+}
+
 double OwnRequests::Counter::split(double& value, double most) {
   if (!std::isfinite(value)) return 0;
   if (value < on_page) *this = {};
@@ -115,6 +166,7 @@ void OwnRequests::remove_from(const Digest& digest, std::span<double> row, bool 
   remove(kSucceeded, Family::kGrpcHandled, Group::kSucceeded);
   remove(kRanges, Family::kRanges, Group::kAll);
   remove_failures(digest, row);
+  remove_watches(digest, row, is_new_process);
 
   // A member that hung counts requests after the monitor has given up. What is missing on two pages
   // has never arrived, and must not hide later requests of clients.

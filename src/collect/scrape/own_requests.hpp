@@ -27,9 +27,15 @@ class OwnRequests {
   void on_started(std::string_view path);
   void on_ended(std::string_view path, bool sent, std::optional<ErrorCode> error);
 
+  /// A watch of a moment, such as a sample of the writes.
+  void on_watch_started();
+  void on_watch_response(std::size_t events, std::size_t bytes);
+  void on_watch_ended();
+
   /// To be called before a page is requested.
-  void on_scrape_start() { ended_before_scrape_ = ended_; }
-  /// Subtracts from the counters of requests and of ranges in `row`, which still never decrease.
+  void on_scrape_start();
+  /// Subtracts from the counters of requests, ranges and watches in `row`, which still never
+  /// decrease, and from the gauges of watchers.
   /// `is_new_process`: the page is the first one since the monitor or the member started.
   void remove_from(const Digest& digest, std::span<double> row, bool is_new_process);
 
@@ -49,6 +55,23 @@ class OwnRequests {
     double split(double& value, double most);
   };
 
+  /// A counter of etcd that the monitor's watches add to.
+  struct WatchCounter {
+    Counter counter{};
+    double waiting = 0;  ///< added by the monitor, and not removed yet
+    double overdue = 0;  ///< the part of `waiting` that the last page lacked too
+
+    void remove_from(double& value);
+  };
+  struct Watches {
+    WatchCounter started{}, ended{}, events{}, sent_bytes{};
+    int open = 0;
+    bool overlaps_scrape = false;
+    double last_events = 0;          ///< of the last watch
+    std::array<double, 4> gauges{};  ///< of the last page
+  };
+
+  void remove_watches(const Digest& digest, std::span<double> row, bool is_new_process);
   static void count_open(Counts& counts, std::string_view path, std::uint32_t change);
   double not_removed(std::size_t kind) const;
   void note_removed(std::size_t kind, double count);
@@ -63,6 +86,7 @@ class OwnRequests {
   std::array<Counter, kErrorGroups.size()> failures_{};
   std::size_t last_failure_ = 0;  ///< in kErrorGroups: the code that the monitor got last
   std::size_t last_removed_ = 0;  ///< in kErrorGroups
+  Watches watches_{};
 };
 
 }  // namespace etcdmon::collect

@@ -150,6 +150,38 @@ TEST_F(ClientRequests, LostProbesDoNotHideLaterClients) {
   EXPECT_EQ(member_.get(Metric::kErrorRatio, Period::kLastInterval), 1);
 }
 
+TEST_F(ClientRequests, SamplesOfTheWritesAreNoWatchers) {
+  auto& watchers = member_.line("etcd_debugging_mvcc_watcher_total");
+  auto& slow = member_.line("etcd_debugging_mvcc_slow_watcher_total");
+  auto& events = member_.line("etcd_debugging_mvcc_events_total");
+  auto& sent = member_.line("etcd_network_client_grpc_sent_bytes_total");
+  watchers = 7;
+  member_.scrape();
+  own().on_watch_started();
+  own().on_watch_response(100, 20'000);
+  member_.start_calls("Watch", 1);
+  watchers = 8;
+  slow = 1;
+  events += 100 + 50;
+  sent += 20'000 + 3'000;
+  member_.scrape();
+  EXPECT_EQ(member_.get(Metric::kWatchers), 7);
+  EXPECT_EQ(member_.get(Metric::kSlowWatchers), 0);
+  EXPECT_EQ(member_.get(Metric::kOpenStreams), 0);
+  EXPECT_EQ(member_.get(Metric::kEventRate, Period::kLastInterval), 5);
+  EXPECT_EQ(member_.get(Metric::kClientSendRate, Period::kLastInterval), 300);
+
+  own().on_watch_ended();
+  member_.end_calls("Watch", 1, "Canceled");
+  member_.scrape();
+  EXPECT_EQ(member_.get(Metric::kSlowWatchers), 1) << "now it is a client's";
+  EXPECT_EQ(member_.get(Metric::kOpenStreams), 0);
+  own().on_watch_started();
+  member_.scrape();
+  EXPECT_EQ(member_.get(Metric::kSlowWatchers), 1) << "a sample does not hide it";
+  EXPECT_EQ(member_.get(Metric::kWatchers), 8);
+}
+
 TEST_F(ClientRequests, ARestartDoesNotCarryProbesOver) {
   serve_own_reads(500);
   member_.scrape();

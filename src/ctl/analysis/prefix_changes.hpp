@@ -1,17 +1,15 @@
-// ctl/analysis/prefix_changes.hpp: counts changes by prefix, for `top-keys`.
+// ctl/analysis/prefix_changes.hpp: counts and prints changes by prefix, for `top-keys`.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
-#include <cstdint>
-#include <functional>
-#include <map>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "ctl/analysis/prefix_groups.hpp"
 #include "ctl/output/output_options.hpp"
+#include "prefixes/writes/tally.hpp"
+#include "snapshot/kubernetes.hpp"
 
 namespace etcdmon::wire {
 class WatchResponse;
@@ -19,45 +17,23 @@ class WatchResponse;
 
 namespace etcdmon::ctl {
 
-struct PrefixChanges {
-  std::string prefix{};
-  std::int64_t changes = 0;  ///< puts and deletes
-  std::int64_t deletes = 0;
-  std::int64_t bytes = 0;  ///< of keys and values
-};
-
-struct KeyChanges {
-  std::string key{};
-  std::int64_t changes = 0;
-  std::int64_t bytes = 0;
-  std::string writer{};  ///< the Kubernetes component that made the last change; empty: unknown
-};
-
-class ChangeReport {
+/// Feeds the events of a watch to a tally.
+class WatchedWrites {
  public:
-  explicit ChangeReport(Grouping grouping) : groups_(std::move(grouping)) {}
+  explicit WatchedWrites(Grouping grouping) : grouping_(std::move(grouping)) {}
 
-  void add(const wire::WatchResponse& response);
-
-  /// The `top` prefixes with the most changes; 0: all.
-  std::vector<PrefixChanges> rows(std::size_t top) const {
-    return groups_.rows(&PrefixChanges::changes, top);
-  }
-  /// The `top` keys with the most changes; 0: all. Only keys that changed repeatedly.
-  std::vector<KeyChanges> keys(std::size_t top) const;
-  const PrefixChanges& total() const { return total_; }
+  void add(const wire::WatchResponse& response, WallTime now);
+  const prefixes::WriteTally& tally() const { return tally_; }
 
  private:
-  // Later keys are counted only with their prefix.
-  static constexpr std::size_t kMaxKeys = 100'000;
-
-  PrefixGroups<PrefixChanges> groups_;
-  std::map<std::string, KeyChanges, std::less<>> keys_{};
-  PrefixChanges total_{};
+  Grouping grouping_;
+  snapshot::WriterClock writers_{};
+  prefixes::WriteTally tally_{};
 };
 
-/// A table or JSON. `watched`: how long the changes were counted.
-std::string to_text(const ChangeReport& report, std::size_t top, std::chrono::nanoseconds watched,
-                    Format format);
+/// A table or JSON with the `top` prefixes, and the `top` keys that changed repeatedly; 0: all.
+/// `watched`: how long the changes were counted.
+std::string to_text(const prefixes::WriteTally& tally, std::size_t top,
+                    std::chrono::nanoseconds watched, Format format);
 
 }  // namespace etcdmon::ctl

@@ -19,6 +19,15 @@ struct Grouping {
   std::string prefix{};      ///< of all keys
   std::size_t depth = 0;     ///< how many path segments below `prefix` are distinguished
   bool by_resource = false;  ///< keys of Kubernetes by their resource instead
+
+  /// With a depth of 2: "/registry/pods/" for "/registry/pods/default/web".
+  std::string_view group_of(std::string_view key) const {
+    if (by_resource) {
+      const auto resource = kubernetes_prefix(key);
+      if (resource.size() > prefix.size()) return resource;
+    }
+    return path_prefix(key, prefix, depth);
+  }
 };
 
 /// One `Row` per prefix; `Row` has a member `prefix`. The number of rows is limited: further
@@ -28,18 +37,9 @@ class PrefixGroups {
  public:
   explicit PrefixGroups(Grouping grouping) : grouping_(std::move(grouping)) {}
 
-  /// With a depth of 2: "/registry/pods/" for "/registry/pods/default/web".
-  std::string_view group_of(std::string_view key) const {
-    if (grouping_.by_resource) {
-      const auto resource = kubernetes_prefix(key);
-      if (resource.size() > grouping_.prefix.size()) return resource;
-    }
-    return path_prefix(key, grouping_.prefix, grouping_.depth);
-  }
-
   /// The row for `key`, created if necessary.
   Row& at(std::string_view key) {
-    auto group = group_of(key);
+    auto group = grouping_.group_of(key);
     auto found = groups_.find(group);
     if (found == groups_.end()) {
       if (groups_.size() >= kMaxGroups) group = "(all others)";

@@ -28,12 +28,12 @@ constexpr std::chrono::minutes kMaxDuration{10};
 struct ChangeCounter {
   ChangeCounter(etcd::ClusterConnection& connection, const Grouping& grouping)
       : watch(connection, {.range = etcd::KeyRange::prefix(grouping.prefix), .fragment = true}),
-        report(grouping) {
+        writes(grouping) {
     watch.on_interrupted([this](const Error& error) { last_error = error; });
   }
 
   etcd::Watch watch;
-  ChangeReport report;
+  WatchedWrites writes;
   std::optional<Error> failure{};
   std::optional<Error> last_error{};
   bool confirmed = false;  ///< the member has confirmed the watch
@@ -49,7 +49,7 @@ Task<> count_changes(std::shared_ptr<ChangeCounter> counter) {
       co_return;
     }
     counter->confirmed = true;
-    counter->report.add(*response);
+    counter->writes.add(*response, SystemClock{}.now().wall);
   }
 }
 
@@ -83,9 +83,9 @@ Task<Exit> run_top_keys(CommandContext& context, const Request& request, Printer
   if (counter->failure) co_return failed(*counter->failure);
   if (!counter->confirmed && counter->last_error) co_return failed(*counter->last_error);
   const auto took = steady_clock::now() - begun;
-  printer.line(to_text(counter->report, options->top, took, options->format));
-  const auto& total = counter->report.total();
-  Terminal::note(fmt::format("The member sent {} changes, {}.", total.changes,
+  printer.line(to_text(counter->writes.tally(), options->top, took, options->format));
+  const auto& total = counter->writes.tally().total;
+  Terminal::note(fmt::format("The member sent {:.0f} changes, {}.", total.writes,
                              human_bytes(static_cast<std::uint64_t>(total.bytes))));
   co_return Exit{};
 }

@@ -20,7 +20,7 @@ KEPT_BY_US = (
     "snapshot_apply_in_progress_total|apply_duration_seconds.*|id)|"
     "etcd_disk_(defrag_inflight|wal_fsync_duration_seconds.*|backend_commit_duration_seconds.*)|"
     "etcd_mvcc_(db_total_size_in_bytes|db_total_size_in_use_in_bytes|put_total|delete_total|txn_total|range_total)|"
-    "etcd_debugging_mvcc_(keys_total|current_revision|compact_revision|watcher_total|watch_stream_total|"
+    "etcd_debugging_mvcc_(keys_total|total_put_size_in_bytes|current_revision|compact_revision|watcher_total|watch_stream_total|"
     "slow_watcher_total|pending_events_total|events_total)|etcd_debugging_(auth_revision|lease_granted_total|"
     "lease_revoked_total)|etcd_network_(client_grpc_.*_bytes_total|active_peers|known_peers|disconnected_peers_total|"
     "peer_.*)|process_(cpu_seconds_total|resident_memory_bytes|virtual_memory_bytes|open_fds|max_fds|start_time_seconds)|"

@@ -1,0 +1,71 @@
+// prefixes/writes/cluster_sampler.hpp: samples the writes of one cluster.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "async/task_scope.hpp"
+#include "model/cluster_view.hpp"
+#include "prefixes/writes/byte_check.hpp"
+#include "prefixes/writes/read_budget.hpp"
+#include "prefixes/writes/sample_reader.hpp"
+#include "prefixes/writes/sample_schedule.hpp"
+#include "prefixes/writes/write_evidence.hpp"
+#include "prefixes/writes/write_log.hpp"
+
+namespace etcdmon::prefixes {
+
+/// Views drive it: it has no timer, and sends nothing to a cluster whose revision stands still. It
+/// never catches up: after a pause, a compaction or a restore it starts at the present.
+///
+/// Threads:  the loop only.
+/// Lifetime: stop() must have completed before destruction; the references outlive it.
+class ClusterSampler {
+ public:
+  ClusterSampler(const std::string& cluster, const SamplerParts& parts, ReadBudget& budget);
+
+  void add(const model::ClusterView& view);
+  /// After a change of the settings.
+  void reload();
+  /// Also saves the history.
+  Task<> stop();
+
+  const WriteLog& log() const { return log_; }
+  /// Why no writes are being sampled; empty: they are.
+  std::string problem() const;
+
+ private:
+  /// The member whose pulses are followed.
+  struct Source {
+    MemberId member{};
+    ClusterId cluster{};
+    SteadyTime page_at{};
+    std::string_view obstacle = "the cluster has not been checked yet";
+  };
+
+  Task<> restore();
+  /// False: `status` is not new.
+  bool follow(const model::StatusSample& status, Now now);
+  void follow_page(const model::MemberFacts& member, Now now);
+  void sample_if_due(const model::ClusterView& view, const model::MemberFacts& member);
+  Task<> sample(ReadPlan plan, MemberId member, std::string endpoint, ReadBudget::Permit permit);
+  Task<> disconnect();
+  /// Every few seconds.
+  void maintain(const model::ClusterView& view);
+
+  std::string cluster_;
+  const SamplerParts& parts_;
+  ReadBudget& budget_;
+  async::TaskScope scope_;
+  WriteLog log_;
+  WriteEvidence evidence_;
+  SampleReader reader_;
+  SampleSchedule schedule_{};
+  ByteCheck check_{};
+  Source source_{};
+  bool is_busy_ = false;  ///< `reader_` is reading or closing
+  SteadyTime maintained_at_{};
+  SteadyTime saved_at_;
+};
+
+}  // namespace etcdmon::prefixes

@@ -1,0 +1,55 @@
+// prefixes/writes/period.hpp: the writes of a minute or an hour, and how they are stored. Pure.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.hpp"
+#include "prefixes/writes/sample_schedule.hpp"
+#include "prefixes/writes/tally.hpp"
+
+namespace etcdmon::prefixes {
+
+/// Requests that leave no revision, as etcd's metrics count them.
+struct OtherRequests {
+  double seconds = 0;  ///< that the counts cover
+  double reads = 0;
+  double failed_transactions = 0;  ///< and read-only ones
+};
+
+struct WritePeriod {
+  WallMinute start{};
+  std::chrono::minutes length{1};
+  double seconds = 0;  ///< that samples cover; 0: a gap
+  WriteTally tally{};
+  double read_writes = 0;   ///< the writes that `tally` is estimated from
+  double missed_bytes = 0;  ///< see ByteCheck
+  std::int64_t last_revision = 0;
+  OtherRequests requests{};
+
+  WallMinute end() const { return start + length; }
+  double rate(WriteMeasure measure) const {
+    return seconds > 0 ? tally.total.*measure / seconds : 0;
+  }
+  /// False if the estimated bytes and those that etcd has counted differ twofold.
+  bool is_plausible() const;
+  /// Keeps `start` and `length`.
+  void add(const WritePeriod& other);
+};
+
+/// One period from the start of the first to the end of the last.
+WritePeriod sum_of(std::span<const WritePeriod> periods);
+
+inline constexpr std::size_t kMaxWriteRecord = 32U << 10U;
+
+/// The periods of one hour in at most kMaxWriteRecord bytes; smaller rows are left out to fit.
+std::string encode_periods(std::span<const WritePeriod> periods);
+/// Errors: kDataLoss.
+Result<std::vector<WritePeriod>> decode_periods(std::string_view record);
+
+}  // namespace etcdmon::prefixes

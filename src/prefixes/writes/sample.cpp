@@ -1,0 +1,149 @@
+#include "prefixes/writes/sample.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+#include <vector>
+
+#include "async/timeout.hpp"
+#include "etcd/watch.hpp"
+#include "etcd/watch_observer.hpp"
+#include "wire/rpc.pb.h"
+#include "wire/watch.pb.h"
+
+namespace etcdmon::prefixes {
+
+namespace {
+
+// A transaction has at most 128 operations by default. A revision with more events deletes a range
+// or revokes a lease, which is too rare to stand for other revisions.
+constexpr int kMaxTypicalEvents = 128;
+// Of one revision: counting all events of a huge deletion would hold up the loop.
+constexpr int kMaxCountedEvents = 500;
+
+struct EventRun {
+  int begin = 0;
+  int count = 0;
+  double bytes = 0;
+
+  bool is_bulk() const { return count > kMaxTypicalEvents; }
+};
+
+std::vector<EventRun> runs_by_revision(const wire::WatchResponse& read, std::int64_t last) {
+  std::vector<EventRun> runs;
+  std::int64_t revision = 0;
+  for (int i = 0; i < read.events_size(); ++i) {
+    const auto& kv = read.events(i).kv();
+    if (kv.mod_revision() > last) break;
+    if (runs.empty() || kv.mod_revision() != revision) runs.push_back({.begin = i});
+    revision = kv.mod_revision();
+    ++runs.back().count;
+    runs.back().bytes += static_cast<double>(kv.key().size() + kv.value().size());
+  }
+  return runs;
+}
+
+void count_run(WriteEstimate& estimate, const wire::WatchResponse& read, const EventRun& run,
+               double weight, snapshot::WriterClock& clock, WallTime now) {
+  const int stride = (run.count + kMaxCountedEvents - 1) / kMaxCountedEvents;
+  for (int i = 0; i < run.count; i += stride) {
+    const auto& event = read.events(run.begin + i);
+    const auto& kv = event.kv();
+    const auto writer = clock.writer_of(kv.value(), now);
+    const WriteTally::Write write{.key = kv.key(),
+                                  .group = write_group_of(kv.key()),
+                                  .value_size = kv.value().size(),
+                                  .is_delete = event.type() == wire::Event::DELETE,
+                                  .writer = writer};
+    const double stands_for = weight * std::min(stride, run.count - i);
+    estimate.tally.count(write, stands_for);
+    if (!write.is_delete)
+      estimate.put_bytes += stands_for * static_cast<double>(write.key.size() + write.value_size);
+  }
+  estimate.read_writes += run.count;
+}
+
+/// Tells the observer about the end of the watch, also after a cancellation.
+class ObservedWatch {
+ public:
+  explicit ObservedWatch(etcd::WatchObserver* observer) : observer_(observer) {
+    if (observer_ != nullptr) observer_->on_watch_started();
+  }
+  ~ObservedWatch() {
+    if (observer_ != nullptr) observer_->on_watch_ended();
+  }
+  ObservedWatch(const ObservedWatch&) = delete;
+  ObservedWatch& operator=(const ObservedWatch&) = delete;
+
+  void on_response(const wire::WatchResponse& response) const {
+    if (observer_ != nullptr)
+      observer_->on_watch_response(static_cast<std::size_t>(response.events_size()),
+                                   response.ByteSizeLong());
+  }
+
+ private:
+  etcd::WatchObserver* observer_;
+};
+
+Task<Result<ReadRevisions>> receive_revisions(etcd::ClusterConnection& connection,
+                                              const ReadPlan& plan, etcd::WatchObserver* observer) {
+  const ObservedWatch observed(observer);
+  // Without fragments: etcd needs quadratic time to split a revision with many events.
+  etcd::Watch watch(
+      connection,
+      {.range = etcd::KeyRange::all(), .start_revision = plan.first, .reconnect = false});
+  auto all = std::make_shared<wire::WatchResponse>();
+  auto confirmed = std::chrono::steady_clock::now();
+  while (watch.next_revision() <= plan.last) {
+    auto response = co_await watch.next();
+    if (!response) co_return std::move(response).error();
+    observed.on_response(*response);
+    if (response->created()) confirmed = std::chrono::steady_clock::now();
+    if (all->events().empty()) {
+      *all = *std::move(response);
+    } else {
+      all->MergeFrom(*response);
+    }
+  }
+  co_return ReadRevisions{std::move(all), std::chrono::steady_clock::now() - confirmed};
+}
+
+}  // namespace
+
+WriteEstimate estimate_writes(const ReadPlan& plan, const wire::WatchResponse& read,
+                              snapshot::WriterClock& clock) {
+  const auto runs = runs_by_revision(read, plan.last);
+  double bulk = 0;
+  double large = 0;
+  for (const auto& run : runs) {
+    if (run.is_bulk()) {
+      ++bulk;
+    } else if (run.bytes >= plan.large_from) {
+      ++large;
+    }
+  }
+  const double typical = static_cast<double>(runs.size()) - bulk;
+  const double large_weight =
+      std::max(1.0, (static_cast<double>(plan.similar) - bulk) / std::max(1.0, typical));
+  const double rest = static_cast<double>(plan.pending) - bulk - large * large_weight;
+  const double small_weight = std::max(1.0, rest / std::max(1.0, typical - large));
+  WriteEstimate estimate;
+  for (const auto& run : runs) {
+    const double weight = run.bytes >= plan.large_from ? large_weight : small_weight;
+    count_run(estimate, read, run, run.is_bulk() ? 1 : weight, clock, plan.to);
+  }
+  // Nothing that was read resembles these revisions.
+  if (typical == large) estimate.tally.total.writes += std::max(0.0, rest);
+  return estimate;
+}
+
+Task<Result<ReadRevisions>> read_revisions(etcd::ClusterConnection& connection,
+                                           const ReadPlan& plan, etcd::WatchObserver* observer,
+                                           Deadline deadline) {
+  auto receiving = receive_revisions(connection, plan, observer);
+  auto read = co_await async::with_deadline(std::move(receiving), deadline);
+  if (!read) co_return Error{ErrorCode::kDeadlineExceeded, "the member did not respond in time"};
+  co_return *std::move(read);
+}
+
+}  // namespace etcdmon::prefixes

@@ -1,0 +1,44 @@
+// prefixes/writes/sampler_parts.hpp: what the sampling of writes uses of the monitor.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "alert/cause/leading_writes.hpp"
+#include "alert/rule_input.hpp"
+#include "api/cluster/key_reader.hpp"
+#include "api/view_source.hpp"
+#include "etcd/watch_observer.hpp"
+#include "net/resolver.hpp"
+#include "prefixes/settings.hpp"
+#include "store/state_writer.hpp"
+
+namespace etcdmon::prefixes {
+
+/// Everything outlives the sampler.
+struct SamplerParts {
+  Executor executor;
+  const KeyUsageSettings& settings;
+  const bool& keeps_keys;  ///< `api.keys`: whole keys may be tokens
+  const api::ViewSource& views;
+  const api::ConnectionSource& connections;
+  net::Resolver& resolver;
+  store::StateStore& store;
+  store::StateWriter& writer;
+  /// Keeps the samples out of the member's metrics. May return null.
+  std::function<std::shared_ptr<etcd::WatchObserver>(const std::string& cluster, MemberId)>
+      observer;
+  /// Other work on a cluster, such as "a benchmark is running". Empty: none.
+  std::function<std::string(const std::string& cluster)> work_in_progress;
+  /// See alert::Circumstances.
+  std::function<void(const std::string& cluster, const alert::LeadingWrites& recent,
+                     const alert::LeadingWrites& retained)>
+      on_leading_writes;
+  /// Receives the finding of PrefixGrowth about rapid growth; nullopt: it has ended.
+  std::function<void(const std::string& cluster, std::optional<alert::Finding>)> on_rapid_growth;
+  Logger logger;
+};
+
+}  // namespace etcdmon::prefixes

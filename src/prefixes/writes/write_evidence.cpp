@@ -1,0 +1,160 @@
+#include "prefixes/writes/write_evidence.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "alert/advice/facts.hpp"
+#include "prefixes/filling.hpp"
+#include "prefixes/writes/leading.hpp"
+
+namespace etcdmon::prefixes {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// A minute with less of it sampled does not yet show what is happening.
+constexpr double kTellingSeconds = 10;
+constexpr auto kFirstMinutes = 10min;
+
+bool is_rapid(double bytes, const model::ClusterView& view) {
+  const auto quota = static_cast<double>(view.metrics.db_quota.value_or(0));
+  return quota > 0 && 100 * bytes > alert::kRapidGrowthLimit * quota;
+}
+
+// Higher revisions than the present one are from before a restore.
+void add_retained(WritePeriod& sum, const WritePeriod& period, std::int64_t compacted,
+                  std::int64_t revision) {
+  if (period.last_revision <= compacted || period.last_revision > revision) return;
+  if (sum.last_revision == 0) sum.start = period.start;
+  sum.add(period);
+}
+
+std::int64_t highest_revision(const model::Observation& seen) {
+  std::int64_t revision = 0;
+  for (const auto& member : seen.members)
+    if (member.status) revision = std::max(revision, member.status->revision);
+  return revision;
+}
+
+}  // namespace
+
+WriteEvidence::WriteEvidence(std::string cluster, const SamplerParts& parts, const WriteLog& log,
+                             async::TaskScope& scope)
+    : cluster_(std::move(cluster)), parts_(parts), log_(log), scope_(scope) {}
+
+void WriteEvidence::add(const model::ClusterView& view) {
+  if (const auto in_use = view.metrics.db_size_in_use)
+    sizes_.add(view.observation.at.steady, static_cast<double>(*in_use));
+}
+
+void WriteEvidence::add(const ReadPlan& plan, const WriteEstimate& estimate) {
+  if (!first_samples_) return;
+  const auto minutes = log_.recent();
+  if (minutes.empty() || plan.to - minutes.front().start > kFirstMinutes) {
+    first_samples_.reset();
+    return;
+  }
+  first_samples_->push_back({.start = std::chrono::floor<std::chrono::minutes>(plan.to),
+                             .seconds = std::chrono::duration<double>(plan.to - plan.from).count(),
+                             .tally = estimate.tally.largest({.keys = 0})});
+}
+
+void WriteEvidence::update(const model::ClusterView& view, Now now) {
+  updated_at_ = now.steady;
+  follow_growth(view, now.wall);
+  report(find_recent(now.wall), find_retained(view, now.wall));
+}
+
+void WriteEvidence::review(const model::ClusterView& view, Now now) {
+  const bool is_outdated = !recent_.group.empty() && now.steady - updated_at_ > 90s;
+  if (is_outdated || recent_.has_risen || growth_ || !retained_.group.empty() ||
+      is_nearly_full(view) || is_rapid(sizes_.growth().bytes, view))
+    update(view, now);
+}
+
+void WriteEvidence::clear() {
+  if (std::exchange(growth_, std::nullopt)) parts_.on_rapid_growth(cluster_, std::nullopt);
+  report({}, {});
+}
+
+void WriteEvidence::report(alert::LeadingWrites recent, alert::LeadingWrites retained) {
+  if (recent == recent_ && retained == retained_) return;
+  recent_ = std::move(recent);
+  retained_ = std::move(retained);
+  parts_.on_leading_writes(cluster_, recent_, retained_);
+}
+
+alert::LeadingWrites WriteEvidence::find_recent(WallTime now) const {
+  const auto minutes = log_.recent();
+  double seconds = 0;
+  double writes = 0;
+  WallMinute from = std::chrono::floor<std::chrono::minutes>(now);
+  for (auto minute = minutes.rbegin();
+       minute != minutes.rend() && seconds < kTellingSeconds && now - minute->end() < 2min;
+       ++minute) {
+    seconds += minute->seconds;
+    writes += minute->tally.total.writes;
+    from = minute->start;
+  }
+  if (writes == 0) return {};
+  auto found = find_leading_writes(minutes, from, now);
+  if (found.has_risen || found.group.empty() || !first_samples_) return found;
+  // If a storm begins in the first minute of the history, no earlier minute shows what is usual.
+  auto early = find_leading_writes(*first_samples_, from, now);
+  return early.has_risen && early.group == found.group ? early : found;
+}
+
+alert::LeadingWrites WriteEvidence::find_retained(const model::ClusterView& view, WallTime now) {
+  const auto minutes = log_.recent();
+  if (!is_nearly_full(view) || minutes.empty()) return {};
+  const auto compacted = compacted_revision(view.observation);
+  const auto revision = highest_revision(view.observation);
+  const WallMinute until = std::chrono::floor<std::chrono::hours>(minutes.front().start);
+  const bool has_older = older_.compacted == compacted && older_.until == until;
+  if (!has_older && !std::exchange(older_.is_loading, true))
+    scope_.spawn("older writes of " + cluster_, load_older(compacted, revision, until));
+  auto sum = has_older ? older_.sum : WritePeriod();
+  for (const auto& minute : minutes) add_retained(sum, minute, compacted, revision);
+  auto found =
+      find_retained_writes(sum, static_cast<double>(view.metrics.db_size.value_or(0)), now);
+  // The file keeps its size after a compaction, and so does the alert.
+  return found.group.empty() ? retained_ : found;
+}
+
+Task<> WriteEvidence::load_older(std::int64_t compacted, std::int64_t revision, WallMinute until) {
+  const auto hours = co_await log_.load(until - kWriteHoursKept, until, 1h);
+  older_.is_loading = false;
+  if (!hours) co_return;
+  older_ = {.compacted = compacted, .until = until};
+  for (const auto& hour : *hours) add_retained(older_.sum, hour, compacted, revision);
+  older_.sum.tally = older_.sum.tally.largest({});
+}
+
+void WriteEvidence::follow_growth(const model::ClusterView& view, WallTime now) {
+  const auto growth = sizes_.growth();
+  // After a compaction, what is left of the growth may be that of other keys.
+  if (growth_ && (!is_rapid(2 * growth.bytes, view) || 2 * growth.bytes < growth_->bytes)) {
+    growth_.reset();
+    parts_.on_rapid_growth(cluster_, std::nullopt);
+  }
+  if (!growth_) {
+    // A benchmark or a restored backup explains the growth.
+    if (!is_rapid(growth.bytes, view) || !parts_.work_in_progress(cluster_).empty()) return;
+    const auto minutes = log_.recent();
+    const auto first = std::ranges::find_if(
+        minutes,
+        [since = now - growth.within](const WritePeriod& minute) { return minute.end() > since; });
+    growth_ = find_growing_group(sum_of({first, minutes.end()}), growth.bytes);
+    if (!growth_) return;
+    growth_->bytes = growth.bytes;
+    growth_->within = growth.within;
+  }
+  growth_->bytes_per_second = growth.bytes_per_second;
+  growth_->in_use = static_cast<double>(view.metrics.db_size_in_use.value_or(0));
+  growth_->quota = static_cast<double>(view.metrics.db_quota.value_or(0));
+  parts_.on_rapid_growth(cluster_, alert::describe_growth(*growth_, cluster_));
+}
+
+}  // namespace etcdmon::prefixes

@@ -1,0 +1,191 @@
+#include "prefixes/writes/write_log.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace etcdmon::prefixes {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// While a minute is open, a small group may still become a large one.
+constexpr WriteTally::Limits kOpenMinute{.groups = 16, .parts = 6, .keys = 6, .writers = 3};
+
+// A key is "CLUSTER/minutes/HOUR" or "CLUSTER/hours/HOUR", with the hours since 1970.
+constexpr std::string_view kMinutesFolder = "/minutes/";
+constexpr std::string_view kHoursFolder = "/hours/";
+constexpr std::size_t kHourDigits = 7;
+
+WritePeriod hour_sum(std::span<const WritePeriod> minutes) {
+  auto sum = sum_of(minutes);
+  sum.start = std::chrono::floor<std::chrono::hours>(sum.start);
+  sum.length = 1h;
+  return sum;
+}
+
+bool is_expired(std::string_view key, WallTime now) {
+  if (key.size() < kHourDigits) return false;
+  const auto digits = key.substr(key.size() - kHourDigits);
+  key.remove_suffix(kHourDigits);
+  std::int64_t hour = 0;
+  if (std::from_chars(digits.data(), digits.data() + digits.size(), hour).ec != std::errc())
+    return false;
+  const auto age = std::chrono::floor<std::chrono::hours>(now).time_since_epoch().count() - hour;
+  return age > (key.ends_with(kMinutesFolder) ? kWriteMinutesKept : kWriteHoursKept).count();
+}
+
+}  // namespace
+
+WriteLog::WriteLog(std::string cluster, store::StateStore& store, store::StateWriter& writer,
+                   Logger logger)
+    : cluster_(std::move(cluster)), store_(store), writer_(writer), logger_(std::move(logger)) {}
+
+std::string WriteLog::key_of(Hour hour, std::chrono::minutes length) const {
+  return fmt::format("{}{}{:0{}}", cluster_, length == 1min ? kMinutesFolder : kHoursFolder,
+                     hour.time_since_epoch().count(), kHourDigits);
+}
+
+WritePeriod& WriteLog::minute_at(WallMinute start) {
+  changed_.insert(std::chrono::floor<std::chrono::hours>(start));
+  const auto found = std::ranges::lower_bound(minutes_, start, {}, &WritePeriod::start);
+  if (found != minutes_.end() && found->start == start) return *found;
+  // Samples are at most a minute late, so the minute before the previous one is complete.
+  if (found - minutes_.begin() >= 2) {
+    auto& complete = std::prev(found, 2)->tally;
+    if (!complete.groups.empty()) complete = complete.largest({});
+  }
+  return *minutes_.insert(found, WritePeriod{.start = start});
+}
+
+std::span<const WritePeriod> WriteLog::minutes_of(Hour hour) const {
+  const auto position = [this](WallMinute start) {
+    return std::ranges::lower_bound(minutes_, start, {}, &WritePeriod::start);
+  };
+  return {position(hour), position(hour + 1h)};
+}
+
+Task<Result<void>> WriteLog::restore(WallTime now) {
+  const auto hour = std::chrono::floor<std::chrono::hours>(now);
+  const auto saved = co_await load_saved(hour - 1h, hour, 1min);
+  if (!saved) co_return saved.error();
+  const auto changed = changed_;
+  for (const auto& minute : *saved) minute_at(minute.start).add(minute);
+  changed_ = changed;
+  is_restored_ = true;
+  co_return Result<void>();
+}
+
+void WriteLog::add(const ReadPlan& plan, const WriteEstimate& estimate, bool keeps_keys) {
+  for (auto start = std::chrono::floor<std::chrono::minutes>(plan.from); start < plan.to;
+       start += 1min) {
+    const std::chrono::duration<double> covered =
+        std::min<WallTime>(plan.to, start + 1min) - std::max<WallTime>(plan.from, start);
+    minute_at(start).seconds += covered.count();
+  }
+  if (plan.minutes.empty()) return;
+  auto limits = kOpenMinute;
+  if (!keeps_keys) limits.keys = 0;
+  const auto tally = estimate.tally.largest(limits);
+  for (const auto& [start, share, last_revision] : plan.minutes) {
+    auto& minute = minute_at(start);
+    minute.tally.add(tally, share);
+    minute.read_writes += share * estimate.read_writes;
+    minute.last_revision = last_revision;
+  }
+  has_unsaved_writes_ = true;
+}
+
+void WriteLog::add_missed_bytes(WallTime at, double bytes) {
+  const auto start = std::chrono::floor<std::chrono::minutes>(at);
+  // An hour that has left the memory would be saved with only this minute.
+  if (!minutes_.empty() && start >= minutes_.front().start) minute_at(start).missed_bytes += bytes;
+}
+
+void WriteLog::add(WallTime at, const OtherRequests& requests) {
+  minute_at(std::chrono::floor<std::chrono::minutes>(at)).add({.requests = requests});
+}
+
+void WriteLog::save(WallTime now) {
+  // While state.db cannot be written, changes would pile up in the writer.
+  if (is_restored_ && !writer_.failure()) {
+    store::Change change;
+    for (const auto hour : std::exchange(changed_, {})) {
+      const auto minutes = minutes_of(hour);
+      if (minutes.empty()) continue;
+      const auto sum = hour_sum(minutes);
+      change.put.push_back({store::Kind::kWrites, key_of(hour, 1min), encode_periods(minutes)});
+      change.put.push_back({store::Kind::kWrites, key_of(hour, 1h), encode_periods({&sum, 1})});
+    }
+    if (!change.empty()) writer_.add(std::move(change));
+    has_unsaved_writes_ = false;
+  }
+  const auto hour = std::chrono::floor<std::chrono::hours>(now);
+  // Later minutes are from before the clock was set back.
+  std::erase_if(minutes_, [hour](const WritePeriod& minute) {
+    return minute.start < hour - 1h || minute.start >= hour + 2h;
+  });
+}
+
+Task<Result<std::vector<WritePeriod>>> WriteLog::load_saved(Hour first, Hour last,
+                                                            std::chrono::minutes length) const {
+  auto first_key = key_of(first, length);
+  auto last_key = key_of(last, length);
+  const auto records =
+      co_await store_.records(store::Kind::kWrites, std::move(first_key), std::move(last_key));
+  if (!records) co_return records.error();
+  std::vector<WritePeriod> periods;
+  for (const auto& record : *records) {
+    if (auto decoded = decode_periods(record.body)) {
+      std::ranges::move(*decoded, std::back_inserter(periods));
+    } else {
+      logger_.warn("a record of the history of writes is damaged, and is shown as a gap",
+                   {{"record", record.key}, {"why", decoded.error().message}});
+    }
+    co_await async::yield();
+  }
+  co_return periods;
+}
+
+Task<Result<std::vector<WritePeriod>>> WriteLog::load(WallMinute from, WallMinute to,
+                                                      std::chrono::minutes length) const {
+  using std::chrono::floor;
+  auto periods =
+      co_await load_saved(floor<std::chrono::hours>(from), floor<std::chrono::hours>(to), length);
+  if (!periods) co_return periods;
+  std::erase_if(*periods, [this](const WritePeriod& saved) {
+    return !minutes_of(floor<std::chrono::hours>(saved.start)).empty();
+  });
+  for (auto rest = recent(); !rest.empty();) {
+    const auto minutes = minutes_of(floor<std::chrono::hours>(rest.front().start));
+    if (length == 1min) {
+      periods->insert(periods->end(), minutes.begin(), minutes.end());
+    } else {
+      periods->push_back(hour_sum(minutes));
+    }
+    rest = rest.subspan(minutes.size());
+  }
+  std::erase_if(*periods, [from, to](const WritePeriod& period) {
+    return period.start < from || period.start >= to;
+  });
+  std::ranges::sort(*periods, {}, &WritePeriod::start);
+  co_return periods;
+}
+
+Task<Result<void>> delete_expired_writes(store::StateStore& store, store::StateWriter& writer) {
+  auto keys = co_await store.keys(store::Kind::kWrites);
+  if (!keys) co_return keys.error();
+  const auto now = writer.retention_time();
+  store::Change change;
+  for (auto& key : *keys) {
+    if (is_expired(key, now)) change.remove.push_back({store::Kind::kWrites, std::move(key)});
+  }
+  if (!change.empty()) writer.add(std::move(change));
+  co_return Result<void>();
+}
+
+}  // namespace etcdmon::prefixes

@@ -1,0 +1,45 @@
+#include "store/detail/record_queries.hpp"
+
+#include <utility>
+
+namespace etcdmon::store::detail {
+
+namespace {
+
+// `query` selects key and body.
+Result<std::vector<Record>> selected_records(Query& query, Kind kind) {
+  std::vector<Record> found;
+  while (true) {
+    const auto row = query.step();
+    if (!row) return row.error();
+    if (!*row) return found;
+    found.push_back({kind, query.text(0), query.text(1)});
+  }
+}
+
+}  // namespace
+
+Result<std::vector<Record>> select_records(Database& database, Kind kind) {
+  auto query = database.query("SELECT key, body FROM record WHERE kind = ?1 ORDER BY key");
+  query.bind_all(name_of(kind));
+  return selected_records(query, kind);
+}
+
+Result<std::vector<Record>> select_records(Database& database, Kind kind, const std::string& first,
+                                           const std::string& last) {
+  auto query = database.query(
+      "SELECT key, body FROM record WHERE kind = ?1 AND key BETWEEN ?2 AND ?3 ORDER BY key");
+  query.bind_all(name_of(kind), first, last);
+  return selected_records(query, kind);
+}
+
+Result<std::vector<std::string>> select_keys(Database& database, Kind kind) {
+  auto query = database.query("SELECT key, '' FROM record WHERE kind = ?1");
+  query.bind_all(name_of(kind));
+  ETCDMON_TRY(auto records, selected_records(query, kind));
+  std::vector<std::string> keys;
+  for (auto& record : records) keys.push_back(std::move(record.key));
+  return keys;
+}
+
+}  // namespace etcdmon::store::detail
